@@ -9,6 +9,7 @@ pub mod media;
 pub mod one_file;
 pub mod page;
 pub mod panic_banner;
+pub mod pending_effects;
 pub mod picture;
 pub mod storage;
 pub mod target;

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use coordinator_web::{
     app::{App, AppProps},
     compare::Compare,
-    dom::{media::reduced_motion, page, panic_banner},
+    dom::{media::reduced_motion, page, panic_banner, pending_effects},
     hooks::{use_address, use_theme},
     lab::Lab,
     later::{Arrival, Later, Source},
@@ -18,6 +18,7 @@ use wasm_bindgen_futures::spawn_local;
 
 fn main() {
     panic_banner::show_on_panic();
+    pending_effects::flush_before_events();
     use_theme::apply_stored();
     match page::mounts().as_deref() {
         // A part that does not come leaves the page as it is: it says that it loads, and what to do if it does not

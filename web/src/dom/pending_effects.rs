@@ -1,0 +1,34 @@
+//! Runs the effects that Yew has postponed before an event needs them.
+//!
+//! After 16 ms of work Yew yields to the browser and resumes by a timer. Input and navigation overtake timers, so on a
+//! slow device a key can arrive before its listener is attached, and the page can be left before an edit is saved.
+
+use std::{
+    pin::pin,
+    task::{Context, Waker},
+};
+
+use gloo_events::{EventListener, EventListenerOptions};
+use wasm_bindgen_futures::spawn_local;
+
+/// The events that begin an interaction or end a visit. Not `input`, `change` or `click`: by then a field holds its new
+/// value, and a render would put the old one back before the handler reads it.
+const EVENTS: [&str; 7] =
+    ["keydown", "pointerdown", "beforeinput", "paste", "dragover", "visibilitychange", "pagehide"];
+
+/// From now on, finishes pending renders and effects before an interaction begins and before the page is hidden or left.
+pub fn flush_before_events() {
+    let Some(window) = web_sys::window() else { return };
+    for name in EVENTS {
+        let first = EventListenerOptions::run_in_capture_phase();
+        // A microtask never runs inside a render; for a user's event, it runs before the next listener.
+        let listener = |_: &_| spawn_local(async { flush() });
+        EventListener::new_with_options(&window, name, first, listener).forget();
+    }
+}
+
+/// Yew's `flush` is meant for tests. It does all pending work at its first poll, which `slow-device.test.mjs` checks,
+/// and then waits for the timer. It must not be awaited: two that wait wake each other for ever.
+fn flush() {
+    let _ = pin!(yew::scheduler::flush()).poll(&mut Context::from_waker(Waker::noop()));
+}
