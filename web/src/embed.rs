@@ -7,7 +7,6 @@ pub mod state;
 use coordinator_core::scenario::query::decoded;
 use js_sys::{Object, Reflect};
 use wasm_bindgen::JsValue;
-use web_sys::{Event, EventTarget};
 use yew::prelude::*;
 
 use crate::{
@@ -15,8 +14,8 @@ use crate::{
     diagram::Size,
     dom::page,
     hooks::{
-        use_element_size::use_element_size, use_keys::use_run_keys, use_listener::use_listener,
-        use_playback::use_playback, use_theme,
+        use_element_size::use_element_size, use_hash_change::use_hash_change,
+        use_keys::use_run_keys, use_playback::use_playback, use_theme,
     },
     model::{at_cursor::AtCursor, labels},
     router::COMPARE_ROUTE,
@@ -42,8 +41,7 @@ pub fn Embed() -> Html {
     // Another address is another page: nothing here is worth keeping.
     let address = use_state_eq(page::fragment);
     let setter = address.setter();
-    let heard = use_callback((), move |_: Event, ()| setter.set(page::fragment()));
-    use_listener(|| web_sys::window().map(EventTarget::from), "hashchange", heard);
+    use_hash_change(move |fragment| setter.set(fragment));
     let root = use_node_ref();
     let size = use_element_size(&root, || Size { width: 0, height: 0 });
     use_effect_with(size.height, |height| tell_height(*height));

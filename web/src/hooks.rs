@@ -11,6 +11,7 @@ pub mod use_focus_on_navigation;
 pub mod use_focus_rescued;
 pub mod use_gestures;
 pub mod use_goal_words;
+pub mod use_hash_change;
 pub mod use_job;
 pub mod use_kept_visit;
 pub mod use_keys;

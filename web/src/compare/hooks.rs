@@ -2,7 +2,7 @@
 
 use gloo_timers::callback::Timeout;
 use wasm_bindgen::JsValue;
-use web_sys::{Event, EventTarget, History};
+use web_sys::History;
 use yew::prelude::*;
 
 use super::{
@@ -11,7 +11,7 @@ use super::{
 };
 use crate::{
     dom::page,
-    hooks::use_listener::use_listener,
+    hooks::use_hash_change::use_hash_change,
     store::{Action as RunAction, Dispatch},
 };
 
@@ -36,10 +36,7 @@ pub(super) fn whole_address(state: &State) -> String {
 #[hook]
 pub(super) fn use_address(state: &UseReducerHandle<State>) {
     let dispatcher = state.dispatcher();
-    let heard = use_callback((), move |_: Event, ()| {
-        dispatcher.dispatch(Action::Open(page::fragment()));
-    });
-    use_listener(|| web_sys::window().map(EventTarget::from), "hashchange", heard);
+    use_hash_change(move |fragment| dispatcher.dispatch(Action::Open(fragment)));
     use_way_back(state);
     // What could not be read stays in the address bar until something else is done.
     let settled = !state.playing && state.notice.is_none();
@@ -65,8 +62,11 @@ pub(super) fn use_address(state: &UseReducerHandle<State>) {
 #[hook]
 fn use_way_back(state: &UseReducerHandle<State>) {
     let shown = state.clone();
+    // The first state came from an address, so it has its place already, even if the browser has left it since.
+    let is_first = use_mut_ref(|| true);
     use_effect_with(state.is_presented(), move |is_presented| {
-        if *is_presented && !Address::parse(&page::fragment()).0.presented {
+        let is_first = is_first.replace(false);
+        if *is_presented && !is_first && !Address::parse(&page::fragment()).0.presented {
             write(History::push_state_with_url, &whole_address(&shown));
         }
     });

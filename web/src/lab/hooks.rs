@@ -6,7 +6,6 @@ use coordinator_learn::stage::Stage;
 use gloo_timers::callback::Timeout;
 use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::spawn_local;
-use web_sys::{Event, EventTarget};
 use yew::prelude::*;
 
 use super::{
@@ -17,7 +16,7 @@ use super::{
 };
 use crate::{
     dom::{files, page},
-    hooks::use_listener::use_listener,
+    hooks::use_hash_change::use_hash_change,
     router::LAB_PAGE,
 };
 
@@ -68,14 +67,16 @@ pub(super) fn use_saving(state: &UseReducerHandle<State>) -> bool {
 #[hook]
 pub(super) fn use_address(state: &UseReducerHandle<State>) {
     let dispatcher = state.dispatcher();
-    let heard = use_callback((), move |_: Event, ()| {
-        dispatcher.dispatch(Action::Open(address::parse(&page::fragment())));
-    });
-    use_listener(|| web_sys::window().map(EventTarget::from), "hashchange", heard);
+    use_hash_change(move |fragment| dispatcher.dispatch(Action::Open(address::parse(&fragment))));
     let begins = state.stage.as_ref().is_some_and(|open| open.begins);
-    use_effect_with(state.document.is_read_only() || begins, |is_needed| {
+    let fragment = page::fragment();
+    use_effect_with(state.document.is_read_only() || begins, move |is_needed| {
+        // An address that came after this render has yet to be opened.
+        if fragment != page::fragment() {
+            return;
+        }
         let holds_text =
-            !matches!(address::parse(&page::fragment()), Opened::Nothing | Opened::Unreadable(_));
+            !matches!(address::parse(&fragment), Opened::Nothing | Opened::Unreadable(_));
         let history = web_sys::window().and_then(|window| window.history().ok());
         if !is_needed
             && holds_text
