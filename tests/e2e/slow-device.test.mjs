@@ -1,0 +1,92 @@
+// On a slow device the page is drawn before its effects have run. What a visitor does in between is not lost.
+import assert from 'node:assert/strict';
+import { eventually, settled } from './harness/patience.mjs';
+import { button, fragment, lastStep, library, step } from './harness/play.mjs';
+import { suite } from './harness/suite.mjs';
+
+const STILL = { reducedMotion: 'reduce' };
+
+const editor = (page) => page.getByRole('textbox', { name: 'Protocol', exact: true });
+
+/**
+ * Runs in the page. Yew yields by a timer without delay once it has worked for 16 ms by `Date.now`. From here on it
+ * always has, and such timers wait for `catchUp`.
+ */
+function fallBehind() {
+  const [now, setTimeout] = [Date.now, window.setTimeout];
+  let lag = 0;
+  window.heldTimers = [];
+  Date.now = () => now() + (lag += 17);
+  window.setTimeout = (run, delay) => (delay === 0 ? -window.heldTimers.push(run) : setTimeout(run, delay));
+  window.catchUp = () => {
+    [Date.now, window.setTimeout] = [now, setTimeout];
+    for (const run of window.heldTimers.splice(0)) run();
+  };
+}
+
+/** Lets Yew resume. Fails if it no longer yields in that way, since the test would then show nothing. */
+async function catchUp(page) {
+  assert.ok(await page.evaluate(() => window.heldTimers.length), 'Yew has not yielded');
+  await page.evaluate(() => window.catchUp());
+}
+
+suite('a slow device', (test) => {
+  const edits = [
+    ['typed', 'lab.html', (page) => editor(page).pressSequentially('mine'), /mine/],
+    ['adopted', 'lab.html#/lab/3pc', (page) => button(page, 'Make it mine').click(), /"Three-phase commit"/],
+  ];
+  for (const [how, address, edit, saved] of edits) {
+    test(`saves a text that was ${how} just before the Lab is left`, async ({ page, open }) => {
+      await open(address);
+      await settled(page);
+      await page.evaluate(fallBehind);
+      await edit(page);
+      assert.doesNotMatch(await page.evaluate(() => Object.values(localStorage).join()), saved, 'saved too early to tell');
+      await page.goto('about:blank');
+      await open('lab.html');
+      assert.match(await editor(page).inputValue(), saved);
+    }, STILL);
+  }
+
+  for (const address of ['#/play/2pc-abort@3', 'embed.html#/embed/2pc-abort']) {
+    test(`takes a key as soon as ${address} is drawn`, async ({ page, open }) => {
+      await page.addInitScript(fallBehind);
+      await open(address);
+      await page.keyboard.press('End');
+      await catchUp(page);
+      await eventually(async () => assert.equal(await step(page), await lastStep(page)));
+    }, STILL);
+  }
+
+  test('fills a menu that is clicked as soon as it is drawn', async ({ page, open }) => {
+    await page.addInitScript(fallBehind);
+    await open('#/play/2pc-abort');
+    await library(page).click();
+    await settled(page);
+    await catchUp(page);
+    await page.locator(':popover-open').getByText('Everybody votes YES').first().waitFor();
+  }, STILL);
+
+  const changes = [
+    ['#/play/2pc-abort', '#/play/3pc-commit', 'Everybody votes YES'],
+    ['embed.html#/embed/2pc-abort', '#/embed/3pc-commit', 'Everybody votes YES'],
+    ['compare.html#/compare/2pc-commit,3pc?screen=present', '#/compare/2pc-commit,paxos-commit', 'Paxos Commit'],
+    ['lab.html', '#/lab/3pc', 'Three-phase commit'],
+  ];
+  for (const [address, next, name] of changes) {
+    test(`follows a change of address as soon as ${address} is drawn`, async ({ page, open }) => {
+      const named = page.getByText(name).filter({ visible: true });
+      await page.addInitScript(fallBehind);
+      await open(address);
+      assert.equal(await named.count(), 0);
+      const entries = await page.evaluate((next) => new Promise((changed) => {
+        window.addEventListener('hashchange', () => changed(window.history.length));
+        window.location.hash = next;
+      }), next);
+      await catchUp(page);
+      await named.first().waitFor();
+      await eventually(async () => assert.equal((await fragment(page)).slice(0, next.length), next));
+      assert.equal(await page.evaluate(() => window.history.length), entries);
+    }, STILL);
+  }
+});
