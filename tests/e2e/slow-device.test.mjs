@@ -53,8 +53,8 @@ suite('a slow device', (test) => {
       await page.addInitScript(fallBehind);
       await open(address);
       await page.keyboard.press('End');
-      await catchUp(page);
       await eventually(async () => assert.equal(await step(page), await lastStep(page)));
+      await catchUp(page);
     }, STILL);
   }
 
@@ -65,6 +65,19 @@ suite('a slow device', (test) => {
     await settled(page);
     await catchUp(page);
     await page.locator(':popover-open').getByText('Everybody votes YES').first().waitFor();
+  }, STILL);
+
+  test('keeps both of two settings that are changed in a row', async ({ page, open }) => {
+    await open('#/check/2pc-commit');
+    await settled(page);
+    await page.evaluate(fallBehind);
+    for (const losses of ['1', '2']) {
+      await page.getByLabel('Lost messages', { exact: true }).fill(losses);
+      await page.keyboard.press('Tab');
+    }
+    await page.getByLabel('Goal', { exact: true }).selectOption('a decision to abort');
+    await catchUp(page);
+    await eventually(async () => assert.match(await fragment(page), /\?losses=2&goal=abort$/));
   }, STILL);
 
   const changes = [

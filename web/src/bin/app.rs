@@ -18,7 +18,7 @@ use wasm_bindgen_futures::spawn_local;
 
 fn main() {
     panic_banner::show_on_panic();
-    pending_effects::flush_before_events();
+    pending_effects::flush_on_events();
     use_theme::apply_stored();
     match page::mounts().as_deref() {
         // A part that does not come leaves the page as it is: it says that it loads, and what to do if it does not

@@ -11,20 +11,33 @@ use std::{
 use gloo_events::{EventListener, EventListenerOptions};
 use wasm_bindgen_futures::spawn_local;
 
-/// The events that begin an interaction or end a visit. Not `input`, `change` or `click`: by then a field holds its new
-/// value, and a render would put the old one back before the handler reads it.
-const EVENTS: [&str; 7] =
-    ["keydown", "pointerdown", "beforeinput", "paste", "dragover", "visibilitychange", "pagehide"];
+/// The events that begin an interaction or end a visit; and `keyup`, so that the focus has moved before the browser picks
+/// the next key's target. Not `input`, `change` or `click`: by then a field holds its new value, and a render would put the
+/// old one back before the handler reads it.
+const EVENTS: [&str; 8] = [
+    "keydown",
+    "keyup",
+    "pointerdown",
+    "beforeinput",
+    "paste",
+    "dragover",
+    "visibilitychange",
+    "pagehide",
+];
 
-/// From now on, finishes pending renders and effects before an interaction begins and before the page is hidden or left.
-pub fn flush_before_events() {
+/// From now on, finishes pending renders and effects before an interaction begins, after a field has changed, and before
+/// the page is hidden or left.
+pub fn flush_on_events() {
     let Some(window) = web_sys::window() else { return };
+    // A microtask never runs inside a render; for a user's event, it runs before the next listener.
+    let listener = |_: &_| spawn_local(async { flush() });
     for name in EVENTS {
         let first = EventListenerOptions::run_in_capture_phase();
-        // A microtask never runs inside a render; for a user's event, it runs before the next listener.
-        let listener = |_: &_| spawn_local(async { flush() });
         EventListener::new_with_options(&window, name, first, listener).forget();
     }
+    // After the field's handler. The next change can come with no key or pointer before it, from a native list, and its
+    // handler must see this one.
+    EventListener::new(&window, "change", listener).forget();
 }
 
 /// Yew's `flush` is meant for tests. It does all pending work at its first poll, which `slow-device.test.mjs` checks,
