@@ -24,6 +24,8 @@ export async function live(page) {
 
 /** Goes on (or back) with Tab until something has the focus. */
 export async function tabTo(page, target, key = 'Tab') {
+  // Tab passes over a control that is still disabled.
+  await eventually(async () => assert.ok(await target.evaluate((it) => !it.disabled), `${target} is disabled`));
   // Found once: to find it by its role and name costs more than a key does.
   let element = await target.elementHandle();
   for (let presses = 0; presses < 200; presses += 1) {

@@ -36,6 +36,8 @@ export const settled = (page) =>
       // One that is cancelled has come to its end, too.
       await Promise.allSettled(moving.map((it) => it.finished));
       await frame();
+      // Frames overtake timers, and Yew may have postponed work by one: this timer comes after it.
+      await new Promise((resolve) => setTimeout(resolve, 1));
       quiet = moving.length + changes === 0 ? quiet + 1 : 0;
     }
     observer.disconnect();
