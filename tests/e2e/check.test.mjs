@@ -62,6 +62,7 @@ suite('every schedule', (test) => {
     await page.keyboard.press('Enter');
     await stage(page).waitFor();
     assert.equal(await step(page), place + 1);
+    await eventually(async () => assert.match(await fragment(page), /^#\/play\//));
     await page.goBack();
     await events.getByRole('option').filter({ hasText: 'injected' }).click();
     await stage(page).waitFor();

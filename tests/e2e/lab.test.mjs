@@ -166,6 +166,7 @@ suite('the Lab', (test) => {
     await open('lab.html#/lab/3pc');
     await button(page, 'Make it mine').click();
     await eventually(async () => assert.equal(await editor(page).getAttribute('readonly'), null));
+    await eventually(async () => assert.equal(await fragment(page), ''));
     await page.reload();
     await eventually(async () => assert.match(await text(page), /"Three-phase commit"/));
     await button(page, 'Texts').click();

@@ -37,6 +37,7 @@ suite('a question', (test) => {
     }
     await assertAccessible(page);
     await question(page).fill('in doubt');
+    await page.waitForURL(/doubt$/);
     await page.reload();
     await eventually(async () => assert.equal(await question(page).inputValue(), 'in doubt'));
     await answers(page).first().waitFor();

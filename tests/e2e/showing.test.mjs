@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { pathToFileURL } from 'node:url';
 import { assertAccessible } from './harness/axe.mjs';
 import { eventually, settled } from './harness/patience.mjs';
-import { button, fragment, seek, slider, step, tab, tapThrough } from './harness/play.mjs';
+import { addressAfter, button, fragment, seek, slider, step, tab, tapThrough } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const caption = (page) => page.locator('.caption');
@@ -28,10 +28,11 @@ suite('a run that is shown to others', (test) => {
     await write(page, 9, 'All have voted.');
     await page.getByRole('button', { name: /^Run: .*Why it blocks/ }).waitFor();
     await assertAccessible(page);
+    const before = await fragment(page);
     await button(page, 'Step 4').click();
     await eventually(async () => assert.equal(await caption(page).textContent(), 'The coordinator asks.'));
 
-    const address = await fragment(page);
+    const address = await addressAfter(page, before);
     await button(page, 'Undo').click();
     await page.getByRole('listitem').filter({ hasText: 'All have voted.' }).waitFor({ state: 'detached' });
 
