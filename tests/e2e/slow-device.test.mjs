@@ -30,9 +30,15 @@ async function catchUp(page) {
   await page.evaluate(() => window.catchUp());
 }
 
+/** Types as an on-screen keyboard may, without key events: the release of a key would save the text already. */
+async function insert(page, text) {
+  await editor(page).focus();
+  for (const letter of text) await page.keyboard.insertText(letter);
+}
+
 suite('a slow device', (test) => {
   const edits = [
-    ['typed', 'lab.html', (page) => editor(page).pressSequentially('mine'), /mine/],
+    ['typed', 'lab.html', (page) => insert(page, 'mine'), /mine/],
     ['adopted', 'lab.html#/lab/3pc', (page) => button(page, 'Make it mine').click(), /"Three-phase commit"/],
   ];
   for (const [how, address, edit, saved] of edits) {
