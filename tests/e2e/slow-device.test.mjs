@@ -86,6 +86,22 @@ suite('a slow device', (test) => {
     await eventually(async () => assert.match(await fragment(page), /\?losses=2&goal=abort$/));
   }, STILL);
 
+  test('says once that it broke in postponed work, whatever input follows', async ({ page, open, expectProblem }) => {
+    expectProblem(/panicked|unreachable|no more of this/);
+    await page.addInitScript(fallBehind);
+    await open('#/play/2pc-abort@3');
+    await page.keyboard.down('ArrowRight');
+    await page.evaluate(() => {
+      Node.prototype.insertBefore = () => {
+        throw new Error('no more of this');
+      };
+    });
+    await assert.rejects(catchUp(page), /unreachable/);
+    await page.keyboard.press('End');
+    await settled(page);
+    assert.equal(await page.getByRole('alert').filter({ hasText: 'The page has stopped working' }).count(), 1);
+  }, STILL);
+
   const changes = [
     ['#/play/2pc-abort', '#/play/3pc-commit', 'Everybody votes YES'],
     ['embed.html#/embed/2pc-abort', '#/embed/3pc-commit', 'Everybody votes YES'],

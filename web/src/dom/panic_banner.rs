@@ -1,13 +1,24 @@
 //! The banner that a panic shows: without it the page would just no longer answer.
 
+use std::sync::atomic::{AtomicBool, Ordering};
+
 use yew::set_custom_panic_hook;
 
-/// From now on a panic is shown on the page, and logged to the console.
+static PANICKED: AtomicBool = AtomicBool::new(false);
+
+/// From now on the first panic is shown on the page, and each is logged to the console.
 pub fn show_on_panic() {
     set_custom_panic_hook(Box::new(|info| {
         console_error_panic_hook::hook(info);
-        show();
+        if !PANICKED.swap(true, Ordering::Relaxed) {
+            show();
+        }
     }));
+}
+
+/// Whether there was a panic, which may have left a render half done.
+pub(super) fn has_panicked() -> bool {
+    PANICKED.load(Ordering::Relaxed)
 }
 
 /// Shows the banner. It goes around Yew, which may be what broke.

@@ -11,6 +11,8 @@ use std::{
 use gloo_events::{EventListener, EventListenerOptions};
 use wasm_bindgen_futures::spawn_local;
 
+use super::panic_banner;
+
 /// The events that begin an interaction or end a visit; and `keyup`, so that the focus has moved before the browser picks
 /// the next key's target. Not `input`, `change` or `click`: by then a field holds its new value, and a render would put the
 /// old one back before the handler reads it.
@@ -43,5 +45,8 @@ pub fn flush_on_events() {
 /// Yew's `flush` is meant for tests. It does all pending work at its first poll, which `slow-device.test.mjs` checks,
 /// and then waits for the timer. It must not be awaited: two that wait wake each other for ever.
 fn flush() {
+    if panic_banner::has_panicked() {
+        return;
+    }
     let _ = pin!(yew::scheduler::flush()).poll(&mut Context::from_waker(Waker::noop()));
 }
