@@ -9,8 +9,8 @@ const STILL = { reducedMotion: 'reduce' };
 const editor = (page) => page.getByRole('textbox', { name: 'Protocol', exact: true });
 
 /**
- * Runs in the page. Yew yields by a timer without delay once it has worked for 16 ms by `Date.now`. From here on it
- * always has, and such timers wait for `catchUp`.
+ * Runs in the page. Makes Yew miss every 16 ms deadline by advancing `Date.now`, and holds the zero-delay timers that
+ * resume its scheduler until `catchUp`.
  */
 function fallBehind() {
   const [now, setTimeout] = [Date.now, window.setTimeout];
@@ -77,16 +77,18 @@ suite('a slow device', (test) => {
     await open('#/check/2pc-commit');
     await settled(page);
     await page.evaluate(fallBehind);
+    const field = page.getByLabel('Lost messages', { exact: true });
     for (const losses of ['1', '2']) {
-      await page.getByLabel('Lost messages', { exact: true }).fill(losses);
-      await page.keyboard.press('Tab');
+      await field.fill(losses);
+      // Not Tab: its `keyup` would flush too, and hide a missing flush on `change`.
+      await field.blur();
     }
     await page.getByLabel('Goal', { exact: true }).selectOption('a decision to abort');
     await catchUp(page);
     await eventually(async () => assert.match(await fragment(page), /\?losses=2&goal=abort$/));
   }, STILL);
 
-  test('says once that it broke in postponed work, whatever input follows', async ({ page, open, expectProblem }) => {
+  test('shows one banner after a panic in a postponed render', async ({ page, open, expectProblem }) => {
     expectProblem(/panicked|unreachable|no more of this/);
     await page.addInitScript(fallBehind);
     await open('#/play/2pc-abort@3');
