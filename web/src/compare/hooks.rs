@@ -62,7 +62,7 @@ pub(super) fn use_address(state: &UseReducerHandle<State>) {
 #[hook]
 fn use_way_back(state: &UseReducerHandle<State>) {
     let shown = state.clone();
-    // The first state came from an address, so it has its place already, even if the browser has left it since.
+    // The first state came from an address, so it already has a history entry.
     let is_first = use_mut_ref(|| true);
     use_effect_with(state.is_presented(), move |is_presented| {
         let is_first = is_first.replace(false);

@@ -37,13 +37,13 @@ pub fn flush_on_events() {
         let first = EventListenerOptions::run_in_capture_phase();
         EventListener::new_with_options(&window, name, first, listener).forget();
     }
-    // After the field's handler. The next change can come with no key or pointer before it, from a native list, and its
-    // handler must see this one.
+    // In the bubble phase, after the field's handler. A native `<select>` can fire the next `change` without a key or
+    // pointer event, and its handler would read stale props.
     EventListener::new(&window, "change", listener).forget();
 }
 
 /// Yew's `flush` is meant for tests. It does all pending work at its first poll, which `slow-device.test.mjs` checks,
-/// and then waits for the timer. It must not be awaited: two that wait wake each other for ever.
+/// and then waits for the timer. Never await it: two pending `flush` futures wake each other in a livelock.
 fn flush() {
     if panic_banner::has_panicked() {
         return;
