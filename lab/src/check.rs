@@ -10,9 +10,10 @@ use crate::{
     Diagnostic, Judge, Kind, MessageInfo, Parameter, Position, Purpose, RecordInfo, Role, RoleInfo,
     Span, Standing, StateInfo, TimerInfo, VariableInfo,
     code::{Expression, RoleCode, StateCode},
+    design::Design,
     syntax::{
         self, MessageDeclaration, Name, Protocol, RecordDeclaration, RoleDeclaration,
-        StateDeclaration,
+        StateDeclaration, StepClause,
     },
     vocabulary::{EVENTS, ROLES, is_reserved, word},
 };
@@ -39,6 +40,7 @@ pub(crate) struct Checked {
     pub(crate) words: Vec<String>,
     /// What the processes of each role do.
     pub(crate) code: Vec<RoleCode>,
+    pub(crate) design: Design,
 }
 
 /// Checks a tree; complaints go to `errors`.
@@ -72,9 +74,22 @@ pub(crate) fn check(protocol: &Protocol<'_>, errors: &mut Vec<Diagnostic>) -> Ch
     checker.records(&protocol.records);
     checker.cast(protocol);
     let (roles, code) = protocol.roles.iter().map(|role| checker.role(role)).unzip();
+    let design = checker.design(protocol);
     let Checker { messages, records, timers, awaits, words, .. } = checker;
     let name = protocol.name.map(|name| name.text.to_owned()).unwrap_or_default();
-    Checked { name, judge, judge_span, messages, records, roles, timers, awaits, words, code }
+    Checked {
+        name,
+        judge,
+        judge_span,
+        messages,
+        records,
+        roles,
+        timers,
+        awaits,
+        words,
+        code,
+        design,
+    }
 }
 
 struct Checker<'e> {
@@ -200,6 +215,38 @@ impl Checker<'_> {
         }
     }
 
+    fn design(&mut self, protocol: &Protocol<'_>) -> Design {
+        let mut design = Design::default();
+        if let Some(first) = protocol.steps.first().filter(|_| self.judge != Judge::Saga) {
+            self.complain(
+                first.span,
+                "Only a saga has steps: remove `steps`, or write `judge saga`.",
+            );
+        }
+        for line in &protocol.steps {
+            match line.clause {
+                StepClause::Independent => design.independent.push(line.steps),
+                StepClause::ReadOnly => design.read_only |= line.steps,
+            }
+        }
+        let (Some(named), Some(role)) = (&protocol.last_resource, protocol.roles.first()) else {
+            return design;
+        };
+        if self.judge != Judge::AtomicCommit {
+            let message = "Only a commit protocol has a last resource: remove this line, or write `judge commit`.";
+            self.complain(named.span, message);
+            return design;
+        }
+        // A new scope has no variables, so it does not matter which role it belongs to.
+        let process = Body::new(self, &Scope::new(role, 0)).process(named);
+        if process.any(&|part| matches!(part, Expression::Me | Expression::Attempt)) {
+            let message =
+                "The last resource is fixed for the whole run: name it without `me` or `attempt`.";
+            self.complain(named.span, message);
+        }
+        Design { last_resource: Some((named.span, process)), ..design }
+    }
+
     fn role(&mut self, role: &RoleDeclaration<'_>) -> (RoleInfo, RoleCode) {
         self.names("state", role.states.iter().map(|state| state.name));
         self.names("variable", role.variables.iter().map(|variable| variable.name));
@@ -276,6 +323,14 @@ impl Checker<'_> {
 impl Purpose {
     /// Whether a record of this purpose says what became of a step of a saga.
     pub(crate) const fn is_of_a_step(self) -> bool {
-        matches!(self, Self::Applies | Self::Compensates | Self::Refuses | Self::Settles)
+        matches!(
+            self,
+            Self::Applies
+                | Self::Compensates
+                | Self::Refuses
+                | Self::Settles
+                | Self::Reserves
+                | Self::Releases
+        )
     }
 }

@@ -161,7 +161,7 @@ impl StatementKind {
 
 impl Expression {
     /// Whether it depends on the order of processes.
-    fn orders(&self) -> bool {
+    pub(crate) fn orders(&self) -> bool {
         matches!(self, Self::Call { function, .. } if *function != Builtin::Count)
     }
 

@@ -101,6 +101,10 @@ pub enum Purpose {
     Refuses,
     /// `settles`: the step counts as undone although there was nothing to undo; it must not come any more.
     Settles,
+    /// `reserves`: the step holds a resource until it is applied, compensated or released.
+    Reserves,
+    /// `releases`: the step gives up its reservation.
+    Releases,
 }
 
 /// What a state means for the outcome.

@@ -8,7 +8,7 @@ use crate::{
     parser,
     vocabulary::{
         DECISIONS, EVENTS, JUDGES, KINDS, MEMBERS, PHASES, PURPOSES, ROLES, SECTIONS,
-        STATE_CLAUSES, STEP_OUTCOMES, VOTE_OUTCOMES, reserved,
+        STATE_CLAUSES, STEP_CLAUSES, STEP_OUTCOMES, VOTE_OUTCOMES, reserved,
     },
 };
 
@@ -52,12 +52,23 @@ pub fn classes(source: &str) -> Vec<(Span, Class)> {
     let states: BTreeSet<&str> = states.map(|state| state.name.text).collect();
     let mut before = "";
     let mut classes = Vec::new();
+    let step_lines: BTreeSet<u32> = protocol.steps.iter().map(|line| line.span.start).collect();
+    let mut depth = 0_u32;
     for token in lexer::tokens(source) {
+        match token.text {
+            "{" => depth += 1,
+            "}" => depth = depth.saturating_sub(1),
+            _ => {}
+        }
+        // Anywhere else, these words are ordinary names.
+        let declares_design = step_lines.contains(&token.span.start)
+            || (depth == 0 && matches!(token.text, "steps" | "resource"));
         let class = match token.kind {
             TokenKind::End => break,
             TokenKind::Comment => Class::Comment,
             TokenKind::Number | TokenKind::Quoted => Class::Literal,
             TokenKind::Symbol | TokenKind::Unknown => Class::Symbol,
+            TokenKind::Name if declares_design => Class::Keyword,
             TokenKind::Name if messages.contains(token.text) => Class::Message,
             TokenKind::Name if states.contains(token.text) => Class::State,
             TokenKind::Name if BEFORE_RECORDS.contains(&before) => Class::Name,
@@ -89,6 +100,7 @@ pub fn completions(source: &str, beginning: &str) -> Vec<String> {
     };
     keywords().chain(STATE_CLAUSES).for_each(&mut add);
     words(PHASES).chain(words(PURPOSES)).chain(words(ROLES)).chain(words(KINDS)).for_each(&mut add);
+    words(STEP_CLAUSES).chain(["steps", "resource"]).for_each(&mut add);
     words(JUDGES).chain(words(DECISIONS)).for_each(&mut add);
     words(VOTE_OUTCOMES).chain(words(STEP_OUTCOMES)).for_each(&mut add);
     if source.len() <= Program::MAX_LENGTH {

@@ -253,6 +253,8 @@ impl Run<'_> {
             Some(Purpose::Compensates) => Note::Compensated,
             Some(Purpose::Refuses) => Note::Refused,
             Some(Purpose::Settles) => Note::Settled,
+            Some(Purpose::Reserves) => Note::Reserved,
+            Some(Purpose::Releases) => Note::Released,
             _ => return Ok(None),
         };
         match record.arguments.first() {

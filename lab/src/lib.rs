@@ -20,11 +20,13 @@ mod check;
 mod code;
 mod coverage;
 mod declarations;
+mod design;
 mod diagnostic;
 mod diagram;
 mod editor;
 mod evaluate;
 mod format;
+mod horizon;
 mod lexer;
 mod lint;
 #[path = "../../core/src/nearest.rs"] // the core knows this crate only where it carries programs

@@ -6,6 +6,7 @@
 mod input;
 mod memory;
 mod promise;
+mod steps;
 
 use alloc::{format, string::String, vec, vec::Vec};
 
@@ -58,6 +59,7 @@ fn reachable(ways: &[Path<'_>]) -> u64 {
 impl<'a> Lints<'a, '_> {
     fn run(mut self) {
         self.promises();
+        self.steps();
         self.records_unread();
         self.variables_lost();
         self.counters();

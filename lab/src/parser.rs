@@ -1,6 +1,7 @@
 //! Makes a tree of a text. After a mistake it goes on at the next line, so that every mistake is told.
 
 mod declaration;
+mod design;
 mod expression;
 mod statement;
 

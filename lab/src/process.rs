@@ -129,6 +129,10 @@ pub enum Note {
     Keeps,
     /// A coordinator has forgotten the transaction, and answers this from now on.
     Forgot(Decision),
+    /// The step of a saga reserved a resource.
+    Reserved(u8),
+    /// The step gave up its reservation.
+    Released(u8),
 }
 
 /// An effect, and the statement that asked for it.

@@ -13,9 +13,11 @@ use core::{
 
 use crate::{
     Context, Diagnostic, Failure, Input, Judge, Message, MessageInfo, Node, Outbox, Outcome,
-    Position, Processes, Reason, Record, RecordInfo, RoleInfo, Span, StateInfo, TimerInfo, Value,
+    Position, Processes, Reason, Record, RecordInfo, Role, RoleInfo, Span, StateInfo, TimerInfo,
+    Value,
     check::{self, Checked},
     code::{Event, Expression, RoleCode},
+    design::Design,
     evaluate::Run,
     lint,
     parser::{self, Tree},
@@ -40,6 +42,7 @@ pub struct Program {
     awaits: Vec<Expression>,
     /// What the processes of each role do.
     pub(crate) code: Vec<RoleCode>,
+    pub(crate) design: Design,
 }
 
 /// The name alone: the rest would fill pages.
@@ -105,6 +108,7 @@ impl Program {
             awaits,
             words,
             code,
+            design,
         } = checked;
         let mut program = Self {
             source: source.into(),
@@ -119,7 +123,11 @@ impl Program {
             warnings: vec![],
             awaits,
             code,
+            design,
         };
+        if let Some(error) = program.last_resource_error() {
+            return Err(vec![error]);
+        }
         program.warnings = lint::warnings(&program);
         Ok(program)
     }
@@ -232,6 +240,13 @@ impl Program {
         self.roles.get(usize::from(node.role))?.states.get(usize::from(node.state))
     }
 
+    /// Returns whether a role has a state of this name that is declared `keeps`.
+    pub fn keeps(&self, role: Role, state: &str) -> bool {
+        let roles = self.roles.iter().zip(&self.code).filter(|(info, _)| info.role == role);
+        let mut states = roles.flat_map(|(info, code)| info.states.iter().zip(&code.states));
+        states.any(|(info, code)| code.keeps && info.name == state)
+    }
+
     /// The variables of a process that hold something, with their values.
     pub fn facts(&self, node: &Node) -> Vec<(&str, Value)> {
         let variables =
@@ -285,8 +300,11 @@ impl Program {
     }
 
     /// Whether processes of a role behave alike in everything but their names, so that a search may keep one of all
-    /// states that differ only in them: no handler asks for an order among processes.
+    /// states that differ only in them: no handler or timer asks for an order among processes, and there is no last
+    /// resource.
     pub fn interchangeable(&self) -> bool {
         self.code.iter().all(RoleCode::is_symmetric)
+            && !self.awaits.iter().any(|awaits| awaits.any(&Expression::orders))
+            && self.design.last_resource.is_none()
     }
 }

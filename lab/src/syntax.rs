@@ -12,7 +12,7 @@ pub(crate) struct Name<'a> {
 }
 
 /// A whole text.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(crate) struct Protocol<'a> {
     /// Without its quotes.
     pub(crate) name: Option<Name<'a>>,
@@ -21,6 +21,24 @@ pub(crate) struct Protocol<'a> {
     pub(crate) messages: Vec<MessageDeclaration<'a>>,
     pub(crate) records: Vec<RecordDeclaration<'a>>,
     pub(crate) roles: Vec<RoleDeclaration<'a>>,
+    pub(crate) steps: Vec<StepDeclaration>,
+    pub(crate) last_resource: Option<Expression<'a>>,
+}
+
+/// `independent 0, 1`
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct StepDeclaration {
+    /// The first word.
+    pub(crate) span: Span,
+    pub(crate) clause: StepClause,
+    /// Bit `n` stands for step `n`.
+    pub(crate) steps: u64,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum StepClause {
+    Independent,
+    ReadOnly,
 }
 
 /// `YES: voting, vote yes`

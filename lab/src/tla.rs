@@ -2,7 +2,8 @@
 //!
 //! Each handler becomes a value: what the process knows after it, and what it has asked for. Around the handlers stands
 //! the same for every program: `tla/process.tla` has what a process may ask for, `tla/world.tla` the network, the logs,
-//! the timers and what may fail, by the rules of the search in `coordinator-core`, and the properties.
+//! the timers and what may fail, and the properties. The model is simpler than the search in `coordinator-core`;
+//! `docs/reference/lab.md` lists the differences.
 
 mod body;
 mod role;
@@ -32,6 +33,10 @@ impl Program {
         if let Some(info) = self.roles().iter().find(has_steps) {
             let message = "Sagas are not written in TLA+: only a protocol of coordinator, participants and acceptors is.";
             return Err(Diagnostic::error(info.span, message));
+        }
+        if let Some((span, _)) = self.design.last_resource {
+            let message = "The TLA+ export does not support a last resource: use `coordinator lab check` instead.";
+            return Err(Diagnostic::error(span, message));
         }
         let protocol = parser::parse(self.source()).protocol;
         let title = protocol.name.map(|name| name.span.start);
@@ -119,6 +124,7 @@ fn dispatch(roles: &[RoleText<'_>]) -> String {
         + &by_role("New(self)", &|role| role.new_process())
         + &by_role("On(self, s, input, from, data)", &on)
         + &by_role("Awaits(self, s, timer)", &|role| role.awaits())
+        + &by_role("Horizon(self, timer)", &|role| role.horizons())
         + &by_role("Outcome(self, state)", &|role| role.outcomes())
         + &by_role("NodeOK(self, s)", &|role| role.types())
 }

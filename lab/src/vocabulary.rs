@@ -2,7 +2,7 @@
 
 use crate::{
     Decision, Judge, Kind, Outcome, Phase, Purpose, Role, Vote,
-    syntax::{Operator, WorkKind},
+    syntax::{Operator, StepClause, WorkKind},
 };
 
 /// Words, each with what it means.
@@ -65,6 +65,12 @@ pub(crate) const STATEMENTS: [&str; 11] =
 pub(crate) const SECTIONS: [&str; 3] = ["messages", "records", "role"];
 pub(crate) const MEMBERS: [&str; 6] = ["states", "var", "timer", "on", "ignore", "fn"];
 
+/// Optional top-level declarations. Their words are not reserved: a variable may be called `steps`.
+pub(crate) const DESIGN_SECTIONS: [&str; 2] = ["steps", "last resource"];
+
+pub(crate) const STEP_CLAUSES: Table<StepClause> =
+    &[("independent", StepClause::Independent), ("read-only", StepClause::ReadOnly)];
+
 /// What begins a line outside of every block of statements. `var` is not among them: other languages begin a statement
 /// with it.
 pub(crate) const OUTSIDE: [&str; 8] =
@@ -106,6 +112,8 @@ pub(crate) const PURPOSES: Table<Purpose> = &[
     ("compensates", Purpose::Compensates),
     ("refuses", Purpose::Refuses),
     ("settles", Purpose::Settles),
+    ("reserves", Purpose::Reserves),
+    ("releases", Purpose::Releases),
 ];
 
 pub(crate) const ROLES: Table<Role> = &[
@@ -145,8 +153,12 @@ pub(crate) const WORKS: Table<WorkKind> = &[
 ];
 
 /// How a vote's work ends, and how a step's does.
-pub(crate) const VOTE_OUTCOMES: Table<Outcome> =
-    &[("yes", Outcome::Done), ("no", Outcome::Refused), ("read", Outcome::ReadOnly)];
+pub(crate) const VOTE_OUTCOMES: Table<Outcome> = &[
+    ("yes", Outcome::Done),
+    ("no", Outcome::Refused),
+    ("read", Outcome::ReadOnly),
+    ("failed", Outcome::Failed),
+];
 pub(crate) const STEP_OUTCOMES: Table<Outcome> =
     &[("done", Outcome::Done), ("refused", Outcome::Refused), ("failed", Outcome::Failed)];
 

@@ -287,7 +287,9 @@ impl<'a> protocol::Context<'a, Scripted> {
             lab::Purpose::Applies
             | lab::Purpose::Compensates
             | lab::Purpose::Refuses
-            | lab::Purpose::Settles => Purpose::Effect,
+            | lab::Purpose::Settles
+            | lab::Purpose::Reserves
+            | lab::Purpose::Releases => Purpose::Effect,
         };
         let name = program.record_text(&value, &|id| self.name(id)).into();
         Described { value, name, kind, line }
@@ -358,6 +360,8 @@ const fn note_of(note: lab::Note) -> Note {
         lab::Note::Compensated(step) => Note::Compensated { saga: 0, step },
         lab::Note::Settled(step) => Note::Settled { saga: 0, step },
         lab::Note::Refused(step) => Note::Refused { saga: 0, step },
+        lab::Note::Reserved(step) => Note::Marked { saga: 0, step },
+        lab::Note::Released(step) => Note::Unmarked { saga: 0, step },
         lab::Note::Parked => Note::Parked { saga: 0 },
         lab::Note::Ended(decision) => {
             Note::Ended { transaction: 0, decision: decision_of(decision) }

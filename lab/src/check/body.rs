@@ -69,6 +69,11 @@ impl<'b, 'e, 'r, 'a> Body<'b, 'e, 'r, 'a> {
         self.receivers(expression).unwrap_or(Expression::Everyone)
     }
 
+    /// Checks a value that must be a single process.
+    pub(super) fn process(mut self, expression: &syntax::Expression<'_>) -> Expression {
+        self.expect(expression, Kind::Process).unwrap_or(Expression::Everyone)
+    }
+
     pub(super) fn function(mut self, function: &Function<'_>) -> Block {
         for parameter in &function.parameters {
             self.declare(parameter.name, parameter.kind);

@@ -4,7 +4,7 @@ use alloc::{collections::BTreeMap, format, vec, vec::Vec};
 
 use super::Lints;
 use crate::{
-    Decision, Diagnostic, Fix, Judge, Phase, Purpose, Span, Standing, Vote,
+    Decision, Diagnostic, Fix, Judge, Phase, Purpose, Span, Standing, StateInfo, Vote,
     code::{Statement, StatementKind},
     path::Path,
 };
@@ -56,7 +56,15 @@ impl Lints<'_, '_> {
         span: Span,
     ) -> Option<Diagnostic> {
         let message = self.program.messages().get(usize::from(message))?;
+        // A last resource commits instead of preparing, so its decision record backs its YES.
+        let commits = |state: &StateInfo| state.standing == Standing::Decided(Decision::Commit);
+        let is_last_resource = self.program.design.last_resource.is_some()
+            && (written.contains_key(&Purpose::Decision)
+                || self.states_in(way.handler.states).all(|(_, state)| commits(state)));
         let (purpose, after_a_crash) = match (message.vote, message.phase) {
+            (Some(Vote::Yes), _) if is_last_resource => {
+                (Purpose::Decision, "this vote is forgotten")
+            }
             (Some(Vote::Yes), _) => (Purpose::Prepare, "this vote is forgotten"),
             (None, Phase::Decision) => (Purpose::Decision, "this decision is forgotten"),
             (None, Phase::Acknowledgement) => {

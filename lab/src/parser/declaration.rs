@@ -11,15 +11,14 @@ use crate::{
         RecordDeclaration, RoleDeclaration, StateDeclaration, TimerDeclaration, Variable, WorkKind,
     },
     vocabulary::{
-        DECISIONS, JUDGES, KINDS, MEMBERS, PHASES, PURPOSES, ROLES, SECTIONS, STATE_CLAUSES,
-        STATEMENTS, STEP_OUTCOMES, VOTE_OUTCOMES, VOTES, WORKS, meaning,
+        DECISIONS, DESIGN_SECTIONS, JUDGES, KINDS, MEMBERS, PHASES, PURPOSES, ROLES, SECTIONS,
+        STATE_CLAUSES, STATEMENTS, STEP_OUTCOMES, VOTE_OUTCOMES, VOTES, WORKS, meaning,
     },
 };
 
 impl<'a> Parser<'a> {
     pub(super) fn protocol(&mut self) -> Protocol<'a> {
-        let mut protocol =
-            Protocol { name: None, judge: None, messages: vec![], records: vec![], roles: vec![] };
+        let mut protocol = Protocol::default();
         self.version();
         while self.peek().kind != TokenKind::End {
             let begin = self.place;
@@ -80,6 +79,8 @@ impl<'a> Parser<'a> {
             }
             "messages" => self.declarations(|this| this.message(&mut protocol.messages))?,
             "records" => self.declarations(|this| this.record(&mut protocol.records))?,
+            "steps" => self.declarations(|this| this.steps(&mut protocol.steps))?,
+            "last" => self.last_resource(word.span, protocol)?,
             "role" => match self.role(word.span) {
                 Ok(role) => protocol.roles.push(role),
                 Err(skip) => {
@@ -96,7 +97,8 @@ impl<'a> Parser<'a> {
     fn stray(&mut self, word: Name<'a>, protocol: &mut Protocol<'a>) -> Parsed<()> {
         let Some(role) = protocol.roles.last_mut().filter(|_| MEMBERS.contains(&word.text)) else {
             self.whole = false;
-            return self.fail(Diagnostic::unknown("section", word, SECTIONS));
+            let known = SECTIONS.into_iter().chain(DESIGN_SECTIONS);
+            return self.fail(Diagnostic::unknown("section", word, known));
         };
         if !self.strayed {
             let message =
@@ -222,6 +224,12 @@ impl<'a> Parser<'a> {
                 let parameters = self.bracketed(Self::parameter)?;
                 let body = self.block()?;
                 role.functions.push(Function { name, parameters, body });
+            }
+            "steps" | "last" => {
+                let section = if word.text == "last" { "last resource" } else { "steps" };
+                let message =
+                    format!("`{section}` describes the whole protocol: move it out of the role.");
+                return self.fail(Diagnostic::error(word.span, message));
             }
             statement if STATEMENTS.contains(&statement) && statement != "let" => {
                 let message = format!(

@@ -98,7 +98,8 @@ impl Body {
                 return Err(Diagnostic::error(statement.span, message));
             }
             StatementKind::Arm { timer, again } => {
-                format!("Arm({state}, {}, {})", quoted(timer.text), u8::from(*again))
+                let attempt = if *again { format!("{state}.fired + 1") } else { "0".into() };
+                format!("Arm({state}, {}, {attempt})", quoted(timer.text))
             }
             StatementKind::Disarm(timer) => format!("Disarm({state}, {})", quoted(timer.text)),
             StatementKind::Goto(to) => format!("Goto({state}, {})", quoted(to.text)),

@@ -1,6 +1,6 @@
 -----------------------------------------------------------------------------
 \* What a process may ask for, to be carried out in this order. `s` is all that it knows: its state and its
-\* variables, which timers are armed (each with 1 if it has fired before, else 0), whether it prepares.
+\* variables, which timers are armed (each with its `attempt`), whether it prepares.
 
 Goto(s, state) == [s EXCEPT !.state = state]
 

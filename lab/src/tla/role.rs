@@ -18,8 +18,11 @@ use crate::{
         EventKind, Expression, ExpressionKind, Function, Handler, Operator, RoleDeclaration,
         Statement, StatementKind,
     },
-    vocabulary::{STEP_OUTCOMES, VOTE_OUTCOMES, WORKS, word},
+    vocabulary::{VOTE_OUTCOMES, WORKS, word},
 };
+
+/// Runs with more processes than this use the horizon that is safe for any size.
+const MAX_LISTED_SIZE: u8 = 10;
 
 /// A role of a program, as it is declared and as it was checked.
 #[derive(Clone, Copy)]
@@ -89,8 +92,7 @@ impl<'p> RoleText<'p> {
             EventKind::Start => "start".into(),
             EventKind::Timeout(timer) => format!("timeout {}", timer.text),
             EventKind::Finished(work, outcome) => {
-                let vote = word(VOTE_OUTCOMES, &outcome);
-                let outcome = if vote.is_empty() { word(STEP_OUTCOMES, &outcome) } else { vote };
+                let outcome = word(VOTE_OUTCOMES, &outcome);
                 format!("{} {outcome}", word(WORKS, &work))
             }
             EventKind::Message(name) => name.text.to_string(),
@@ -168,6 +170,25 @@ impl<'p> RoleText<'p> {
             format!("IF timer = {} THEN {awaited}\nELSE ", quoted(timer.name.text))
         });
         timers.collect::<String>() + "{}"
+    }
+
+    /// Returns the value of `attempt` at which each timer stops counting.
+    pub(super) fn horizons(self) -> String {
+        let timers = (0..).zip(self.program.timers()).filter(|(_, it)| it.role == self.info.role);
+        let cases = timers.filter_map(|(timer, info)| {
+            let greatest = self.program.attempt_horizon(timer, u8::MAX);
+            // The number of processes is a constant of the module, and `count(…)` makes a horizon depend on it.
+            let sizes =
+                (1..=MAX_LISTED_SIZE).map(|size| (size, self.program.attempt_horizon(timer, size)));
+            let smaller =
+                sizes.take_while(|(_, horizon)| *horizon < greatest).map(|(size, horizon)| {
+                    format!("IF Cardinality(Processes) = {size} THEN {horizon}\n    ELSE ")
+                });
+            let (name, smaller) = (quoted(&info.name), smaller.collect::<Vec<_>>().concat());
+            (greatest > 1)
+                .then(|| format!("IF timer = {name} THEN\n    ({smaller}{greatest})\nELSE "))
+        });
+        cases.collect::<String>() + "1"
     }
 
     /// The outcome that a process knows in a state.

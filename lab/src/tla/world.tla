@@ -21,7 +21,12 @@ Becomes(p, s, history) ==
     /\ node' = [node EXCEPT ![p] = s]
     /\ seen' = [history EXCEPT !.decisions = @ \cup Decided(p, s, history.votes)]
 
-Answer(p, s, input, from, data) == [On(p, s, input, from, data) EXCEPT !.fired = 0]
+\* The handlers treat all attempts from a timer's horizon on alike, so counting stops there.
+Capped(p, armed) ==
+    IF armed[2] > Horizon(p, armed[1]) THEN <<armed[1], Horizon(p, armed[1])>> ELSE armed
+
+Answer(p, s, input, from, data) ==
+    [On(p, s, input, from, data) EXCEPT !.fired = 0, !.timers = {Capped(p, armed) : armed \in @}]
 
 Init ==
     /\ node = [p \in Processes |-> Answer(p, New(p), "start", p, <<>>)]

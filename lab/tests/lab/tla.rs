@@ -49,7 +49,7 @@ fn what_tla_cannot_say_is_refused_with_its_place() {
     for (text, expected) in [
         (
             template("tcc").to_owned(),
-            "20:1: Sagas are not written in TLA+: only a protocol of coordinator, participants and acceptors is.",
+            "22:1: Sagas are not written in TLA+: only a protocol of coordinator, participants and acceptors is.",
         ),
         (
             with("let é = 1\n"),
