@@ -1,6 +1,8 @@
 //! The language as its users see it: texts in, programs, complaints and runs out.
 
+mod design;
 mod errors;
+mod horizon;
 mod lints;
 mod manual;
 mod properties;

@@ -2,7 +2,7 @@
 
 use coordinator_lab::{Program, TEMPLATES, completions, format};
 
-use crate::{changed, program, told};
+use crate::{changed, program, template, told};
 
 const MANUAL: &str = include_str!("../../../docs/reference/lab.md");
 
@@ -32,6 +32,19 @@ fn its_programs_run() {
                  fires in `READY`."
             ]
         );
+    }
+}
+
+#[test]
+fn its_saga_and_declarations_compile_without_warnings() {
+    for (info, before) in [
+        ("lab saga", ""),
+        ("lab steps", template("saga-orchestrated")),
+        ("lab last resource", template("2pc")),
+    ] {
+        let source = [before, blocks(info)[0]].concat();
+        assert_eq!(program(&source).warnings(), [], "{info}");
+        assert_eq!(format(&source), Ok(source));
     }
 }
 
