@@ -3,8 +3,9 @@
 //!
 //! [`explore`] takes a [`Query`]: a scenario, a fault budget, a timing assumption and a [`Goal`]. What it finds is an
 //! ordinary [`Scenario`](crate::scenario::Scenario) with a shortest run to the goal. The search engine is
-//! [`coordinator_checker`]; this module is its client.
+//! [`coordinator_checker`]; this module is its client. [`Check`] adds a result for each property.
 
+mod check;
 mod exploration;
 pub mod fault_matrix;
 mod goal;
@@ -12,22 +13,29 @@ mod queries;
 mod query;
 #[cfg(feature = "reference-model")]
 pub mod reference_model;
+mod refinement;
 mod replay;
 mod schedules;
 mod search_settings;
 mod shrink;
 mod smaller_case;
+mod sweep;
 mod votes;
+mod witness;
 pub mod writes;
 
-pub use exploration::{Exploration, QueryLimit, QueryResult, Witness, explore};
+pub use check::Check;
+pub(crate) use check::Finding;
+pub use exploration::{Exploration, QueryLimit, QueryResult, explore};
 pub use goal::{Condition, Goal, Target};
 pub use queries::Queries;
 pub use query::{Grain, Query, QueryError, Timing};
+pub(crate) use schedules::MAX_SPLIT_MACHINES;
 pub use schedules::{Envelope, ScheduleStep};
 pub use search_settings::{SearchSettings, SettingsError, WrongSetting};
 pub use shrink::{Symptom, shrink};
 pub use smaller_case::{Change, SmallerCase};
 pub use votes::every_vote;
+pub use witness::Witness;
 
 pub use crate::fault::Budget;

@@ -7,6 +7,7 @@
 
 mod config;
 mod cost;
+mod declarations;
 mod erased;
 mod family;
 mod info;
@@ -24,6 +25,7 @@ use core::{fmt::Debug, hash::Hash};
 pub use config::{Configuration, Configured, Initiator, OptionValue};
 pub(crate) use config::{choices, mistakes, options};
 pub use cost::{Case, Convention, Costs, Described, Formula};
+pub(crate) use declarations::AttemptHorizons;
 pub use erased::{AnyMessage, AnyNode, AnyRecord, Code, Erased};
 pub use family::{Ended, FamilyInfo, PropertyInfo, ProtocolFamily};
 pub(crate) use info::states;

@@ -1,12 +1,16 @@
 //! Runs and searches as plain data, for every front end: the command line prints it as JSON, a script in a page
 //! gets it as objects, and the page's worker sends it to the page. Field names are public, and so append-only.
 
+mod bounds;
+mod check;
 mod comparison;
 mod search;
 mod writes;
 
 use alloc::{format, string::String, vec::Vec};
 
+pub use bounds::BoundReport;
+pub use check::{CheckReport, PropertyReport, PropertyResult};
 pub use comparison::Comparison;
 pub use search::{
     CellReport, EVERY_VOTE, SearchReport, SearchResult, ShrinkReport, goal_in_words, grouped,

@@ -9,6 +9,7 @@ mod blocked;
 mod interventions;
 mod local_work;
 mod other_rules;
+mod outlook;
 mod random;
 mod repairs;
 mod scheduler;
@@ -71,6 +72,8 @@ struct Simulation<'a> {
     last_of: Vec<Option<u32>>,
     /// The time of the last intervention, or change of a process's state.
     changed_at: Tick,
+    /// The value of `changed_at` when the run was last prolonged, and until when.
+    prolonged: Option<(Tick, Tick)>,
     /// Who has said READ, and so has no part in the outcome any more.
     left: ProcessSet,
 }
@@ -87,6 +90,7 @@ impl<'a> Simulation<'a> {
             last_of: vec![None; setup.processes.len()],
             actions: vec![],
             changed_at: Tick(0),
+            prolonged: None,
             left: ProcessSet::EMPTY,
             scenario,
             setup,
@@ -96,6 +100,12 @@ impl<'a> Simulation<'a> {
 
     fn run(mut self) -> Trace {
         self.trace.end = self.play();
+        self.trace.outlook = match self.trace.end {
+            End::Quiet => Some(Vec::new()),
+            // While a process is down, no ruling depends on the outlook.
+            _ if self.world.nodes().iter().any(|node| node.running.is_none()) => None,
+            End::Patience | End::StepLimit => self.outlook(),
+        };
         if self.is_lost.is_some() {
             self.trace.scenario = self.interventions.added_to(self.scenario);
         }
@@ -123,7 +133,8 @@ impl<'a> Simulation<'a> {
                 Some(at)
                     if at > self.deadline()
                         && !self.interventions.await_a_step()
-                        && self.clockwork.only_retries() =>
+                        && self.clockwork.only_retries()
+                        && !self.is_prolonged(at) =>
                 {
                     break End::Patience;
                 }
@@ -136,6 +147,32 @@ impl<'a> Simulation<'a> {
     fn deadline(&self) -> Tick {
         let last = self.interventions.last_tick().max(self.changed_at);
         Tick(last.0.saturating_add(self.scenario.environment.patience_ticks))
+    }
+
+    fn outlook(&self) -> Option<Vec<Event>> {
+        outlook::outlook(&self.setup, &self.world, &self.clockwork.work)
+    }
+
+    /// Returns whether the run continues to this tick although its patience is used up. A Lab source can act differently on
+    /// a later attempt; if that might change a process, every timer gets the time to pass its horizon.
+    fn is_prolonged(&mut self, at: Tick) -> bool {
+        if let Some((since, until)) = self.prolonged
+            && since == self.changed_at
+        {
+            return at <= until;
+        }
+        let is_repeat =
+            |it: &Event| matches!(it, Event::Sent { .. } | Event::Noted { note: Note::Keeps, .. });
+        if self.setup.program.is_none() || self.outlook().is_some_and(|it| it.iter().all(is_repeat))
+        {
+            return false;
+        }
+        let attempts = u32::from(self.setup.attempt_horizons().greatest()) + 1;
+        let until = at.0.saturating_add(self.clockwork.longest_wait().saturating_mul(attempts));
+        self.prolonged = Some((self.changed_at, Tick(until)));
+        let steps = self.trace.len();
+        self.trace.prolonged_at.get_or_insert(steps);
+        true
     }
 
     /// Lets the next entry of the agenda happen.
@@ -183,6 +220,8 @@ impl<'a> Simulation<'a> {
         let first = self.trace.events.len();
         let messages = self.trace.messages.len();
         self.trace.open_step(self.clockwork.now, intervention);
+        self.trace.steps[step as usize].is_idle_timeout =
+            matches!(action, Action::Fire(..)) && self.world.is_idle();
         let carried_out = match action {
             Action::Advance(process) => {
                 Some(self.world.node(*process).next_effect().and_then(Effect::line))

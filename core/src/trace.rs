@@ -46,6 +46,10 @@ pub struct Trace {
     pub end: End,
     /// Interventions that did not take effect, by their place in the scenario.
     pub refused: Vec<Refused>,
+    /// A superset of the events that could follow the last step without a fault or a repair; `None` if it is not known.
+    pub(crate) outlook: Option<Vec<Event>>,
+    /// The number of steps after which the run was first prolonged beyond its patience.
+    pub(crate) prolonged_at: Option<u32>,
     initial: Snapshot,
     keyframes: Vec<Snapshot>,
 }
@@ -63,6 +67,8 @@ pub struct Step {
     /// The line of the program whose statement is carried out, or is the first to be carried out for the input that
     /// is taken in; absent for a protocol of the registry.
     pub line: Option<u32>,
+    /// Whether a timer fired while no message, work or effect was pending.
+    pub(crate) is_idle_timeout: bool,
     first_event: u32,
 }
 
@@ -153,6 +159,8 @@ impl Trace {
             blocked_until: 0,
             end: End::Quiet,
             refused: Vec::new(),
+            outlook: None,
+            prolonged_at: None,
             keyframes: Vec::new(),
             initial,
         }
@@ -256,7 +264,8 @@ impl Trace {
     /// A check value of everything that happened: equal scenarios give equal values everywhere.
     pub fn digest(&self) -> u32 {
         let mut hasher = Fnv::default();
-        for (step, info) in (0..).zip(&self.steps) {
+        // Published links carry the check value of the steps within the patience.
+        for (step, info) in (0..self.prolonged_at.unwrap_or(u32::MAX)).zip(&self.steps) {
             hasher.number(info.at.0);
             self.events_of(step).iter().for_each(|event| hasher.event(event));
         }
@@ -284,6 +293,7 @@ impl Trace {
             intervention,
             causes: Vec::new(),
             line: None,
+            is_idle_timeout: false,
             first_event: bounded(self.events.len()),
         });
     }

@@ -69,6 +69,13 @@ impl<P: Machine> World<P> {
         &self.network
     }
 
+    /// Returns whether no message is in flight and no process has work or effects pending.
+    pub(crate) fn is_idle(&self) -> bool {
+        let mut running = self.nodes.iter().filter_map(|node| node.running.as_ref());
+        self.network.flights().is_empty()
+            && running.all(|it| it.work.is_empty() && it.queue.is_empty())
+    }
+
     /// What an observer would see, had nothing happened before.
     pub fn snapshot(&self) -> Snapshot {
         Snapshot::new(self.nodes.iter().map(|node| node.status.clone()))

@@ -1,12 +1,17 @@
-//! Which properties a run kept, and who is blocked: every ruling with a typed reason, from which its sentence
-//! is made. The properties are those of the protocol's family: a file below for each.
+//! The verdict on a run: a ruling with a typed reason for each property, and the processes that are blocked.
+//!
+//! Each property is defined once, as a rule in the file of its family. A [`Monitor`] applies the rules, both to the events
+//! of a run and to the states of a search.
 
 mod atomic_commit;
 mod blocking;
 mod decisions;
+mod disturbance;
 mod faults;
 mod monitor;
 mod program;
+mod rule;
+mod run;
 mod saga;
 mod termination;
 mod transactions;
@@ -18,6 +23,7 @@ pub use blocking::{Blocking, Bound};
 pub use faults::Unrepaired;
 pub use monitor::Monitor;
 pub use program::ProgramReason;
+pub(crate) use rule::{PropertyKind, PropertySet};
 pub use saga::{HalfDone, Place, SagaReason, StepCounts};
 pub use termination::{Termination, Unfinished};
 pub use transactions::{Conflict, TransactionReason};
@@ -25,10 +31,7 @@ pub use transactions::{Conflict, TransactionReason};
 use serde::Serialize;
 
 use crate::{
-    event::Event,
-    protocol::{
-        Decision, OutcomeStatus, ProcessId, ProcessSet, PropertyInfo, ProtocolFamily, Setup,
-    },
+    protocol::{Decision, OutcomeStatus, ProcessId, ProcessSet, ProtocolFamily},
     snapshot::Snapshot,
     trace::Trace,
 };
@@ -98,30 +101,18 @@ impl Reason {
     pub const fn termination(&self) -> Option<Termination> {
         match self {
             Self::AtomicCommit(
-                AtomicCommitReason::Termination(reason) | AtomicCommitReason::Forgetting(reason),
+                AtomicCommitReason::Termination(reason)
+                | AtomicCommitReason::Forgetting(reason)
+                | AtomicCommitReason::Release(reason),
             )
             | Self::Transactions(TransactionReason::Termination(reason))
-            | Self::Saga(SagaReason::Termination(reason)) => Some(*reason),
+            | Self::Saga(SagaReason::Termination(reason) | SagaReason::Release(reason)) => {
+                Some(*reason)
+            }
             Self::AtomicCommit(_) | Self::Transactions(_) | Self::Saga(_) | Self::Program(_) => {
                 None
             }
         }
-    }
-}
-
-impl Property {
-    /// The rulings on all properties of the run's family, with a reason for each in their order.
-    fn all<const N: usize>(trace: &Trace, reasons: [Reason; N]) -> Vec<Self> {
-        let properties = trace.scenario.info().family.info().properties;
-        debug_assert_eq!(properties.len(), N, "a reason for each property of the family");
-        let ruled = |(info, reason): (&PropertyInfo, Reason)| Self {
-            id: info.id,
-            name: info.name,
-            ruling: reason.ruling(),
-            why: reason.sentence(trace),
-            reason,
-        };
-        properties.iter().zip(reasons).map(ruled).collect()
     }
 }
 
@@ -168,13 +159,7 @@ pub fn has_part(trace: &Trace, snapshot: &Snapshot, id: ProcessId) -> bool {
 impl Verdict {
     /// Judges the first `cursor` steps of a run.
     pub fn at(trace: &Trace, cursor: u32) -> Self {
-        let cursor = cursor.min(trace.len());
-        let verdict = match trace.scenario.info().family {
-            ProtocolFamily::AtomicCommit => atomic_commit::verdict(trace, cursor),
-            ProtocolFamily::Transactions => transactions::verdict(trace, cursor),
-            ProtocolFamily::Saga => saga::verdict(trace, cursor),
-        };
-        program::judged(verdict, trace, cursor)
+        run::verdict(trace, cursor.min(trace.len()))
     }
 
     /// The first property that is violated.
@@ -186,21 +171,6 @@ impl Verdict {
     pub fn property(&self, id: &str) -> Option<&Property> {
         self.properties.iter().find(|property| property.id == id)
     }
-}
-
-/// Folds the events of the first `cursor` steps into observations.
-fn observe<O>(
-    trace: &Trace,
-    cursor: u32,
-    mut observations: O,
-    take_in: impl Fn(&mut O, &Setup, &Event, u32),
-) -> O {
-    for step in 0..cursor {
-        for event in trace.events_of(step) {
-            take_in(&mut observations, &trace.setup, event, step);
-        }
-    }
-    observations
 }
 
 /// A set as the subject of a clause, with its verb.

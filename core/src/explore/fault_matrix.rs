@@ -86,13 +86,15 @@ impl FaultClass {
         }
     }
 
-    /// What is asked to tell whether a protocol reaches a goal, the smallest budget first.
+    /// What is asked to tell whether a protocol reaches a goal, the smallest budget first. The matrix reports
+    /// blocking separately, so [`Goal::Violated`] stands for [`Goal::Safety`].
     ///
     /// # Panics
     /// Never: a test asks for every row.
     pub fn queries(self, row: &Row, goal: Goal, limits: Limits) -> Vec<Query> {
         let (protocol, variant) =
             ProtocolId::variant(row.variant).expect("the table names variants of the registry");
+        let goal = if goal == Goal::Violated { Goal::Safety } else { goal };
         let extent = row.extent;
         let participants = extent.participants(row.participants, self, &goal);
         let options = protocol.info().options_of(variant);
@@ -255,7 +257,7 @@ impl CellSearch {
     /// # Errors
     /// If the variant has too many processes for a search.
     pub fn new(row: &Row, class: FaultClass, limits: Limits) -> Result<Self, QueryError> {
-        let mut queries = class.queries(row, Goal::Violated, limits);
+        let mut queries = class.queries(row, Goal::Safety, limits);
         let about_blocking = class.queries(row, Goal::Blocked, limits);
         let cell = Cell { asked_who_blocks: !about_blocking.is_empty(), ..Cell::default() };
         queries.extend(about_blocking);
@@ -285,6 +287,7 @@ impl CellSearch {
                 let place = match goal {
                     Goal::Blocked => &mut self.cell.blocked_run,
                     Goal::Violated
+                    | Goal::Safety
                     | Goal::Undecided
                     | Goal::Decided(_)
                     | Goal::Reached(_)

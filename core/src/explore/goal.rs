@@ -1,11 +1,12 @@
 //! What a search looks for.
 
-use alloc::{borrow::Cow, boxed::Box, format, string::String};
+use alloc::{borrow::Cow, boxed::Box, format, string::String, vec::Vec};
 use core::fmt;
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::{
+    analysis::verdict::{Monitor, PropertySet},
     goal::{Expression, StateView},
     protocol::{
         Decision, OutcomeStatus, ProcessId, ProcessSet, ProtocolFamily, ProtocolInfo, Setup, Status,
@@ -20,18 +21,17 @@ use crate::{
     feature = "typescript",
     derive(tsify::Tsify),
     tsify(
-        type = "\"violated\" | \"blocked\" | \"undecided\" | \"commit\" | \"abort\" | \"all-know\" | \"none-knows\" | \"one-knows\" | \"diverged\" | \"locks-orphaned\" | `state:${string}` | (string & {})"
+        type = "\"violated\" | \"safety\" | \"blocked\" | \"undecided\" | \"commit\" | \"abort\" | \"all-know\" | \"none-knows\" | \"one-knows\" | \"diverged\" | \"locks-orphaned\" | `state:${string}` | (string & {})"
     )
 )]
 pub enum Goal {
-    /// A violated property.
+    /// A violation of any property, including termination.
     #[default]
     Violated,
     /// A process that is up and in doubt, and that nothing can free but a repair; of sagas, one that can
     /// end no more although nothing is left to be repaired.
     Blocked,
-    /// A process that never decides although every failure is repaired: a violation of AC5, which no single state
-    /// shows, so that [`Self::Violated`] leaves it out.
+    /// A process that never decides although every failure is repaired: a violation of AC5.
     Undecided,
     /// A decision.
     Decided(Decision),
@@ -39,6 +39,8 @@ pub enum Goal {
     Reached(Condition),
     /// The [`Expression`] of this text holds after some step, though it may pass.
     Expression(Box<str>),
+    /// A violation that a finite run shows. Unlike [`Self::Violated`], this leaves out runs that never finish.
+    Safety,
 }
 
 /// A [`Goal`] as a search judges it: an expression is parsed for the processes and states of the run.
@@ -56,6 +58,10 @@ pub enum Target {
     Reached(Condition),
     /// [`Goal::Expression`].
     Expression(Expression),
+    /// [`Goal::Safety`].
+    Safety,
+    /// A violation of one of the properties with these ids, as the goal `violated(SER)` asks for.
+    Properties(Vec<&'static str>),
 }
 
 /// What may be so after a step of a run, of those who are up then.
@@ -89,7 +95,7 @@ const STATE: &str = "state:";
 
 impl Goal {
     /// Every goal with a name of its own, but those about a state.
-    pub const ALL: [Self; 10] = [
+    pub const ALL: [Self; 11] = [
         Self::Violated,
         Self::Blocked,
         Self::Undecided,
@@ -100,13 +106,17 @@ impl Goal {
         Self::Reached(Condition::OneKnows),
         Self::Reached(Condition::Split),
         Self::Reached(Condition::LockedOut),
+        Self::Safety,
     ];
 
     /// What can be looked for in a protocol's runs. Of sagas nothing about who knows the outcome, since a
     /// service need not; nor of a store, whose transactions have an outcome each.
     pub fn of(info: &ProtocolInfo) -> impl Iterator<Item = Self> + use<'_> {
         let family = info.family;
-        let every = Self::ALL.into_iter().filter(move |it| match it {
+        // Menus list `safety` next to `violated`.
+        let mut all = Self::ALL;
+        all[1..].rotate_right(1);
+        let every = all.into_iter().filter(move |it| match it {
             Self::Reached(Condition::LockedOut) => family != ProtocolFamily::Saga,
             Self::Undecided | Self::Reached(_) => family == ProtocolFamily::AtomicCommit,
             _ => true,
@@ -136,6 +146,7 @@ impl Goal {
     const fn word(&self) -> &'static str {
         match self {
             Self::Violated => "violated",
+            Self::Safety => "safety",
             Self::Blocked => "blocked",
             Self::Undecided => "undecided",
             Self::Decided(decision) => decision.name(),
@@ -153,6 +164,7 @@ impl Goal {
     pub fn name(&self) -> String {
         let words = match self {
             Self::Violated => "a violated property",
+            Self::Safety => "a violated safety property",
             Self::Blocked => "a blocked process",
             Self::Undecided => "a process undecided forever, all failures repaired",
             Self::Decided(Decision::Commit) => "a decision to commit",
@@ -200,14 +212,46 @@ impl Target {
         match self {
             Self::Blocked | Self::Undecided => true,
             Self::Expression(expression) => expression.is_about_blocking(),
-            Self::Violated | Self::Decided(_) | Self::Reached(_) => false,
+            Self::Violated
+            | Self::Safety
+            | Self::Properties(_)
+            | Self::Decided(_)
+            | Self::Reached(_) => false,
         }
+    }
+
+    /// Returns whether the target is the violation of some or all properties, so that the result is a verdict.
+    pub const fn is_about_properties(&self) -> bool {
+        matches!(self, Self::Violated | Self::Safety | Self::Properties(_))
+    }
+
+    /// Returns whether a violation of this property counts.
+    pub(super) fn covers(&self, id: &str) -> bool {
+        match self {
+            Self::Properties(ids) => ids.contains(&id),
+            Self::Undecided => id == "AC5",
+            _ => true,
+        }
+    }
+
+    /// Returns the properties of a monitor that the target [covers](Self::covers).
+    pub(super) fn covered(&self, monitor: &Monitor) -> PropertySet {
+        let properties = monitor.properties();
+        properties
+            .iter()
+            .rev()
+            .fold(0, |set, (it, _)| set << 1 | PropertySet::from(self.covers(it.id)))
+    }
+
+    /// Returns whether an obligation that is never fulfilled counts.
+    pub(super) const fn is_about_liveness(&self) -> bool {
+        matches!(self, Self::Violated | Self::Properties(_) | Self::Undecided)
     }
 
     /// Whether a state shows it.
     pub(super) fn is_reached(&self, state: &impl StateView) -> bool {
         match self {
-            Self::Violated => state.is_violated(),
+            Self::Violated | Self::Safety | Self::Properties(_) => state.is_violated(),
             Self::Blocked => !state.blocked().is_empty(),
             // Only what can follow a state tells.
             Self::Undecided => false,

@@ -27,15 +27,7 @@ impl Queries {
     pub fn new(queries: &[Query]) -> Result<Self, QueryError> {
         let begin = |query: &Query| Ok((query.clone(), explore(query)?));
         let waiting = queries.iter().rev().map(begin).collect::<Result<_, _>>()?;
-        let progress = Progress {
-            outcome: SearchOutcome::Holds,
-            states: 0,
-            transitions: 0,
-            depth: 0,
-            complete_depth: 0,
-            frontier: 0,
-            bytes: 0,
-        };
+        let progress = NO_PROGRESS;
         let answer = QueryResult::None;
         Ok(Self { waiting, found_by: None, answer, progress, reached: Reached::new() })
     }
@@ -74,8 +66,19 @@ impl Exploration for Queries {
     }
 }
 
+/// The figures before the first of several searches.
+pub(super) const NO_PROGRESS: Progress = Progress {
+    outcome: SearchOutcome::Holds,
+    states: 0,
+    transitions: 0,
+    depth: 0,
+    complete_depth: 0,
+    frontier: 0,
+    bytes: 0,
+};
+
 /// The figures of finished searches and of the one after them.
-fn together(before: &Progress, after: Progress) -> Progress {
+pub(super) fn together(before: &Progress, after: Progress) -> Progress {
     let stopped = matches!(before.outcome, SearchOutcome::Stopped(_));
     let complete = if stopped { before } else { &after };
     Progress {

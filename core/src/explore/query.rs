@@ -10,7 +10,7 @@ use super::{Condition, Goal, Target};
 use crate::{
     checker::Limits,
     fault::Budget,
-    goal::{Expression, NotSearchable, ParseError},
+    goal::{Atom, Expression, NotSearchable, ParseError},
     protocol::{ProtocolFamily, ProtocolInfo},
     scenario::Scenario,
 };
@@ -42,6 +42,7 @@ pub struct Query {
 pub enum Timing {
     /// Only if what they wait for is really missing: its sender is down or cut off, or a message
     /// between the two was lost, and nothing from the sender is in flight; or nothing else can happen.
+    /// In a Lab source, a timer that was armed while nothing else could happen may also fire at any later time.
     #[default]
     Synchronous,
     /// Whenever they are armed: a slow process cannot be told from a crashed one.
@@ -113,6 +114,14 @@ pub enum QueryError {
     /// The goal is an expression that names processes.
     #[error("symmetry reduction cannot be combined with a goal that names processes")]
     SymmetryWithNames,
+    /// There are more combinations of votes than this.
+    #[error(
+        "there are more than {0} combinations of votes: use fewer participants, or choose the votes"
+    )]
+    Votes(usize),
+    /// Partial cuts are asked for among more machines than this.
+    #[error("partial cuts can be searched among at most {0} machines: use fewer participants")]
+    PartialCuts(usize),
 }
 
 /// The names of goals, as the rest of a sentence.
@@ -180,31 +189,35 @@ impl Query {
         }
         Ok(match &self.goal {
             Goal::Violated => Target::Violated,
+            Goal::Safety => Target::Safety,
             Goal::Blocked => Target::Blocked,
             Goal::Undecided => Target::Undecided,
             Goal::Decided(decision) => Target::Decided(*decision),
             Goal::Reached(condition) => Target::Reached(condition.clone()),
             Goal::Expression(text) => match Condition::of_state(text, info) {
                 Some(condition) => Target::Reached(condition),
-                None => Target::Expression(self.expression(text)?),
+                None => self.expression(text)?,
             },
         })
     }
 
-    fn expression(&self, text: &str) -> core::result::Result<Expression, QueryError> {
+    fn expression(&self, text: &str) -> core::result::Result<Target, QueryError> {
         // What is far too long is shown by its beginning.
         let no_goal = |why| QueryError::NoGoal { text: text.chars().take(80).collect(), why };
         let expression = Expression::parse(text, &self.scenario).map_err(no_goal)?;
+        if let Expression::Atom(Atom::Violated(id)) = expression {
+            return Ok(id.map_or(Target::Violated, |id| Target::Properties([id].into())));
+        }
         expression.searchable().map_err(QueryError::NotSearchable)?;
         let is_saga = self.scenario.info().family == ProtocolFamily::Saga;
         if is_saga && expression.is_about_blocking() {
             return Err(QueryError::NoneBlocked);
         }
-        Ok(expression)
+        Ok(Target::Expression(expression))
     }
 
-    /// What a search for a violated property leaves out, since no single state shows it: whether a run never ends
-    /// although every failure is repaired. Absent if that is not asked for, or cannot be told with this budget.
+    /// Returns a query about termination alone, which [`Goal::Violated`] includes. Returns `None` for any other goal, or if
+    /// the budget does not allow that query.
     pub fn of_termination(&self) -> Option<Self> {
         let goal = match self.scenario.info().family {
             ProtocolFamily::AtomicCommit => Goal::Undecided,
@@ -217,12 +230,13 @@ impl Query {
     /// The same query of runs without faults: what it answers needs none. Absent if it allows none
     /// anyway, or if faults are what it is about.
     pub fn without_faults(&self) -> Option<Self> {
-        let Budget { timeouts, total_failure, .. } = self.budget;
-        let budget = Budget { timeouts, total_failure, ..Budget::default() };
+        let budget = self.budget.without_faults();
         let asks = match &self.goal {
-            Goal::Violated | Goal::Blocked | Goal::Undecided => false,
+            Goal::Violated | Goal::Safety | Goal::Blocked | Goal::Undecided => false,
             Goal::Decided(_) | Goal::Reached(_) => true,
-            Goal::Expression(_) => self.target().is_ok_and(|target| !target.is_about_blocking()),
+            Goal::Expression(_) => self
+                .target()
+                .is_ok_and(|target| !target.is_about_blocking() && !target.is_about_properties()),
         };
         (asks && budget != self.budget).then(|| Self { budget, ..self.clone() })
     }
@@ -231,7 +245,8 @@ impl Query {
     /// between them, and the goal does not ask about the states in between.
     pub(super) fn is_fused(&self, left: &Budget) -> bool {
         let passes = matches!(self.goal, Goal::Reached(_) | Goal::Expression(_));
-        self.grain == Grain::Step || (!left.halts() && !passes)
+        let writes_may_fail = left.failed_writes > 0 || left.uncertain_writes > 0;
+        (self.grain == Grain::Step && !writes_may_fail) || (!left.halts() && !passes)
     }
 }
 
@@ -239,10 +254,12 @@ impl Query {
 impl Display for Query {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         write!(f, "with N = {}", self.scenario.votes.len())?;
+        f.write_str(if self.budget.all_votes { ", every combination of votes" } else { "" })?;
         if self.budget.has_faults() {
             write!(f, ", {}", self.budget)?;
         }
         f.write_str(if self.budget.total_failure { ", total failure allowed" } else { "" })?;
+        f.write_str(if self.budget.partial_cuts { ", partial cuts allowed" } else { "" })?;
         if let Some(timeouts) = self.budget.timeouts {
             write!(f, ", at most {timeouts} timeouts")?;
         }

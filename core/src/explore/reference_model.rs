@@ -9,6 +9,9 @@
 //! - [`Target`] and [`Monitor`], which judge a state (held against the verdicts on whole runs);
 //! - the way from steps to a [`Scenario`], which is played to see whether it shows what was found.
 //!
+//! It searches one combination of votes for safety, with partitions in two. It has none of the additional schedules that the
+//! search gives a Lab source: overdue timers, pauses within a handler, and counted copies of a message.
+//!
 //! Only with the feature `reference-model`, which neither the page nor the command line asks for by itself.
 
 mod state;
@@ -19,7 +22,7 @@ pub use state::State;
 use state::{Seen, forget_attempts, in_order};
 
 use super::{
-    Envelope, Goal, Grain, ScheduleStep, Target, Timing,
+    Envelope, Grain, ScheduleStep, Target, Timing,
     query::{Query, QueryError},
     replay,
 };
@@ -28,7 +31,9 @@ use crate::{
     event::{Event, MessageId},
     fault::{FAULTS, Fault, FaultKind},
     num::bounded,
-    protocol::{Machine, ProcessId, ProcessSet, Protocol, Setup},
+    protocol::{
+        AttemptHorizons, Effect, Machine, ProcessId, ProcessSet, Protocol, Setup, WorkOutcome,
+    },
     scenario::{Invalid, Scenario, WorkOutcomes},
     world::{Action, World},
 };
@@ -40,6 +45,7 @@ pub struct ReferenceModel<P: Protocol> {
     query: Query,
     target: Target,
     outcomes: WorkOutcomes,
+    horizons: AttemptHorizons,
     protocol: core::marker::PhantomData<P>,
 }
 
@@ -56,6 +62,7 @@ impl<P: Protocol> ReferenceModel<P> {
         Ok(Self {
             target: query.target()?,
             outcomes: query.scenario.work_outcomes(&setup),
+            horizons: setup.attempt_horizons(),
             query: query.clone(),
             setup,
             protocol: core::marker::PhantomData,
@@ -80,7 +87,7 @@ impl<P: Protocol> ReferenceModel<P> {
             monitor.see(&self.setup, event);
         }
         let mut nodes = world.nodes().to_vec();
-        nodes.iter_mut().for_each(forget_attempts);
+        nodes.iter_mut().for_each(|node| forget_attempts(node, &self.horizons));
         self.settled(State::new(nodes, monitor, self.query.budget))
     }
 
@@ -91,7 +98,7 @@ impl<P: Protocol> ReferenceModel<P> {
 
     /// Whether a state shows the query's goal if these are blocked in it.
     pub fn reaches_goal_with(&self, state: &State<P>, blocked: ProcessSet) -> bool {
-        self.target.is_reached(&Seen { setup: &self.setup, state, blocked })
+        self.target.is_reached(&Seen { target: &self.target, setup: &self.setup, state, blocked })
     }
 
     /// The scenario that plays these steps first and then goes on by itself.
@@ -99,7 +106,7 @@ impl<P: Protocol> ReferenceModel<P> {
     /// # Errors
     /// If they take more interventions than a run may have.
     pub fn scenario(&self, steps: impl IntoIterator<Item = Step<P>>) -> Result<Scenario, Invalid> {
-        replay::scenario::<P>(&self.query, steps)
+        replay::scenario::<P>(&self.query, false, steps)
     }
 
     /// Everything that may happen in a state, and where it leads.
@@ -128,6 +135,14 @@ impl<P: Protocol> ReferenceModel<P> {
         let kinds = FAULTS.iter().filter(|it| alone.is_none() || it.halts);
         let kinds = kinds.map(|it| it.kind).filter(|kind| state.left.count(*kind) > 0);
         steps.extend(kinds.flat_map(|kind| self.faults(state, kind, at)));
+        let may_flush = |id: &ProcessId| match state.node(*id).next_effect() {
+            Some(Effect::Append(_)) => state.left.halts(),
+            Some(Effect::Force(_)) => state.left.failed_writes > 0,
+            _ => false,
+        };
+        steps.extend(
+            at.into_iter().filter(may_flush).map(|id| ScheduleStep::Fault(Fault::Flush(id))),
+        );
         steps
     }
 
@@ -176,7 +191,12 @@ impl<P: Protocol> ReferenceModel<P> {
             FaultKind::Crash => {
                 let crashes =
                     |id| [ScheduleStep::Fault(Fault::Crash(id)), ScheduleStep::FlushAndCrash(id)];
-                return machines.flat_map(crashes).collect();
+                let is_idle = |id| state.node(id).next_effect().is_none();
+                let may_crash = |id: &ProcessId| {
+                    self.query.grain == Grain::Effect
+                        || self.setup.on_host_of(*id).into_iter().all(is_idle)
+                };
+                return machines.filter(may_crash).flat_map(crashes).collect();
             }
             FaultKind::Recover => machines.map(Fault::Recover).collect(),
             FaultKind::Drop => state.messages().map(Fault::Drop).collect(),
@@ -195,12 +215,17 @@ impl<P: Protocol> ReferenceModel<P> {
             }
             FaultKind::FailWrite => at.into_iter().map(Fault::FailWrite).collect(),
             FaultKind::UncertainWrite => at.into_iter().map(Fault::UncertainWrite).collect(),
-            // No search has a budget of these: they order events, or say how work ends.
+            FaultKind::Fail => self
+                .setup
+                .workers()
+                .into_iter()
+                .map(|process| Fault::Fail { process, times: 1 })
+                .collect(),
+            // No search has a budget of these: they order events.
             FaultKind::Deliver
             | FaultKind::Delay
             | FaultKind::Fire
             | FaultKind::Flush
-            | FaultKind::Fail
             | FaultKind::Advance
             | FaultKind::Finish => vec![],
         };
@@ -242,19 +267,22 @@ impl<P: Protocol> ReferenceModel<P> {
             world.apply(&self.setup, &Action::Fault(self.cut(side)), &mut ()).ok()?;
         }
         let action = self.action(&mut world, state, step)?;
-        let mut events = Vec::new();
+        let (mut monitor, mut events) = (state.monitor.clone(), Vec::new());
+        if matches!(action, Action::Fire(..)) && world.is_idle() {
+            monitor.wait();
+        }
         world.apply(&self.setup, &action, &mut events).ok()?;
 
         let mut after = State {
             nodes: world.nodes().to_vec(),
             flights: vec![],
-            monitor: state.monitor.clone(),
+            monitor,
             lost: state.lost.clone(),
             left: state.left,
             cut: state.cut,
             crashed: state.crashed,
         };
-        if let Some(kind) = step.fault() {
+        if let Some(kind) = step.fault().filter(|kind| *kind != FaultKind::Flush) {
             let left = after.left.count_mut(kind)?;
             *left = left.checked_sub(1)?;
         }
@@ -265,7 +293,7 @@ impl<P: Protocol> ReferenceModel<P> {
         {
             return None;
         }
-        after.nodes.iter_mut().for_each(forget_attempts);
+        after.nodes.iter_mut().for_each(|node| forget_attempts(node, &self.horizons));
         let is_copy = matches!(step, ScheduleStep::Fault(Fault::Duplicate(_)));
         for flight in world.network().flights() {
             let (from, to, message) = (flight.from, flight.to, flight.message.clone());
@@ -293,6 +321,10 @@ impl<P: Protocol> ReferenceModel<P> {
                 Action::Finish(*id, *work, self.outcomes.of(*id, *work))
             }
             ScheduleStep::Fire(id, kind) => Action::Fire(*id, *kind),
+            ScheduleStep::Fault(Fault::Fail { process, .. }) => {
+                let oldest = state.node(*process).running.as_ref()?.work.first()?;
+                Action::Finish(*process, *oldest, WorkOutcome::Failed)
+            }
             ScheduleStep::Fault(fault) => Action::Fault(fault.try_map_message(message).ok()?),
             ScheduleStep::FlushAndCrash(id) => {
                 let mut flush = |process| {
@@ -336,8 +368,7 @@ impl<P: Protocol> ReferenceModel<P> {
 
     /// Carries out effects at once where nothing can come between them and no goal looks there.
     fn settled(&self, mut state: State<P>) -> State<P> {
-        let looks_between = matches!(self.query.goal, Goal::Reached(_) | Goal::Expression(_));
-        while self.query.grain == Grain::Step || !(state.left.halts() || looks_between) {
+        while self.query.is_fused(&state.left) {
             let Some(id) = state.busy(&self.setup) else {
                 break;
             };

@@ -4,20 +4,22 @@ use alloc::vec::Vec;
 
 use super::{
     query::Query,
-    schedules::{Envelope, ScheduleStep},
+    schedules::{Envelope, ScheduleStep, pauses},
 };
 use crate::{
-    event::MessageId,
-    fault::{Budget, Fault},
-    protocol::{ProcessId, Protocol, Setup},
+    event::{Event, MessageId},
+    fault::{Budget, Fault, FaultKind},
+    protocol::{ProcessId, ProcessSet, Protocol, Setup, Work, WorkOutcome},
     scenario::{Invalid, Scenario, WorkOutcomes},
     simulate::steer,
     world::{Action, World},
 };
 
-/// The scenario that plays these steps first and then goes on by itself.
+/// The scenario that plays these steps first and then goes on by itself. `may_pause` is whether the model that
+/// took the steps lets processes [pause](pauses).
 pub(super) fn scenario<P: Protocol>(
     query: &Query,
+    may_pause: bool,
     steps: impl IntoIterator<Item = ScheduleStep<Envelope<P::Message>>>,
 ) -> Result<Scenario, Invalid> {
     let setup = query.scenario.setup();
@@ -25,6 +27,9 @@ pub(super) fn scenario<P: Protocol>(
         outcomes: query.scenario.work_outcomes(&setup),
         world: World::new(&setup),
         actions: Vec::new(),
+        may_pause,
+        paused: ProcessSet::EMPTY,
+        begun: Vec::new(),
         left: query.budget,
         query,
         setup,
@@ -46,21 +51,59 @@ struct Replay<'a, P: Protocol> {
     left: Budget,
     world: World<P>,
     actions: Vec<Action>,
+    may_pause: bool,
+    paused: ProcessSet,
+    /// The local work in progress, oldest first, each with the index of the action that began it.
+    begun: Vec<(ProcessId, Work, usize)>,
 }
 
 impl<P: Protocol> Replay<'_, P> {
     fn take(&mut self, action: Action) {
-        let done = self.world.apply(&self.setup, &action, &mut ());
+        let mut events = Vec::new();
+        let done = self.world.apply(&self.setup, &action, &mut events);
         debug_assert!(done.is_ok(), "the world goes where its model went: {action:?}, {done:?}");
-        if done.is_ok() {
-            self.actions.push(action);
+        if done.is_err() {
+            return;
         }
+        for event in &events {
+            match *event {
+                Event::WorkBegan { process, work } => {
+                    self.begun.push((process, work, self.actions.len()))
+                }
+                Event::WorkEnded { process, work, .. } => {
+                    if let Some(place) =
+                        self.begun.iter().position(|it| (it.0, it.1) == (process, work))
+                    {
+                        self.begun.remove(place);
+                    }
+                }
+                Event::Crashed { process, .. } => self.begun.retain(|it| it.0 != process),
+                _ => {}
+            }
+        }
+        if !matches!(action, Action::Begin | Action::Fault(Fault::Rival(_) | Fault::Flush(_)))
+            && let Some(id) = events.iter().find_map(Event::process)
+        {
+            self.paused.set(id, self.may_pause && pauses(&events, self.world.node(id)));
+        }
+        self.actions.push(action);
+    }
+
+    /// Lets the oldest work of a process fail. The simulator settles the outcome when work begins, so the fault is inserted
+    /// before that.
+    fn fail(&mut self, process: ProcessId) {
+        let Some(&(_, work, start)) = self.begun.iter().find(|it| it.0 == process) else { return };
+        self.actions.insert(start, Action::Fault(Fault::Fail { process, times: 1 }));
+        self.begun.iter_mut().filter(|it| it.2 >= start).for_each(|it| it.2 += 1);
+        self.take(Action::Finish(process, work, WorkOutcome::Failed));
     }
 
     /// Carries out effects between which nothing can come, as the model did.
     fn settle(&mut self) {
         while self.query.is_fused(&self.left) {
-            let busy = self.setup.ids().find(|id| self.world.node(*id).next_effect().is_some());
+            let busy = self.setup.ids().find(|id| {
+                self.world.node(*id).next_effect().is_some() && !self.paused.contains(*id)
+            });
             let Some(id) = busy else {
                 return;
             };
@@ -80,6 +123,7 @@ impl<P: Protocol> Replay<'_, P> {
                 self.take(Action::Finish(*id, *work, self.outcomes.of(*id, *work)));
             }
             ScheduleStep::Fire(id, kind) => self.take(Action::Fire(*id, *kind)),
+            ScheduleStep::Fault(Fault::Fail { process, .. }) => self.fail(*process),
             ScheduleStep::Fault(fault) => {
                 let named = |envelope: &_| self.message(envelope).ok_or(());
                 if let Ok(fault) = fault.try_map_message(named) {
@@ -99,7 +143,7 @@ impl<P: Protocol> Replay<'_, P> {
                 self.take(Action::Fault(Fault::Crash(*id)));
             }
         }
-        if let Some(kind) = step.fault() {
+        if let Some(kind) = step.fault().filter(|kind| *kind != FaultKind::Flush) {
             self.left.spend(kind);
         }
     }

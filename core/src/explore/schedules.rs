@@ -3,21 +3,27 @@
 //!
 //! A state is a row of numbers, one for each process, one for what is in flight and one for the rest:
 //! the values behind the numbers are kept once (Holzmann's collapse compression), and what follows from
-//! a number is worked out once. Two liberties are taken, and nothing that matters is lost by either:
+//! a number is worked out once.
 //!
-//! - While a process alone on its machine has effects to carry out, only it moves, or crashes: what
-//!   others do meanwhile they can as well do before or after (a persistent set, Godefroid 1996).
-//! - A message that is sent again while one that says the same is still in flight changes nothing. That
-//!   both arrive is what the budget of duplicates is for.
+//! Two reductions keep the states few:
+//!
+//! - While a process alone on its machine has effects to carry out, only it moves or crashes (a persistent set, Godefroid
+//!   1996), except where a property could observe the difference ([`pauses`]).
+//! - Identical messages in flight are counted only up to a cap ([`Copies`]).
 
+mod copies;
+mod cuts;
 mod environment;
 mod interner;
 mod node_transitions;
+mod obligations;
 mod packed;
+mod pause;
 mod processes;
 mod searched;
 mod successors;
 mod symmetry;
+mod timing;
 
 use alloc::{boxed::Box, vec::Vec};
 use core::{convert::Infallible, fmt};
@@ -29,12 +35,21 @@ use processes::{Activity, NodeView, ProcessesOf, Stimulus};
 use searched::Searched;
 use symmetry::Symmetry;
 
-pub(super) use packed::Packed;
+pub(super) use copies::Copies;
+pub(crate) use copies::MAX_COPIES;
+pub(crate) use cuts::MAX_SPLIT_MACHINES;
+pub(super) use obligations::Obligations;
+pub(super) use packed::{Move, Packed};
+pub(super) use pause::pauses;
 pub use processes::Envelope;
 
-use super::{goal::Target, query::Query};
+use super::{
+    goal::Target,
+    query::{Query, QueryError},
+};
 use crate::{
-    fault::{Fault, FaultKind},
+    analysis::verdict::{Monitor, PropertySet},
+    fault::{Budget, Fault, FaultKind},
     protocol::{ProcessId, ProcessSet, Protocol, Reached, Setup, Work},
     scenario::{Invalid, Scenario, WorkOutcomes},
 };
@@ -44,17 +59,23 @@ const NETWORK: usize = 0;
 const REST: usize = 1;
 const FIRST: usize = 2;
 
-/// The bit of [`Schedules::in_doubt`] that stands for no process.
-pub(super) const SOMETHING: u64 = 1 << 63;
+/// The last slot of a row is not stored. It is set if the step to this state merged or invented a copy of a message.
+const INEXACT: usize = 32;
 
 /// A state, wide enough for every run that can be searched. Those of a search are [packed](Packed).
-type Row = [u32; 32];
+type Row = [u32; INEXACT + 1];
+
+/// [`Schedules::new`] of one protocol.
+pub(super) type MakeSchedules = fn(&Query, Target) -> Schedules;
 
 /// Every schedule of a run.
 pub(super) struct Schedules {
     setup: Setup,
     query: Query,
     target: Target,
+    /// The properties whose violation the target asks about.
+    covered: PropertySet,
+    pub(super) copies: Copies,
     initial: Row,
     transitions: NodeTransitions,
     networks: Interner<Box<[u32]>>,
@@ -64,8 +85,8 @@ pub(super) struct Schedules {
     /// The processes of each machine.
     machines: Vec<ProcessSet>,
     outcomes: WorkOutcomes,
-    /// Both sides of every way to split the machines, by one of the two.
-    splits: Vec<ProcessSet>,
+    /// Every cut that the budget allows.
+    cuts: Vec<cuts::Cut>,
     /// Faults that are left out, each with the state of its process.
     left_out: Vec<(ScheduleStep, u32)>,
 }
@@ -82,7 +103,7 @@ pub enum ScheduleStep<L = u32> {
     /// A timer fires.
     Fire(ProcessId, u8),
     /// A fault or a repair. A process stands for its machine, and of two sides of a partition the one
-    /// that is cut off from all others.
+    /// that is cut off from all others. [`Fault::Fail`] ends the oldest local work of its process in failure.
     Fault(Fault<ProcessId, ProcessSet, L>),
     /// What the processes of a machine wrote without waiting reaches stable storage, and the machine
     /// stops.
@@ -135,13 +156,18 @@ impl Schedules {
                 Symmetry::none()
             },
             outcomes,
-            initial: Row::default(),
-            transitions: NodeTransitions::new(Box::new(ProcessesOf::<P>::new(&setup))),
+            initial: [0; _],
+            transitions: NodeTransitions::new(Box::new(ProcessesOf::<P>::new(
+                &setup,
+                &query.budget,
+            ))),
             networks: Interner::new(),
             deliveries: Memo::new(),
             environments: EnvironmentTable::new(query.timing),
             machines: setup.ids().map(|id| setup.on_host_of(id)).collect(),
-            splits: splits(&setup, query.budget.cuts),
+            cuts: cuts::possible(&setup, &query.budget),
+            covered: target.covered(&Monitor::new(query.scenario.info(), &setup)),
+            copies: Copies::capped(1),
             left_out: Vec::new(),
             query: query.clone(),
             target,
@@ -157,7 +183,8 @@ impl Schedules {
         self.initial[NETWORK] = self.networks.number(Box::default());
         self.initial[REST] = self.environments.begin(&self.setup, &self.query, &events);
         self.initial[FIRST..FIRST + nodes.len()].copy_from_slice(&nodes);
-        self.initial = self.settled(self.initial);
+        let settled = self.settled(self.initial);
+        self.initial = self.with_overdue_timers(settled);
     }
 
     fn node(&self, state: &Row, id: ProcessId) -> &NodeView {
@@ -227,15 +254,7 @@ impl Schedules {
         let Change { node: after, ref sent, happening } = *self.transitions.change(place);
         state[FIRST + id.index()] = after;
         if taken.is_some() || !sent.is_empty() {
-            let took = taken.map_or(0, |envelope| envelope + 1);
-            let (known, new) = self.deliveries.place([state[NETWORK], took, place]);
-            state[NETWORK] = if new {
-                let after = exchanged(self.networks.value(state[NETWORK]), taken, sent);
-                let number = self.networks.number(after);
-                self.deliveries.learn(number)
-            } else {
-                self.deliveries.result(known)
-            };
+            self.exchange(&mut state, taken, place);
         }
         let seen = (happening, self.transitions.happening(happening));
         state[REST] = self.environments.after(&self.setup, state[REST], turn, seen);
@@ -257,59 +276,19 @@ impl Schedules {
     }
 }
 
-/// One of each two sides into which the machines may be split: in all ways for a few machines, each
-/// from all others for many.
-fn splits(setup: &Setup, cuts: u8) -> Vec<ProcessSet> {
-    const ALL_WAYS: usize = 8;
-    let mut machines: Vec<ProcessSet> = Vec::new();
-    for id in setup.ids().filter(|_| cuts > 0) {
-        if !machines.iter().any(|machine| machine.contains(id)) {
-            machines.push(setup.on_host_of(id));
-        }
-    }
-    if machines.len() > ALL_WAYS {
-        return machines;
-    }
-    let Some((_, others)) = machines.split_first() else {
-        return machines;
-    };
-    let side = |mask: u32| {
-        let chosen = (0..).zip(others).filter(|(bit, _)| mask & (1 << bit) != 0);
-        chosen.fold(ProcessSet::EMPTY, |side, (_, machine)| side.union(*machine))
-    };
-    (1..1 << others.len()).map(side).collect()
-}
-
 /// The number of a process's state.
 fn node(state: &Row, id: ProcessId) -> u32 {
     state[FIRST + id.index()]
 }
 
-/// What is in flight after one message was taken out and others were sent.
-fn exchanged(network: &[u32], taken: Option<u32>, sent: &[u32]) -> Box<[u32]> {
-    let mut after = network.to_vec();
-    if let Some(place) = taken.and_then(|envelope| after.binary_search(&envelope).ok()) {
-        after.remove(place);
-    }
-    for envelope in sent {
-        if let Err(place) = after.binary_search(envelope) {
-            after.insert(place, *envelope);
-        }
-    }
-    after.into()
-}
-
 impl Schedules {
-    /// Who is up and in doubt, as bits; [`SOMETHING`] is for all together, if something has yet to end
-    /// although nothing is left to be repaired. It is all that matters where the goal is [`Target::Undecided`].
-    pub(super) fn in_doubt(&self, state: &Row) -> u64 {
-        let facts = self.environments.facts(state[REST]);
-        if self.target == Target::Undecided {
-            return if facts.is_undecided { SOMETHING } else { 0 };
+    /// Checks that a run is small enough to be searched.
+    pub(super) fn check_size(setup: &Setup, budget: &Budget) -> Result<(), QueryError> {
+        let (found, greatest) = (setup.processes.len(), Packed::<INEXACT>::PROCESSES);
+        if found > greatest {
+            return Err(QueryError::Processes { greatest, found });
         }
-        let all = if facts.waits { SOMETHING } else { 0 };
-        let doubts = (0..).zip(self.setup.ids()).filter(|(_, id)| self.node(state, *id).in_doubt);
-        doubts.fold(all, |bits, (bit, _)| bits | 1_u64 << bit)
+        cuts::check_size(setup, budget)
     }
 
     /// The scenario that plays these steps first and then goes on by itself.

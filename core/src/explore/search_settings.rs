@@ -142,6 +142,8 @@ impl SearchSettings {
         }
         for (is_so, word) in [
             (self.budget.total_failure, "total-failure"),
+            (self.budget.partial_cuts, "partial-cuts"),
+            (self.budget.all_votes, "votes=all"),
             (self.timing == Timing::Asynchronous, "async"),
             (self.grain == Grain::Step, "step"),
             (self.symmetry, "symmetry"),
@@ -185,6 +187,8 @@ impl SearchSettings {
         };
         match (name, value) {
             ("total-failure", None) => self.budget.total_failure = true,
+            ("partial-cuts", None) => self.budget.partial_cuts = true,
+            ("votes", Some("all")) => self.budget.all_votes = true,
             ("async", None) => self.timing = Timing::Asynchronous,
             ("step", None) => self.grain = Grain::Step,
             ("symmetry", None) => self.symmetry = true,
@@ -242,6 +246,9 @@ mod tests {
                 rivals: 2,
                 timeouts: Some(0),
                 total_failure: true,
+                all_votes: true,
+                partial_cuts: true,
+                work_failures: 2,
                 ..Budget::default()
             },
             timing: Timing::Asynchronous,

@@ -1,21 +1,36 @@
-//! Every way in which participants may vote.
+//! Searches a query for its own votes, or for every combination of votes in turn.
 
-use alloc::{vec, vec::Vec};
+use alloc::{boxed::Box, vec, vec::Vec};
 
+use super::{
+    Exploration, Goal, Grain, Query, QueryError, QueryLimit, QueryResult, Target,
+    queries::{NO_PROGRESS, together},
+    refinement::{self, OneSearch},
+    schedules::{MakeSchedules, Schedules},
+};
 use crate::{
-    protocol::WorkOutcome,
+    analysis::verdict::PropertySet,
+    checker::Progress,
+    protocol::{Protocol, Reached, Setup, WorkOutcome},
+    protocols::Visit,
     scenario::{Draft, Scenario},
 };
 
-/// The most combinations of votes that are searched.
-const MAX_VOTES: usize = 64;
+/// The most combinations of votes that a search takes.
+const MAX_COMBINATIONS: usize = 4_096;
 
-/// The run of a program with every combination of votes, or of the ends of a saga's steps, all YES first. Of those that
-/// differ only in the names of participants that behave alike there is one. If there are more than 64, it is the run as
-/// it is, alone.
+/// Returns the scenario with every combination of votes, all YES first. For a Lab source with interchangeable participants,
+/// permutations of one combination are left out. If there are more than 64 combinations, returns only the scenario itself.
+///
+/// To search every combination without these two exceptions, set [`Budget::all_votes`](super::Budget::all_votes).
 pub fn every_vote(scenario: &Scenario) -> Vec<Scenario> {
-    let outcomes = scenario.info().outcomes;
     let alike = scenario.program.as_ref().is_some_and(|it| it.checked().interchangeable());
+    combinations(scenario, alike, 64).unwrap_or_else(|| vec![scenario.clone()])
+}
+
+/// Returns `None` if there are more than `most` combinations.
+fn combinations(scenario: &Scenario, alike: bool, most: usize) -> Option<Vec<Scenario>> {
+    let outcomes = scenario.info().outcomes;
     let mut combinations: Vec<Vec<usize>> = vec![vec![]];
     for _ in &scenario.votes {
         let longer = |votes: Vec<usize>| {
@@ -23,18 +38,111 @@ pub fn every_vote(scenario: &Scenario) -> Vec<Scenario> {
             (least..outcomes.len()).map(move |vote| [&votes[..], &[vote]].concat())
         };
         combinations = combinations.into_iter().flat_map(longer).collect();
-        if combinations.len() > MAX_VOTES {
-            return vec![scenario.clone()];
+        if combinations.len() > most {
+            return None;
         }
     }
     let voted = |votes: Vec<usize>| {
         let votes: Vec<WorkOutcome> = votes.iter().map(|vote| outcomes[*vote].outcome).collect();
-        with_votes(scenario, votes)
+        Draft { votes, ..scenario.draft() }.build().expect("its protocol knows these votes")
     };
-    combinations.into_iter().map(voted).collect()
+    Some(combinations.into_iter().map(voted).collect())
 }
 
-fn with_votes(scenario: &Scenario, votes: Vec<WorkOutcome>) -> Scenario {
-    let draft = Draft { votes, ..scenario.draft() };
-    draft.build().expect("its protocol knows these votes")
+/// The search of a whole query. Only one combination of votes is in memory at a time.
+pub(super) struct EveryVote {
+    target: Target,
+    make_schedules: MakeSchedules,
+    /// The queries that have not been started, last first.
+    waiting: Vec<Query>,
+    current: Option<Box<dyn OneSearch>>,
+    answer: QueryResult,
+    /// The properties that an inconclusive search could not prove.
+    pub(super) unproved: PropertySet,
+    progress: Progress,
+    reached: Reached,
+}
+
+impl EveryVote {
+    pub(super) fn new(query: &Query, target: Target) -> Result<Self, QueryError> {
+        struct Ask<'a>(&'a Setup);
+        impl Visit for Ask<'_> {
+            type Out = (MakeSchedules, bool);
+            fn visit<P: Protocol>(self) -> Self::Out {
+                (Schedules::new::<P>, P::interchangeable(self.0))
+            }
+        }
+        query.check()?;
+        let setup = query.scenario.setup();
+        let (make_schedules, interchangeable) = query.scenario.protocol.with(Ask(&setup));
+        if query.symmetry && !interchangeable {
+            return Err(QueryError::NotInterchangeable);
+        }
+        Schedules::check_size(&setup, &query.budget)?;
+        // A crash in the middle of a broadcast distinguishes participants, and so does a goal that names one.
+        let alike = interchangeable
+            && (query.grain == Grain::Step || !query.budget.halts())
+            && !matches!(&target, Target::Expression(it) if !it.processes().is_empty());
+        let scenarios = if query.budget.all_votes {
+            combinations(&query.scenario, alike, MAX_COMBINATIONS)
+                .ok_or(QueryError::Votes(MAX_COMBINATIONS))?
+        } else {
+            vec![query.scenario.clone()]
+        };
+        // Unlike other expressions, `violated(…)` does not need the states between two effects.
+        let goal = if target.is_about_properties() { &Goal::Violated } else { &query.goal };
+        let voted = |scenario| Query { scenario, goal: goal.clone(), ..query.clone() };
+        Ok(Self {
+            waiting: scenarios.into_iter().rev().map(voted).collect(),
+            target,
+            make_schedules,
+            current: None,
+            answer: QueryResult::None,
+            unproved: 0,
+            progress: NO_PROGRESS,
+            reached: Reached::new(),
+        })
+    }
+}
+
+impl Exploration for EveryVote {
+    fn advance(&mut self, states: u32) -> Progress {
+        let search = self.current.take().or_else(|| {
+            let query = self.waiting.pop()?;
+            Some(refinement::start(query, self.target.clone(), self.make_schedules))
+        });
+        let Some(mut search) = search else { return self.progress };
+        let progress = together(&self.progress, search.advance(states));
+        self.reached.extend(search.reached());
+        match search.answer() {
+            QueryResult::Unfinished => {
+                self.current = Some(search);
+                return progress;
+            }
+            QueryResult::None => {}
+            answer => {
+                // The other combinations are about as large, and would hit the same limit.
+                if matches!(
+                    answer,
+                    QueryResult::Found(_)
+                        | QueryResult::Limit(QueryLimit::States | QueryLimit::Memory)
+                ) {
+                    self.waiting.clear();
+                }
+                self.unproved |= search.unproved();
+                self.answer = answer;
+            }
+        }
+        self.progress = progress;
+        progress
+    }
+
+    fn answer(&mut self) -> QueryResult {
+        let is_done = self.current.is_none() && self.waiting.is_empty();
+        if is_done { self.answer.clone() } else { QueryResult::Unfinished }
+    }
+
+    fn reached(&self) -> &Reached {
+        &self.reached
+    }
 }

@@ -2,13 +2,16 @@
 //! is a saving, as that of presumed abort, which forces no record of an abort (Mohan, Lindsay, Obermarck, "Transaction
 //! Management in the R* Distributed Database Management System", ACM TODS 11(4), 1986).
 
-use alloc::{boxed::Box, vec::Vec};
+use alloc::{boxed::Box, format, vec::Vec};
 
 use coordinator_lab::{Saving, Write};
 use thiserror::Error;
 
-use super::{Exploration, Goal, Queries, Query, QueryError, QueryResult, Witness};
-use crate::{protocol::ProtocolFamily, scenario::Draft};
+use super::{Exploration, Goal, Queries, Query, QueryError, QueryLimit, QueryResult, Witness};
+use crate::{
+    analysis::verdict::{Monitor, PropertyKind},
+    scenario::Draft,
+};
 
 /// Whether a write is needed within a budget of faults.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,7 +41,9 @@ pub enum Unjudged {
     #[error("a property can be violated by the protocol as it is, so no write can be judged: {}", .0.why)]
     Violated(Box<Witness>),
     /// A limit ended the search of the program as it is.
-    #[error("there are too many states: take fewer participants or faults")]
+    #[error(
+        "the search is inconclusive, usually because there are too many states: use fewer participants or faults"
+    )]
     Limit,
 }
 
@@ -47,6 +52,8 @@ pub struct WriteSearch {
     /// What is searched of the program as it is and of each changed one.
     queries: Vec<Query>,
     writes: Vec<(Write, Need)>,
+    /// The liveness properties that are still to be tried on the unchanged program.
+    endings: Vec<Vec<Query>>,
     trial: Trial,
     batch: Queries,
     states: u64,
@@ -55,10 +62,12 @@ pub struct WriteSearch {
 /// What is searched.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Trial {
-    /// The program as it is, for violated properties.
-    Properties,
-    /// The program as it is, for what never ends.
-    Endings,
+    /// The unchanged program, for every property.
+    Everything,
+    /// The unchanged program, for safety.
+    Safety,
+    /// The unchanged program, for one liveness property.
+    Ending,
     /// The program with a write, by its place, made cheaper.
     Cheaper(usize, Saving),
     /// Nothing is left to be tried.
@@ -71,15 +80,15 @@ impl WriteSearch {
     /// # Errors
     /// If there is no program, or a search cannot be begun.
     pub fn new(queries: &[Query]) -> Result<Self, Unjudged> {
-        let ask = |query: &Query| Query { goal: Goal::Violated, ..query.clone() };
-        let queries: Vec<Query> = queries.iter().map(ask).collect();
+        let queries = with_goal(queries, &Goal::Violated);
         let program = queries.first().and_then(|query| query.scenario.program.as_ref());
         let writes = program.ok_or(Unjudged::NoProgram)?.checked().writes();
         Ok(Self {
             batch: Queries::new(&queries)?,
             queries,
             writes: writes.into_iter().map(|write| (write, Need::Unreached)).collect(),
-            trial: Trial::Properties,
+            endings: Vec::new(),
+            trial: Trial::Everything,
             states: 0,
         })
     }
@@ -96,24 +105,30 @@ impl WriteSearch {
         }
         self.states += progress.states;
         match (self.trial, answer) {
-            (Trial::Properties, QueryResult::Found(run)) => return Err(Unjudged::Violated(run)),
-            (Trial::Properties, QueryResult::Limit(_)) => return Err(Unjudged::Limit),
-            (Trial::Properties, _) => {
-                let reached = self.batch.reached();
-                for (write, need) in &mut self.writes {
-                    if reached.contains(&write.span.at) {
-                        *need = Need::Unknown;
-                    }
-                }
-                self.trial = Trial::Endings;
-                self.batch = Queries::new(&endings(&self.queries))?;
-            }
-            (Trial::Endings, answer) => {
-                // What never ends as it is says nothing of a write.
-                if answer == QueryResult::None {
-                    self.queries.extend(endings(&self.queries));
-                }
+            (Trial::Everything, QueryResult::None) => {
+                self.mark_reached();
                 self.try_next(0)?;
+            }
+            (
+                Trial::Everything | Trial::Safety,
+                QueryResult::Limit(QueryLimit::States | QueryLimit::Memory),
+            )
+            | (Trial::Safety, QueryResult::Limit(_)) => return Err(Unjudged::Limit),
+            // A program that is safe but may not finish is judged by the properties that it does have.
+            (Trial::Everything, _) => {
+                self.queries = with_goal(&self.queries, &Goal::Safety);
+                (self.trial, self.batch) = (Trial::Safety, Queries::new(&self.queries)?);
+            }
+            (Trial::Safety, QueryResult::Found(run)) => return Err(Unjudged::Violated(run)),
+            (Trial::Safety, _) => {
+                self.mark_reached();
+                self.endings = endings(&self.queries);
+                self.try_ending()?;
+            }
+            (Trial::Ending, answer) => {
+                let held = self.endings.pop().filter(|_| answer == QueryResult::None);
+                self.queries.extend(held.into_iter().flatten());
+                self.try_ending()?;
             }
             (Trial::Cheaper(place, Saving::Omitted), QueryResult::Found(_))
                 if self.writes[place].0.forced =>
@@ -144,6 +159,20 @@ impl WriteSearch {
         self.states
     }
 
+    fn mark_reached(&mut self) {
+        for (write, need) in &mut self.writes {
+            if self.batch.reached().contains(&write.span.at) {
+                *need = Need::Unknown;
+            }
+        }
+    }
+
+    fn try_ending(&mut self) -> Result<(), QueryError> {
+        let Some(queries) = self.endings.last() else { return self.try_next(0) };
+        (self.trial, self.batch) = (Trial::Ending, Queries::new(queries)?);
+        Ok(())
+    }
+
     /// Leaves out the next write that is reached, from a place on.
     fn try_next(&mut self, from: usize) -> Result<(), QueryError> {
         let next = (from..self.writes.len()).find(|place| self.writes[*place].1 == Need::Unknown);
@@ -172,15 +201,16 @@ impl WriteSearch {
     }
 }
 
-/// Whether something waits without end although every process is up, in the runs of some queries.
-fn endings(queries: &[Query]) -> Vec<Query> {
-    let ending = |query: &Query| {
-        let goal = match query.scenario.info().family {
-            ProtocolFamily::Saga => Goal::Blocked,
-            _ => Goal::Expression("blocked and not down".into()),
-        };
-        Query { goal, symmetry: false, ..query.clone() }
-    };
-    // Who is blocked can be told only if timers may always fire.
-    queries.iter().filter(|query| query.budget.timeouts.is_none()).map(ending).collect()
+/// Returns the queries for each liveness property by itself, last first.
+fn endings(queries: &[Query]) -> Vec<Vec<Query>> {
+    let Some(Query { scenario, .. }) = queries.first() else { return Vec::new() };
+    let properties = Monitor::new(scenario.info(), &scenario.setup()).properties();
+    let liveness = properties.iter().rev().filter(|(_, kind)| *kind != PropertyKind::Safety);
+    liveness
+        .map(|(it, _)| with_goal(queries, &Goal::of_text(&format!("violated({})", it.id))))
+        .collect()
+}
+
+fn with_goal(queries: &[Query], goal: &Goal) -> Vec<Query> {
+    queries.iter().map(|query| Query { goal: goal.clone(), ..query.clone() }).collect()
 }

@@ -99,7 +99,9 @@ pub const FAULTS: [FaultInfo; FaultKind::COUNT] = {
             "Other transactions that ask a participant for the same rows",
         ),
         row(K::Flush, "flush", Order, Process),
-        row(K::Fail, "fail", Fault, Worker { otherwise: "does no local work that could fail" }),
+        row(K::Fail, "fail", Fault, Worker { otherwise: "does no local work that could fail" })
+            .budgeted("work-failures", ["work failure", "work failures"], "Attempts at local work that fail without an effect")
+            .keyed("work_failures"),
         row(K::Advance, "advance", Order, Process),
         row(K::Finish, "finish", Order, Process),
         row(
@@ -145,7 +147,7 @@ pub const FAULTS: [FaultInfo; FaultKind::COUNT] = {
 };
 
 /// The order in which a fault budget is written: a fault, and what repairs it.
-const BUDGET_ORDER: [FaultKind; 11] = [
+const BUDGET_ORDER: [FaultKind; 12] = [
     FaultKind::Crash,
     FaultKind::Recover,
     FaultKind::Drop,
@@ -157,6 +159,7 @@ const BUDGET_ORDER: [FaultKind; 11] = [
     FaultKind::SetBackLog,
     FaultKind::FailWrite,
     FaultKind::UncertainWrite,
+    FaultKind::Fail,
 ];
 
 /// Every kind of fault that a search budgets, in the order in which a budget is written.
@@ -217,6 +220,16 @@ pub struct Budget {
     /// Whether every process may have crashed at some time. The promises of most protocols assume that
     /// one has not.
     pub total_failure: bool,
+    /// [`FaultKind::Fail`]: each failed attempt counts.
+    #[serde(default)]
+    pub work_failures: u8,
+    /// Whether the search tries every combination of votes instead of the scenario's own.
+    #[serde(default)]
+    pub all_votes: bool,
+    /// Whether a cut may be one-way, separate any two groups of machines, and overlap with another cut. Otherwise a cut
+    /// splits the whole network in two.
+    #[serde(default)]
+    pub partial_cuts: bool,
 }
 
 impl Default for Budget {
@@ -241,6 +254,9 @@ impl Budget {
         uncertain_writes: 0,
         timeouts: None,
         total_failure: false,
+        work_failures: 0,
+        all_votes: false,
+        partial_cuts: false,
     };
 
     /// How many of a kind there may be; 0 for one that is not budgeted.
@@ -266,11 +282,11 @@ impl Budget {
             FaultKind::SetBackLog => &mut self.log_restores,
             FaultKind::FailWrite => &mut self.failed_writes,
             FaultKind::UncertainWrite => &mut self.uncertain_writes,
+            FaultKind::Fail => &mut self.work_failures,
             FaultKind::Deliver
             | FaultKind::Delay
             | FaultKind::Fire
             | FaultKind::Flush
-            | FaultKind::Fail
             | FaultKind::Advance
             | FaultKind::Finish => return None,
         })
@@ -284,6 +300,12 @@ impl Budget {
     /// Whether there may be any fault or repair.
     pub fn has_faults(&self) -> bool {
         BUDGETED.iter().any(|info| self.count(info.kind) > 0)
+    }
+
+    /// Returns the same budget without any fault or repair.
+    pub(crate) const fn without_faults(self) -> Self {
+        let Self { timeouts, total_failure, all_votes, partial_cuts, .. } = self;
+        Self { timeouts, total_failure, all_votes, partial_cuts, ..Self::NONE }
     }
 
     /// Takes one of a kind from it.

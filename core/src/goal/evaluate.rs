@@ -44,10 +44,7 @@ struct TraceState<'a> {
 
 impl<'a> TraceState<'a> {
     fn at(trace: &'a Trace, cursor: u32) -> Self {
-        let mut monitor = Monitor::new(trace.scenario.info(), &trace.setup);
-        for event in trace.events_until(cursor) {
-            monitor.see(&trace.setup, event);
-        }
+        let monitor = Monitor::at(trace, cursor);
         Self { trace, cursor, snapshot: trace.snapshot(cursor), monitor }
     }
 
@@ -55,8 +52,8 @@ impl<'a> TraceState<'a> {
     fn advance(&mut self) {
         for event in self.trace.events_of(self.cursor) {
             self.snapshot.apply(event);
-            self.monitor.see(&self.trace.setup, event);
         }
+        self.monitor.see_step(self.trace, self.cursor);
         self.cursor += 1;
     }
 
@@ -90,7 +87,7 @@ impl StateView for TraceState<'_> {
     }
 
     fn is_violated(&self) -> bool {
-        self.monitor.broken(&self.trace.setup).is_some()
+        self.monitor.violated(&self.trace.setup) != 0
     }
 
     fn at_end(&self) -> Option<bool> {

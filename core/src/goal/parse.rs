@@ -7,6 +7,7 @@ use super::{
     scan::{Scanner, Token, short},
 };
 use crate::{
+    analysis::verdict::Monitor,
     nearest::nearest,
     protocol::{Decision, ProcessId, ProtocolInfo, Setup},
     scenario::Scenario,
@@ -331,7 +332,8 @@ impl<'a> Parser<'a> {
 
     /// One of some words in parentheses.
     fn property(&mut self) -> Result<&'static str, ParseError> {
-        let known: Vec<&str> = self.info.family.info().properties.iter().map(|it| it.id).collect();
+        let properties = Monitor::new(self.info, &self.setup).properties();
+        let known: Vec<&str> = properties.iter().map(|(it, _)| it.id).collect();
         self.one_of(&known, "a property")
     }
 

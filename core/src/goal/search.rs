@@ -29,7 +29,7 @@ pub enum NotSearchable {
     )]
     Holds(&'static str),
     /// The violation of one property, by its id.
-    #[error("a search tells that some property is violated, and not which: write `violated`")]
+    #[error("`violated({0})` cannot be combined with other conditions in a search: use it alone")]
     ViolatedProperty(&'static str),
 }
 
@@ -50,6 +50,11 @@ impl Expression {
     /// Whether it is about who is blocked, which takes a look at what can follow a state.
     pub fn is_about_blocking(&self) -> bool {
         self.any_atom(&mut |atom| matches!(atom, Atom::Is(Predicate::Blocked, _)))
+    }
+
+    /// Returns whether it mentions `violated`.
+    pub(crate) fn is_about_violations(&self) -> bool {
+        self.any_atom(&mut |atom| matches!(atom, Atom::Violated(_)))
     }
 
     /// The processes that it names.

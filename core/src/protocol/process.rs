@@ -147,6 +147,15 @@ impl Setup {
         self.ids().filter(|other| self.share_host(id, *other)).collect()
     }
 
+    /// Returns the processes of each machine.
+    pub(crate) fn machines(&self) -> Vec<ProcessSet> {
+        let machines = self.ids().map(|id| (id, self.on_host_of(id)));
+        machines
+            .filter(|(id, all)| all.into_iter().next() == Some(*id))
+            .map(|(_, all)| all)
+            .collect()
+    }
+
     /// Whether two processes run on one machine.
     pub fn share_host(&self, a: ProcessId, b: ProcessId) -> bool {
         self.processes[a.index()].host == self.processes[b.index()].host
@@ -217,6 +226,21 @@ impl ProcessSet {
     #[must_use]
     pub const fn union(self, other: Self) -> Self {
         Self(self.0 | other.0)
+    }
+
+    /// Returns the processes that are in both sets.
+    #[must_use]
+    pub const fn intersection(self, other: Self) -> Self {
+        Self(self.0 & other.0)
+    }
+
+    /// Inserts or removes a process.
+    pub(crate) fn set(&mut self, id: ProcessId, is_member: bool) {
+        if is_member {
+            self.insert(id);
+        } else {
+            self.remove(id);
+        }
     }
 }
 

@@ -18,7 +18,7 @@ use miniz_oxide::{deflate::compress_to_vec, inflate::decompress_to_vec_with_limi
 
 use super::{
     Costs, Process, ProtocolFamily, ProtocolInfo, Role, TimerInfo, Variant, WorkOutcome,
-    WorkOutcomeInfo,
+    WorkOutcomeInfo, declarations::Queries,
 };
 
 /// A checked program, shared by all that play it. Two are equal if their texts are.
@@ -30,6 +30,7 @@ struct Checked {
     info: ProtocolInfo,
     /// Compresses the text for a link. What only hands programs on does not name the code that does it.
     pack: fn(&str) -> Vec<u8>,
+    queries: Queries,
 }
 
 /// How hard a text is compressed for a link: as well as it can be, since it is short.
@@ -109,7 +110,7 @@ impl Program {
     fn new(program: lab::Program) -> Self {
         let info = info(&program);
         let pack = |text: &str| compress_to_vec(text.as_bytes(), COMPRESSION);
-        Self(Arc::new(Checked { program, info, pack }))
+        Self(Arc::new(Checked { program, info, pack, queries: Queries::ALL }))
     }
 
     /// Reads a text that stands in a file; what is wrong with it is said in a sentence.
@@ -140,6 +141,10 @@ impl Program {
     /// The program as its language knows it.
     pub fn checked(&self) -> &lab::Program {
         &self.0.program
+    }
+
+    pub(super) fn queries(&self) -> &Queries {
+        &self.0.queries
     }
 
     /// What is to be known about it.
@@ -196,7 +201,7 @@ impl Program {
 }
 
 /// Every role of the language, in the order in which diagrams show the processes.
-const ROLES: [lab::Role; 5] = [
+pub(super) const ROLES: [lab::Role; 5] = [
     lab::Role::Coordinator,
     lab::Role::Orchestrator,
     lab::Role::Participant,
@@ -204,7 +209,7 @@ const ROLES: [lab::Role; 5] = [
     lab::Role::Acceptor,
 ];
 
-const fn role_of(role: lab::Role) -> Role {
+pub(super) const fn role_of(role: lab::Role) -> Role {
     match role {
         lab::Role::Coordinator => Role::Coordinator,
         lab::Role::Orchestrator => Role::Orchestrator,

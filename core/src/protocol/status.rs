@@ -17,6 +17,11 @@ pub struct Status {
     pub facts: Vec<Fact>,
 }
 
+impl Status {
+    /// The state in which a restarting process is shown until its own state counts.
+    pub(crate) const RECOVERING: &str = "RECOVERING";
+}
+
 /// What a process in this state knows about the outcome, and whether it may still decide it alone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum OutcomeStatus {

@@ -7,8 +7,8 @@ use core::fmt::Debug;
 pub struct Timer<T = u8> {
     /// Which of [`ProtocolInfo::timers`](super::ProtocolInfo::timers).
     pub kind: T,
-    /// How often it has fired in a row before; a simulator lets each wait longer than the last. A rule may tell the
-    /// first time from later ones, but not the second from the third: searches count no further.
+    /// How often it has fired in a row before; a simulator lets each wait longer than the last. A built-in protocol may
+    /// distinguish only the first attempt from later ones, because searches count no further for it.
     pub attempt: u8,
 }
 

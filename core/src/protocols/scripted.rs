@@ -18,7 +18,7 @@ use coordinator_lab::{self as lab, Position};
 use crate::protocol::{
     self, ANY_PROGRAM, Configuration, Decision, Fact, FactValue, Input, MessageInfo, Names, Note,
     Options, OutcomeStatus, Phase, Process, ProcessId, ProcessSet, Program, Protocol, ProtocolInfo,
-    Purpose, Reached, RecordInfo, Role, Setup, Status, Timer, Work, WorkOutcome,
+    Purpose, Reached, RecordInfo, Setup, Status, Timer, Work, WorkOutcome,
 };
 
 /// Any program.
@@ -212,16 +212,7 @@ impl<'a> protocol::Context<'a, Scripted> {
 
     /// Who plays which role, as the program is told it.
     fn cast(self) -> lab::Context {
-        let roles = [
-            (lab::Role::Coordinator, Role::Coordinator),
-            (lab::Role::Participant, Role::Participant),
-            (lab::Role::Acceptor, Role::Acceptor),
-            (lab::Role::Orchestrator, Role::Orchestrator),
-            (lab::Role::Service, Role::Service),
-        ];
-        roles.into_iter().fold(lab::Context::new(self.me.0), |cast, (known, role)| {
-            cast.play(known, lab::Processes(self.setup.with_role(role).bits()))
-        })
+        self.setup.lab_context(self.me)
     }
 
     fn emit(self, effects: lab::Outbox, out: &mut Out) {

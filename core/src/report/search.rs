@@ -1,7 +1,6 @@
 //! Searches, cells of the fault matrix and minimised runs as plain data, with their sentences.
 
 use alloc::{
-    borrow::ToOwned,
     format,
     string::{String, ToString},
     vec::Vec,
@@ -9,7 +8,10 @@ use alloc::{
 
 use serde::{Deserialize, Serialize};
 
-use super::{interventions, ordering};
+use super::{
+    bounds::{mistake, protocol, votes},
+    interventions, ordering,
+};
 use crate::{
     analysis::{narrate::Counted, verdict::Verdict},
     checker::{Progress, SearchOutcome},
@@ -121,7 +123,9 @@ impl SearchReport {
 
     /// Whether the run found violates a property that was searched for.
     pub fn is_violation(&self) -> bool {
-        self.result == SearchResult::Found && self.goal == Goal::Violated
+        // The run found for an expression names a property only if the expression is `violated(…)`.
+        matches!(self.goal, Goal::Violated | Goal::Safety | Goal::Expression(_))
+            && self.property.is_some()
     }
 }
 
@@ -133,54 +137,66 @@ pub fn goal_in_words(query: &Query) -> Result<String, QueryError> {
     query.check()?;
     Ok(match query.target()? {
         Target::Expression(expression) => expression.sentence(&query.scenario.setup()),
+        Target::Properties(ids) => format!("{} is violated", ids.join(", ")),
         _ => query.goal.name(),
     })
 }
 
 fn sentence(query: &Query, result: SearchResult, limit: Option<QueryLimit>) -> String {
-    let words = || goal_in_words(query).expect("a search for it was begun");
-    match (result, &query.goal) {
-        (SearchResult::None, _) if query.skip > 0 => {
-            "No other run: each that shows this needs a fault that was left out.".into()
+    let is_found = match result {
+        SearchResult::Found => true,
+        SearchResult::None if query.skip > 0 => {
+            return "No other run: each that shows this needs a fault that was left out.".into();
         }
-        (SearchResult::Found, Goal::Violated) => "A property can be violated.".into(),
-        (SearchResult::None, Goal::Violated) => "No property can be violated.".into(),
-        (SearchResult::Found, Goal::Blocked) => "A process can be blocked.".into(),
-        (SearchResult::None, Goal::Blocked) => "No process can be blocked.".into(),
-        (SearchResult::Found, Goal::Undecided) => "A process can stay undecided forever.".into(),
-        (SearchResult::None, Goal::Undecided) => {
-            "Once failures are repaired, every process decides.".into()
+        SearchResult::None => false,
+        SearchResult::Stopped => return "Inconclusive: stopped before its end.".into(),
+        SearchResult::Limit => {
+            return format!("Inconclusive: {}.", limit.unwrap_or(QueryLimit::Memory));
         }
-        (SearchResult::Found, Goal::Decided(it)) => format!("A process can decide {}.", it.name()),
-        (SearchResult::None, Goal::Decided(it)) => format!("No process can decide {}.", it.name()),
-        (SearchResult::Found, Goal::Reached(_) | Goal::Expression(_)) => {
-            format!("Reachable: {}.", words())
+    };
+    let (a, can) = if is_found { ("A", "can") } else { ("No", "cannot") };
+    let claim = match query.target().expect("a search for it was begun") {
+        Target::Violated => format!("{a} property can be violated"),
+        Target::Safety => format!("{a} safety property can be violated"),
+        Target::Properties(ids) => format!("{} {can} be violated", ids.join(", ")),
+        Target::Blocked => format!("{a} process can be blocked"),
+        Target::Undecided => format!("{a} process can stay undecided forever"),
+        Target::Decided(it) => format!("{a} process can decide {}", it.name()),
+        Target::Reached(_) | Target::Expression(_) => {
+            let words = goal_in_words(query).expect("a search for it was begun");
+            let scope = if is_found { String::new() } else { scope(query, is_found) };
+            return format!(
+                "{}{scope}: {words}.",
+                if is_found { "Reachable" } else { "Unreachable" }
+            );
         }
-        (SearchResult::None, Goal::Reached(_) | Goal::Expression(_)) => {
-            format!("Unreachable: {}.", words())
-        }
-        (SearchResult::Stopped, _) => "Inconclusive: stopped before its end.".into(),
-        (SearchResult::Limit, _) => match limit {
-            Some(QueryLimit::Interventions) => {
-                "Inconclusive: the run found has more interventions than a scenario may have."
-                    .into()
-            }
-            Some(QueryLimit::States) => "Inconclusive: too many states.".into(),
-            Some(QueryLimit::Memory) | None => "Inconclusive: out of memory.".into(),
-        },
+    };
+    format!("{claim}{}.", scope(query, is_found))
+}
+
+/// Returns the restrictions that belong in a headline. A run that was found needs few of them.
+fn scope(query: &Query, is_found: bool) -> String {
+    let mut scope = String::from(match (query.budget.has_faults(), is_found) {
+        (false, _) => " without faults",
+        (true, false) => " within these bounds",
+        (true, true) => "",
+    });
+    if !is_found && !query.budget.all_votes {
+        scope.extend([", with the votes ", &votes(&query.scenario)]);
     }
+    scope
 }
 
 fn covered(query: &Query, result: SearchResult, progress: &Progress) -> String {
     let states = grouped(progress.states);
-    let searched = format!("{}, {query}", described(&query.scenario));
+    let searched = format!("{}, {query}", described(query));
     match result {
         SearchResult::Found => format!("{searched}: {states} states explored."),
         SearchResult::None => {
             format!("{searched}: all {states} states explored, in every order of events.")
         }
         SearchResult::Limit | SearchResult::Stopped if progress.outcome == SearchOutcome::Holds => {
-            format!("{searched}: all {states} states explored, but not who can be freed in each.")
+            format!("{searched}: {states} states explored, without a conclusion.")
         }
         SearchResult::Limit | SearchResult::Stopped => format!(
             "{searched}: {states} states explored, all states up to depth {} among them.",
@@ -189,16 +205,15 @@ fn covered(query: &Query, result: SearchResult, progress: &Progress) -> String {
     }
 }
 
-/// The variant, and what differs from it: other options, votes that are not YES.
-fn described(scenario: &Scenario) -> String {
+/// Returns the protocol with its mistake, and the votes that are not YES.
+fn described(Query { scenario, budget, .. }: &Query) -> String {
     let (info, setup) = (scenario.info(), scenario.setup());
-    let variant = info.variant_of(&scenario.options);
-    let mut words = variant.name.to_owned();
-    if info.options_of(variant) != scenario.options {
-        words += " with other options";
+    let mut words = protocol(scenario);
+    if let Some(mistake) = mistake(scenario) {
+        words.extend([" with mistake ", mistake.id]);
     }
     for (id, vote) in setup.workers().into_iter().zip(&scenario.votes) {
-        if *vote != WorkOutcome::Done {
+        if *vote != WorkOutcome::Done && !budget.all_votes {
             words.extend([", ", setup.name(id), ": ", info.outcome(*vote)]);
         }
     }

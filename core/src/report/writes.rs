@@ -72,7 +72,9 @@ impl WriteReport {
                 ("lazy", sentence.into(), None)
             }
             Need::Needed(run) => ("needed", needed(*forced, run), Some(run)),
-            Need::Unknown => ("unknown", "Inconclusive: too many states.".into(), None),
+            Need::Unknown => {
+                ("unknown", "Inconclusive: the search without it reached a limit.".into(), None)
+            }
         };
         Self {
             line: span.at.line,

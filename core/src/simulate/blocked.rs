@@ -13,14 +13,12 @@ use super::local_work::LocalWork;
 use crate::{
     event::Event,
     fault::ActionError,
-    protocol::{Erased, OutcomeStatus, ProcessId, ProcessSet, Setup},
+    protocol::{Erased, OutcomeStatus, ProcessId, ProcessSet, Role, Setup, WorkOutcome},
     scenario::Scenario,
     trace::Trace,
     world::{Action, World},
 };
 
-/// How often every timer may fire with nothing changing before the world counts as stuck.
-const IDLE_ROUNDS: u32 = 2;
 /// How many actions a world that is left to itself may take; retries do not end by themselves.
 const MAX_ACTIONS: u32 = 100_000;
 /// How many actions the whole search may take: about a second on a slow machine.
@@ -38,7 +36,39 @@ pub(super) fn over_time(
         return (Vec::new(), trace.len());
     }
     let spent = Cell::new(0);
-    Search { scenario, setup, actions, stretches, spent }.run()
+    let idle_rounds = u32::from(setup.attempt_horizons().greatest()) + 1;
+    Search { scenario, setup, actions, stretches, idle_rounds, spent }.run()
+}
+
+/// Follows the participants of a Lab source, which are in doubt from their YES to their decision whatever their states
+/// declare.
+#[derive(Clone, Copy)]
+struct Promises {
+    undecided: ProcessSet,
+    yes: ProcessSet,
+}
+
+impl Promises {
+    fn new(setup: &Setup) -> Self {
+        let undecided = setup.program.as_ref().map(|_| setup.with_role(Role::Participant));
+        Self { undecided: undecided.unwrap_or_default(), yes: ProcessSet::EMPTY }
+    }
+
+    fn observe(&mut self, event: &Event) {
+        match event {
+            Event::Sent { from, vote: Some(WorkOutcome::Done), .. } => self.yes.set(*from, true),
+            Event::Changed { process, status, .. }
+                if matches!(status.outcome_status, OutcomeStatus::Decided(_)) =>
+            {
+                self.undecided.remove(*process);
+            }
+            _ => {}
+        }
+    }
+
+    const fn open(self) -> ProcessSet {
+        self.undecided.intersection(self.yes)
+    }
 }
 
 /// The cursors between two interventions.
@@ -52,13 +82,19 @@ struct Stretch {
 fn stretches(trace: &Trace) -> Vec<Stretch> {
     let mut stretches = Vec::new();
     let mut in_doubt = ProcessSet::EMPTY;
+    let mut promises = Promises::new(&trace.setup);
     let mut first = 0;
     for (step, cursor) in trace.steps.iter().zip(0..) {
         if step.intervention.is_some() {
-            stretches.push(Stretch { first, last: cursor, in_doubt });
+            stretches.push(Stretch {
+                first,
+                last: cursor,
+                in_doubt: in_doubt.union(promises.open()),
+            });
             first = cursor + 1;
         }
         for event in trace.events_of(cursor) {
+            promises.observe(event);
             match event {
                 Event::Changed { process, status, .. }
                     if status.outcome_status == OutcomeStatus::InDoubt =>
@@ -72,7 +108,7 @@ fn stretches(trace: &Trace) -> Vec<Stretch> {
             }
         }
     }
-    stretches.push(Stretch { first, last: trace.len(), in_doubt });
+    stretches.push(Stretch { first, last: trace.len(), in_doubt: in_doubt.union(promises.open()) });
     stretches
 }
 
@@ -81,6 +117,8 @@ struct Search<'a> {
     setup: &'a Setup,
     actions: &'a [(u32, Action)],
     stretches: Vec<Stretch>,
+    /// How often every timer may fire with nothing changing before the world counts as stuck.
+    idle_rounds: u32,
     /// How many actions the search has taken so far.
     spent: Cell<u64>,
 }
@@ -98,6 +136,7 @@ impl Search<'_> {
             setup: self.setup,
             world: World::new(self.setup),
             work: LocalWork::new(self.scenario, self.setup),
+            promises: Promises::new(self.setup),
         };
         let mut cursor = 0;
         for stretch in &self.stretches {
@@ -164,6 +203,7 @@ struct Replay<'a> {
     setup: &'a Setup,
     world: World<Erased>,
     work: LocalWork,
+    promises: Promises,
 }
 
 /// Who is in doubt now and still would be, were the world left to itself.
@@ -181,13 +221,23 @@ fn stuck(search: &Search<'_>, run: &Replay<'_>) -> ProcessSet {
 
 impl Replay<'_> {
     fn apply(&mut self, action: &Action) -> Result<(), ActionError> {
-        self.world.apply(self.setup, action, &mut self.work)
+        if self.promises.undecided.is_empty() {
+            return self.world.apply(self.setup, action, &mut self.work);
+        }
+        let mut events = Vec::new();
+        self.world.apply(self.setup, action, &mut events)?;
+        for event in &events {
+            self.work.observe(event);
+            self.promises.observe(event);
+        }
+        Ok(())
     }
 
     fn in_doubt_of(&self, among: ProcessSet) -> ProcessSet {
         let doubts = |id: &ProcessId| {
             let node = self.world.node(*id);
-            node.running.is_some() && node.status.outcome_status == OutcomeStatus::InDoubt
+            let is_declared = node.status.outcome_status == OutcomeStatus::InDoubt;
+            node.running.is_some() && (is_declared || self.promises.open().contains(*id))
         };
         among.into_iter().filter(doubts).collect()
     }
@@ -201,7 +251,7 @@ impl Replay<'_> {
             run.advance(&mut budget);
             run.fire();
         }
-        while idle < IDLE_ROUNDS && budget > 0 {
+        while idle < search.idle_rounds && budget > 0 {
             let before: Vec<_> = run.world.nodes().iter().map(|node| node.status.clone()).collect();
             run.drain(&mut budget);
             run.fire();

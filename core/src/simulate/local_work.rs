@@ -37,6 +37,12 @@ impl LocalWork {
         known.map_or_else(|| self.outcomes.of(process, work), |(_, outcome)| *outcome)
     }
 
+    /// Returns how work would end if it began now.
+    pub(super) fn outcome_if_begun(&self, process: ProcessId, work: Work) -> WorkOutcome {
+        let is_failing = self.failing[process.index()].is_some();
+        if is_failing { WorkOutcome::Failed } else { self.outcomes.of(process, work) }
+    }
+
     fn next_outcome(&mut self, process: ProcessId, work: Work) -> WorkOutcome {
         let failing = &mut self.failing[process.index()];
         let Some(times) = *failing else {

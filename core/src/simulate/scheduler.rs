@@ -76,7 +76,7 @@ pub(super) struct Scheduler {
     /// How many of the environment's timeouts each kind of timer runs.
     timeouts: Vec<u8>,
     processes: Vec<Clock>,
-    work: LocalWork,
+    pub(super) work: LocalWork,
     arrivals: Vec<Arrival>,
 }
 
@@ -159,6 +159,12 @@ impl Scheduler {
     pub(super) fn only_retries(&self) -> bool {
         let retry = |entry: &Entry| matches!(entry.due, Due::Fire(_, timer) if timer.attempt > 0);
         self.agenda.entries().all(|entry| retry(entry) || !self.counts(entry))
+    }
+
+    /// Returns the longest time for which any timer runs, in ticks.
+    pub(super) fn longest_wait(&self) -> u32 {
+        let timeouts = self.timeouts.iter().copied().max().unwrap_or(0);
+        (u32::from(self.environment.timeout_ticks) * u32::from(timeouts)) << MAX_DOUBLINGS
     }
 
     /// Puts what a busy process cannot take yet aside until it can.

@@ -8,7 +8,7 @@ use crate::{
     event::{Event, Loss, MessageId, WorldFault},
     fault::{ActionError, Fault},
     num::bounded,
-    protocol::{Context, Effect, Machine, ProcessId, Setup},
+    protocol::{Context, Effect, Machine, ProcessId, Setup, Status},
     snapshot::Rival,
 };
 
@@ -149,7 +149,7 @@ impl<P: Machine> World<P> {
             if node.running.is_none() {
                 let cx = Context::new(setup, process);
                 node.running = Some(Running::boot(cx, node.log.records()));
-                let (status, was) = (unobserved("RECOVERING"), node.status.outcome_status);
+                let (status, was) = (unobserved(Status::RECOVERING), node.status.outcome_status);
                 node.status = status.clone();
                 out.see(Event::Recovered { process });
                 out.see(Event::Changed { process, status, was });

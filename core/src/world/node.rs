@@ -5,7 +5,8 @@ use alloc::{collections::VecDeque, vec::Vec};
 use super::stable_log::StableLog;
 use crate::{
     protocol::{
-        Context, Effect, Machine, Outbox, ProcessId, ProcessSet, Setup, Status, Timer, Work,
+        AttemptHorizons, Context, Effect, Machine, Outbox, ProcessId, ProcessSet, Setup, Status,
+        Timer, Work,
     },
     snapshot::Rival,
 };
@@ -60,6 +61,17 @@ impl<P: Machine> Running<P> {
     pub(crate) fn awaits(&self, setup: &Setup, me: ProcessId, kind: u8) -> ProcessSet {
         let timer = Timer::from(kind).typed();
         P::awaits(Context::new(setup, me), &self.state, timer.kind)
+    }
+
+    /// Caps the attempt of each timer at its horizon, so that endless retries have finitely many states.
+    pub(crate) fn cap_attempts(&mut self, horizons: &AttemptHorizons) {
+        let queued = self.queue.iter_mut().filter_map(|effect| match effect {
+            Effect::Arm(timer) => Some(timer),
+            _ => None,
+        });
+        for timer in self.timers.iter_mut().chain(queued) {
+            timer.attempt = timer.attempt.min(horizons.of(timer.kind));
+        }
     }
 
     /// Whether a write stands between the state and its being observed.

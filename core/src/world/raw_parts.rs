@@ -1,7 +1,7 @@
 //! A world to try out in what a single process does: for the search through all schedules, which keeps
 //! processes and messages apart.
 
-use super::{Node, World};
+use super::{Flight, Node, World};
 use crate::{
     event::MessageId,
     protocol::{Effect, FactValue, Machine, Names, ProcessId, Protocol},
@@ -22,6 +22,11 @@ impl<P: Machine> World<P> {
     /// Makes a process be down, as if it had never run.
     pub(crate) fn take_down(&mut self, id: ProcessId) {
         self.nodes[id.index()].running = None;
+    }
+
+    /// Removes the oldest message from the network.
+    pub(crate) fn take_flight(&mut self) -> Option<Flight<P::Message>> {
+        self.network.take(self.network.flights().front()?.id)
     }
 
     /// Puts a message in flight, as if it had been sent.

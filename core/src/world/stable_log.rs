@@ -50,6 +50,23 @@ impl<R> StableLog<R> {
         self.stable
     }
 
+    /// Removes each record that a later equal one hides after every crash, from a reader that looks for the latest record
+    /// of a kind.
+    pub(crate) fn remove_repeats(&mut self)
+    where
+        R: PartialEq,
+    {
+        let mut lazy = self.records.split_off(self.stable);
+        lazy.dedup();
+        for place in (0..self.stable).rev() {
+            if self.records[place + 1..].contains(&self.records[place]) {
+                self.records.remove(place);
+            }
+        }
+        self.stable = self.records.len();
+        self.records.append(&mut lazy);
+    }
+
     /// Changes every record.
     pub(crate) fn for_each(&mut self, change: impl FnMut(&mut R)) {
         self.records.iter_mut().for_each(change);

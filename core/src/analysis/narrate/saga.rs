@@ -10,19 +10,31 @@ pub(super) fn noted(trace: &Trace, note: Note) -> Option<String> {
     let of = |saga: u8| if several { format!(" of saga {}", saga + 1) } else { String::new() };
     let saga = |saga: u8| if several { format!("Saga {}", saga + 1) } else { "The saga".into() };
     Some(match note {
-        Note::Applied { saga, step } => format!("Step {}{} takes effect.", step + 1, of(saga)),
+        Note::Applied { saga, step } => {
+            format!("Step {}{} takes effect.", u16::from(step) + 1, of(saga))
+        }
         Note::Compensated { saga, step } => {
-            format!("Step {}{} is compensated.", step + 1, of(saga))
+            format!("Step {}{} is compensated.", u16::from(step) + 1, of(saga))
         }
         Note::Settled { saga, step } => {
             format!(
                 "Step {}{} counts as compensated: there was nothing to undo.",
-                step + 1,
+                u16::from(step) + 1,
                 of(saga)
             )
         }
         Note::Refused { saga, step } => {
-            format!("Step {}{} is refused for good: it never takes effect.", step + 1, of(saga))
+            format!(
+                "Step {}{} is refused for good: it never takes effect.",
+                u16::from(step) + 1,
+                of(saga)
+            )
+        }
+        Note::Marked { step, .. } if trace.setup.program.is_some() => {
+            format!("Step {} holds a reservation.", u16::from(step) + 1)
+        }
+        Note::Unmarked { step, .. } if trace.setup.program.is_some() => {
+            format!("Step {} holds no reservation from now on.", u16::from(step) + 1)
         }
         Note::Marked { saga, .. } if several => {
             format!("Its semantic lock excludes other sagas until saga {} has ended.", saga + 1)
@@ -31,7 +43,7 @@ pub(super) fn noted(trace: &Trace, note: Note) -> Option<String> {
             "Its semantic lock excludes other sagas until the saga has ended.".into()
         }
         Note::Unmarked { saga, step } => {
-            format!("The semantic lock of step {}{} is released.", step + 1, of(saga))
+            format!("The semantic lock of step {}{} is released.", u16::from(step) + 1, of(saga))
         }
         Note::Parked { saga: own } => {
             format!("{} is parked for manual intervention (dead letter).", saga(own))

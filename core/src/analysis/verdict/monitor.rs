@@ -1,106 +1,234 @@
-//! Online property monitor: the least state that detects a violation, carried in every search state.
+//! The online property monitor, which judges both runs and the states of a search.
+
+use alloc::vec::Vec;
 
 use super::{
-    atomic_commit::Observations, saga::Observations as Sagas,
-    transactions::Observations as Transactions,
+    ProgramReason, PropertyKind, PropertySet, Reason, Ruling, atomic_commit, faults::Faults,
+    program::RUNS, rule::Future, saga, transactions,
 };
 use crate::{
     event::Event,
-    protocol::{Decision, Names, Note, ProcessSet, ProtocolFamily, ProtocolInfo, Setup},
+    protocol::{
+        Decision, Names, ProcessId, ProcessSet, PropertyInfo, ProtocolFamily, ProtocolInfo, Role,
+        Setup, WorkOutcome,
+    },
 };
 
-/// The least that has to be known of the events so far to detect a violation.
+/// A summary of the events so far that is sufficient to rule on every property.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Monitor {
     memory: Memory,
-    /// Whether a process of a program has asked for what cannot be.
-    is_broken: bool,
+    /// Whether the Lab source has failed; `None` for a built-in protocol.
+    program: Option<ProgramReason>,
 }
-
-/// The id of the property that a program runs without failing.
-pub(super) const RUNS: &str = "RUNS";
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 enum Memory {
-    AtomicCommit(Observations<()>),
-    Transactions(Transactions<()>),
-    Saga(Sagas<()>),
+    AtomicCommit(atomic_commit::Observations),
+    Transactions(transactions::Observations),
+    Saga(saga::Observations),
 }
 
 impl Monitor {
-    /// Before the first event.
+    /// Creates a monitor that has seen no event.
     pub fn new(info: &ProtocolInfo, setup: &Setup) -> Self {
         let memory = match info.family {
-            ProtocolFamily::AtomicCommit => Memory::AtomicCommit(Observations::new(setup)),
-            ProtocolFamily::Transactions => Memory::Transactions(Transactions::new(setup)),
-            ProtocolFamily::Saga => {
-                Memory::Saga(Sagas::new(setup, !(info.independent)(&setup.options)))
+            ProtocolFamily::AtomicCommit => {
+                Memory::AtomicCommit(atomic_commit::Observations::new(info, setup))
             }
+            ProtocolFamily::Transactions => {
+                Memory::Transactions(transactions::Observations::new(setup))
+            }
+            ProtocolFamily::Saga => Memory::Saga(saga::Observations::new(info, setup)),
         };
-        Self { memory, is_broken: false }
+        Self { memory, program: setup.program.as_ref().map(|_| ProgramReason::Runs) }
     }
 
-    /// Takes in the next event.
+    /// Observes the next event. Its step is not recorded, so that runs of different lengths can give equal monitors.
     pub fn see(&mut self, setup: &Setup, event: &Event) {
-        self.is_broken |= matches!(event, Event::Noted { note: Note::Broken { .. }, .. });
+        self.observe(setup, event, 0);
+    }
+
+    /// Lets time pass until the next timer is due. Call this before a timeout if nothing but a timeout could happen;
+    /// otherwise the timeout counts as early, which excuses an abort.
+    pub fn wait(&mut self) {
         match &mut self.memory {
-            Memory::AtomicCommit(observations) => observations.observe(setup, event, ()),
-            Memory::Transactions(observations) => observations.observe(setup, event, ()),
-            Memory::Saga(observations) => observations.observe(setup, event, ()),
+            Memory::AtomicCommit(observed) => observed.disturbance.wait(),
+            Memory::Saga(observed) => observed.disturbance.wait(),
+            Memory::Transactions(_) => {}
         }
     }
 
-    /// Forgets in which state each process of an atomic commitment was seen last. What was decided and voted stays.
+    /// Returns whether any property may depend on an event. Runs and searches both skip the others.
+    pub(crate) const fn depends_on(event: &Event) -> bool {
+        !matches!(
+            event,
+            Event::Began
+                | Event::Planned { .. }
+                | Event::Sent { vote: None, .. }
+                | Event::Received { .. }
+                | Event::Duplicated { .. }
+                | Event::Delayed { .. }
+                | Event::WorkBegan { .. }
+                | Event::RivalWaits { .. }
+        )
+    }
+
+    /// Returns whether work that always ends with this outcome counts as an unrepaired failure. A built-in saga treats a
+    /// refusal after its pivot as one; a Lab source that retries a refused step forever is at fault itself.
+    pub(crate) fn is_lasting_failure(setup: &Setup, id: ProcessId, outcome: WorkOutcome) -> bool {
+        let is_service = setup.processes[id.index()].role == Role::Service;
+        outcome == WorkOutcome::Failed
+            || (outcome == WorkOutcome::Refused && is_service && setup.program.is_none())
+    }
+
+    pub(super) fn observe(&mut self, setup: &Setup, event: &Event, step: u32) {
+        if !Self::depends_on(event) {
+            return;
+        }
+        if let Some(program) = &mut self.program {
+            program.observe(event, step);
+        }
+        match &mut self.memory {
+            Memory::AtomicCommit(observed) => observed.observe(setup, event, step),
+            Memory::Transactions(observed) => observed.observe(setup, event, step),
+            Memory::Saga(observed) => observed.observe(setup, event, step),
+        }
+    }
+
+    /// Returns the properties that are judged. RUNS comes first, because other violations may follow from it.
+    pub(crate) fn properties(&self) -> Vec<(PropertyInfo, PropertyKind)> {
+        let (family, kinds): (_, &[_]) = match self.memory {
+            Memory::AtomicCommit(_) => {
+                (ProtocolFamily::AtomicCommit, &atomic_commit::RULES.map(|rule| rule.0))
+            }
+            Memory::Transactions(_) => {
+                (ProtocolFamily::Transactions, &transactions::RULES.map(|rule| rule.0))
+            }
+            Memory::Saga(_) => (ProtocolFamily::Saga, &saga::RULES.map(|rule| rule.0)),
+        };
+        let of_family = family.info().properties.iter().copied().zip(kinds.iter().copied());
+        self.program.map(|_| (RUNS, PropertyKind::Safety)).into_iter().chain(of_family).collect()
+    }
+
+    /// Applies every rule, in the order of [`Self::properties`].
+    pub(super) fn reasons(&self, setup: &Setup, future: Future) -> Vec<Reason> {
+        let mut reasons = Vec::from_iter(self.program.map(Reason::Program));
+        match &self.memory {
+            Memory::AtomicCommit(observed) => {
+                for (_, rule) in &atomic_commit::RULES {
+                    reasons.push(Reason::AtomicCommit(rule(observed, setup, future)));
+                }
+            }
+            Memory::Transactions(observed) => {
+                for (_, rule) in &transactions::RULES {
+                    reasons.push(Reason::Transactions(rule(observed, setup, future)));
+                }
+            }
+            Memory::Saga(observed) => {
+                for (_, rule) in &saga::RULES {
+                    reasons.push(Reason::Saga(rule(observed, setup, future)));
+                }
+            }
+        }
+        reasons
+    }
+
+    fn ruled(&self, setup: &Setup, future: Future, ruling: Ruling) -> PropertySet {
+        let reasons = self.reasons(setup, future);
+        reasons.iter().rev().fold(0, |set, it| set << 1 | PropertySet::from(it.ruling() == ruling))
+    }
+
+    /// Returns the properties that are violated whatever happens later.
+    pub(crate) fn violated(&self, setup: &Setup) -> PropertySet {
+        self.ruled(setup, Future::Open, Ruling::Violated)
+    }
+
+    /// Returns the properties that are violated if nothing changes any more.
+    pub(crate) fn unfulfilled(&self, setup: &Setup) -> PropertySet {
+        self.ruled(setup, Future::Unchanging, Ruling::Violated)
+    }
+
+    /// Returns the properties that no longer apply, whatever happens later.
+    pub(crate) fn excused(&self, setup: &Setup) -> PropertySet {
+        self.ruled(setup, Future::Open, Ruling::NotApplicable)
+    }
+
+    /// Returns the id of the first property that is violated whatever happens later.
+    pub fn broken(&self, setup: &Setup) -> Option<&'static str> {
+        let first = self.violated(setup).trailing_zeros() as usize;
+        self.properties().get(first).map(|(info, _)| info.id)
+    }
+
+    /// Forgets everything about an atomic commitment but its votes, decisions and failures.
     #[cfg(feature = "reference-model")]
     pub fn forget_states(&mut self) {
-        if let Memory::AtomicCommit(observations) = &mut self.memory {
-            observations.forget_states();
+        if let Memory::AtomicCommit(observed) = &mut self.memory {
+            observed.forget_states();
         }
     }
 
-    /// Renames processes, for symmetry reduction; families without alike processes have none to rename.
+    /// Renames processes, for symmetry reduction.
     pub fn rename(&mut self, names: &Names) {
+        if let Some(ProgramReason::Broken { process, .. }) = &mut self.program {
+            *process = names.of(*process);
+        }
         match &mut self.memory {
-            Memory::AtomicCommit(observations) => observations.rename(names),
-            // Steps come one after the other, and each shard has its keys: no two behave alike.
-            Memory::Saga(_) | Memory::Transactions(_) => {}
+            Memory::AtomicCommit(observed) => observed.rename(names),
+            Memory::Saga(observed) => observed.rename(names),
+            // Each shard has its own keys, so no two are interchangeable.
+            Memory::Transactions(_) => {}
         }
     }
 
-    /// The id of the first property that is violated, whatever happens later.
-    pub fn broken(&self, setup: &Setup) -> Option<&'static str> {
-        if self.is_broken {
-            return Some(RUNS);
-        }
+    pub(super) const fn faults(&self) -> &Faults {
         match &self.memory {
-            Memory::AtomicCommit(observations) => observations.broken(setup),
-            Memory::Transactions(observations) => observations.broken(),
-            Memory::Saga(observations) => observations.broken(),
+            Memory::AtomicCommit(observed) => &observed.faults,
+            Memory::Transactions(observed) => &observed.faults,
+            Memory::Saga(observed) => &observed.faults,
         }
     }
 
-    /// Whether something has begun and not ended, although every failure is repaired. In atomic commitment that is a
-    /// coordinator that waits for acknowledgements; participants are blocked while they are in doubt.
+    /// Returns whether something has begun and not ended, although every failure is repaired. In atomic commitment that is
+    /// a coordinator that waits for acknowledgements; participants are blocked while they are in doubt.
     pub fn waits(&self) -> bool {
+        let unfinished = match &self.memory {
+            Memory::AtomicCommit(observed) => observed.unacknowledged(),
+            Memory::Saga(observed) => observed.unfinished(),
+            Memory::Transactions(observed) => observed.unfinished(),
+        };
+        unfinished.is_some() && self.faults().unrepaired().is_none()
+    }
+
+    /// Returns whether a process of an atomic commitment is undecided, although every failure is repaired. AC5 is violated
+    /// if that never changes.
+    pub fn is_undecided(&self) -> bool {
+        self.faults().unrepaired().is_none()
+            && matches!(&self.memory, Memory::AtomicCommit(it) if !it.undecided().is_empty())
+    }
+
+    /// Returns the participants that have voted YES and never decided, whatever their states declare.
+    pub(crate) const fn promised(&self) -> ProcessSet {
         match &self.memory {
-            Memory::AtomicCommit(observations) => observations.waits(),
-            Memory::Saga(observations) => observations.waits(),
-            Memory::Transactions(observations) => observations.waits(),
+            Memory::AtomicCommit(observed) => observed.promised,
+            Memory::Transactions(_) | Memory::Saga(_) => ProcessSet::EMPTY,
         }
     }
 
-    /// Whether a process of an atomic commitment is undecided, although every failure is repaired: AC5 is violated if
-    /// that never changes.
-    pub fn is_undecided(&self) -> bool {
-        matches!(&self.memory, Memory::AtomicCommit(observations) if observations.is_undecided())
-    }
-
-    /// The processes, or transactions, that have ever decided so.
+    /// Returns the processes, or transactions, that have ever made this decision.
     pub fn decided(&self, decision: Decision) -> ProcessSet {
         match &self.memory {
-            Memory::AtomicCommit(observations) => observations.deciders(decision),
-            Memory::Transactions(observations) => observations.deciders(decision),
-            Memory::Saga(observations) => observations.deciders(decision),
+            Memory::AtomicCommit(observed) => observed.deciders(decision),
+            Memory::Transactions(observed) => observed.deciders(decision),
+            Memory::Saga(observed) => observed.deciders(decision),
+        }
+    }
+
+    pub(super) fn first_decision(&self, id: ProcessId) -> Option<Decision> {
+        match &self.memory {
+            Memory::AtomicCommit(observed) => observed.decisions[id.index()].first(),
+            Memory::Transactions(observed) => observed.ends.get(id.index())?.first(),
+            Memory::Saga(observed) => observed.decisions[id.index()],
         }
     }
 }

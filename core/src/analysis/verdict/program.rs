@@ -2,15 +2,18 @@
 
 use alloc::{format, string::String};
 
-use super::{Property, Reason, Ruling, Verdict, monitor::RUNS};
+use super::Ruling;
 use crate::{
     event::Event,
-    protocol::{Note, ProcessId},
+    protocol::{Note, ProcessId, PropertyInfo},
     trace::Trace,
 };
 
+pub(super) const RUNS: PropertyInfo =
+    PropertyInfo { id: "RUNS", name: "the program runs without failing" };
+
 /// Why a program is taken to run without failing, or not. Steps are counted from 0.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum ProgramReason {
     /// No process of it is broken.
     Runs,
@@ -50,31 +53,11 @@ impl ProgramReason {
         }
     }
 
-    fn at(trace: &Trace, cursor: u32) -> Self {
-        let mut events =
-            (0..cursor).flat_map(|step| trace.events_of(step).iter().map(move |it| (step, it)));
-        let broken = events.find_map(|(step, event)| match *event {
-            Event::Noted { process, note: Note::Broken { line, column, why } } => {
-                Some(Self::Broken { process, step, line, column, why })
-            }
-            _ => None,
-        });
-        broken.unwrap_or(Self::Runs)
+    pub(super) fn observe(&mut self, event: &Event, step: u32) {
+        if let Event::Noted { process, note: Note::Broken { line, column, why } } = *event
+            && *self == Self::Runs
+        {
+            *self = Self::Broken { process, step, line, column, why };
+        }
     }
-}
-
-/// Puts the ruling before those of the family: what else is violated may follow from it.
-pub(super) fn judged(mut verdict: Verdict, trace: &Trace, cursor: u32) -> Verdict {
-    if trace.setup.program.is_some() {
-        let reason = ProgramReason::at(trace, cursor);
-        let property = Property {
-            id: RUNS,
-            name: "the program runs without failing",
-            ruling: reason.ruling(),
-            reason: Reason::Program(reason),
-            why: reason.sentence(trace),
-        };
-        verdict.properties.insert(0, property);
-    }
-    verdict
 }

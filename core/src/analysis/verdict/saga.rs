@@ -1,39 +1,42 @@
 //! The conditions of a saga (Garcia-Molina, Salem, 1987): it ends with all of its steps or with none, every
 //! effect comes once, and compensations come in reverse order unless they are declared independent; and
-//! isolation, which a saga does not promise, but its services may.
+//! isolation, which a saga does not promise, but its services may. Stability, validity and non-triviality
+//! correspond to AC2, AC3 and AC4.
 
+mod isolation;
 mod observations;
 mod reason;
+mod steps;
 
 pub(super) use observations::Observations;
-pub use observations::{HalfDone, Place, StepCounts};
 pub use reason::SagaReason;
+pub use steps::{HalfDone, Place, StepCounts};
 
-use super::{Blocking, Property, Reason, Termination, Unfinished, Verdict};
-use crate::trace::Trace;
+use super::{
+    NonTriviality,
+    PropertyKind::{Both, Liveness, Safety},
+    Termination, Unfinished,
+    rule::{Future, Rule},
+};
+use crate::protocol::ProtocolFamily;
 
-/// Judges the first `cursor` steps of a run.
-pub(super) fn verdict(trace: &Trace, cursor: u32) -> Verdict {
-    let observed = Observations::of(trace, cursor);
-    let reasons = [
-        all_or_none(&observed),
-        once(&observed),
-        reverse_order(trace, &observed),
-        observed.late.map_or(SagaReason::NoneLate, SagaReason::Late),
-        ends(trace, &observed, cursor),
-        isolation(&observed),
-    ];
-    let blocking = Blocking::Impossible;
-    Verdict {
-        properties: Property::all(trace, reasons.map(Reason::Saga)),
-        blocked: blocking.processes(),
-        blocked_why: blocking.sentence(trace, ""),
-        blocking,
-        decisions: observed.decisions,
-    }
-}
+const COUNT: usize = ProtocolFamily::Saga.info().properties.len();
 
-fn all_or_none(observed: &Observations<u32>) -> SagaReason {
+/// The definition of each property of the family, in the family's order.
+pub(super) const RULES: [Rule<Observations, SagaReason>; COUNT] = [
+    (Safety, |observed, _, _| all_or_none(observed)),
+    (Safety, |observed, _, _| once(observed)),
+    (Safety, |observed, _, _| reverse_order(observed)),
+    (Safety, |observed, _, _| observed.late.map_or(SagaReason::NoneLate, SagaReason::Late)),
+    (Liveness, |observed, _, future| ends(observed, future)),
+    (Safety, |observed, _, _| isolation(observed)),
+    (Safety, |observed, _, _| stability(observed)),
+    (Safety, |observed, _, _| validity(observed)),
+    (Both, |observed, _, future| non_triviality(observed, future)),
+    (Liveness, |observed, _, future| release(observed, future)),
+];
+
+fn all_or_none(observed: &Observations) -> SagaReason {
     match observed.half_done {
         Some(half_done) => SagaReason::HalfDone(half_done),
         None if observed.sagas.iter().all(|(_, saga)| saga.ended.is_none()) => {
@@ -43,43 +46,71 @@ fn all_or_none(observed: &Observations<u32>) -> SagaReason {
     }
 }
 
-fn once(observed: &Observations<u32>) -> SagaReason {
+fn once(observed: &Observations) -> SagaReason {
     match observed.doubled {
         Some((place, compensation)) => SagaReason::Repeated { place, compensation },
         None => SagaReason::NoneRepeated,
     }
 }
 
-fn reverse_order(trace: &Trace, observed: &Observations<u32>) -> SagaReason {
-    let scenario = &trace.scenario;
-    let independent = (scenario.info().independent)(&scenario.options);
+fn reverse_order(observed: &Observations) -> SagaReason {
     match observed.disordered {
-        first if independent => SagaReason::Independent(first),
+        first if observed.independent => SagaReason::Independent(first),
         Some((place, later)) => SagaReason::OutOfOrder { place, later },
         None => SagaReason::InOrder,
     }
 }
 
-fn ends(trace: &Trace, observed: &Observations<u32>, cursor: u32) -> SagaReason {
-    let open = observed.sagas.iter().find(|(_, saga)| saga.ended.is_none() && !saga.parked);
-    let parked = observed.sagas.iter().find(|(_, saga)| saga.parked && saga.ended.is_none());
-    match (open, parked) {
-        (Some((open, _)), _) => SagaReason::Termination(Termination::of(
-            trace,
-            cursor,
-            Unfinished::Saga(*open),
-            &observed.faults,
-            observed.failing,
-        )),
+fn ends(observed: &Observations, future: Future) -> SagaReason {
+    let parked = observed.sagas.iter().find(|(_, saga)| saga.is_parked());
+    match (observed.unfinished(), parked) {
         (None, Some((saga, _))) => SagaReason::Parked(*saga),
         (None, None) if observed.sagas.is_empty() => SagaReason::NoneBegun,
-        (None, None) => SagaReason::Termination(Termination::Ended),
+        (open, _) => SagaReason::Termination(Termination::of(open, &observed.faults, future)),
     }
 }
 
-fn isolation(observed: &Observations<u32>) -> SagaReason {
+fn isolation(observed: &Observations) -> SagaReason {
     match (observed.isolation.dirty, observed.isolation.lost) {
         (None, None) => SagaReason::Isolated,
         (dirty_read, lost_update) => SagaReason::Interference { dirty_read, lost_update },
     }
+}
+
+fn stability(observed: &Observations) -> SagaReason {
+    match observed.reversed {
+        Some((saga, step)) => SagaReason::Reversed { saga, step },
+        None => SagaReason::NoneReversed,
+    }
+}
+
+fn validity(observed: &Observations) -> SagaReason {
+    match observed.unfounded {
+        Some((place, compensation)) => SagaReason::Unfounded { place, compensation },
+        None => SagaReason::Founded,
+    }
+}
+
+fn non_triviality(observed: &Observations, future: Future) -> SagaReason {
+    SagaReason::NonTriviality(if observed.gave_up_needlessly {
+        NonTriviality::Aborted
+    } else if let Some(excuse) = observed.excuse() {
+        excuse
+    } else if !observed.sagas.is_empty() && observed.unfinished().is_none() {
+        NonTriviality::Committed
+    } else if future == Future::Unchanging {
+        NonTriviality::EndedUndecided
+    } else {
+        NonTriviality::Pending
+    })
+}
+
+/// The people who take over a parked saga take over its reservations and locks as well.
+fn release(observed: &Observations, future: Future) -> SagaReason {
+    let sagas = || observed.sagas.iter().map(|(_, saga)| saga);
+    let reserved = sagas().filter(|it| !it.is_parked()).find_map(steps::Saga::reserved);
+    let locking = Unfinished::of(Unfinished::KeepsLocks, observed.locking);
+    let locking = locking.filter(|_| !sagas().any(steps::Saga::is_parked));
+    let held = reserved.map(Unfinished::Reserved).or(locking);
+    SagaReason::Release(Termination::of(held, &observed.faults, future))
 }

@@ -3,11 +3,8 @@
 
 use alloc::{format, string::String};
 
-use super::{Bound, Ruling, Unrepaired, faults::Faults, subject};
-use crate::{
-    protocol::ProcessSet,
-    trace::{End, Trace},
-};
+use super::{Bound, Ruling, Unrepaired, faults::Faults, rule::Future, subject};
+use crate::{protocol::ProcessSet, trace::Trace};
 
 /// Why everything ends, or does not.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,39 +38,29 @@ pub enum Termination {
 pub enum Unfinished {
     /// These processes, or transactions, are undecided.
     Undecided(ProcessSet),
-    /// These processes keep locks, or are in doubt, although every transaction is decided.
+    /// These processes hold locks.
     KeepsLocks(ProcessSet),
     /// This saga, counted from 0.
     Saga(u8),
     /// These coordinators keep a decision until it is acknowledged, and tell it again and again.
     AwaitsAcknowledgements(ProcessSet),
+    /// This step, counted from 0, holds a reservation or a semantic lock.
+    Reserved(u8),
 }
 
 impl Termination {
-    /// Why what is unfinished after `cursor` steps is. `failing` are processes whose local work keeps failing.
-    pub(super) fn of(
-        trace: &Trace,
-        cursor: u32,
-        unfinished: Unfinished,
-        faults: &Faults,
-        failing: ProcessSet,
-    ) -> Self {
-        let fails = !failing.is_empty() && trace.end == End::Patience;
-        let fault = faults.unrepaired().or_else(|| fails.then_some(Unrepaired::Failing(failing)));
-        if cursor < trace.len() {
-            Self::Pending(unfinished)
-        } else if let Some(fault) = fault {
-            Self::WaitsForRepair { fault, unfinished }
-        } else if trace.end == End::Quiet
-            || !trace.blocked_at(cursor).is_empty()
-            || unfinished.is_repeated_in_vain(trace)
-        {
-            match Bound::reached(trace, cursor) {
-                Some(bound) => Self::BoundReached { bound, unfinished },
-                None => Self::Never(unfinished),
+    /// Rules on an obligation; `None` means that it is fulfilled.
+    pub(super) fn of(unfinished: Option<Unfinished>, faults: &Faults, future: Future) -> Self {
+        let Some(unfinished) = unfinished else { return Self::Ended };
+        match (future, faults.unrepaired()) {
+            (Future::Open, _) => Self::Pending(unfinished),
+            (_, Some(fault)) => Self::WaitsForRepair { fault, unfinished },
+            (Future::Failing(failing), None) => {
+                Self::WaitsForRepair { fault: Unrepaired::Failing(failing), unfinished }
             }
-        } else {
-            Self::CutOff(unfinished)
+            (Future::Bounded(bound), None) => Self::BoundReached { bound, unfinished },
+            (Future::Unknown, None) => Self::CutOff(unfinished),
+            (Future::Unchanging, None) => Self::Never(unfinished),
         }
     }
 
@@ -100,6 +87,9 @@ impl Termination {
                 unfinished.clause(trace),
                 bound.clause(trace)
             ),
+            Self::Never(Unfinished::Saga(_)) if trace.setup.leaders().len() <= 1 => {
+                "The saga never finishes, even though every failure was repaired.".into()
+            }
             Self::Never(it) => {
                 format!("Every failure is repaired, and {} forever.", it.clause(trace))
             }
@@ -111,9 +101,9 @@ impl Termination {
 }
 
 impl Unfinished {
-    /// Whether it is all that was left to happen, and nothing came of it.
-    fn is_repeated_in_vain(self, trace: &Trace) -> bool {
-        matches!(self, Self::AwaitsAcknowledgements(_)) && trace.end == End::Patience
+    /// Returns `kind` for these processes, or `None` if there are none.
+    pub(super) fn of(kind: fn(ProcessSet) -> Self, processes: ProcessSet) -> Option<Self> {
+        (!processes.is_empty()).then(|| kind(processes))
     }
 
     fn clause(self, trace: &Trace) -> String {
@@ -123,6 +113,7 @@ impl Unfinished {
             Self::Saga(saga) if trace.setup.leaders().len() > 1 => {
                 format!("saga {} has not ended", saga + 1)
             }
+            Self::Reserved(step) => format!("step {} keeps its reservation", u16::from(step) + 1),
             Self::Saga(_) => "the saga has not ended".into(),
             Self::AwaitsAcknowledgements(set) => {
                 subject(trace, set, "waits for acknowledgements", "wait for acknowledgements")

@@ -9,35 +9,34 @@ pub use conflicts::Conflict;
 pub(super) use observations::Observations;
 pub use reason::TransactionReason;
 
-use super::{Blocking, Property, Reason, Termination, Unfinished, Verdict};
+use super::{
+    PropertyKind::{Liveness, Safety},
+    Termination,
+    rule::Rule,
+};
 use crate::{
-    protocol::{Decision, ProcessId, ProcessSet},
+    protocol::{Decision, ProtocolFamily},
     trace::Trace,
 };
 
-/// Judges the first `cursor` steps of a run.
-pub(super) fn verdict(trace: &Trace, cursor: u32) -> Verdict {
-    let observed = Observations::of(trace, cursor);
-    let reasons = [
-        agreement(&observed),
-        serialisability(&observed),
-        no_dirty_read(&observed),
-        read_your_writes(&observed),
-        TransactionReason::Termination(termination(trace, &observed, cursor)),
-    ];
-    let blocking = Blocking::at(trace, &observed.faults, cursor);
-    let prepared = "prepared a transaction and cannot decide it alone: the locks stay";
-    let decision = |id: ProcessId| observed.ends.get(id.index()).and_then(|made| made.first());
-    Verdict {
-        properties: Property::all(trace, reasons.map(Reason::Transactions)),
-        blocked: blocking.processes(),
-        blocked_why: blocking.sentence(trace, prepared),
-        blocking,
-        decisions: trace.setup.ids().map(decision).collect(),
-    }
-}
+const COUNT: usize = ProtocolFamily::Transactions.info().properties.len();
 
-fn agreement(observed: &Observations<u32>) -> TransactionReason {
+/// The definition of each property of the family, in the family's order.
+pub(super) const RULES: [Rule<Observations, TransactionReason>; COUNT] = [
+    (Safety, |observed, _, _| agreement(observed)),
+    (Safety, |observed, _, _| serialisability(observed)),
+    (Safety, |observed, _, _| no_dirty_read(observed)),
+    (Safety, |observed, _, _| read_your_writes(observed)),
+    (Liveness, |observed, _, future| {
+        TransactionReason::Termination(Termination::of(
+            observed.unfinished(),
+            &observed.faults,
+            future,
+        ))
+    }),
+];
+
+fn agreement(observed: &Observations) -> TransactionReason {
     match observed.torn() {
         Some((transaction, commit, abort)) => {
             TransactionReason::Diverged { transaction, commit, abort }
@@ -46,7 +45,7 @@ fn agreement(observed: &Observations<u32>) -> TransactionReason {
     }
 }
 
-fn serialisability(observed: &Observations<u32>) -> TransactionReason {
+fn serialisability(observed: &Observations) -> TransactionReason {
     let committed = observed.deciders(Decision::Commit);
     match conflicts::order(committed, &observed.conflicts()) {
         Err(cycle) => TransactionReason::Cycle(cycle),
@@ -54,7 +53,7 @@ fn serialisability(observed: &Observations<u32>) -> TransactionReason {
     }
 }
 
-fn no_dirty_read(observed: &Observations<u32>) -> TransactionReason {
+fn no_dirty_read(observed: &Observations) -> TransactionReason {
     match observed.dirty {
         Some((reader, key, writer, step)) => {
             let end = observed.ends[writer.index()].first();
@@ -64,23 +63,11 @@ fn no_dirty_read(observed: &Observations<u32>) -> TransactionReason {
     }
 }
 
-fn read_your_writes(observed: &Observations<u32>) -> TransactionReason {
+fn read_your_writes(observed: &Observations) -> TransactionReason {
     match observed.unseen() {
         Some((reader, key)) => TransactionReason::OwnWriteUnseen { reader, key },
         None => TransactionReason::OwnWritesSeen,
     }
-}
-
-fn termination(trace: &Trace, observed: &Observations<u32>, cursor: u32) -> Termination {
-    let undecided = observed.undecided();
-    let unfinished = if !undecided.is_empty() {
-        Unfinished::Undecided(undecided)
-    } else if !observed.unfinished.is_empty() {
-        Unfinished::KeepsLocks(observed.unfinished)
-    } else {
-        return Termination::Ended;
-    };
-    Termination::of(trace, cursor, unfinished, &observed.faults, ProcessSet::EMPTY)
 }
 
 /// The name of a key in the protocol's script.

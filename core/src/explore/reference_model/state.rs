@@ -3,12 +3,12 @@
 use alloc::{collections::BTreeSet, vec, vec::Vec};
 use core::hash::{Hash, Hasher};
 
-use super::Envelope;
+use super::{Envelope, Target};
 use crate::{
     analysis::verdict::Monitor,
     fault::Budget,
     goal::StateView,
-    protocol::{Decision, Effect, ProcessId, ProcessSet, Protocol, Setup, Status, Timer},
+    protocol::{AttemptHorizons, Decision, ProcessId, ProcessSet, Protocol, Setup, Status},
     world::{Node, unobserved},
 };
 
@@ -95,24 +95,17 @@ impl Hasher for Fnv {
     }
 }
 
-/// How often a timer has fired decides how long it runs and what counts as a repeat, neither of which matters without a
-/// clock: once is as often as ever.
-pub(super) fn forget_attempts<P: Protocol>(node: &mut Node<P>) {
-    let Some(running) = &mut node.running else {
-        return;
-    };
-    let queued = running.queue.iter_mut().filter_map(|effect| match effect {
-        Effect::Arm(timer) => Some(timer),
-        _ => None,
-    });
-    for timer in running.timers.iter_mut().chain(queued) {
-        *timer = Timer { attempt: timer.attempt.min(1), ..*timer };
+/// Forgets the attempts of timers beyond their horizons, and the order in which timers were armed.
+pub(super) fn forget_attempts<P: Protocol>(node: &mut Node<P>, horizons: &AttemptHorizons) {
+    if let Some(running) = &mut node.running {
+        running.cap_attempts(horizons);
+        running.timers.sort_unstable();
     }
-    running.timers.sort_unstable();
 }
 
 /// A state, and who is blocked in it.
 pub(super) struct Seen<'a, P: Protocol> {
+    pub(super) target: &'a Target,
     pub(super) setup: &'a Setup,
     pub(super) state: &'a State<P>,
     pub(super) blocked: ProcessSet,
@@ -137,7 +130,8 @@ impl<P: Protocol> StateView for Seen<'_, P> {
     }
 
     fn is_violated(&self) -> bool {
-        self.state.monitor.broken(self.setup).is_some()
+        let violated = self.state.monitor.violated(self.setup);
+        violated != 0 && violated & self.target.covered(&self.state.monitor) != 0
     }
 
     fn at_end(&self) -> Option<bool> {

@@ -3,9 +3,12 @@
 
 use alloc::{vec, vec::Vec};
 
-use super::interner::{Interner, Memo};
+use super::{
+    cuts::Cut,
+    interner::{Interner, Memo},
+};
 use crate::{
-    analysis::verdict::Monitor,
+    analysis::verdict::{Monitor, PropertySet},
     event::{Event, Loss, MessageId},
     explore::query::{Query, Timing},
     fault::{Budget, FaultKind},
@@ -18,8 +21,8 @@ pub(super) struct EnvironmentState {
     pub(super) monitor: Monitor,
     /// The faults that are left.
     pub(super) left: Budget,
-    /// The sides of the splits of the network.
-    pub(super) cuts: Vec<ProcessSet>,
+    /// The cuts that have not healed.
+    pub(super) cuts: Vec<Cut>,
     /// From whom to whom the last message was lost, in order.
     pub(super) lost: Vec<(ProcessId, ProcessId)>,
     /// Which processes have crashed at some time.
@@ -40,11 +43,11 @@ pub(super) enum EnvironmentStep {
     /// A message arrives.
     Arrive(ProcessId, ProcessId),
     /// The network splits.
-    Cut(ProcessSet),
+    Cut(Cut),
     /// It is whole again.
     Heal,
-    /// A timer fires.
-    Timeout,
+    /// A timer fires; `is_idle` if nothing else could happen.
+    Timeout { is_idle: bool },
 }
 
 impl EnvironmentStep {
@@ -57,12 +60,14 @@ impl EnvironmentStep {
 /// What is known of an environment without looking at it again.
 #[derive(Clone, Copy)]
 pub(super) struct Facts {
-    /// The broken promise.
-    pub(super) broken: Option<&'static str>,
+    /// As [`Monitor::violated`].
+    pub(super) violated: PropertySet,
+    /// As [`Monitor::unfulfilled`].
+    pub(super) unfulfilled: PropertySet,
+    /// As [`Monitor::excused`].
+    pub(super) excused: PropertySet,
     /// Whether something has yet to end, although nothing is left to be repaired.
     pub(super) waits: bool,
-    /// Whether a process is undecided, although nothing is left to be repaired.
-    pub(super) is_undecided: bool,
     /// Who has ever decided to commit, and to abort.
     commit: ProcessSet,
     abort: ProcessSet,
@@ -144,8 +149,8 @@ impl EnvironmentTable {
     pub(super) fn renamed(&mut self, setup: &Setup, number: u32, names: &Names) -> u32 {
         let mut renamed = self.known.value(number).clone();
         renamed.monitor.rename(names);
-        for side in &mut renamed.cuts {
-            *side = names.of_all(*side);
+        for cut in &mut renamed.cuts {
+            (cut.from, cut.to) = (names.of_all(cut.from), names.of_all(cut.to));
         }
         for (from, to) in &mut renamed.lost {
             (*from, *to) = (names.of(*from), names.of(*to));
@@ -156,16 +161,17 @@ impl EnvironmentTable {
     }
 
     fn number(&mut self, setup: &Setup, environment: EnvironmentState) -> u32 {
-        let facts = Facts {
-            broken: environment.monitor.broken(setup),
-            waits: environment.monitor.waits(),
-            is_undecided: environment.monitor.is_undecided(),
-            commit: environment.monitor.decided(Decision::Commit),
-            abort: environment.monitor.decided(Decision::Abort),
-        };
         let number = self.known.number(environment);
         if number as usize == self.facts.len() {
-            self.facts.push(facts);
+            let monitor = &self.known.value(number).monitor;
+            self.facts.push(Facts {
+                violated: monitor.violated(setup),
+                unfulfilled: monitor.unfulfilled(setup),
+                excused: monitor.excused(setup),
+                waits: monitor.waits(),
+                commit: monitor.decided(Decision::Commit),
+                abort: monitor.decided(Decision::Abort),
+            });
         }
         number
     }
@@ -184,7 +190,7 @@ impl EnvironmentState {
 
     /// Whether a message would get through.
     pub(super) fn connects(&self, from: ProcessId, to: ProcessId) -> bool {
-        !self.cuts.iter().any(|side| side.contains(from) != side.contains(to))
+        !self.cuts.iter().any(|cut| cut.separates(from, to))
     }
 
     pub(super) fn take(&mut self, setup: &Setup, turn: EnvironmentStep) {
@@ -206,18 +212,20 @@ impl EnvironmentState {
                 self.monitor.see(setup, &Event::Lost { message: MessageId(0), why });
             }
             EnvironmentStep::Arrive(from, to) => self.lost.retain(|pair| *pair != (from, to)),
-            EnvironmentStep::Cut(side) => {
+            EnvironmentStep::Cut(cut) => {
                 self.left.spend(FaultKind::Cut);
-                self.cuts.push(side);
-                let others = setup.ids().collect::<ProcessSet>().without(side);
-                self.monitor.see(setup, &Event::Cut { from: side, to: others });
+                self.cuts.push(cut);
+                self.monitor.see(setup, &Event::Cut { from: cut.from, to: cut.to });
             }
             EnvironmentStep::Heal => {
                 self.left.spend(FaultKind::Heal);
                 self.cuts.clear();
                 self.monitor.see(setup, &Event::Healed);
             }
-            EnvironmentStep::Timeout => {
+            EnvironmentStep::Timeout { is_idle } => {
+                if is_idle {
+                    self.monitor.wait();
+                }
                 self.left.timeouts = self.left.timeouts.map(|left| left.saturating_sub(1));
             }
         }

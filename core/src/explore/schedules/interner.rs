@@ -40,6 +40,10 @@ impl<T: Eq + Hash> Interner<T> {
         number
     }
 
+    pub(super) const fn len(&self) -> usize {
+        self.values.len()
+    }
+
     /// The value of a number that was given to one.
     pub(super) fn value(&self, number: u32) -> &T {
         &self.values[number as usize]

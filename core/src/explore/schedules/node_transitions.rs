@@ -8,6 +8,7 @@ use super::{
     processes::{NodeView, Processes, Reaction, Stimulus},
 };
 use crate::{
+    analysis::verdict::Monitor,
     event::Event,
     protocol::{Names, ProcessId, ProcessSet, Setup, Work, WorkOutcome},
 };
@@ -105,7 +106,7 @@ impl NodeTransitions {
         self.view_new();
         let Reaction { node, mut sent, mut events } = reaction;
         sent.sort_unstable();
-        events.retain(is_monitored);
+        events.retain(Monitor::depends_on);
         let happening = self.happenings.number(events);
         let number = u32::try_from(self.changes.len()).expect("memory ends before the numbers do");
         self.changes.push(Change { node, sent: sent.into(), happening });
@@ -146,21 +147,6 @@ impl NodeTransitions {
 /// Stands in the memo for what cannot happen.
 const IMPOSSIBLE: u32 = u32::MAX;
 
-/// Whether a monitor goes by events of this kind.
-fn is_monitored(event: &Event) -> bool {
-    match event {
-        Event::Sent { vote, .. } => vote.is_some(),
-        Event::Changed { .. }
-        | Event::Crashed { .. }
-        | Event::Recovered { .. }
-        | Event::TimedOut { .. }
-        | Event::WorkEnded { .. }
-        | Event::RivalWrote { .. }
-        | Event::Noted { .. } => true,
-        _ => false,
-    }
-}
-
 /// A number of its own for each stimulus: three bits say which kind, and all eight values are taken.
 fn code(stimulus: Stimulus) -> u32 {
     let (kind, more) = match stimulus {
@@ -184,6 +170,8 @@ fn code(stimulus: Stimulus) -> u32 {
         Stimulus::Stop { kept } => (4, u32::from(kept)),
         Stimulus::Restart => (5, 0),
         Stimulus::Rival => (6, 0),
+        Stimulus::Flush => (6, 1),
+        Stimulus::Wait => (6, 2),
         Stimulus::Disk(fault) => {
             (7, fault.number().unwrap_or_default() << 8 | u32::from(fault.kind() as u8))
         }

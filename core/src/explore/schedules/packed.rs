@@ -1,13 +1,29 @@
 //! Schedules as a search stores their states: in rows no wider than the run needs.
 
 use alloc::{format, string::String, vec::Vec};
+use core::fmt;
 
-use super::{FIRST, Row, ScheduleStep, Schedules, node};
+use super::{FIRST, INEXACT, Obligations, REST, Row, ScheduleStep, Schedules, node};
 use crate::{
+    analysis::verdict::PropertySet,
     checker::{Invariant, Model},
     fault::Fault,
     protocol::ProcessSet,
 };
+
+/// A transition between two states.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::explore) struct Move {
+    pub(in crate::explore) step: ScheduleStep,
+    /// Whether the step counts the copies of every message exactly.
+    pub(super) is_exact: bool,
+}
+
+impl fmt::Display for Move {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.step.fmt(f)
+    }
+}
 
 /// Every schedule of a run of at most [`PROCESSES`](Self::PROCESSES). Only what a search does with rows is compiled for
 /// each width; the rules of the schedules are not.
@@ -23,9 +39,28 @@ impl<const W: usize> Packed<W> {
         self.0.left_out.push((without_flush(fault), place));
     }
 
-    /// As [`Schedules::in_doubt`].
-    pub(in crate::explore) fn in_doubt(&self, state: &[u32; W]) -> u64 {
-        self.0.in_doubt(&unpacked(state))
+    /// As [`Schedules::obligations`].
+    pub(in crate::explore) fn obligations(&self, state: &[u32; W]) -> Obligations {
+        self.0.obligations(&unpacked(state))
+    }
+
+    /// As [`Schedules::unhelped_by`].
+    pub(in crate::explore) fn unhelped_by(&self, step: Move, after: &[u32; W]) -> Obligations {
+        self.0.unhelped_by(step, &unpacked(after))
+    }
+
+    /// As [`Schedules::is_stuck_at_goal`].
+    pub(in crate::explore) fn is_stuck_at_goal(
+        &self,
+        state: &[u32; W],
+        stuck: Obligations,
+    ) -> bool {
+        self.0.is_stuck_at_goal(&unpacked(state), stuck)
+    }
+
+    /// Returns the properties that a state violates whatever happens later.
+    pub(in crate::explore) fn violated(&self, state: &[u32; W]) -> PropertySet {
+        self.0.environments.facts(state[REST]).violated
     }
 
     /// As [`Schedules::reaches_goal_with`].
@@ -43,7 +78,7 @@ fn packed<const W: usize>(row: &Row) -> [u32; W] {
 }
 
 fn unpacked<const W: usize>(state: &[u32; W]) -> Row {
-    let mut row = Row::default();
+    let mut row: Row = [0; _];
     row[..W].copy_from_slice(state);
     row
 }
@@ -68,7 +103,7 @@ fn without_flush(step: ScheduleStep) -> ScheduleStep {
 
 impl<const W: usize> Model for Packed<W> {
     type State = [u32; W];
-    type Action = ScheduleStep;
+    type Action = Move;
 
     fn initial(&mut self, mut found: impl FnMut(Self::State)) {
         found(packed(&self.0.initial));
@@ -80,7 +115,7 @@ impl<const W: usize> Model for Packed<W> {
         let left_out: Vec<ScheduleStep> = left_out.map(|(fault, _)| *fault).collect();
         self.0.every_successor(row, &mut |step, after| {
             if !left_out.contains(&without_flush(step)) {
-                found(step, packed(&after));
+                found(Move { step, is_exact: after[INEXACT] == 0 }, packed(&after));
             }
         });
     }

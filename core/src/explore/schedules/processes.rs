@@ -3,14 +3,14 @@
 
 use alloc::vec::Vec;
 
-use super::{ScheduleStep, interner::Interner};
+use super::{ScheduleStep, interner::Interner, pauses};
 use crate::{
     event::Event,
     explore::{query::Query, replay},
-    fault::{DiskFault, Fault},
+    fault::{Budget, DiskFault, Fault},
     protocol::{
-        Context, Effect, Input, Names, OutcomeStatus, ProcessId, ProcessSet, Protocol, Reached,
-        Setup, Status, Timer, Work, WorkOutcome,
+        AttemptHorizons, Context, Effect, Input, Names, OutcomeStatus, ProcessId, ProcessSet,
+        Protocol, Reached, Setup, Status, Work, WorkOutcome,
     },
     scenario::{Invalid, Scenario},
     snapshot::Rival,
@@ -50,6 +50,10 @@ pub(super) enum Stimulus {
     Rival,
     /// Something happens to its disk; perhaps it stops.
     Disk(DiskFault),
+    /// Its lazy records reach the disk.
+    Flush,
+    /// The system is idle, so that its armed timers become overdue.
+    Wait,
 }
 
 /// What a process does when something happens to it.
@@ -71,6 +75,10 @@ pub(super) struct NodeView {
     pub(super) work: Vec<Work>,
     /// The kinds of the armed timers.
     pub(super) timers: Vec<u8>,
+    /// The kinds of the timers that were already armed when the system was last idle.
+    pub(super) overdue: Vec<u8>,
+    /// `None` unless its next effect is a write.
+    pub(super) next_write_is_forced: Option<bool>,
     /// How many records its log has.
     pub(super) records: usize,
     /// Whether a crash would lose some of them.
@@ -87,6 +95,8 @@ pub(super) enum Activity {
     Idle,
     /// It has effects to carry out first.
     Busy,
+    /// It has effects to carry out first, and others may act meanwhile.
+    Paused,
 }
 
 /// The processes of a run, whatever their protocol. States and messages are numbered from zero as they are met.
@@ -120,9 +130,40 @@ pub(super) trait Processes {
     fn bytes(&self) -> u64;
 }
 
+/// A process, and the scheduling state that a search keeps with it.
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct Local<P: Protocol> {
+    node: Node<P>,
+    is_paused: bool,
+    overdue: Vec<u8>,
+}
+
+impl<P: Protocol> Local<P> {
+    fn timers(&self) -> Vec<u8> {
+        self.node.running.iter().flat_map(|it| &it.timers).map(|timer| timer.kind).collect()
+    }
+
+    /// Updates the scheduling state after the process has reacted.
+    fn follow(&mut self, setup: &Setup, stimulus: Stimulus, events: &[Event]) {
+        let armed = self.timers();
+        let is_restarted = |kind| {
+            events.iter().any(|it| matches!(it, Event::Armed { timer, .. } if timer.kind == kind))
+        };
+        self.overdue.retain(|kind| armed.contains(kind) && !is_restarted(*kind));
+        if !matches!(stimulus, Stimulus::Rival | Stimulus::Flush) {
+            self.is_paused = setup.program.is_some() && pauses(events, &self.node);
+        }
+    }
+}
+
 /// The processes of a run of one protocol.
 pub(super) struct ProcessesOf<P: Protocol> {
-    nodes: Interner<Node<P>>,
+    nodes: Interner<Local<P>>,
+    /// The size of the logs of all states, which a protocol may let grow without a bound.
+    log_bytes: u64,
+    horizons: AttemptHorizons,
+    /// Whether repeated records are invisible: a Lab source reads only the latest of each kind, unless its log is set back.
+    removes_repeats: bool,
     envelopes: Interner<Envelope<P::Message>>,
     reached: Reached,
     /// A world to try things out in.
@@ -130,9 +171,12 @@ pub(super) struct ProcessesOf<P: Protocol> {
 }
 
 impl<P: Protocol> ProcessesOf<P> {
-    pub(super) fn new(setup: &Setup) -> Self {
+    pub(super) fn new(setup: &Setup, budget: &Budget) -> Self {
         Self {
             nodes: Interner::new(),
+            log_bytes: 0,
+            horizons: setup.attempt_horizons(),
+            removes_repeats: setup.program.is_some() && budget.log_restores == 0,
             envelopes: Interner::new(),
             reached: Reached::new(),
             bench: World::new(setup),
@@ -140,14 +184,24 @@ impl<P: Protocol> ProcessesOf<P> {
     }
 
     /// The number of a state of a process.
-    fn node_number(&mut self, mut node: Node<P>) -> u32 {
-        forget_attempts(&mut node);
-        self.nodes.number(node)
+    fn node_number(&mut self, mut local: Local<P>) -> u32 {
+        if let Some(running) = &mut local.node.running {
+            running.cap_attempts(&self.horizons);
+            running.timers.sort_unstable();
+        }
+        if self.removes_repeats {
+            local.node.log.remove_repeats();
+        }
+        let records = size_of_val(local.node.log.records());
+        let known = self.nodes.len();
+        let number = self.nodes.number(local);
+        self.log_bytes += (records * (self.nodes.len() - known)) as u64;
+        number
     }
 
     /// What a process of a program runs when something happens to it.
     fn reached_by(&self, cx: Context<'_, P>, node: u32, stimulus: Stimulus) -> Reached {
-        let node = self.nodes.value(node);
+        let node = &self.nodes.value(node).node;
         let input = match (stimulus, &node.running) {
             _ if cx.setup.program.is_none() => None,
             (Stimulus::Restart, None) => return P::reached_by_boot(cx, node.log.records()),
@@ -181,7 +235,9 @@ impl<P: Protocol> Processes for ProcessesOf<P> {
         let mut events: Vec<Event> = Vec::new();
         let begun = world.apply(setup, &Action::Begin, &mut events);
         debug_assert!(begun.is_ok(), "every world begins once");
-        (setup.ids().map(|id| self.node_number(world.node(id).clone())).collect(), events)
+        let local =
+            |id| Local { node: world.node(id).clone(), is_paused: false, overdue: Vec::new() };
+        (setup.ids().map(|id| self.node_number(local(id))).collect(), events)
     }
 
     fn react(
@@ -194,7 +250,8 @@ impl<P: Protocol> Processes for ProcessesOf<P> {
         let mut world = self.bench.clone();
         let reached = self.reached_by(Context::new(setup, id), node, stimulus);
         self.reached.extend(reached);
-        world.put(id, self.nodes.value(node).clone());
+        let mut local = self.nodes.value(node).clone();
+        world.put(id, local.node.clone());
         let mut events: Vec<Event> = Vec::new();
         let action = match stimulus {
             Stimulus::Advance => Action::Advance(id),
@@ -212,6 +269,11 @@ impl<P: Protocol> Processes for ProcessesOf<P> {
                 alone(&mut world, setup, id);
                 Action::Fault(Fault::Crash(id))
             }
+            Stimulus::Wait => {
+                local.overdue = local.timers();
+                return Some(Reaction { node: self.node_number(local), sent: Vec::new(), events });
+            }
+            Stimulus::Flush => Action::Fault(Fault::Flush(id)),
             Stimulus::Restart => Action::Fault(Fault::Recover(id)),
             Stimulus::Rival => Action::Fault(Fault::Rival(id)),
             Stimulus::Disk(fault) => {
@@ -230,27 +292,36 @@ impl<P: Protocol> Processes for ProcessesOf<P> {
             message: flight.message.clone(),
         });
         let sent = sent.map(|envelope| self.envelopes.number(envelope)).collect();
-        Some(Reaction { node: self.node_number(world.node(id).clone()), sent, events })
+        local.node = world.node(id).clone();
+        local.follow(setup, stimulus, &events);
+        Some(Reaction { node: self.node_number(local), sent, events })
     }
 
     fn awaits(&self, setup: &Setup, id: ProcessId, node: u32, kind: u8) -> ProcessSet {
-        let running = self.nodes.value(node).running.as_ref();
+        let running = self.nodes.value(node).node.running.as_ref();
         running.map_or(ProcessSet::EMPTY, |running| running.awaits(setup, id, kind))
     }
 
     fn node(&self, number: usize) -> Option<NodeView> {
-        let node = self.nodes.get(number)?;
+        let local @ Local { node, .. } = self.nodes.get(number)?;
         let running = node.running.as_ref();
         Some(NodeView {
             activity: match running.map(|running| running.queue.is_empty()) {
                 None => Activity::Down,
                 Some(true) => Activity::Idle,
+                Some(false) if local.is_paused => Activity::Paused,
                 Some(false) => Activity::Busy,
             },
             in_doubt: running.is_some() && node.status.outcome_status == OutcomeStatus::InDoubt,
             status: node.status.clone(),
             work: running.map(|running| running.work.clone()).unwrap_or_default(),
-            timers: running.into_iter().flat_map(|it| &it.timers).map(|timer| timer.kind).collect(),
+            timers: local.timers(),
+            overdue: local.overdue.clone(),
+            next_write_is_forced: match node.next_effect() {
+                Some(Effect::Force(_)) => Some(true),
+                Some(Effect::Append(_)) => Some(false),
+                _ => None,
+            },
             records: node.log.records().len(),
             lazy: node.log.stable() < node.log.records().len(),
             rival: node.rival,
@@ -262,9 +333,9 @@ impl<P: Protocol> Processes for ProcessesOf<P> {
     }
 
     fn renamed_node(&mut self, node: u32, names: &Names) -> u32 {
-        let mut node = self.nodes.value(node).clone();
-        node.rename(names);
-        self.node_number(node)
+        let mut local = self.nodes.value(node).clone();
+        local.node.rename(names);
+        self.node_number(local)
     }
 
     fn renamed_envelope(&mut self, envelope: u32, names: &Names) -> u32 {
@@ -275,7 +346,11 @@ impl<P: Protocol> Processes for ProcessesOf<P> {
 
     fn scenario(&self, query: &Query, steps: &[ScheduleStep]) -> Result<Scenario, Invalid> {
         let envelope = |number: &u32| self.envelopes.value(*number).clone();
-        replay::scenario::<P>(query, steps.iter().map(|step| step.map_message(envelope)))
+        replay::scenario::<P>(
+            query,
+            query.scenario.program.is_some(),
+            steps.iter().map(|step| step.map_message(envelope)),
+        )
     }
 
     fn reached(&self) -> &Reached {
@@ -284,7 +359,7 @@ impl<P: Protocol> Processes for ProcessesOf<P> {
 
     fn bytes(&self) -> u64 {
         // What states point to is taken to be as much again.
-        2 * self.nodes.bytes() + self.envelopes.bytes()
+        2 * (self.nodes.bytes() + self.log_bytes) + self.envelopes.bytes()
     }
 }
 
@@ -292,20 +367,5 @@ impl<P: Protocol> Processes for ProcessesOf<P> {
 fn alone<P: Protocol>(world: &mut World<P>, setup: &Setup, id: ProcessId) {
     for other in setup.ids().filter(|other| *other != id) {
         world.take_down(other);
-    }
-}
-
-/// How often a timer has fired before decides only how long it runs and what counts as a repeat.
-fn forget_attempts<P: Protocol>(node: &mut Node<P>) {
-    let Some(running) = &mut node.running else {
-        return;
-    };
-    let forget = |timer: &mut Timer| timer.attempt = timer.attempt.min(1);
-    running.timers.iter_mut().for_each(forget);
-    running.timers.sort_unstable();
-    for effect in &mut running.queue {
-        if let Effect::Arm(timer) = effect {
-            forget(timer);
-        }
     }
 }

@@ -32,7 +32,7 @@ impl StateView for Searched<'_> {
     }
 
     fn is_violated(&self) -> bool {
-        self.schedules.environments.facts(self.state[REST]).broken.is_some()
+        self.schedules.environments.facts(self.state[REST]).violated & self.schedules.covered != 0
     }
 
     fn at_end(&self) -> Option<bool> {

@@ -1,18 +1,19 @@
 //! What may happen in a state, and where it leads.
 
-use alloc::{boxed::Box, vec::Vec};
+use alloc::vec::Vec;
 
 use super::{
-    NETWORK, Row, ScheduleStep, Schedules,
+    INEXACT, NETWORK, Row, ScheduleStep, Schedules,
+    cuts::Cut,
     environment::EnvironmentStep,
-    exchanged, node,
+    node,
     processes::{Activity, Stimulus},
 };
 use crate::{
     event::Loss,
-    explore::query::Timing,
+    explore::Grain,
     fault::{FAULTS, Fault, FaultKind},
-    protocol::{ProcessId, ProcessSet, Work},
+    protocol::{ProcessId, ProcessSet, Work, WorkOutcome},
     snapshot::Rival,
 };
 
@@ -23,20 +24,37 @@ pub(super) type Found<'a> = &'a mut dyn FnMut(ScheduleStep, Row);
 impl Schedules {
     /// Every step that may come next, and the state after each.
     pub(super) fn every_successor(&mut self, state: Row, found: Found<'_>) {
+        if !self.tracks_overdue_timers() {
+            return self.steps(state, found);
+        }
+        let mut steps = Vec::new();
+        self.steps(state, &mut |step, after| steps.push((step, after)));
+        for (step, after) in steps {
+            found(step, self.with_overdue_timers(after));
+        }
+    }
+
+    fn steps(&mut self, state: Row, found: Found<'_>) {
         if let Some(id) = self.busy(&state) {
             self.advance(state, id, found);
             if self.machine(id).len() == 1 {
                 self.crash(state, id, found);
+                self.flush(state, id, found);
                 return self.disk(state, id, true, found);
             }
         }
         let flights: Vec<u32> = self.networks.value(state[NETWORK]).to_vec();
         for (place, envelope) in flights.iter().enumerate() {
             if place == 0 || flights[place - 1] != *envelope {
-                self.deliver(state, *envelope, found);
+                for (state, taken) in self.removals(state, &flights, *envelope) {
+                    self.deliver(state, *envelope, taken, found);
+                }
             }
         }
         for id in self.setup.ids() {
+            if self.node(&state, id).activity == Activity::Paused {
+                self.advance(state, id, found);
+            }
             self.work(state, id, found);
             self.fire(state, id, &flights, found);
         }
@@ -48,6 +66,7 @@ impl Schedules {
                 self.crash(state, id, found);
                 self.recover(state, id, found);
             }
+            self.flush(state, id, found);
             self.disk(state, id, false, found);
         }
         self.disturb(state, &flights, found);
@@ -58,22 +77,37 @@ impl Schedules {
         found(ScheduleStep::Advance(id), self.settled(after));
     }
 
-    fn deliver(&mut self, state: Row, envelope: u32, found: Found<'_>) {
+    /// Returns the ways to take a copy of a message out of the network: a counted one, and perhaps one beyond the cap.
+    fn removals(
+        &self,
+        state: Row,
+        flights: &[u32],
+        envelope: u32,
+    ) -> impl Iterator<Item = (Row, Option<u32>)> + use<> {
+        let hidden = self.copies.may_hide_more(flights, envelope).then(|| {
+            let mut guessed = state;
+            guessed[INEXACT] = 1;
+            (guessed, None)
+        });
+        core::iter::once((state, Some(envelope))).chain(hidden)
+    }
+
+    fn deliver(&mut self, state: Row, envelope: u32, taken: Option<u32>, found: Found<'_>) {
         let (from, to) = self.transitions.ends(envelope);
         let activity = self.node(&state, to).activity;
         let rest = self.rest(&state);
         let arrives = rest.connects(from, to);
         let after = if !arrives || activity == Activity::Down {
             let why = if arrives { Loss::ReceiverDown } else { Loss::Cut };
-            let network = self.without(&state, envelope);
+            let network = self.without(&state, taken);
             self.turned(state, EnvironmentStep::Lose(from, to, why), Some(network))
-        } else if activity == Activity::Busy {
+        } else if activity != Activity::Idle {
             return;
         } else {
             let missed = rest.lost.contains(&(from, to));
             let turn =
                 if missed { EnvironmentStep::Arrive(from, to) } else { EnvironmentStep::None };
-            let after = self.reacted(state, to, Stimulus::Receive(envelope), Some(envelope), turn);
+            let after = self.reacted(state, to, Stimulus::Receive(envelope), taken, turn);
             self.settled(after)
         };
         found(ScheduleStep::Deliver(envelope), after);
@@ -99,6 +133,15 @@ impl Schedules {
             );
             found(ScheduleStep::Finish(id, *work), self.settled(after));
         }
+        if let Some(oldest) = works.first()
+            && self.rest(&state).left.work_failures > 0
+            && self.setup.workers().contains(id)
+        {
+            let failure = Stimulus::Finish(*oldest, WorkOutcome::Failed);
+            let after =
+                self.reacted(state, id, failure, None, EnvironmentStep::Fault(FaultKind::Fail));
+            found(ScheduleStep::Fault(Fault::Fail { process: id, times: 1 }), self.settled(after));
+        }
     }
 
     fn fire(&mut self, state: Row, id: ProcessId, flights: &[u32], found: Found<'_>) {
@@ -107,46 +150,30 @@ impl Schedules {
         if node.activity != Activity::Idle || left == Some(0) {
             return;
         }
-        let turn = if left.is_some() { EnvironmentStep::Timeout } else { EnvironmentStep::None };
         for kind in node.timers.clone() {
             if self.may_fire(&state, id, kind, flights) {
+                let turn = EnvironmentStep::Timeout {
+                    is_idle: flights.is_empty() && self.is_quiet(&state, flights),
+                };
                 let after = self.reacted(state, id, Stimulus::Fire(kind), None, turn);
                 found(ScheduleStep::Fire(id, kind), self.settled(after));
             }
         }
     }
 
-    fn may_fire(&self, state: &Row, id: ProcessId, kind: u8, flights: &[u32]) -> bool {
-        if self.query.timing == Timing::Asynchronous {
-            return true;
+    /// Lets the lazy records of a process reach the disk before it writes more. A crash keeps all lazy records or none, so
+    /// together with this step it keeps any prefix of them.
+    fn flush(&mut self, state: Row, id: ProcessId, found: Found<'_>) {
+        let (node, left) = (self.node(&state, id), &self.rest(&state).left);
+        let matters = || match node.next_write_is_forced {
+            Some(true) => left.failed_writes > 0,
+            Some(false) => left.halts(),
+            None => self.query.grain == Grain::Step && self.setup.program.is_some() && left.halts(),
+        };
+        if node.lazy && matters() {
+            let after = self.reacted(state, id, Stimulus::Flush, None, EnvironmentStep::None);
+            found(ScheduleStep::Fault(Fault::Flush(id)), after);
         }
-        let rest = self.rest(state);
-        let on_its_way = |from: ProcessId| {
-            flights.iter().any(|envelope| {
-                self.transitions.ends(*envelope) == (from, id) && rest.connects(from, id)
-            })
-        };
-        let missing = |other: ProcessId| {
-            let lost = rest.lost.contains(&(other, id)) || rest.lost.contains(&(id, other));
-            let down = !self.is_up(state, other);
-            (down || lost || !rest.connects(other, id)) && !on_its_way(other)
-        };
-        let awaited = self.transitions.awaits(&self.setup, id, node(state, id), kind);
-        (!awaited.is_empty() && awaited.into_iter().all(missing)) || self.is_quiet(state, flights)
-    }
-
-    /// Whether nothing but timers, faults and repairs can happen.
-    fn is_quiet(&self, state: &Row, flights: &[u32]) -> bool {
-        let rest = self.rest(state);
-        let arrives = |envelope: &u32| {
-            let (from, to) = self.transitions.ends(*envelope);
-            rest.connects(from, to) && self.is_up(state, to)
-        };
-        let acts = |id: ProcessId| {
-            let node = self.node(state, id);
-            !node.work.is_empty() || node.activity == Activity::Busy
-        };
-        !flights.iter().any(arrives) && !self.setup.ids().any(acts)
     }
 
     fn crash(&mut self, state: Row, id: ProcessId, found: Found<'_>) {
@@ -154,6 +181,8 @@ impl Schedules {
         let up: Vec<ProcessId> = machine.into_iter().filter(|id| self.is_up(&state, *id)).collect();
         if self.rest(&state).left.crashes == 0
             || up.is_empty()
+            || (self.query.grain == Grain::Step
+                && up.iter().any(|id| self.node(&state, *id).activity != Activity::Idle))
             || !self.is_survived(&state, machine)
         {
             return;
@@ -243,8 +272,10 @@ impl Schedules {
             if twin || self.setup.share_host(from, to) {
                 continue;
             }
-            if left.losses > 0 {
-                let network = self.without(&state, *envelope);
+            for (state, taken) in
+                self.removals(state, flights, *envelope).filter(|_| left.losses > 0)
+            {
+                let network = self.without(&state, taken);
                 let turn = EnvironmentStep::Lose(from, to, Loss::Dropped);
                 let after = self.turned(state, turn, Some(network));
                 found(ScheduleStep::Fault(Fault::Drop(*envelope)), after);
@@ -258,21 +289,16 @@ impl Schedules {
             }
         }
         let cut = !self.rest(&state).cuts.is_empty();
-        if left.cuts > 0 && !cut {
-            for place in 0..self.splits.len() {
-                let from = self.splits[place];
-                let to = self.setup.ids().collect::<ProcessSet>().without(from);
-                let after = self.turned(state, EnvironmentStep::Cut(from), None);
-                found(ScheduleStep::Fault(Fault::Cut { from, to, both_ways: true }), after);
+        if left.cuts > 0 && (!cut || left.partial_cuts) {
+            for place in 0..self.cuts.len() {
+                let cut @ Cut { from, to, both_ways } = self.cuts[place];
+                let after = self.turned(state, EnvironmentStep::Cut(cut), None);
+                found(ScheduleStep::Fault(Fault::Cut { from, to, both_ways }), after);
             }
         }
         if left.heals > 0 && cut {
             let after = self.turned(state, EnvironmentStep::Heal, None);
             found(ScheduleStep::Fault(Fault::Heal), after);
         }
-    }
-
-    fn without(&self, state: &Row, envelope: u32) -> Box<[u32]> {
-        exchanged(self.networks.value(state[NETWORK]), Some(envelope), &[])
     }
 }

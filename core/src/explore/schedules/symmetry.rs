@@ -60,6 +60,15 @@ impl Schedules {
         least
     }
 
+    /// Returns a message under every renaming.
+    pub(super) fn renamed_envelopes(&mut self, envelope: u32) -> Vec<u32> {
+        let others = self.symmetry.renamings.iter().skip(1);
+        others
+            .map(|names| self.transitions.renamed_envelope(envelope, names))
+            .chain([envelope])
+            .collect()
+    }
+
     fn renamed(&mut self, state: &Row, place: usize) -> Row {
         let mut renamed = *state;
         let which = bounded(place);
@@ -121,7 +130,7 @@ mod tests {
     };
 
     /// In rows as wide as those that are renamed.
-    fn schedules(query: &Query) -> Packed<32> {
+    fn schedules(query: &Query) -> Packed<33> {
         Packed(Schedules::new::<TwoPhase>(query, query.target().expect("it can be asked")))
     }
 
@@ -139,7 +148,7 @@ mod tests {
     }
 
     /// Every reachable state, names and all.
-    fn all(model: &mut Packed<32>) -> BTreeSet<Row> {
+    fn all(model: &mut Packed<33>) -> BTreeSet<Row> {
         let mut seen = BTreeSet::new();
         let mut open = Vec::new();
         model.initial(|state| open.push(state));

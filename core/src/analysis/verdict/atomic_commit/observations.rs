@@ -1,149 +1,122 @@
-//! What the conditions of atomic commitment depend on, folded from events.
+//! The facts on which the properties of atomic commitment depend, folded from events.
 
 use alloc::{vec, vec::Vec};
 
+use super::{NonTriviality, votes::Votes};
 use crate::{
-    analysis::verdict::{decisions::DecisionTimes, faults::Faults, observe},
+    analysis::verdict::{
+        Unfinished, decisions::DecisionTimes, disturbance::Disturbance, faults::Faults,
+    },
     event::Event,
     protocol::{
-        Decision, Names, Note, OutcomeStatus, ProcessId, ProcessSet, Role, Setup, WorkOutcome,
+        Decision, Names, Note, OutcomeStatus, ProcessId, ProcessSet, ProtocolInfo, Role, Setup,
+        Status, WorkOutcome,
     },
-    trace::Trace,
 };
 
-/// What the conditions of atomic commitment depend on. `At` is the step of an event for a verdict, and `()`
-/// for a monitor, which need not tell states apart by it.
+/// Each violation is recorded with the process and the step in which it first occurred.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(in super::super) struct Observations<At> {
-    pub(super) standings: Vec<OutcomeStatus>,
-    pub(super) decisions: Vec<DecisionTimes<At>>,
-    pub(super) yes: ProcessSet,
-    pub(super) no: ProcessSet,
-    pub(super) read_only: ProcessSet,
-    pub(super) faults: Faults,
-    /// The first step in which something failed, or a process took it for failed.
-    pub(super) disturbed: Option<At>,
-    /// Who first reversed a decision.
-    pub(super) reversed: Option<(ProcessId, At)>,
-    /// The process that first committed although a participant had not voted YES.
-    pub(super) unfounded: Option<(ProcessId, At, ProcessSet)>,
-    /// Whose rows were first written by another transaction while in doubt.
-    pub(super) trespass: Option<(ProcessId, At)>,
-    /// The coordinators that keep a decision until it is acknowledged. A crash ends it: who restarts keeps what its
-    /// log holds.
-    pub(super) keeping: ProcessSet,
-    /// Which coordinator first forgot a decision other than its presumption, and who was in doubt then.
-    pub(super) forgotten: Option<(ProcessId, At, ProcessSet)>,
+pub(in super::super) struct Observations {
+    pub(in super::super) decisions: Vec<DecisionTimes<u32>>,
+    pub(in super::super) faults: Faults,
+    pub(in super::super) disturbance: Disturbance,
+    /// The participants that have voted YES and never decided.
+    pub(in super::super) promised: ProcessSet,
+    pub(super) votes: Votes,
+    /// The declared meaning of each process's state.
+    standings: Vec<OutcomeStatus>,
+    /// The processes that are restarting and have not shown a state of their own yet.
+    booting: ProcessSet,
+    /// The coordinators that keep a decision until it is acknowledged. After a crash, the log determines this again.
+    keeping: ProcessSet,
+    /// The processes that hold locks.
+    pub(super) locking: ProcessSet,
+    /// Whether a process aborted without an [excuse](Self::excuse). A later failure does not excuse it.
+    pub(super) aborted_needlessly: bool,
+    pub(super) reversed: Option<(ProcessId, u32)>,
+    /// A commit, and the participants that had not voted for it.
+    pub(super) unfounded: Option<(ProcessId, u32, ProcessSet)>,
+    /// A commit, and the participants whose votes did not match their work.
+    pub(super) unprepared: Option<(ProcessId, u32, ProcessSet)>,
+    pub(super) committed_lost_work: Option<(ProcessId, u32)>,
+    /// A participant whose rows were written by another transaction while it was in doubt.
+    pub(super) trespass: Option<(ProcessId, u32)>,
+    /// A coordinator that forgot a decision other than its presumption, and the processes that were in doubt.
+    pub(super) forgotten: Option<(ProcessId, u32, ProcessSet)>,
 }
 
-impl Observations<u32> {
-    pub(super) fn of(trace: &Trace, cursor: u32) -> Self {
-        observe(trace, cursor, Self::new(&trace.setup), Self::observe)
-    }
-}
-
-impl<At: Copy + Ord> Observations<At> {
-    pub(in super::super) fn new(setup: &Setup) -> Self {
+impl Observations {
+    pub(in super::super) fn new(info: &ProtocolInfo, setup: &Setup) -> Self {
         let processes = setup.processes.len();
         Self {
-            standings: vec![OutcomeStatus::Undecided; processes],
             decisions: vec![DecisionTimes::NONE; processes],
-            yes: ProcessSet::EMPTY,
-            no: ProcessSet::EMPTY,
-            read_only: ProcessSet::EMPTY,
             faults: Faults::default(),
-            disturbed: None,
+            disturbance: Disturbance::new(info, processes),
+            promised: ProcessSet::EMPTY,
+            votes: Votes::default(),
+            standings: vec![OutcomeStatus::Undecided; processes],
+            booting: ProcessSet::EMPTY,
+            keeping: ProcessSet::EMPTY,
+            locking: ProcessSet::EMPTY,
+            aborted_needlessly: false,
             reversed: None,
             unfounded: None,
+            unprepared: None,
+            committed_lost_work: None,
             trespass: None,
-            keeping: ProcessSet::EMPTY,
             forgotten: None,
         }
     }
 
-    pub(in super::super) fn observe(&mut self, setup: &Setup, event: &Event, step: At) {
+    pub(in super::super) fn observe(&mut self, setup: &Setup, event: &Event, step: u32) {
         self.faults.observe(event);
-        match event {
-            Event::Noted { process, note: Note::Keeps } => {
-                self.keeping.insert(*process);
-            }
+        self.disturbance.observe(event, step);
+        let is_participant = |id: ProcessId| setup.processes[id.index()].role == Role::Participant;
+        if event.process().is_some_and(is_participant) {
+            self.votes.observe(event);
+        }
+        match *event {
+            Event::Noted { process, note: Note::Keeps } => self.keeping.set(process, true),
             Event::Noted { process, note: Note::Forgot { presumption } } => {
-                self.forget(*process, *presumption, step);
+                self.forget(process, presumption, step);
             }
-            // A vote is cast when it is said, not when the work behind it ends.
-            Event::Sent { from, vote: Some(vote), .. } => {
-                match vote {
-                    WorkOutcome::Done => self.yes.insert(*from),
-                    WorkOutcome::Refused | WorkOutcome::Failed => self.no.insert(*from),
-                    WorkOutcome::ReadOnly => self.read_only.insert(*from),
-                };
+            Event::Sent { from, vote: Some(WorkOutcome::Done), .. } if is_participant(from) => {
+                self.promised.set(from, self.decisions[from.index()].first().is_none());
             }
-            // Who cannot commit may abort before it has said so.
-            Event::WorkEnded {
-                process,
-                outcome: WorkOutcome::Refused | WorkOutcome::Failed,
-                ..
-            } => {
-                self.no.insert(*process);
-            }
-            Event::Changed { process, status, .. } => {
-                self.standings[process.index()] = status.outcome_status;
-                if let OutcomeStatus::Decided(decision) = status.outcome_status {
-                    self.note_decision(setup, *process, decision, step);
-                }
-            }
-            Event::Crashed { process, .. } => {
-                self.keeping.remove(*process);
-                self.disturbed.get_or_insert(step);
-            }
-            Event::Cut { .. } | Event::Lost { .. } | Event::TimedOut { .. } => {
-                self.disturbed.get_or_insert(step);
-            }
+            Event::Changed { process, ref status, .. } => self.change(setup, process, status, step),
+            Event::Crashed { process, .. } => self.keeping.set(process, false),
+            Event::Recovered { process } => self.booting.set(process, true),
+            // A state of the protocol's own may look like the placeholder of a restart.
+            Event::Armed { process, .. } => self.booting.set(process, false),
             Event::RivalWrote { process }
-                if self.standings[process.index()] == OutcomeStatus::InDoubt =>
+                if self.in_doubt().without(self.booting).contains(process) =>
             {
-                self.trespass.get_or_insert((*process, step));
+                self.trespass.get_or_insert((process, step));
             }
             _ => {}
         }
     }
 
-    #[cfg(feature = "reference-model")]
-    pub(in super::super) fn forget_states(&mut self) {
-        self.standings.fill(OutcomeStatus::Undecided);
-        self.keeping = ProcessSet::EMPTY;
-    }
-
-    pub(in super::super) fn rename(&mut self, names: &Names) {
-        self.standings = names.reordered(&self.standings);
-        self.decisions = names.reordered(&self.decisions);
-        let Self { yes, no, read_only, keeping, .. } = self;
-        for set in [yes, no, read_only, keeping, &mut self.faults.down] {
-            *set = names.of_all(*set);
+    fn change(&mut self, setup: &Setup, process: ProcessId, status: &Status, step: u32) {
+        self.standings[process.index()] = status.outcome_status;
+        self.locking.set(process, status.locks);
+        if status.state != Status::RECOVERING || status.outcome_status != OutcomeStatus::Undecided {
+            self.booting.remove(process);
         }
-        for (id, _) in [&mut self.reversed, &mut self.trespass].into_iter().flatten() {
-            *id = names.of(*id);
+        if !setup.may_keep_decision(process, &status.state) {
+            self.keeping.remove(process);
         }
-        for (id, _, set) in [&mut self.unfounded, &mut self.forgotten].into_iter().flatten() {
-            (*id, *set) = (names.of(*id), names.of_all(*set));
+        if let OutcomeStatus::Decided(decision) = status.outcome_status
+            && !self.votes.read.contains(process)
+        {
+            self.decide(setup, process, decision, step);
         }
     }
 
-    /// Who is in doubt now and asks later is told the presumption, which must be what was decided.
-    fn forget(&mut self, process: ProcessId, presumption: Decision, step: At) {
-        self.keeping.remove(process);
-        let decided = self.decisions[process.index()].first();
-        let standings = (0..).map(ProcessId).zip(&self.standings);
-        let in_doubt = standings.filter(|(_, it)| **it == OutcomeStatus::InDoubt);
-        let in_doubt: ProcessSet = in_doubt.map(|(id, _)| id).collect();
-        if decided.is_some_and(|decided| decided != presumption) && !in_doubt.is_empty() {
-            self.forgotten.get_or_insert((process, step, in_doubt));
-        }
-    }
-
-    fn note_decision(&mut self, setup: &Setup, process: ProcessId, decision: Decision, step: At) {
-        if self.read_only.contains(process) {
-            return;
+    fn decide(&mut self, setup: &Setup, process: ProcessId, decision: Decision, step: u32) {
+        self.promised.remove(process);
+        if decision == Decision::Commit && self.votes.lost_work.contains(process) {
+            self.committed_lost_work.get_or_insert((process, step));
         }
         let made = &mut self.decisions[process.index()];
         if !made.record(decision, step) {
@@ -152,10 +125,86 @@ impl<At: Copy + Ord> Observations<At> {
         if made.commit.is_some() && made.abort.is_some() {
             self.reversed.get_or_insert((process, step));
         }
-        let founded = self.yes.union(self.read_only);
-        let missing = setup.with_role(Role::Participant).without(founded);
-        if decision == Decision::Commit && !missing.is_empty() {
-            self.unfounded.get_or_insert((process, step, missing));
+        if decision == Decision::Abort {
+            self.aborted_needlessly |= self.excuse().is_none();
+            return self.votes.roll_back(process);
+        }
+        let participants = setup.with_role(Role::Participant);
+        if participants.contains(process) && setup.is_last_resource(process) {
+            self.votes.yes.insert(process);
+        }
+        let missing = participants.without(self.votes.yes).without(self.votes.read);
+        for (first, set) in
+            [(&mut self.unfounded, missing), (&mut self.unprepared, self.votes.untrue())]
+        {
+            if !set.is_empty() {
+                first.get_or_insert((process, step, set));
+            }
+        }
+    }
+
+    /// A process that is in doubt now and asks later is told the presumption, which must match the decision.
+    fn forget(&mut self, process: ProcessId, presumption: Decision, step: u32) {
+        self.keeping.remove(process);
+        let decided = self.decisions[process.index()].first();
+        let in_doubt = self.in_doubt();
+        if decided.is_some_and(|decided| decided != presumption) && !in_doubt.is_empty() {
+            self.forgotten.get_or_insert((process, step, in_doubt));
+        }
+    }
+
+    fn processes(&self, is_meant: &dyn Fn(usize) -> bool) -> ProcessSet {
+        (0..).map(ProcessId).take(self.standings.len()).filter(|id| is_meant(id.index())).collect()
+    }
+
+    fn in_doubt(&self) -> ProcessSet {
+        self.processes(&|it| self.standings[it] == OutcomeStatus::InDoubt).union(self.promised)
+    }
+
+    /// Returns the processes that still have to decide, including those that are in doubt again after a restart.
+    pub(in super::super) fn undecided(&self) -> ProcessSet {
+        let open = self
+            .processes(&|it| self.standings[it].is_open() && self.decisions[it].first().is_none());
+        open.without(self.votes.read).union(self.in_doubt())
+    }
+
+    pub(in super::super) fn unacknowledged(&self) -> Option<Unfinished> {
+        Unfinished::of(Unfinished::AwaitsAcknowledgements, self.keeping)
+    }
+
+    /// Returns the processes that have ever made this decision.
+    pub(in super::super) fn deciders(&self, decision: Decision) -> ProcessSet {
+        self.processes(&|it| self.decisions[it].of(decision).is_some())
+    }
+
+    /// Returns the reason why the transaction need not commit, if there is one.
+    pub(super) fn excuse(&self) -> Option<NonTriviality> {
+        self.disturbance.excuse_with(self.votes.refused)
+    }
+
+    #[cfg(feature = "reference-model")]
+    pub(in super::super) fn forget_states(&mut self) {
+        self.standings.fill(OutcomeStatus::Undecided);
+        [self.keeping, self.locking, self.booting] = [ProcessSet::EMPTY; 3];
+        self.votes.forget_work();
+    }
+
+    pub(in super::super) fn rename(&mut self, names: &Names) {
+        self.standings = names.reordered(&self.standings);
+        self.decisions = names.reordered(&self.decisions);
+        self.votes.rename(names);
+        self.disturbance.rename(names);
+        let Self { promised, booting, keeping, locking, .. } = self;
+        for set in [promised, booting, keeping, locking, &mut self.faults.down] {
+            *set = names.of_all(*set);
+        }
+        let Self { reversed, trespass, committed_lost_work, .. } = self;
+        for (id, _) in [reversed, trespass, committed_lost_work].into_iter().flatten() {
+            *id = names.of(*id);
+        }
+        let Self { unfounded, unprepared, forgotten, .. } = self;
+        for (id, _, set) in [unfounded, unprepared, forgotten].into_iter().flatten() {
+            (*id, *set) = (names.of(*id), names.of_all(*set));
         }
     }
 }

@@ -41,6 +41,12 @@ pub enum AtomicCommitReason {
     ForgottenInDoubt { process: ProcessId, step: u32, in_doubt: ProcessSet },
     /// FORGET: whether every acknowledgement comes that a coordinator waits for.
     Forgetting(Termination),
+    /// AC3 is violated: a process committed, but the local work of `unprepared` had not ended as their votes said.
+    CommittedOnFalseVotes { process: ProcessId, step: u32, unprepared: ProcessSet },
+    /// AC3 is violated: a participant committed work that it had lost in a crash.
+    CommittedLostWork { process: ProcessId, step: u32 },
+    /// RELEASE: whether every lock is released in the end.
+    Release(Termination),
 }
 
 impl AtomicCommitReason {
@@ -56,41 +62,52 @@ impl AtomicCommitReason {
             Self::Diverged { .. }
             | Self::Reversed { .. }
             | Self::CommittedWithoutVotes { .. }
+            | Self::CommittedOnFalseVotes { .. }
+            | Self::CommittedLostWork { .. }
             | Self::WrittenInDoubt { .. }
             | Self::ForgottenInDoubt { .. } => Ruling::Violated,
             Self::NonTriviality(reason) => reason.ruling(),
-            Self::Termination(reason) | Self::Forgetting(reason) => reason.ruling(),
+            Self::Termination(reason) | Self::Forgetting(reason) | Self::Release(reason) => {
+                reason.ruling()
+            }
         }
     }
 
     /// The reason as a sentence.
     pub fn sentence(&self, trace: &Trace) -> String {
         let name = |process: ProcessId| trace.setup.name(process);
+        let committed = |id, step: u32| format!("{} decided commit in step {}", name(id), step + 1);
         match *self {
             Self::Diverged { commit: (one, commit), abort: (other, abort) } => format!(
-                "{} decided commit in step {}, {} decided abort in step {}.",
-                name(one),
-                commit + 1,
+                "{}, {} decided abort in step {}.",
+                committed(one, commit),
                 name(other),
                 abort + 1,
             ),
             Self::NoneDecided => "No process has decided yet.".into(),
-            Self::AllDecided(decision) => {
-                format!("Every decision so far is {}.", decision.name())
-            }
+            Self::AllDecided(it) => format!("Every decision so far is {}.", it.name()),
             Self::Reversed { process, step } => {
                 format!("{} reversed its decision in step {}.", name(process), step + 1)
             }
             Self::NoneReversed => "No decision was reversed.".into(),
             Self::CommittedWithoutVotes { process, step, missing } => format!(
-                "{} decided commit in step {}, before {} had voted YES or READ-ONLY.",
-                name(process),
-                step + 1,
+                "{}, before {} had voted YES or READ-ONLY.",
+                committed(process, step),
                 trace.setup.names(missing),
             ),
             Self::AllVotedYes => {
                 "Every participant had voted YES or READ-ONLY before the first commit.".into()
             }
+            Self::CommittedOnFalseVotes { process, step, unprepared } => format!(
+                "{}, but the local work of {} had not ended as voted.",
+                committed(process, step),
+                trace.setup.names(unprepared),
+            ),
+            Self::CommittedLostWork { process, step } => format!(
+                "{}, but had lost its prepared work: it crashed with nothing in its stable log.",
+                committed(process, step),
+            ),
+            Self::Release(reason) => reason.sentence(trace, "No process holds locks."),
             Self::NoneCommitted => "No process has committed.".into(),
             Self::NonTriviality(reason) => reason.sentence(trace),
             Self::Termination(reason) => {
@@ -117,14 +134,14 @@ impl AtomicCommitReason {
     }
 }
 
-/// Why AC4 holds or not: without a failure, a timeout or a NO, the transaction commits.
+/// Why AC4 or S8 holds or not: without a failure, an early timeout or refused local work, the outcome is commit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NonTriviality {
     /// It does not apply: a process or the network failed in this step.
     Failure(u32),
-    /// It does not apply: a timer fired in this step.
+    /// It does not apply: a timer fired early in this step.
     Timeout(u32),
-    /// It does not apply: these participants voted NO.
+    /// It does not apply: the local work of these processes was refused.
     VotedNo(ProcessSet),
     /// A process aborted.
     Aborted,
@@ -149,7 +166,7 @@ impl NonTriviality {
         }
     }
 
-    fn sentence(self, trace: &Trace) -> String {
+    pub(in super::super) fn sentence(self, trace: &Trace) -> String {
         match self {
             Self::Failure(step) => {
                 format!("A failure occurred at step {}.", step + 1)
@@ -159,11 +176,11 @@ impl NonTriviality {
             }
             Self::VotedNo(no) => format!("{} voted NO.", trace.setup.names(no)),
             Self::Aborted => {
-                "No failure occurred and no participant voted NO, but the transaction aborted."
+                "No failure occurred and no participant failed to prepare, but the transaction aborted."
                     .into()
             }
             Self::EndedUndecided => {
-                "No failure occurred and no participant voted NO, but nothing was decided.".into()
+                "No failure occurred and no participant failed to prepare, but nothing was decided.".into()
             }
             Self::Committed => {
                 "No failure occurred, no participant voted NO, and the transaction commits.".into()

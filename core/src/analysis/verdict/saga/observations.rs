@@ -1,200 +1,183 @@
-//! What the conditions of sagas depend on, folded from events.
+//! The facts on which the properties of sagas depend, folded from events.
 
 use alloc::{vec, vec::Vec};
 
+use super::{
+    isolation::Isolation,
+    steps::{HalfDone, Place, Saga, StepCounts},
+};
 use crate::{
-    analysis::verdict::{faults::Faults, observe},
+    analysis::verdict::{NonTriviality, Unfinished, disturbance::Disturbance, faults::Faults},
     event::Event,
-    protocol::{Decision, Note, OutcomeStatus, ProcessId, ProcessSet, Setup, WorkOutcome},
-    trace::Trace,
+    fault::Fault,
+    protocol::{
+        Decision, Names, Note, OutcomeStatus, ProcessId, ProcessSet, ProtocolInfo, Setup, Work,
+        WorkOutcome,
+    },
 };
 
-/// What the conditions of sagas depend on. `At` is the step of an event for a verdict, and `()` for a monitor,
-/// which need not tell states apart by it.
+/// Each violation is recorded where it first occurred.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(in super::super) struct Observations<At> {
-    in_order: bool,
+pub(in super::super) struct Observations {
+    pub(in super::super) decisions: Vec<Option<Decision>>,
+    pub(in super::super) faults: Faults,
+    pub(in super::super) disturbance: Disturbance,
+    /// Whether all compensations are declared independent.
+    pub(super) independent: bool,
     /// The sagas that have begun, in the order of their numbers.
     pub(super) sagas: Vec<(u8, Saga)>,
-    pub(super) decisions: Vec<Option<Decision>>,
-    pub(super) faults: Faults,
-    /// Whose latest local work did not get done.
-    pub(super) failing: ProcessSet,
-    /// The first saga that had ended with a step neither done nor undone.
-    pub(super) half_done: Option<HalfDone<At>>,
-    /// The first effect that came a second time: was it a compensation?
-    pub(super) doubled: Option<(Place<At>, bool)>,
-    /// The first compensation that came too early, and the later step that was not undone.
-    pub(super) disordered: Option<(Place<At>, u8)>,
-    /// The first effect that came after its compensation was settled.
-    pub(super) late: Option<Place<At>>,
-    pub(super) isolation: Isolation<At>,
+    /// The processes that hold locks.
+    pub(super) locking: ProcessSet,
+    /// The processes that had to refuse a step.
+    refused: ProcessSet,
+    /// How the local work of each step has ended.
+    work: Vec<StepWork>,
+    /// For each process of a Lab source with lazy records: the steps that they changed, with the counts before.
+    unflushed: Vec<Option<Vec<(u8, StepCounts)>>>,
+    /// Whether a saga was compensated or parked without an [excuse](Self::excuse).
+    pub(super) gave_up_needlessly: bool,
+    pub(super) half_done: Option<HalfDone<u32>>,
+    /// An effect that occurred a second time, and whether it was a compensation.
+    pub(super) doubled: Option<(Place<u32>, bool)>,
+    /// A compensation that came too early, and the later step that was not compensated.
+    pub(super) disordered: Option<(Place<u32>, u8)>,
+    /// An effect that came after its compensation.
+    pub(super) late: Option<Place<u32>>,
+    /// A saga that changed its outcome, and the step of the run.
+    pub(super) reversed: Option<(u8, u32)>,
+    /// Work that was counted although it had not succeeded, and whether it was a compensation.
+    pub(super) unfounded: Option<(Place<u32>, bool)>,
+    pub(super) isolation: Isolation,
 }
 
-/// An effect of a step, or of its compensation.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Place<At> {
-    /// The saga, counted from 0.
-    pub saga: u8,
-    /// The step of the saga, counted from 0.
-    pub step: u8,
-    /// The step of the run, counted from 0.
-    pub at: At,
-}
-
-/// A step that was neither done once nor compensated, although its saga had ended.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct HalfDone<At> {
-    /// The step, and when it was found so.
-    pub place: Place<At>,
-    /// How the saga had ended.
-    pub decision: Decision,
-    /// What had taken effect by then.
-    pub counts: StepCounts,
-}
-
-/// What has become of a saga.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub(super) struct Saga {
-    pub(super) ended: Option<Decision>,
-    pub(super) parked: bool,
-    pub(super) steps: Vec<StepCounts>,
-}
-
-/// How often a step and its compensation took effect.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub struct StepCounts {
-    /// How often the step did.
-    pub applied: u8,
-    /// How often its compensation did.
-    pub compensated: u8,
-    /// Whether the step counts as compensated: its effect must not come any more.
-    settled: bool,
+struct StepWork {
+    succeeded: bool,
+    /// Whether the latest attempt failed after an earlier one had succeeded, as a confirm may after its try.
+    failed: bool,
+    /// Whether the latest attempt at the compensation succeeded; `None` before the first has ended.
+    compensation: Option<bool>,
+    /// Whether the compensation was recorded before its first attempt ended.
+    recorded_early: bool,
 }
 
-/// Who has seen whose data.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(super) struct Isolation<At> {
-    /// What has been read, by saga and key.
-    reads: Vec<Read>,
-    /// The first saga that read what another had written and not ended with.
-    pub(super) dirty: Option<(u8, u8, At)>,
-    /// The first saga that wrote over what another had written since it had read.
-    pub(super) lost: Option<(u8, u8, At)>,
-}
-
-/// A saga has read a key.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-struct Read {
-    saga: u8,
-    key: u8,
-    /// Who has written it since.
-    overwritten: Option<u8>,
-}
-
-impl Observations<u32> {
-    pub(super) fn of(trace: &Trace, cursor: u32) -> Self {
-        observe(trace, cursor, Self::new(&trace.setup, true), Self::observe)
-    }
-}
-
-impl<At: Copy> Observations<At> {
-    /// Who does not ask in which order steps are undone need not remember it.
-    pub(in super::super) fn new(setup: &Setup, in_order: bool) -> Self {
+impl Observations {
+    pub(in super::super) fn new(info: &ProtocolInfo, setup: &Setup) -> Self {
+        let processes = setup.processes.len();
         Self {
-            in_order,
-            sagas: vec![],
-            decisions: vec![None; setup.processes.len()],
+            decisions: vec![None; processes],
             faults: Faults::default(),
-            failing: ProcessSet::EMPTY,
+            disturbance: Disturbance::new(info, processes),
+            independent: (info.independent)(&setup.options),
+            sagas: vec![],
+            locking: ProcessSet::EMPTY,
+            refused: ProcessSet::EMPTY,
+            work: vec![StepWork::default(); usize::from(setup.participants)],
+            unflushed: vec![None; processes],
+            gave_up_needlessly: false,
             half_done: None,
             doubled: None,
             disordered: None,
             late: None,
-            isolation: Isolation { reads: vec![], dirty: None, lost: None },
+            reversed: None,
+            unfounded: None,
+            isolation: Isolation::default(),
         }
     }
 
-    pub(in super::super) fn observe(&mut self, setup: &Setup, event: &Event, at: At) {
+    pub(in super::super) fn observe(&mut self, setup: &Setup, event: &Event, at: u32) {
         self.faults.observe(event);
-        match event {
-            Event::Noted { process, note } => {
-                // What is refused for good is not going to be tried again.
-                if matches!(note, Note::Refused { .. }) {
-                    self.failing.remove(*process);
-                }
-                self.note(setup, *note, at);
-            }
-            // A saga begins with the first record of its orchestrator.
-            Event::Wrote { process, .. } => {
-                let leaders = setup.leaders();
-                let place = leaders.into_iter().position(|leader| leader == *process);
-                if let Some(saga) = place.and_then(|place| u8::try_from(place).ok()) {
+        self.disturbance.observe(event, at);
+        let led_by = |process| (0..).zip(setup.leaders()).find(|it| it.1 == process).map(|it| it.0);
+        match *event {
+            Event::Noted { process, note } => self.note(setup, process, note, at),
+            Event::Wrote { process, forced, .. } => {
+                // A saga begins with the first record of its orchestrator.
+                if let Some(saga) = led_by(process) {
                     self.saga(setup, saga);
                 }
+                let unflushed = &mut self.unflushed[process.index()];
+                let is_lazy = !forced && setup.program.is_some();
+                *unflushed = is_lazy.then(|| unflushed.take().unwrap_or_default());
             }
-            Event::Changed { process, status, .. } => {
-                if let OutcomeStatus::Decided(decision) = status.outcome_status {
-                    self.decisions[process.index()].get_or_insert(decision);
+            Event::Fault { process, fault: Fault::Flush(_) } => {
+                self.unflushed[process.index()] = None
+            }
+            // In a Lab source the record is the effect, so a crash loses both.
+            Event::Crashed { process, .. } => {
+                for (step, before) in self.unflushed[process.index()].take().unwrap_or_default() {
+                    *self.saga(setup, 0).step(step) = before;
+                    self.check_outcome(setup, 0, at);
                 }
             }
-            Event::WorkEnded {
-                process,
-                outcome: WorkOutcome::Done | WorkOutcome::ReadOnly,
-                ..
-            } => {
-                self.failing.remove(*process);
+            Event::Changed { process, ref status, .. } => {
+                self.locking.set(process, status.locks);
+                if let OutcomeStatus::Decided(decision) = status.outcome_status {
+                    self.decisions[process.index()].get_or_insert(decision);
+                    // No note announces the first state of a Lab source, in which an empty log restarts it.
+                    if let Some(saga) = led_by(process).filter(|_| setup.program.is_some()) {
+                        self.end(setup, saga, decision, at);
+                    }
+                }
             }
-            Event::WorkEnded { process, .. } => {
-                self.failing.insert(*process);
+            Event::WorkEnded { process, work, outcome } if setup.workers().contains(process) => {
+                self.work_ended(process, work, outcome, at);
             }
             _ => {}
         }
     }
 
-    fn note(&mut self, setup: &Setup, note: Note, at: At) {
+    fn work_ended(&mut self, process: ProcessId, work: Work, outcome: WorkOutcome, at: u32) {
+        match outcome {
+            WorkOutcome::Refused => self.refused.set(process, true),
+            WorkOutcome::Failed => self.disturbance.fail(at),
+            WorkOutcome::Done | WorkOutcome::ReadOnly => {}
+        }
+        let failed = matches!(outcome, WorkOutcome::Refused | WorkOutcome::Failed);
+        let (Work::Step(step) | Work::Compensate(step)) = work else { return };
+        let Some(known) = self.work.get_mut(usize::from(step)) else { return };
+        if work == Work::Step(step) {
+            known.succeeded |= !failed;
+            known.failed = failed && known.succeeded;
+            return;
+        }
+        if failed && known.recorded_early {
+            self.unfounded.get_or_insert((Place { saga: 0, step, at }, true));
+        }
+        (known.compensation, known.recorded_early) = (Some(!failed), false);
+    }
+
+    fn note(&mut self, setup: &Setup, process: ProcessId, note: Note, at: u32) {
         match note {
-            Note::Applied { saga, step } => {
-                let place = Place { saga, step, at };
-                let Some(own) = self.step(setup, saga, step) else { return };
-                own.applied = own.applied.saturating_add(1);
-                let (again, late) = (own.applied > 1, own.settled);
-                if again {
-                    self.doubled.get_or_insert((place, false));
-                }
-                if late {
-                    self.late.get_or_insert(place);
-                }
-                self.look_at_the_end(setup, saga, at);
-            }
-            Note::Compensated { saga, step } => {
-                let place = Place { saga, step, at };
-                let Some(own) = self.step(setup, saga, step) else { return };
-                own.compensated = own.compensated.saturating_add(1);
-                own.settled = true;
-                if own.compensated > 1 {
-                    self.doubled.get_or_insert((place, true));
-                }
-                if self.in_order
-                    && let Some(later) = self.saga(setup, saga).standing_after(step)
+            Note::Applied { saga, step }
+            | Note::Compensated { saga, step }
+            | Note::Settled { saga, step }
+            | Note::Marked { saga, step }
+            | Note::Unmarked { saga, step } => {
+                let before = *self.saga(setup, saga).step(step);
+                if let Some(unflushed) = &mut self.unflushed[process.index()]
+                    && unflushed.iter().all(|(known, _)| *known != step)
                 {
-                    self.disordered.get_or_insert((place, later));
+                    unflushed.push((step, before));
                 }
-                self.look_at_the_end(setup, saga, at);
-            }
-            Note::Settled { saga, step } => {
-                if let Some(own) = self.step(setup, saga, step) {
-                    own.settled = true;
-                }
+                let after = self.effect(setup, note, Place { saga, step, at }, before);
+                *self.saga(setup, saga).step(step) = after;
+                self.check_outcome(setup, saga, at);
             }
             Note::Refused { saga, .. } => {
                 self.saga(setup, saga);
+                // Built-in services also refuse because of their data, such as an empty stock.
+                if setup.program.is_none() {
+                    self.refused.insert(process);
+                }
             }
-            Note::Parked { saga } => self.saga(setup, saga).parked = true,
-            Note::Ended { transaction, decision } => {
-                self.saga(setup, transaction).ended.get_or_insert(decision);
-                self.look_at_the_end(setup, transaction, at);
+            Note::Parked { saga } => {
+                self.gave_up_needlessly |= self.excuse().is_none();
+                // Parking is a last resort after a failure, and no substitute for compensation.
+                let is_justified = self.disturbance.has_occurred() || setup.program.is_none();
+                self.saga(setup, saga).parked |= is_justified;
             }
+            Note::Ended { transaction, decision } => self.end(setup, transaction, decision, at),
             Note::Read { transaction, key, of } => {
                 let open = of.filter(|writer| {
                     *writer != transaction && self.saga(setup, *writer).ended.is_none()
@@ -204,15 +187,85 @@ impl<At: Copy> Observations<At> {
             Note::Wrote { transaction, key } => self.isolation.write(transaction, key, at),
             Note::Keeps
             | Note::Forgot { .. }
-            | Note::Marked { .. }
-            | Note::Unmarked { .. }
             | Note::Waits { .. }
             | Note::Undid { .. }
             | Note::Broken { .. } => {}
         }
     }
 
-    /// A saga, which has begun if anything is known of it.
+    /// Judges a note about a step, and returns the step's new counts.
+    fn effect(
+        &mut self,
+        setup: &Setup,
+        note: Note,
+        place: Place<u32>,
+        mut counts: StepCounts,
+    ) -> StepCounts {
+        let Place { saga, step, .. } = place;
+        let compensation = matches!(note, Note::Compensated { .. });
+        let (mut doubled, mut unfounded) = (false, false);
+        let work = self.work.get_mut(usize::from(step));
+        match note {
+            Note::Applied { .. } => {
+                (doubled, unfounded) = (counts.applied > 0, work.is_some_and(|it| it.failed));
+                if counts.settled {
+                    self.late.get_or_insert(place);
+                }
+                counts.applied = counts.applied.saturating_add(1);
+                counts.reserved = false;
+            }
+            // Compensating a step without an effect, or one that was only reserved, undoes no effect.
+            Note::Compensated { .. }
+                if counts.applied == 0 && (counts.reserved || setup.is_read_only(step)) =>
+            {
+                (counts.settled, counts.reserved) = (true, false);
+            }
+            Note::Compensated { .. } => {
+                doubled = counts.compensated > 0;
+                if let Some(work) = work {
+                    unfounded = work.compensation == Some(false);
+                    work.recorded_early = work.compensation.is_none();
+                }
+                counts.compensated = counts.compensated.saturating_add(1);
+                (counts.settled, counts.reserved) = (true, false);
+                if let Some(later) = self.saga(setup, saga).dependant_of(setup, step) {
+                    self.disordered.get_or_insert((place, later));
+                }
+            }
+            Note::Marked { .. } => doubled = core::mem::replace(&mut counts.reserved, true),
+            Note::Unmarked { .. } => counts.reserved = false,
+            _ => counts.settled = true,
+        }
+        if doubled {
+            self.doubled.get_or_insert((place, compensation));
+        }
+        if unfounded {
+            self.unfounded.get_or_insert((place, compensation));
+        }
+        counts
+    }
+
+    fn end(&mut self, setup: &Setup, saga: u8, decision: Decision, at: u32) {
+        if *self.saga(setup, saga).ended.get_or_insert(decision) != decision {
+            self.reversed.get_or_insert((saga, at));
+        }
+        if decision == Decision::Abort {
+            self.gave_up_needlessly |= self.excuse().is_none();
+        } else if let Some((step, _)) = (0..).zip(&self.work).find(|(_, work)| !work.succeeded) {
+            self.unfounded.get_or_insert((Place { saga, step, at }, false));
+        }
+        self.check_outcome(setup, saga, at);
+    }
+
+    /// Records a violation if the saga has ended and the effects of a step contradict its outcome.
+    fn check_outcome(&mut self, setup: &Setup, saga: u8, at: u32) {
+        if let Some((step, decision, counts)) = self.saga(setup, saga).half_done(setup) {
+            let place = Place { saga, step, at };
+            self.half_done.get_or_insert(HalfDone { place, decision, counts });
+        }
+    }
+
+    /// Returns a saga, which counts as begun from now on.
     fn saga(&mut self, setup: &Setup, saga: u8) -> &mut Saga {
         let begun = self.sagas.binary_search_by_key(&saga, |(id, _)| *id);
         let place = begun.unwrap_or_else(|place| {
@@ -223,87 +276,29 @@ impl<At: Copy> Observations<At> {
         &mut self.sagas[place].1
     }
 
-    fn step(&mut self, setup: &Setup, saga: u8, step: u8) -> Option<&mut StepCounts> {
-        self.saga(setup, saga).steps.get_mut(usize::from(step))
+    /// Returns the first saga that has begun and is neither ended nor parked.
+    pub(in super::super) fn unfinished(&self) -> Option<Unfinished> {
+        let open = self.sagas.iter().find(|(_, saga)| saga.ended.is_none() && !saga.parked);
+        open.map(|(saga, _)| Unfinished::Saga(*saga))
     }
 
-    /// The property that is broken, whatever comes, by its id.
-    pub(in super::super) fn broken(&self) -> Option<&'static str> {
-        if self.half_done.is_some() {
-            Some("S1")
-        } else if self.doubled.is_some() {
-            Some("S2")
-        } else if self.disordered.is_some() {
-            Some("S3")
-        } else if self.late.is_some() {
-            Some("S4")
-        } else if self.isolation.dirty.is_some() || self.isolation.lost.is_some() {
-            Some("ISO")
-        } else {
-            None
-        }
+    /// Returns the reason why the sagas need not complete, if there is one.
+    pub(super) const fn excuse(&self) -> Option<NonTriviality> {
+        self.disturbance.excuse_with(self.refused)
     }
 
-    /// Whether a saga has begun that has yet to end, although nothing is left to be repaired.
-    pub(in super::super) fn waits(&self) -> bool {
-        let open = |saga: &Saga| saga.ended.is_none() && !saga.parked;
-        self.faults.unrepaired().is_none() && self.sagas.iter().any(|(_, saga)| open(saga))
-    }
-
-    /// Who has decided so, ever.
+    /// Returns the processes whose first decision was this one.
     pub(in super::super) fn deciders(&self, decision: Decision) -> ProcessSet {
         let decided = (0u8..).zip(&self.decisions).filter(|(_, own)| **own == Some(decision));
         decided.map(|(id, _)| ProcessId(id)).collect()
     }
 
-    /// Looks whether a saga that has ended left a step neither done nor undone.
-    fn look_at_the_end(&mut self, setup: &Setup, saga: u8, at: At) {
-        if let Some((step, decision, counts)) = self.saga(setup, saga).half_done() {
-            let place = Place { saga, step, at };
-            self.half_done.get_or_insert(HalfDone { place, decision, counts });
-        }
-    }
-}
-
-impl Saga {
-    /// If it has ended, the first step that is neither all done nor all undone.
-    fn half_done(&self) -> Option<(u8, Decision, StepCounts)> {
-        let decision = self.ended?;
-        let wrong = |step: &StepCounts| match decision {
-            Decision::Commit => (step.applied, step.compensated) != (1, 0),
-            Decision::Abort => step.applied != step.compensated,
-        };
-        let (step, counts) = (0..).zip(&self.steps).find(|(_, step)| wrong(step))?;
-        Some((step, decision, *counts))
-    }
-
-    /// The first step after this one whose effect is there.
-    fn standing_after(&self, step: u8) -> Option<u8> {
-        let later = (0..).zip(&self.steps).skip(usize::from(step) + 1);
-        let mut outcome_status = later.filter(|(_, later)| later.applied > later.compensated);
-        outcome_status.next().map(|(later, _)| later)
-    }
-}
-
-impl<At: Copy> Isolation<At> {
-    fn read(&mut self, saga: u8, key: u8, open: Option<u8>, at: At) {
-        if let Some(writer) = open {
-            self.dirty.get_or_insert((saga, writer, at));
-        }
-        let place = self.reads.binary_search_by_key(&(saga, key), |it| (it.saga, it.key));
-        match place {
-            Ok(place) => self.reads[place].overwritten = None,
-            Err(place) => self.reads.insert(place, Read { saga, key, overwritten: None }),
-        }
-    }
-
-    fn write(&mut self, saga: u8, key: u8, at: At) {
-        for read in self.reads.iter_mut().filter(|read| read.key == key) {
-            if read.saga != saga {
-                read.overwritten = Some(saga);
-            } else if let Some(other) = read.overwritten.take() {
-                self.lost.get_or_insert((saga, other, at));
-            }
+    pub(in super::super) fn rename(&mut self, names: &Names) {
+        self.decisions = names.reordered(&self.decisions);
+        self.unflushed = names.reordered(&self.unflushed);
+        self.disturbance.rename(names);
+        for set in [&mut self.locking, &mut self.refused, &mut self.faults.down] {
+            *set = names.of_all(*set);
         }
     }
 }

@@ -2,9 +2,9 @@
 
 use alloc::{borrow::Cow, format, string::String, vec::Vec};
 
-use super::observations::{HalfDone, Place};
+use super::steps::{HalfDone, Place};
 use crate::{
-    analysis::verdict::{Ruling, Termination},
+    analysis::verdict::{NonTriviality, Ruling, Termination},
     trace::Trace,
 };
 
@@ -43,6 +43,18 @@ pub enum SagaReason {
     Interference { dirty_read: Option<(u8, u8, u32)>, lost_update: Option<(u8, u8, u32)> },
     /// ISO: no saga met data of another that had not ended.
     Isolated,
+    /// S6 is violated: a saga changed its outcome in this step of the run.
+    Reversed { saga: u8, step: u32 },
+    /// S6: no saga changed its outcome.
+    NoneReversed,
+    /// S7 is violated: a step, or its compensation, was counted as done although its local work had not succeeded.
+    Unfounded { place: Place<u32>, compensation: bool },
+    /// S7: only work that succeeded was counted.
+    Founded,
+    /// S8, non-triviality.
+    NonTriviality(NonTriviality),
+    /// RELEASE: whether every reservation and lock is released in the end.
+    Release(Termination),
 }
 
 impl SagaReason {
@@ -57,13 +69,18 @@ impl SagaReason {
             | Self::NoneLate
             | Self::NoneBegun
             | Self::Parked(_)
+            | Self::NoneReversed
+            | Self::Founded
             | Self::Isolated => Ruling::Holds,
             Self::HalfDone(_)
             | Self::Repeated { .. }
             | Self::OutOfOrder { .. }
             | Self::Late(_)
+            | Self::Reversed { .. }
+            | Self::Unfounded { .. }
             | Self::Interference { .. } => Ruling::Violated,
-            Self::Termination(reason) => reason.ruling(),
+            Self::NonTriviality(reason) => reason.ruling(),
+            Self::Termination(reason) | Self::Release(reason) => reason.ruling(),
         }
     }
 
@@ -78,10 +95,8 @@ impl SagaReason {
                     .into()
             }
             Self::Repeated { place, compensation } => {
-                let (forward, backward) = names.step(place.step);
-                let which = if compensation { backward } else { forward };
-                let saga = names.of_saga(place.saga);
-                format!("{which}{saga} took effect again in step {}.", place.at + 1)
+                let effect = names.effect(place, compensation);
+                format!("{effect} took effect again in step {}.", place.at + 1)
             }
             Self::NoneRepeated => "No step and no compensation took effect more than once.".into(),
             Self::OutOfOrder { place, later } => {
@@ -113,6 +128,18 @@ impl SagaReason {
                 Names::interference(dirty_read, lost_update)
             }
             Self::Isolated => "No saga read or overwrote data of a saga that had not ended.".into(),
+            Self::Reversed { saga, step } => {
+                format!("{} changed its outcome in step {}.", names.saga(saga), step + 1)
+            }
+            Self::NoneReversed => "No saga changed its outcome.".into(),
+            Self::Unfounded { place, compensation } => format!(
+                "{} counted as done in step {}, but its local work had not succeeded.",
+                names.effect(place, compensation),
+                place.at + 1,
+            ),
+            Self::Founded => "Only local work that succeeded was counted as done.".into(),
+            Self::NonTriviality(reason) => non_triviality(trace, reason),
+            Self::Release(reason) => reason.sentence(trace, "No reservation or lock is held."),
         }
     }
 }
@@ -124,6 +151,11 @@ struct Names<'a> {
 }
 
 impl Names<'_> {
+    fn effect(self, place: Place<u32>, compensation: bool) -> String {
+        let (forward, backward) = self.step(place.step);
+        format!("{}{}", if compensation { backward } else { forward }, self.of_saga(place.saga))
+    }
+
     fn half_done(self, HalfDone { place, decision, counts }: HalfDone<u32>) -> String {
         let (forward, backward) = self.step(place.step);
         format!(
@@ -192,6 +224,20 @@ impl Names<'_> {
         let scenario = &self.trace.scenario;
         scenario.protocol.step_names(&scenario.options, step)
     }
+}
+
+fn non_triviality(trace: &Trace, reason: NonTriviality) -> String {
+    let end = match reason {
+        NonTriviality::Failure(_) | NonTriviality::Timeout(_) => return reason.sentence(trace),
+        NonTriviality::VotedNo(set) => {
+            return format!("{} refused a step.", trace.setup.names(set));
+        }
+        NonTriviality::Aborted => "but the saga gave up",
+        NonTriviality::EndedUndecided => "but the saga never completes",
+        NonTriviality::Committed | NonTriviality::AllReadOnly => "and the saga completed",
+        NonTriviality::Pending => "and the saga has not ended yet",
+    };
+    format!("No failure occurred and no step was refused, {end}.")
 }
 
 fn times(count: u8) -> String {

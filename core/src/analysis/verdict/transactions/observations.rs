@@ -5,37 +5,29 @@ use alloc::{vec, vec::Vec};
 
 use super::conflicts::{Access, Conflict, Operation};
 use crate::{
-    analysis::verdict::{decisions::DecisionTimes, faults::Faults, observe},
+    analysis::verdict::{Unfinished, decisions::DecisionTimes, faults::Faults},
     event::Event,
     protocol::{Decision, Note, OutcomeStatus, ProcessId, ProcessSet, Role, Setup},
-    trace::Trace,
 };
 
 /// Who did something first, and when.
-type First<At> = (At, ProcessId);
+type First = (u32, ProcessId);
 
-/// What the conditions of concurrent transactions depend on. `At` is the step of an event for a verdict, and
-/// `()` for a monitor, which need not tell states apart by it.
+/// The facts on which the properties of concurrent transactions depend.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(in super::super) struct Observations<At> {
+pub(in super::super) struct Observations {
     /// How each transaction ended, wherever it did so first.
-    pub(super) ends: Vec<DecisionTimes<First<At>>>,
+    pub(in super::super) ends: Vec<DecisionTimes<First>>,
     /// The operations on each key, in their order, by key.
     history: Vec<(u8, Vec<Operation>)>,
     /// Who first committed after it had read from one that had not: reader, key, writer, when.
-    pub(super) dirty: Option<(ProcessId, u8, ProcessId, At)>,
+    pub(super) dirty: Option<(ProcessId, u8, ProcessId, u32)>,
     /// Who holds locks, or is in doubt.
     pub(super) unfinished: ProcessSet,
-    pub(super) faults: Faults,
+    pub(in super::super) faults: Faults,
 }
 
-impl Observations<u32> {
-    pub(super) fn of(trace: &Trace, cursor: u32) -> Self {
-        observe(trace, cursor, Self::new(&trace.setup), Self::observe)
-    }
-}
-
-impl<At: Copy + Ord> Observations<At> {
+impl Observations {
     pub(in super::super) fn new(setup: &Setup) -> Self {
         Self {
             ends: vec![DecisionTimes::NONE; setup.script.transactions.len()],
@@ -46,7 +38,7 @@ impl<At: Copy + Ord> Observations<At> {
         }
     }
 
-    pub(in super::super) fn observe(&mut self, setup: &Setup, event: &Event, step: At) {
+    pub(in super::super) fn observe(&mut self, setup: &Setup, event: &Event, step: u32) {
         self.faults.observe(event);
         match event {
             Event::Changed { process, status, .. } => {
@@ -68,7 +60,7 @@ impl<At: Copy + Ord> Observations<At> {
         }
     }
 
-    fn noted(&mut self, at: ProcessId, note: Note, step: At) {
+    fn noted(&mut self, at: ProcessId, note: Note, step: u32) {
         match note {
             Note::Read { transaction, key, of } => {
                 let access = Access::Read(of.map(ProcessId));
@@ -106,7 +98,7 @@ impl<At: Copy + Ord> Observations<At> {
         }
     }
 
-    fn end(&mut self, transaction: ProcessId, decision: Decision, first: First<At>) {
+    fn end(&mut self, transaction: ProcessId, decision: Decision, first: First) {
         let Some(made) = self.ends.get_mut(transaction.index()) else {
             return;
         };
@@ -115,7 +107,7 @@ impl<At: Copy + Ord> Observations<At> {
         }
     }
 
-    fn committed(&mut self, reader: ProcessId, step: At) {
+    fn committed(&mut self, reader: ProcessId, step: u32) {
         let committed = self.deciders(Decision::Commit);
         for (key, operations) in &self.history {
             for operation in operations.iter().filter(|it| it.by == reader) {
@@ -139,15 +131,15 @@ impl<At: Copy + Ord> Observations<At> {
         ends.filter(|(_, made)| made.first().is_none()).map(|(id, _)| id).collect()
     }
 
-    /// Whether a transaction has yet to end, although nothing is left to be repaired.
-    pub(in super::super) fn waits(&self) -> bool {
-        let open = !self.undecided().union(self.unfinished).is_empty();
-        self.faults.unrepaired().is_none() && open
+    /// Returns the transactions that are undecided, or else the processes that still hold locks.
+    pub(in super::super) fn unfinished(&self) -> Option<Unfinished> {
+        Unfinished::of(Unfinished::Undecided, self.undecided())
+            .or_else(|| Unfinished::of(Unfinished::KeepsLocks, self.unfinished))
     }
 
     /// A transaction that one committed and another aborted: who and when.
     #[expect(clippy::type_complexity, reason = "two of the same")]
-    pub(super) fn torn(&self) -> Option<(ProcessId, (ProcessId, At), (ProcessId, At))> {
+    pub(super) fn torn(&self) -> Option<(ProcessId, (ProcessId, u32), (ProcessId, u32))> {
         (0..).map(ProcessId).zip(&self.ends).find_map(|(id, made)| {
             let ((commit, one), (abort, other)) = (made.commit?, made.abort?);
             Some((id, (one, commit), (other, abort)))
@@ -188,19 +180,5 @@ impl<At: Copy + Ord> Observations<At> {
             }
         }
         found
-    }
-
-    /// The property that is broken, whatever comes.
-    pub(in super::super) fn broken(&self) -> Option<&'static str> {
-        let committed = self.deciders(Decision::Commit);
-        if self.torn().is_some() {
-            Some("AC1")
-        } else if super::conflicts::order(committed, &self.conflicts()).is_err() {
-            Some("SER")
-        } else if self.dirty.is_some() {
-            Some("DIRTY")
-        } else {
-            self.unseen().map(|_| "RYW")
-        }
     }
 }

@@ -1,0 +1,81 @@
+//! The votes that participants sent, and the facts that they have to match: how local work ended and what reached the log.
+
+use crate::{
+    event::Event,
+    fault::Fault,
+    protocol::{Names, ProcessId, ProcessSet, Work, WorkOutcome},
+};
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub(super) struct Votes {
+    /// The processes that have sent YES.
+    pub(super) yes: ProcessSet,
+    /// The processes that have sent READ, and so have left the transaction.
+    pub(super) read: ProcessSet,
+    /// The processes whose local work was refused or failed.
+    pub(super) refused: ProcessSet,
+    /// The processes that crashed with an empty stable log after voting YES, and have not prepared again.
+    pub(super) lost_work: ProcessSet,
+    /// The processes whose local work succeeded and has something to commit.
+    prepared: ProcessSet,
+    /// The processes whose local work only read.
+    only_read: ProcessSet,
+    /// The processes that have a record on stable storage.
+    logged: ProcessSet,
+}
+
+impl Votes {
+    pub(super) fn observe(&mut self, event: &Event) {
+        let (set, process) = match *event {
+            Event::Sent { from, vote: Some(WorkOutcome::Done), .. } => (&mut self.yes, from),
+            Event::Sent { from, vote: Some(WorkOutcome::ReadOnly), .. } => (&mut self.read, from),
+            Event::WorkEnded { process, work, outcome } => match (work, outcome) {
+                (_, WorkOutcome::Refused | WorkOutcome::Failed) => (&mut self.refused, process),
+                // No vote of a scenario refuses a compensation, so its success proves nothing.
+                (Work::Compensate(_), _) => return,
+                (_, WorkOutcome::ReadOnly) => (&mut self.only_read, process),
+                (_, WorkOutcome::Done) => {
+                    self.lost_work.remove(process);
+                    (&mut self.prepared, process)
+                }
+            },
+            Event::Wrote { process, forced: true, .. }
+            | Event::Fault { process, fault: Fault::Flush(_) } => (&mut self.logged, process),
+            Event::Crashed { process, .. } if !self.logged.contains(process) => {
+                self.roll_back(process);
+                return self.lost_work.set(process, self.prepared.contains(process));
+            }
+            _ => return,
+        };
+        set.insert(process);
+    }
+
+    /// Discards the work of a process, unless it has already voted YES on it.
+    pub(super) fn roll_back(&mut self, process: ProcessId) {
+        if !self.yes.contains(process) {
+            self.prepared.remove(process);
+        }
+    }
+
+    /// Returns the processes that voted READ and really only read.
+    pub(super) const fn truly_read_only(&self) -> ProcessSet {
+        self.read.intersection(self.only_read)
+    }
+
+    /// Returns the processes whose YES or READ does not match their local work.
+    pub(super) const fn untrue(&self) -> ProcessSet {
+        self.yes.without(self.prepared).union(self.read).without(self.only_read)
+    }
+
+    #[cfg(feature = "reference-model")]
+    pub(super) fn forget_work(&mut self) {
+        *self = Self { yes: self.yes, read: self.read, refused: self.refused, ..Self::default() };
+    }
+
+    pub(super) fn rename(&mut self, names: &Names) {
+        let Self { yes, read, refused, lost_work, prepared, only_read, logged } = self;
+        for set in [yes, read, refused, lost_work, prepared, only_read, logged] {
+            *set = names.of_all(*set);
+        }
+    }
+}

@@ -1,0 +1,46 @@
+//! Detects dirty reads and lost updates between concurrent sagas.
+
+use alloc::vec::Vec;
+
+/// Who has seen whose data.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub(super) struct Isolation {
+    /// What has been read, by saga and key.
+    reads: Vec<Read>,
+    /// The first saga that read what another had written and not ended with.
+    pub(super) dirty: Option<(u8, u8, u32)>,
+    /// The first saga that wrote over what another had written since it had read.
+    pub(super) lost: Option<(u8, u8, u32)>,
+}
+
+/// A saga has read a key.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+struct Read {
+    saga: u8,
+    key: u8,
+    /// Who has written it since.
+    overwritten: Option<u8>,
+}
+
+impl Isolation {
+    pub(super) fn read(&mut self, saga: u8, key: u8, open: Option<u8>, at: u32) {
+        if let Some(writer) = open {
+            self.dirty.get_or_insert((saga, writer, at));
+        }
+        let place = self.reads.binary_search_by_key(&(saga, key), |it| (it.saga, it.key));
+        match place {
+            Ok(place) => self.reads[place].overwritten = None,
+            Err(place) => self.reads.insert(place, Read { saga, key, overwritten: None }),
+        }
+    }
+
+    pub(super) fn write(&mut self, saga: u8, key: u8, at: u32) {
+        for read in self.reads.iter_mut().filter(|read| read.key == key) {
+            if read.saga != saga {
+                read.overwritten = Some(saga);
+            } else if let Some(other) = read.overwritten.take() {
+                self.lost.get_or_insert((saga, other, at));
+            }
+        }
+    }
+}

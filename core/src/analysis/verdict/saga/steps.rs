@@ -1,0 +1,91 @@
+//! The effects of the steps of one saga.
+
+use alloc::vec::Vec;
+
+use crate::protocol::{Decision, Setup};
+
+/// An effect of a step, or of its compensation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct Place<At> {
+    /// The saga, counted from 0.
+    pub saga: u8,
+    /// The step of the saga, counted from 0.
+    pub step: u8,
+    /// The step of the run, counted from 0.
+    pub at: At,
+}
+
+/// A step that was neither done once nor compensated, although its saga had ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct HalfDone<At> {
+    /// The step, and when it was found so.
+    pub place: Place<At>,
+    /// How the saga had ended.
+    pub decision: Decision,
+    /// What had taken effect by then.
+    pub counts: StepCounts,
+}
+
+/// What has become of a saga.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub(super) struct Saga {
+    pub(super) ended: Option<Decision>,
+    pub(super) parked: bool,
+    pub(super) steps: Vec<StepCounts>,
+}
+
+/// How often a step and its compensation took effect.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub struct StepCounts {
+    /// How often the step did.
+    pub applied: u8,
+    /// How often its compensation did.
+    pub compensated: u8,
+    /// Whether the step counts as compensated: its effect must not come any more.
+    pub(super) settled: bool,
+    /// Whether the step holds a reservation or a semantic lock.
+    pub(super) reserved: bool,
+}
+
+impl Saga {
+    /// Returns the counts of a step. A step beyond the last service is counted too, so that its effect cannot escape.
+    pub(super) fn step(&mut self, step: u8) -> &mut StepCounts {
+        let place = usize::from(step);
+        if place >= self.steps.len() {
+            self.steps.resize(place + 1, StepCounts::default());
+        }
+        &mut self.steps[place]
+    }
+
+    fn find(&self, is_meant: &dyn Fn(u8, StepCounts) -> bool) -> Option<u8> {
+        let mut steps = (0..=u8::MAX).zip(&self.steps);
+        steps.find(|(step, counts)| is_meant(*step, **counts)).map(|(step, _)| step)
+    }
+
+    pub(super) const fn is_parked(&self) -> bool {
+        self.parked && self.ended.is_none()
+    }
+
+    /// Returns the first step whose effects contradict the outcome, if the saga has ended.
+    pub(super) fn half_done(&self, setup: &Setup) -> Option<(u8, Decision, StepCounts)> {
+        let decision = self.ended?;
+        let step = self.find(&|step, it| match (decision, it.applied, it.compensated) {
+            (Decision::Commit, 0, 0) => step < setup.participants && !setup.is_read_only(step),
+            (Decision::Commit, applied, compensated) => (applied, compensated) != (1, 0),
+            (Decision::Abort, applied, compensated) => applied != compensated,
+        })?;
+        Some((step, decision, self.steps[usize::from(step)]))
+    }
+
+    /// Returns the first uncompensated step that has to be compensated before this one.
+    pub(super) fn dependant_of(&self, setup: &Setup, step: u8) -> Option<u8> {
+        self.find(&|later, it| {
+            later > step && it.applied > it.compensated && !setup.are_independent(step, later)
+        })
+    }
+
+    /// Returns the first step that holds a reservation.
+    pub(super) fn reserved(&self) -> Option<u8> {
+        self.find(&|_, it| it.reserved)
+    }
+}

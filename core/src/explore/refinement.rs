@@ -1,0 +1,231 @@
+//! The search for one combination of votes, repeated with a finer model of the network until its result is certain.
+//!
+//! Retries can put any number of identical messages in flight, so a search counts them only up to a cap. If a Lab source
+//! exceeds the cap and nothing is found, a second pass lets the messages concerned arrive any number of times, which covers
+//! every real run. If that pass finds nothing either, the result is certain. Otherwise the cap is raised, up to
+//! [`MAX_COPIES`].
+//!
+//! A violation is reported only after the simulator has reproduced it.
+
+use alloc::{boxed::Box, vec::Vec};
+
+use super::{
+    Exploration, Query, QueryLimit, QueryResult, Target, Witness,
+    schedules::{Copies, MAX_COPIES, MakeSchedules, Obligations, Packed},
+    sweep::Sweep,
+};
+use crate::{
+    analysis::verdict::PropertySet,
+    checker::{Progress, Search, SearchOutcome},
+    num::bounded,
+    protocol::Reached,
+};
+
+/// Unlimited copies can make a finite protocol infinite, so that pass is abandoned when it has this many times the states of
+/// the pass before it.
+const MAX_GROWTH: u64 = 50;
+/// The most paths to states that can never finish that are tried in the simulator.
+const MAX_REPLAYS: usize = 16;
+
+/// The search for one combination of votes.
+pub(super) trait OneSearch: Exploration {
+    /// Returns the properties that the finished search did not prove.
+    fn unproved(&self) -> PropertySet;
+}
+
+pub(super) fn start(query: Query, target: Target, make: MakeSchedules) -> Box<dyn OneSearch> {
+    let processes = query.scenario.setup().processes.len();
+    if processes <= Packed::<8>::PROCESSES {
+        Box::new(Refinement::<8>::new(query, target, make))
+    } else if processes <= Packed::<16>::PROCESSES {
+        Box::new(Refinement::<16>::new(query, target, make))
+    } else {
+        Box::new(Refinement::<32>::new(query, target, make))
+    }
+}
+
+struct Refinement<const W: usize> {
+    query: Query,
+    target: Target,
+    make_schedules: MakeSchedules,
+    /// The query itself, while the same one without faults is searched first.
+    later: Option<Query>,
+    search: Search<Packed<W>>,
+    sweep: Sweep,
+    /// The number of states of the latest pass with capped copies.
+    capped_states: u64,
+    /// The number of runs that are still to be skipped.
+    skip: u8,
+    answer: QueryResult,
+    unproved: PropertySet,
+}
+
+impl<const W: usize> Refinement<W> {
+    fn new(query: Query, target: Target, make_schedules: MakeSchedules) -> Self {
+        let (query, later) = match query.without_faults() {
+            Some(first) => (first, Some(query)),
+            None => (query, None),
+        };
+        Self {
+            search: Search::new(Packed(make_schedules(&query, target.clone())), query.limits),
+            skip: query.skip,
+            query,
+            target,
+            make_schedules,
+            later,
+            sweep: Sweep::default(),
+            capped_states: 0,
+            answer: QueryResult::Unfinished,
+            unproved: PropertySet::MAX,
+        }
+    }
+
+    const fn copies(&self) -> &Copies {
+        &self.search.model().0.copies
+    }
+
+    /// Starts another pass with a changed model.
+    fn restart(&mut self, change: impl FnOnce(&mut Packed<W>)) -> QueryResult {
+        self.search.restart(change);
+        self.sweep = Sweep::default();
+        QueryResult::Unfinished
+    }
+
+    fn raise_cap(&mut self) -> QueryResult {
+        if self.copies().cap == MAX_COPIES {
+            return QueryResult::Limit(QueryLimit::Copies);
+        }
+        self.restart(|model| model.0.raise_cap())
+    }
+
+    fn search_slice(&mut self, states: u32) -> QueryResult {
+        let progress = self.search.advance(states);
+        let is_unlimited = self.copies().is_unlimited;
+        if !is_unlimited {
+            self.capped_states = progress.states;
+        }
+        match progress.outcome {
+            _ if progress.states > self.capped_states * MAX_GROWTH => self.raise_cap(),
+            SearchOutcome::Unfinished => QueryResult::Unfinished,
+            SearchOutcome::Stopped(_) if is_unlimited => self.raise_cap(),
+            SearchOutcome::Stopped(limit) => QueryResult::Limit(limit.into()),
+            SearchOutcome::Violated(_) => self.confirm(&[self.search.found() - 1]),
+            SearchOutcome::Holds => {
+                if let Some(query) = self.later.take() {
+                    let model = Packed((self.make_schedules)(&query, self.target.clone()));
+                    (self.search, self.query) = (Search::new(model, query.limits), query);
+                    return QueryResult::Unfinished;
+                }
+                if self.copies().grew && is_unlimited {
+                    return self.restart(|model| model.0.copies.lift_limit());
+                }
+                if self.search.model().0.has_obligations()
+                    && !self.sweep.advance(&mut self.search, states)
+                {
+                    return QueryResult::Unfinished;
+                }
+                self.conclude()
+            }
+        }
+    }
+
+    /// Evaluates a pass in which no single state showed the goal.
+    fn conclude(&mut self) -> QueryResult {
+        let (model, stuck) = (self.search.model(), &self.sweep.stuck);
+        let shown = (0..)
+            .zip(stuck)
+            .filter(|(number, it)| model.is_stuck_at_goal(&self.search.state(*number), **it));
+        let shown: Vec<u32> = shown.map(|(number, _)| number).collect();
+        if !shown.is_empty() {
+            let spread = shown.iter().step_by(shown.len().div_ceil(MAX_REPLAYS));
+            return self.confirm(&spread.copied().collect::<Vec<_>>());
+        }
+        let all = stuck.iter().fold(Obligations::NONE, |all, it| all.union(*it));
+        match (all.starves_timer(), self.copies().is_unlimited) {
+            (true, true) => return self.raise_cap(),
+            (true, false) => return QueryResult::Limit(QueryLimit::Timing),
+            (false, false) if self.copies().grew => {
+                return self.restart(|model| model.0.copies.lift_limit());
+            }
+            (false, _) => {}
+        }
+        self.unproved = if self.target.is_about_liveness() { all.unproved() } else { 0 };
+        if self.unproved == 0 { QueryResult::None } else { QueryResult::Limit(QueryLimit::Bound) }
+    }
+
+    /// Returns the run to the first of these states that the simulator reproduces.
+    fn confirm(&mut self, states: &[u32]) -> QueryResult {
+        if self.copies().is_unlimited {
+            return self.raise_cap();
+        }
+        if self.skip > 0 && self.pass_over(states[0]) {
+            return QueryResult::Unfinished;
+        }
+        let needs_property = self.target.is_about_properties() || self.target == Target::Undecided;
+        let may_be_spurious = self.target == Target::Blocked && self.copies().grew;
+        for number in states {
+            let Some(witness) = self.witness(*number) else {
+                return QueryResult::Limit(QueryLimit::Interventions);
+            };
+            let is_shown = witness.property.is_some() || !witness.who.is_empty();
+            if is_shown || !(needs_property || may_be_spurious) {
+                return QueryResult::Found(Box::new(witness));
+            }
+        }
+        if self.copies().grew && self.copies().cap < MAX_COPIES {
+            return self.raise_cap();
+        }
+        QueryResult::Limit(QueryLimit::Replay)
+    }
+
+    /// Searches again without the last fault on the way to this state. Returns `false` if there is no such fault.
+    fn pass_over(&mut self, number: u32) -> bool {
+        let path = self.search.path_to(number).expect("a world follows its rules again");
+        let states =
+            core::iter::once(&path.initial).chain(path.steps.iter().map(|(_, state)| state));
+        let steps = path.steps.iter().map(|(it, _)| it.step).zip(states);
+        let Some((fault, before)) = steps.filter(|(step, _)| step.fault().is_some()).last() else {
+            return false;
+        };
+        self.skip -= 1;
+        self.restart(|schedules| schedules.leave_out(fault, before));
+        true
+    }
+
+    /// Returns `None` if the run needs more interventions than a scenario may have.
+    fn witness(&mut self, number: u32) -> Option<Witness> {
+        let path = self.search.path_to(number).expect("a world follows its rules again");
+        let steps: Vec<_> = path.steps.iter().map(|(it, _)| it.step).collect();
+        let model = self.search.model();
+        let scenario = model.0.scenario(&self.query, &steps).ok()?;
+        let suspects = match self.sweep.stuck.get(number as usize) {
+            Some(stuck) => stuck.violated(),
+            None => model.violated(&self.search.state(number)),
+        };
+        Some(Witness::among(&self.target, suspects, scenario, bounded(steps.len())))
+    }
+}
+
+impl<const W: usize> Exploration for Refinement<W> {
+    fn advance(&mut self, states: u32) -> Progress {
+        if self.answer == QueryResult::Unfinished {
+            self.answer = self.search_slice(states);
+        }
+        let progress = self.search.progress();
+        Progress { bytes: progress.bytes + self.sweep.bytes(), ..progress }
+    }
+
+    fn answer(&mut self) -> QueryResult {
+        self.answer.clone()
+    }
+
+    fn reached(&self) -> &Reached {
+        self.search.model().0.reached()
+    }
+}
+
+impl<const W: usize> OneSearch for Refinement<W> {
+    fn unproved(&self) -> PropertySet {
+        self.unproved
+    }
+}

@@ -1,0 +1,83 @@
+//! Counts identical messages in flight, up to a cap.
+
+use alloc::{boxed::Box, collections::BTreeSet, vec::Vec};
+
+use super::{INEXACT, NETWORK, Row, Schedules, interner::Memo};
+
+/// The most identical messages in flight that a search counts exactly.
+pub(crate) const MAX_COPIES: usize = 4;
+
+/// How a pass of a search treats identical messages.
+pub(in crate::explore) struct Copies {
+    /// A message is not added to the network while this many identical ones are in flight.
+    pub(in crate::explore) cap: usize,
+    /// Whether a message that has exceeded the cap may stay in flight when a copy of it arrives or is lost.
+    pub(in crate::explore) is_unlimited: bool,
+    /// Whether this pass has added to `exceeded`.
+    pub(in crate::explore) grew: bool,
+    /// The messages of a Lab source that have exceeded the cap in any state.
+    exceeded: BTreeSet<u32>,
+}
+
+impl Copies {
+    pub(super) const fn capped(cap: usize) -> Self {
+        Self { cap, is_unlimited: false, grew: false, exceeded: BTreeSet::new() }
+    }
+
+    pub(in crate::explore) const fn lift_limit(&mut self) {
+        (self.is_unlimited, self.grew) = (true, false);
+    }
+
+    /// Returns whether more copies of a message may be in flight than `flights` shows.
+    pub(super) fn may_hide_more(&self, flights: &[u32], envelope: u32) -> bool {
+        self.is_unlimited && self.exceeded.contains(&envelope) && self.is_full(flights, envelope)
+    }
+
+    fn is_full(&self, flights: &[u32], envelope: u32) -> bool {
+        flights.iter().filter(|it| **it == envelope).count() >= self.cap
+    }
+}
+
+impl Schedules {
+    pub(in crate::explore) fn raise_cap(&mut self) {
+        self.copies = Copies::capped(self.copies.cap + 1);
+        self.deliveries = Memo::new();
+        self.begin();
+    }
+
+    /// Takes a message out of the network of a state, and adds those that a change of a process sends.
+    pub(super) fn exchange(&mut self, state: &mut Row, taken: Option<u32>, change: u32) {
+        let took = taken.map_or(0, |envelope| envelope + 1);
+        let (known, new) = self.deliveries.place([state[NETWORK], took, change]);
+        if new {
+            let mut flights = self.without(state, taken).into_vec();
+            let mut exceeded = Vec::new();
+            for envelope in &self.transitions.change(change).sent {
+                if !self.copies.is_full(&flights, *envelope) {
+                    flights.insert(flights.partition_point(|it| it < envelope), *envelope);
+                } else if self.setup.program.is_some() {
+                    exceeded.push(*envelope);
+                }
+            }
+            self.deliveries
+                .learn(self.networks.number(flights.into()) << 1 | u32::from(!exceeded.is_empty()));
+            for envelope in exceeded {
+                for renamed in self.renamed_envelopes(envelope) {
+                    self.copies.grew |= self.copies.exceeded.insert(renamed);
+                }
+            }
+        }
+        let result = self.deliveries.result(known);
+        state[NETWORK] = result >> 1;
+        state[INEXACT] |= result & 1;
+    }
+
+    /// Returns the messages in flight, without one copy of `taken`.
+    pub(super) fn without(&self, state: &Row, taken: Option<u32>) -> Box<[u32]> {
+        let mut flights = self.networks.value(state[NETWORK]).to_vec();
+        if let Some(place) = taken.and_then(|envelope| flights.binary_search(&envelope).ok()) {
+            flights.remove(place);
+        }
+        flights.into()
+    }
+}

@@ -1,0 +1,137 @@
+//! The open obligations of a state, from which the backward pass starts.
+
+use super::{Move, NETWORK, REST, Row, ScheduleStep, Schedules, processes::Activity};
+use crate::{
+    analysis::verdict::{Monitor, PropertySet},
+    explore::Target,
+    num::bounded,
+    protocol::{FactValue, ProcessId, ProcessSet},
+};
+
+/// Things that have to happen eventually, as bits. In a search for blocked processes the low 32 bits are the processes in
+/// doubt. In a search for violations they are two [`PropertySet`]s: [`Self::unproved`] and [`Self::violated`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::explore) struct Obligations(u64);
+
+/// Something other than a process in doubt has yet to end.
+const UNFINISHED: u64 = 1 << 32;
+/// An armed timer is not allowed to fire yet.
+const TIMER: u64 = 1 << 33;
+
+impl Obligations {
+    pub(in crate::explore) const NONE: Self = Self(0);
+
+    fn of_properties(unproved: PropertySet, violated: PropertySet) -> Self {
+        Self(u64::from(violated) << 16 | u64::from(unproved))
+    }
+
+    pub(in crate::explore) const fn is_empty(self) -> bool {
+        self.0 == 0
+    }
+
+    pub(in crate::explore) const fn union(self, other: Self) -> Self {
+        Self(self.0 | other.0)
+    }
+
+    pub(in crate::explore) const fn intersection(self, other: Self) -> Self {
+        Self(self.0 & other.0)
+    }
+
+    /// Returns the properties that are not fulfilled, possibly only because of a bound on retries.
+    pub(in crate::explore) fn unproved(self) -> PropertySet {
+        bounded(self.0 & 0xffff)
+    }
+
+    /// Returns the properties that are not fulfilled although no bound is reached.
+    pub(in crate::explore) fn violated(self) -> PropertySet {
+        bounded(self.0 >> 16 & 0xffff)
+    }
+
+    pub(in crate::explore) const fn starves_timer(self) -> bool {
+        self.0 & TIMER != 0
+    }
+}
+
+impl Schedules {
+    /// Returns whether the result depends on a backward pass.
+    pub(in crate::explore) fn has_obligations(&self) -> bool {
+        self.target.is_about_liveness()
+            || self.target.is_about_blocking()
+            || self.tracks_overdue_timers()
+    }
+
+    pub(super) fn obligations(&self, state: &Row) -> Obligations {
+        let facts = self.environments.facts(state[REST]);
+        let any = |is_so: &dyn Fn(ProcessId) -> bool| self.setup.ids().any(is_so);
+        let mut open = Obligations::NONE;
+        if self.target.is_about_liveness() {
+            let unfulfilled = facts.unfulfilled & self.covered;
+            if unfulfilled != 0 && !any(&|id| self.keeps_failing(state, id)) {
+                let is_bounded = any(&|id| self.is_at_bound(state, id));
+                open = Obligations::of_properties(
+                    unfulfilled,
+                    if is_bounded { 0 } else { unfulfilled },
+                );
+            }
+        } else if self.target.is_about_blocking() {
+            let promised = self.setup.program.as_ref().map(|_| self.rest(state).monitor.promised());
+            for id in self.setup.ids().filter(|id| self.is_up(state, *id)) {
+                let in_doubt =
+                    self.node(state, id).in_doubt || promised.is_some_and(|it| it.contains(id));
+                open.0 |= u64::from(in_doubt) << id.0;
+            }
+            open.0 |= if facts.waits { UNFINISHED } else { 0 };
+        }
+        let flights = self.networks.value(state[NETWORK]);
+        let waits = |id| {
+            self.node(state, id).timers.iter().any(|it| !self.may_fire(state, id, *it, flights))
+        };
+        if self.tracks_overdue_timers() && any(&waits) {
+            open.0 |= TIMER;
+        }
+        open
+    }
+
+    /// Returns whether a process is doing work that the scenario's votes let fail every time.
+    fn keeps_failing(&self, state: &Row, id: ProcessId) -> bool {
+        let mut outcomes = self.node(state, id).work.iter().map(|it| self.outcomes.of(id, *it));
+        outcomes.any(|outcome| Monitor::is_lasting_failure(&self.setup, id, outcome))
+    }
+
+    /// Returns whether an option or the limit on timeouts may be what stops a process.
+    fn is_at_bound(&self, state: &Row, id: ProcessId) -> bool {
+        let node = self.node(state, id);
+        let is_spent = node.status.facts.iter().any(|it| matches!(it.value, FactValue::Spent(_)));
+        (is_spent && node.activity != Activity::Down)
+            || (self.rest(state).left.timeouts == Some(0) && !node.timers.is_empty())
+    }
+
+    /// Returns the obligations that may not be fulfilled by way of this step into `after`.
+    pub(super) fn unhelped_by(&self, Move { step, is_exact }: Move, after: &Row) -> Obligations {
+        // With unlimited copies, only a way out that needs no guess about their number is sure to exist.
+        if step.fault().is_some() || (self.copies.is_unlimited && !is_exact) {
+            return Obligations(u64::MAX);
+        }
+        match step {
+            // An early timeout excuses non-triviality, but a protocol cannot rely on one.
+            ScheduleStep::Fire(..) if self.target.is_about_liveness() => {
+                let excused = self.environments.facts(after[REST]).excused;
+                Obligations::of_properties(excused, excused).union(Obligations(TIMER))
+            }
+            ScheduleStep::Fire(..) => Obligations(TIMER),
+            _ => Obligations::NONE,
+        }
+    }
+
+    /// Returns whether a state shows the goal, given the obligations that can never be fulfilled from it.
+    pub(super) fn is_stuck_at_goal(&self, state: &Row, stuck: Obligations) -> bool {
+        match &self.target {
+            target if target.is_about_liveness() => stuck.violated() != 0,
+            Target::Blocked => stuck.0 & !TIMER != 0,
+            target => {
+                let blocked = ProcessSet::from_bits(u128::from(stuck.0 & (UNFINISHED - 1)));
+                target.is_about_blocking() && self.reaches_goal_with(state, blocked)
+            }
+        }
+    }
+}

@@ -1,0 +1,36 @@
+//! Decides where other processes may act in the middle of a handler of a Lab source.
+//!
+//! No process can observe whether another handler ran without interruption, but a property can: after `send DONE` and
+//! before `force did`, the orchestrator may already complete the saga. A handler is therefore split wherever it has done
+//! something visible and still has something to do whose order a property depends on.
+
+use crate::{
+    event::Event,
+    protocol::{Effect, Machine, MessageInfo, Note},
+    world::Node,
+};
+
+/// Returns whether others may act before the next effect of a process that has just caused these events.
+pub(in crate::explore) fn pauses<P: Machine>(events: &[Event], process: &Node<P>) -> bool {
+    let Some(running) = &process.running else { return false };
+    // `Keeps` concerns only the process itself.
+    let is_noted =
+        events.iter().any(|it| matches!(it, Event::Noted { note, .. } if *note != Note::Keeps));
+    let sent = events.iter().find_map(|event| match event {
+        Event::Sent { vote, .. } => Some(*vote),
+        _ => None,
+    });
+    let is_judged = |effect: &Effect<P::Message, P::Record>| match effect {
+        Effect::Force(_) | Effect::Append(_) => true,
+        Effect::Note(note) => *note != Note::Keeps,
+        Effect::Send { message, .. } => message.vote().is_some() && sent != Some(message.vote()),
+        Effect::Perform(_) | Effect::Arm(_) | Effect::Disarm(_) => false,
+    };
+    let Some(judged) = running.queue.iter().position(is_judged) else { return false };
+    // Sending earlier hides nothing, so one pause after the last message of a broadcast is enough. A note takes effect
+    // together with the effect before it.
+    let sends = running.queue.iter().take(judged).filter(|it| matches!(it, Effect::Send { .. }));
+    let pauses_later =
+        sends.count() > usize::from(matches!(running.queue[judged], Effect::Note(_)));
+    (is_noted || sent.is_some()) && !pauses_later
+}

@@ -1,0 +1,62 @@
+//! The backward pass over a finished search, which finds obligations that can never be fulfilled.
+//!
+//! Each state starts with the obligations that are open in it, and keeps one only if every successor without a fault or a
+//! repair keeps it too. At the fixed point, a state has exactly the obligations that no schedule from it fulfils.
+
+use alloc::vec::Vec;
+
+use super::schedules::{Move, Obligations, Packed};
+use crate::checker::Search;
+
+#[derive(Default)]
+pub(super) struct Sweep {
+    /// By state: the obligations that are not known to be fulfillable.
+    pub(super) stuck: Vec<Obligations>,
+    /// The state after the one that is visited next, counting down.
+    next: u32,
+    /// Whether the current pass has changed nothing so far.
+    is_stable: bool,
+}
+
+impl Sweep {
+    /// Visits at most this number of states, and returns whether the fixed point is reached.
+    pub(super) fn advance<const W: usize>(
+        &mut self,
+        search: &mut Search<Packed<W>>,
+        states: u32,
+    ) -> bool {
+        self.stuck.reserve_exact(search.found() as usize - self.stuck.len());
+        let mut edges: Vec<(Move, u32)> = Vec::new();
+        for _ in 0..states {
+            if let Ok(number) = u32::try_from(self.stuck.len())
+                && number < search.found()
+            {
+                self.stuck.push(search.model().obligations(&search.state(number)));
+                continue;
+            }
+            if self.next == 0 {
+                if self.is_stable {
+                    return true;
+                }
+                (self.next, self.is_stable) = (search.found(), true);
+            }
+            self.next -= 1;
+            let before = self.stuck[self.next as usize];
+            if before.is_empty() {
+                continue;
+            }
+            search.follow(self.next, |step, to| edges.extend(to.map(|to| (step, to))));
+            let after = edges.drain(..).fold(before, |stuck, (step, to)| {
+                let unhelped = search.model().unhelped_by(step, &search.state(to));
+                stuck.intersection(self.stuck[to as usize].union(unhelped))
+            });
+            self.is_stable &= after == before;
+            self.stuck[self.next as usize] = after;
+        }
+        false
+    }
+
+    pub(super) const fn bytes(&self) -> u64 {
+        (self.stuck.capacity() * size_of::<Obligations>()) as u64
+    }
+}

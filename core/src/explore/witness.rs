@@ -1,0 +1,124 @@
+//! A run that a search found, described by playing it in the simulator.
+
+use alloc::{format, string::String, vec::Vec};
+
+use super::Target;
+use crate::{
+    analysis::verdict::{Monitor, Property, PropertySet, Ruling, Verdict},
+    protocol::{Decision, ProcessId, ProcessSet},
+    scenario::{Link, Scenario},
+    simulate::simulate,
+    trace::Trace,
+};
+
+/// What was found: an ordinary run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Witness {
+    /// It does what was looked for.
+    pub scenario: Scenario,
+    /// The property that it breaks, if it breaks one.
+    pub property: Option<&'static str>,
+    /// What is to be seen in it, as a sentence.
+    pub why: String,
+    /// Who is blocked, or has decided, or is named by the goal.
+    pub who: ProcessSet,
+    /// How many steps of the search lead to it.
+    pub steps: u32,
+    /// The step after which it is to be seen, if it passes.
+    pub cursor: Option<u32>,
+    /// A check value of its run.
+    pub digest: u32,
+}
+
+/// What is said of something that has begun and cannot end any more.
+const CANNOT_END: &str = "Every failure is repaired, and no event that can still happen ends it.";
+
+impl Witness {
+    /// Opens it where it is to be seen.
+    pub fn link(&self) -> Link {
+        let check = Some(self.digest);
+        Link { cursor: self.cursor, check, ..Link::new(self.scenario.clone()) }
+    }
+
+    /// What is to be said of a run that was found. `target` is [that](Query::target) of its query.
+    pub fn of(target: &Target, scenario: Scenario, steps: u32) -> Self {
+        Self::among(target, PropertySet::MAX, scenario, steps)
+    }
+
+    /// Like [`Self::of`], but names only one of the properties that the search saw violated. The simulator continues the run
+    /// with its own timing, and may violate others outside the bounds of the search.
+    pub(super) fn among(
+        target: &Target,
+        suspects: PropertySet,
+        scenario: Scenario,
+        steps: u32,
+    ) -> Self {
+        let trace = simulate(&scenario);
+        let verdict = Verdict::at(&trace, trace.len());
+        let mut cursor = None;
+        let (property, why, who) = match target {
+            Target::Violated | Target::Safety | Target::Properties(_) | Target::Undecided => {
+                let broken = violations(target, suspects, &trace, &verdict).first().copied();
+                let why = broken.map_or_else(String::new, |broken| broken.why.clone());
+                (broken.map(|broken| broken.id), why, ProcessSet::EMPTY)
+            }
+            Target::Blocked if !verdict.blocked.is_empty() => {
+                (None, verdict.blocked_why.clone(), verdict.blocked)
+            }
+            Target::Blocked => {
+                let ends = verdict.violated();
+                let why = ends.map_or_else(|| CANNOT_END.into(), |ends| ends.why.clone());
+                (ends.map(|ends| ends.id), why, ProcessSet::EMPTY)
+            }
+            Target::Decided(decision) => {
+                let who = deciders(&verdict, *decision);
+                let word = decision.name();
+                (None, format!("{} decided {word}.", trace.setup.names(who)), who)
+            }
+            Target::Reached(condition) => {
+                cursor = (0..=trace.len()).find(|cursor| {
+                    let snapshot = trace.snapshot(*cursor);
+                    condition.holds(&trace.setup, |id| snapshot.status(id))
+                });
+                let snapshot = trace.snapshot(cursor.unwrap_or(0));
+                let (why, who) = condition.words(&trace.setup, |id| snapshot.status(id));
+                (None, why, who)
+            }
+            Target::Expression(expression) => {
+                // Who is blocked stays so while the run goes on, and is seen best at its end.
+                let stays = expression.is_about_blocking() && expression.holds_in_the_end(&trace);
+                cursor = if stays { None } else { expression.first_cursor(&trace) };
+                let why = format!("Here {}.", expression.sentence(&trace.setup));
+                (None, why, expression.processes())
+            }
+        };
+        Self { scenario, property, why, who, steps, cursor, digest: trace.digest() }
+    }
+}
+
+fn deciders(verdict: &Verdict, decision: Decision) -> ProcessSet {
+    let decided = (0..).map(ProcessId).zip(&verdict.decisions);
+    decided.filter(|(_, made)| **made == Some(decision)).map(|(id, _)| id).collect()
+}
+
+/// Returns the violated properties that a target covers, among `suspects`. Safety violations come first, and termination
+/// before non-triviality, which follows from it.
+pub(super) fn violations<'a>(
+    target: &Target,
+    suspects: PropertySet,
+    trace: &Trace,
+    verdict: &'a Verdict,
+) -> Vec<&'a Property> {
+    let monitor = Monitor::at(trace, trace.len());
+    let for_good = monitor.violated(&trace.setup);
+    let asked =
+        suspects & target.covered(&monitor) & if *target == Target::Safety { for_good } else { !0 };
+    let mut violated: Vec<_> = (0..).zip(&verdict.properties).collect();
+    violated.retain(|(bit, it)| asked >> bit & 1 == 1 && it.ruling == Ruling::Violated);
+    violated.sort_by_key(|(bit, it)| match for_good >> bit & 1 {
+        1 => 0,
+        _ if it.reason.termination().is_some() => 1,
+        _ => 2,
+    });
+    violated.into_iter().map(|(_, it)| it).collect()
+}

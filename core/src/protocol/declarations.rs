@@ -1,0 +1,83 @@
+//! Facts about a Lab source that the verdict and the search need, with defaults for built-in protocols.
+
+use alloc::vec::Vec;
+
+use coordinator_lab as lab;
+
+use super::{
+    ProcessId, Setup,
+    program::{ROLES, role_of},
+};
+use crate::num::bounded;
+
+/// The queries that need the Lab's evaluator. They are called through pointers, so that a page that plays no Lab source
+/// does not link the evaluator.
+pub(super) struct Queries {
+    last_resource: fn(&lab::Program, &lab::Context) -> Option<u8>,
+    attempt_horizon: fn(&lab::Program, u8, u8) -> u8,
+}
+
+impl Queries {
+    pub(super) const ALL: Self = Self {
+        last_resource: lab::Program::last_resource,
+        attempt_horizon: lab::Program::attempt_horizon,
+    };
+}
+
+/// For each timer, the attempt from which all later attempts behave alike.
+#[derive(Clone, Debug)]
+pub(crate) struct AttemptHorizons(Vec<u8>);
+
+impl AttemptHorizons {
+    /// Returns the horizon of a timer. Built-in protocols distinguish only the first attempt from the others.
+    pub(crate) fn of(&self, timer: u8) -> u8 {
+        self.0.get(usize::from(timer)).copied().unwrap_or(1)
+    }
+
+    /// Returns the greatest horizon of any timer.
+    pub(crate) fn greatest(&self) -> u8 {
+        self.0.iter().copied().max().unwrap_or(1)
+    }
+}
+
+impl Setup {
+    /// Returns the context in which a process runs a Lab source.
+    pub(crate) fn lab_context(&self, me: ProcessId) -> lab::Context {
+        ROLES.into_iter().fold(lab::Context::new(me.0), |context, role| {
+            context.play(role, lab::Processes(self.with_role(role_of(role)).bits()))
+        })
+    }
+
+    pub(crate) fn attempt_horizons(&self) -> AttemptHorizons {
+        let Some(program) = &self.program else { return AttemptHorizons(Vec::new()) };
+        let (source, processes) = (program.checked(), bounded(self.processes.len()));
+        let horizon = |timer| (program.queries().attempt_horizon)(source, timer, processes);
+        AttemptHorizons((0..bounded(source.timers().len())).map(horizon).collect())
+    }
+
+    /// Returns whether a participant may commit in place of voting.
+    pub(crate) fn is_last_resource(&self, id: ProcessId) -> bool {
+        self.program.as_ref().is_some_and(|program| {
+            (program.queries().last_resource)(program.checked(), &self.lab_context(id))
+                == Some(id.0)
+        })
+    }
+
+    /// Returns whether two steps are declared independent, so that they may be compensated in either order.
+    pub(crate) fn are_independent(&self, one: u8, other: u8) -> bool {
+        self.program.as_ref().is_some_and(|it| it.checked().are_independent(one, other))
+    }
+
+    /// Returns whether a step is declared to have no effect.
+    pub(crate) fn is_read_only(&self, step: u8) -> bool {
+        self.program.as_ref().is_some_and(|it| it.checked().is_read_only(step))
+    }
+
+    /// Returns whether a process can be waiting for acknowledgements in the named state.
+    pub(crate) fn may_keep_decision(&self, id: ProcessId, state: &str) -> bool {
+        let own = self.processes[id.index()].role;
+        self.program.as_ref().is_none_or(|program| {
+            ROLES.into_iter().any(|it| role_of(it) == own && program.checked().keeps(it, state))
+        })
+    }
+}

@@ -1,0 +1,177 @@
+//! The bounds of a check: everything that its verdict assumes.
+
+use alloc::{
+    format,
+    string::{String, ToString},
+    vec,
+    vec::Vec,
+};
+
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    explore::{Check, Exploration, Grain, MAX_SPLIT_MACHINES, Query, QueryResult, Target, Timing},
+    protocol::{MistakeInfo, OptionKind, ProtocolFamily},
+    scenario::Scenario,
+};
+
+/// One assumption of a verdict.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
+pub struct BoundReport {
+    /// The subject, such as `Size`, `Votes`, `Faults` or `Timing`.
+    pub name: String,
+    /// The assumption, in words.
+    pub value: String,
+}
+
+pub(super) fn bounds(check: &Check) -> Vec<BoundReport> {
+    let query @ Query { scenario, .. } = &check.query;
+    let is_found = matches!(check.result, QueryResult::Found(_));
+    let own_run = (!is_found && !check.violated_by_run.is_empty()).then(|| {
+        format!("violates {} in a schedule that was not searched", check.violated_by_run.join(", "))
+    });
+    let is_narrowed = matches!(&check.target, Target::Expression(it) if it.is_about_violations());
+    let bounds = [
+        ("Protocol", Some(protocol(scenario))),
+        ("Mistake", mistake(scenario).map(|it| format!("{}: {}", it.id, it.about))),
+        ("Size", Some(size(scenario))),
+        ("Votes", Some(searched_votes(check))),
+        ("Faults", Some(faults(query))),
+        ("Timing", Some(timing(query))),
+        (
+            "Retries",
+            scenario
+                .program
+                .is_none()
+                .then(|| "a message that is resent while still in flight counts once".into()),
+        ),
+        ("Goal", is_narrowed.then(|| "within an expression, `violated` covers safety only".into())),
+        ("Never ran", never_ran(check)),
+        ("Given run", own_run),
+    ];
+    bounds
+        .into_iter()
+        .filter_map(|(name, value)| Some(BoundReport { name: name.into(), value: value? }))
+        .collect()
+}
+
+/// Returns the name of the variant, with the options that differ from it or that bound its retries.
+pub(super) fn protocol(scenario: &Scenario) -> String {
+    if let Some(program) = &scenario.program {
+        return program.checked().name().into();
+    }
+    let info = scenario.info();
+    let variant = info.variant_of(&scenario.options);
+    let usual = info.options_of(variant);
+    let values = scenario.options.values().zip(usual.values());
+    let mut options = Vec::new();
+    for (option, (value, usual)) in info.options.iter().zip(values) {
+        let is_bound = info.small_search.iter().any(|(id, _)| *id == option.id);
+        if is_bound || (value != usual && option.id != "mistake") {
+            options.push(match option.kind {
+                OptionKind::Choice(choices) => {
+                    format!("{}: {}", option.id, choices[usize::from(value)].id)
+                }
+                OptionKind::Number { .. } => format!("{}: {value}", option.id),
+            });
+        }
+    }
+    if options.is_empty() {
+        variant.name.into()
+    } else {
+        format!("{} ({})", variant.name, options.join(", "))
+    }
+}
+
+pub(super) fn mistake(scenario: &Scenario) -> Option<&'static MistakeInfo> {
+    let info = scenario.info();
+    info.mistakes.get(usize::from(scenario.options.get(info.option("mistake")?)).checked_sub(1)?)
+}
+
+pub(super) fn votes(scenario: &Scenario) -> String {
+    let votes: Vec<_> = scenario.votes.iter().map(|it| scenario.info().outcome(*it)).collect();
+    votes.join(", ")
+}
+
+fn searched_votes(check: &Check) -> String {
+    let scenario = &check.query.scenario;
+    if !check.query.budget.all_votes {
+        return format!("only {}", votes(scenario));
+    }
+    let outcomes: Vec<_> = scenario.info().outcomes.iter().map(|it| it.name).collect();
+    let mut words = format!("every combination of {}", outcomes.join(" / "));
+    if let QueryResult::Found(run) = &check.result {
+        words.extend(["; the run found has ", &votes(&run.scenario)]);
+    }
+    words
+}
+
+fn size(scenario: &Scenario) -> String {
+    let noun = match scenario.info().family {
+        ProtocolFamily::AtomicCommit => "participant",
+        ProtocolFamily::Transactions => "shard",
+        ProtocolFamily::Saga => "step",
+    };
+    counted(scenario.votes.len(), noun)
+}
+
+fn counted(count: usize, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
+}
+
+fn faults(Query { scenario, budget, grain, .. }: &Query) -> String {
+    if !budget.has_faults() {
+        return "none".into();
+    }
+    let (counts, machines) = (budget.to_string(), scenario.setup().machines().len());
+    let mut parts = vec![counts.as_str()];
+    if budget.crashes > 0 {
+        parts.push(match grain {
+            Grain::Effect => "crashes between any two effects",
+            Grain::Step => "crashes between inputs only",
+        });
+    }
+    let halts = [budget.crashes, budget.failed_writes, budget.uncertain_writes].map(usize::from);
+    if halts.iter().sum::<usize>() >= machines && !budget.total_failure {
+        parts.push("one process never crashes");
+    }
+    if budget.cuts > 0 {
+        parts.push(match machines {
+            _ if budget.partial_cuts => "cuts may be partial, one-way and overlapping",
+            ..=MAX_SPLIT_MACHINES => "one partition at a time splits the whole network in two",
+            _ => "one partition at a time isolates a single machine",
+        });
+    }
+    if (budget.halts() && budget.recoveries == 0) || (budget.cuts > 0 && budget.heals == 0) {
+        parts.push("a run with an unrepaired fault need not finish");
+    }
+    parts.join("; ")
+}
+
+fn timing(query: &Query) -> String {
+    let mut words = String::from(match query.timing {
+        Timing::Synchronous => {
+            "synchronous: no timer fires just because a message or a process is slow"
+        }
+        Timing::Asynchronous => "asynchronous: a timer may fire at any time",
+    });
+    if let Some(timeouts) = query.budget.timeouts {
+        words.extend(["; at most ", &counted(timeouts.into(), "timeout")]);
+    }
+    words
+}
+
+/// Returns the lines of a Lab source that no schedule ran, which is known only after a complete search.
+fn never_ran(check: &Check) -> Option<String> {
+    let program =
+        check.query.scenario.program.as_ref().filter(|_| check.result == QueryResult::None)?;
+    let unreached = program.checked().unreached(check.reached());
+    let mut lines: Vec<String> = unreached.iter().map(|span| span.at.line.to_string()).collect();
+    lines.dedup();
+    match &lines[..] {
+        [] => None,
+        [line] => Some(format!("the handler or branch on line {line}")),
+        _ => Some(format!("the handlers or branches on lines {}", lines.join(", "))),
+    }
+}

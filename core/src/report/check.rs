@@ -1,0 +1,145 @@
+//! The verdict table of a check, shared by the page, the command line and JavaScript.
+
+use alloc::{format, string::String, vec::Vec};
+
+use serde::{Deserialize, Serialize};
+
+use super::{BoundReport, SearchReport, bounds::bounds, interventions};
+use crate::{
+    analysis::verdict::PropertyKind,
+    explore::{Check, Finding, Query, QueryResult, Target},
+    protocol::{PropertyInfo, ProtocolFamily, WorkOutcome},
+};
+
+/// The result of a [`Check`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
+pub struct CheckReport {
+    /// The headline, the first run found and the figures of the search.
+    #[serde(flatten)]
+    pub search: SearchReport,
+    /// The result for each property; empty if the goal is not about properties.
+    pub properties: Vec<PropertyReport>,
+    /// The assumptions under which the results hold.
+    pub bounds: Vec<BoundReport>,
+}
+
+/// A row of the verdict table.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(tsify::Tsify), tsify(missing_as_null))]
+pub struct PropertyReport {
+    /// The code of the property, such as `AC1`.
+    pub id: String,
+    /// The property in words.
+    pub name: String,
+    /// Whether it holds within the bounds.
+    pub result: PropertyResult,
+    /// How it is violated, or why it was not checked.
+    pub why: Option<String>,
+    /// The interventions of the run that violates it, one phrase each.
+    pub faults: Vec<String>,
+    /// The link to that run, unless its Lab source is too long for one.
+    pub link: Option<String>,
+}
+
+/// The result of a check for one property.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
+#[serde(rename_all = "lowercase")]
+pub enum PropertyResult {
+    /// No schedule within the bounds violates it.
+    Holds,
+    /// A run violates it.
+    Violated,
+    /// The check says nothing about it.
+    #[serde(rename = "not checked")]
+    NotChecked,
+}
+
+impl PropertyResult {
+    /// Returns `holds`, `violated` or `not checked`.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Holds => "holds",
+            Self::Violated => "violated",
+            Self::NotChecked => "not checked",
+        }
+    }
+}
+
+impl CheckReport {
+    /// Reports a check, or returns `None` if it has not finished.
+    pub fn new(check: &Check) -> Option<Self> {
+        check.is_finished().then(|| Self::stopped(check))
+    }
+
+    /// Reports what a check has established so far.
+    pub fn stopped(check: &Check) -> Self {
+        let Check { query, result, progress, .. } = check;
+        let search = SearchReport::new(query, result, progress);
+        Self {
+            search: search.unwrap_or_else(|| SearchReport::stopped(query, progress)),
+            properties: check.properties.iter().map(|it| PropertyReport::new(check, it)).collect(),
+            bounds: bounds(check),
+        }
+    }
+}
+
+impl PropertyReport {
+    fn new(check: &Check, (info, kind, finding): &(PropertyInfo, PropertyKind, Finding)) -> Self {
+        let row = |result, why| Self {
+            id: info.id.into(),
+            name: info.name.into(),
+            result,
+            why,
+            faults: Vec::new(),
+            link: None,
+        };
+        let is_safety = check.target == Target::Safety;
+        let why = match finding {
+            Finding::Violated(run) => {
+                let (faults, link) = (interventions(&run.scenario), run.link().shareable());
+                return Self {
+                    faults,
+                    link,
+                    ..row(PropertyResult::Violated, Some(run.why.clone()))
+                };
+            }
+            Finding::Inconclusive(limit) => &format!("Inconclusive: {limit}."),
+            Finding::NotAsked if is_safety => {
+                "A safety search does not cover runs that never finish."
+            }
+            Finding::NotAsked => "The goal is about another property.",
+            Finding::Open if check.query.skip > 0 => {
+                "Some faults were left out to find another run."
+            }
+            Finding::Open if check.result == QueryResult::Unfinished => "The search was stopped.",
+            Finding::Open => "The search ended early because another property is violated.",
+            Finding::Holds => match untested(&check.query, info.id) {
+                Some(why) => why,
+                None if is_safety && *kind == PropertyKind::Both => {
+                    "No finite run violates it, but runs that never finish were not searched."
+                }
+                None => return row(PropertyResult::Holds, None),
+            },
+        };
+        row(PropertyResult::NotChecked, Some(why.into()))
+    }
+}
+
+/// Returns the reason why no protocol at all could violate a property within the bounds, if there is one.
+fn untested(Query { scenario, budget, .. }: &Query, id: &str) -> Option<&'static str> {
+    let refuses = |it: &WorkOutcome| matches!(it, WorkOutcome::Refused | WorkOutcome::Failed);
+    match (id, scenario.info().family) {
+        ("ISO", ProtocolFamily::AtomicCommit) if budget.rivals == 0 => {
+            Some("The fault budget has no rival transaction.")
+        }
+        ("ISO", ProtocolFamily::Saga) if scenario.setup().leaders().len() < 2 => {
+            Some("Only one saga runs.")
+        }
+        ("AC4" | "S8", _) if !budget.all_votes && scenario.votes.iter().any(refuses) => {
+            Some("With these votes, some local work never succeeds.")
+        }
+        _ => None,
+    }
+}

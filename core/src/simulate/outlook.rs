@@ -1,0 +1,135 @@
+//! Computes what could still happen after a run is cut off, if no fault or repair follows.
+//!
+//! Each process is explored by itself against a pool of inputs that only grows: any message that was ever sent may arrive
+//! any number of times, and any armed timer may fire. This covers every real schedule without enumerating their
+//! interleavings, so an event that is not found here is impossible.
+
+use alloc::{vec, vec::Vec};
+
+use super::local_work::LocalWork;
+use crate::{
+    event::Event,
+    protocol::{AnyMessage, AttemptHorizons, Erased, ProcessId, Setup, Work, WorkOutcome},
+    world::{Action, Node, StableLog, World},
+};
+
+/// The most pairs of a state and an input that are tried.
+const MAX_REACTIONS: u32 = 5_000;
+
+/// Returns every change of state, note, vote and end of work that is still possible; `None` if there are too many states.
+pub(super) fn outlook(
+    setup: &Setup,
+    world: &World<Erased>,
+    work: &LocalWork,
+) -> Option<Vec<Event>> {
+    if world.network().flights().len() > MAX_REACTIONS as usize {
+        return None;
+    }
+    let mut closure = Closure {
+        setup,
+        work,
+        horizons: setup.attempt_horizons(),
+        bench: world.clone(),
+        states: vec![],
+        inputs: vec![vec![]; setup.processes.len()],
+        events: vec![],
+    };
+    for id in setup.ids() {
+        for begun in world.node(id).running.iter().flat_map(|running| &running.work) {
+            add(&mut closure.inputs[id.index()], Input::Work(*begun, work.outcome_of(id, *begun)));
+        }
+        closure.complete(id, vec![]);
+    }
+    for _ in 0..MAX_REACTIONS {
+        if !closure.react() {
+            return Some(closure.events);
+        }
+    }
+    None
+}
+
+#[derive(Clone, PartialEq)]
+enum Input {
+    Message(ProcessId, AnyMessage),
+    Work(Work, WorkOutcome),
+    Timeout(u8),
+}
+
+struct Closure<'a> {
+    setup: &'a Setup,
+    work: &'a LocalWork,
+    horizons: AttemptHorizons,
+    bench: World<Erased>,
+    /// Each state found, with the number of its process's inputs that it has been given.
+    states: Vec<(ProcessId, Node<Erased>, usize)>,
+    /// The possible inputs of each process.
+    inputs: Vec<Vec<Input>>,
+    events: Vec<Event>,
+}
+
+impl Closure<'_> {
+    /// Gives some state an input that it has not had yet. Returns `false` if there is none.
+    fn react(&mut self) -> bool {
+        let next = self.states.iter_mut().find_map(|(id, node, given)| {
+            let input = self.inputs[id.index()].get(*given)?;
+            *given += 1;
+            Some((*id, node.clone(), input.clone()))
+        });
+        let Some((id, mut node, input)) = next else { return false };
+        let action = match input {
+            Input::Message(from, it) => Action::Deliver(self.bench.put_in_flight(from, id, it)),
+            Input::Timeout(kind) => Action::Fire(id, kind),
+            Input::Work(work, outcome) => {
+                if let Some(running) = &mut node.running {
+                    running.work.push(work);
+                }
+                Action::Finish(id, work, outcome)
+            }
+        };
+        self.bench.put(id, node);
+        let mut events = vec![];
+        // The world refuses a timer that is not armed in this state.
+        if self.bench.apply(self.setup, &action, &mut events).is_ok() {
+            self.complete(id, events);
+        }
+        true
+    }
+
+    /// Carries out the effects of a process, and records its new state and the inputs that it has made possible.
+    fn complete(&mut self, id: ProcessId, mut events: Vec<Event>) {
+        while self.bench.apply(self.setup, &Action::Advance(id), &mut events).is_ok() {}
+        while let Some(it) = self.bench.take_flight() {
+            add(&mut self.inputs[it.to.index()], Input::Message(it.from, it.message));
+        }
+        let inputs = &mut self.inputs[id.index()];
+        for event in events {
+            match event {
+                Event::WorkBegan { work, .. } => {
+                    add(inputs, Input::Work(work, self.work.outcome_if_begun(id, work)));
+                }
+                Event::Changed { .. }
+                | Event::Noted { .. }
+                | Event::WorkEnded { .. }
+                | Event::Sent { vote: Some(_), .. } => self.events.push(event),
+                _ => {}
+            }
+        }
+        // Without another crash the log is never read.
+        let mut node = Node { log: StableLog::default(), ..self.bench.node(id).clone() };
+        let Some(running) = &mut node.running else { return };
+        running.work.clear();
+        running.cap_attempts(&self.horizons);
+        for timer in &running.timers {
+            add(inputs, Input::Timeout(timer.kind));
+        }
+        if !self.states.iter().any(|(other, known, _)| *other == id && *known == node) {
+            self.states.push((id, node, 0));
+        }
+    }
+}
+
+fn add(inputs: &mut Vec<Input>, input: Input) {
+    if !inputs.contains(&input) {
+        inputs.push(input);
+    }
+}
