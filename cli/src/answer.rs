@@ -9,6 +9,27 @@ use std::{
 use coordinator_core::report::{Unplayable, legible};
 use serde::Serialize;
 
+/// The exit status of a command.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Status {
+    Fine = 0,
+    /// A property is violated, or an assertion or expectation is not met.
+    Failed = 1,
+    BadInput = 2,
+    /// A search ended without a result.
+    Inconclusive = 3,
+}
+
+impl Status {
+    pub(crate) const fn failed_if(failed: bool) -> Self {
+        if failed { Self::Failed } else { Self::Fine }
+    }
+
+    pub(crate) const fn inconclusive_if(inconclusive: bool) -> Self {
+        if inconclusive { Self::Inconclusive } else { Self::Fine }
+    }
+}
+
 /// What a command has to say.
 #[derive(Debug)]
 pub(crate) struct Answer {
@@ -16,14 +37,19 @@ pub(crate) struct Answer {
     pub(crate) text: String,
     /// For standard error: what a reader might not expect, as a sentence.
     pub(crate) note: Option<String>,
-    /// Whether a property is violated.
-    pub(crate) violated: bool,
+    pub(crate) status: Status,
 }
 
 impl Answer {
     /// An answer with nothing wrong in it.
     pub(crate) fn fine(text: String) -> Self {
-        Self { text, note: None, violated: false }
+        Self { text, note: None, status: Status::Fine }
+    }
+
+    /// The answer of a search that ended with nothing to report but the reason.
+    pub(crate) fn inconclusive(reason: impl Display) -> Self {
+        let note = Some(reason.to_string());
+        Self { text: String::new(), note, status: Status::Inconclusive }
     }
 }
 
@@ -87,13 +113,13 @@ pub(crate) fn give(answer: Result<Answer, Problem>) -> ExitCode {
     if let Some(note) = &answer.note {
         tell(&format!("{}\n", complaint(note)));
     }
-    ExitCode::from(u8::from(answer.violated))
+    ExitCode::from(answer.status as u8)
 }
 
 /// Says what is wrong; the exit status is that of bad input.
 pub(crate) fn refuse(text: &str) -> ExitCode {
     tell(text);
-    ExitCode::from(2)
+    ExitCode::from(Status::BadInput as u8)
 }
 
 /// A sentence as it stands on standard error.

@@ -1,6 +1,7 @@
 //! What may be said on the command line; its help is the manual.
 
 pub(crate) mod lab;
+mod participants;
 pub(crate) mod search;
 
 use std::{ops::Range, path::PathBuf};
@@ -15,8 +16,18 @@ use coordinator_core::{
     scenario::{Latency, Slow},
 };
 
+use participants::Participants;
+
 const EXIT_STATUS: &str = "\
 Exit status: 0 fine, 1 a property is violated, 2 bad input (one sentence on standard error).";
+
+/// The same for commands that search.
+const SEARCH_STATUS: &str = "\
+Exit status: 0 fine, 1 a property is violated, 2 bad input (one sentence on standard error), 3 a search is inconclusive.";
+
+/// The same for commands that search but do not fail on a violation.
+const SURVEY_STATUS: &str = "\
+Exit status: 0 fine, 2 bad input (one sentence on standard error), 3 a search is inconclusive.";
 
 /// The same for commands that do not judge.
 const FINE_OR_BAD: &str = "Exit status: 0 fine, 2 bad input (one sentence on standard error).";
@@ -27,6 +38,12 @@ SCENARIO is one of
   a bare code     what stands behind the #/play/ of a link
   a library name  2pc-commit, x1; 2pc-commit@5 stands at step 5 (see `coordinator list`)
   a file          run.json, run.txt, 2pc.lab, ./run, or - for standard input";
+
+/// Continues [`SCENARIO`] for the commands that also accept a protocol.
+const PROTOCOL: &str = "
+  a protocol      2pc, 2pc-pa, paxos-commit; if a library run has the same name, it means that run
+
+--participants removes the last participants of a run, or adds participants that vote YES.";
 
 /// What `--assert` takes.
 const ASSERT: &str = "\
@@ -106,7 +123,7 @@ without, it follows the module as a comment.";
 const INFO: &str = "\
 SPECIFICATION is one of the TLA+ modules of Gray and Lamport: TCommit, TwoPhase, PaxosCommit. Whether \
 TCConsistent holds is checked in every reachable state; if not, a shortest run to a state in which it \
-does not is printed. A search that ends at the limit of memory proves nothing, and is refused.
+does not is printed. A search that ends at the limit of memory is inconclusive: it prints only the reason, on standard error.
 
 JSON: specification, resource_managers, acceptors and max_ballot (null but for PaxosCommit), symmetry, \
 distinct, transitions, depth (both as TLC counts them; TLC adds the initial state to the \
@@ -115,7 +132,7 @@ the first action null).";
 
 /// Runs, costs and exports distributed-transaction scenarios from a terminal and from CI.
 #[derive(Debug, Parser)]
-#[command(name = "coordinator", version, after_help = EXIT_STATUS)]
+#[command(name = "coordinator", version, after_help = SEARCH_STATUS)]
 pub(crate) struct Args {
     #[command(subcommand)]
     pub(crate) command: Command,
@@ -136,7 +153,7 @@ pub(crate) enum Command {
     Cost(Cost),
     /// Writes a run as a file for other tools.
     Export(Export),
-    /// Searches every schedule of a run, with a budget of faults.
+    /// Searches every schedule of a protocol or a run, within a fault budget.
     Check(search::Check),
     /// Finds the fewest interventions of a run that come to the same.
     Shrink(search::Shrink),
@@ -160,10 +177,12 @@ pub(crate) struct List {
 }
 
 #[derive(Debug, Arguments)]
-#[command(allow_negative_numbers = true, after_help = format!("{SCENARIO}\n\n{ASSERT}\n\n{RUN}\n\n{EXIT_STATUS}"))]
+#[command(allow_negative_numbers = true, after_help = format!("{SCENARIO}{PROTOCOL}\n\n{ASSERT}\n\n{RUN}\n\n{EXIT_STATUS}"))]
 pub(crate) struct Run {
-    /// A link, a bare code, a library name or a file.
+    /// A link, a bare code, a library name, a file or a protocol.
     pub(crate) scenario: String,
+    #[command(flatten)]
+    pub(crate) participants: Participants,
     /// Lets something more happen that the protocol would not: a trigger and a fault; may be given several times.
     #[arg(long, value_name = "EVENT")]
     pub(crate) with: Vec<String>,
@@ -206,7 +225,7 @@ pub(crate) struct Compare {
 }
 
 #[derive(Debug, Arguments)]
-#[command(after_help = format!("{SCENARIO}\n\n{BATCH}\n\n{EXIT_STATUS}"))]
+#[command(after_help = format!("{SCENARIO}\n\n{BATCH}\n\n{SEARCH_STATUS}"))]
 pub(crate) struct Batch {
     /// One to four runs: links, codes, library names, files, or protocols.
     #[arg(required = true, value_name = "RUN")]
@@ -288,7 +307,7 @@ pub(crate) struct Export {
 }
 
 #[derive(Debug, Arguments)]
-#[command(allow_negative_numbers = true, after_help = format!("{INFO}\n\n{EXIT_STATUS}"))]
+#[command(allow_negative_numbers = true, after_help = format!("{INFO}\n\n{SEARCH_STATUS}"))]
 pub(crate) struct Spec {
     /// `TCommit`, `TwoPhase` or `PaxosCommit`.
     pub(crate) specification: String,

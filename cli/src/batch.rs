@@ -13,9 +13,8 @@ use coordinator_core::{
 use serde::Serialize;
 
 use crate::{
-    answer::{Answer, Problem, json},
-    args::{self, search::Engine},
-    check,
+    answer::{Answer, Problem, Status, json},
+    args, check,
     compare::run_or_variant,
 };
 
@@ -96,7 +95,12 @@ pub(crate) fn batch(args: &args::Batch) -> Result<Answer, Problem> {
         recover_after: args.recover_after,
         runs,
     };
-    let violated = report.runs.iter().any(Summary::violates);
+    let status = if report.runs.iter().any(Summary::violates) {
+        Status::Failed
+    } else {
+        let mut searches = report.runs.iter().filter_map(|it| it.search.as_ref());
+        Status::inconclusive_if(searches.any(|it| it.status() == Status::Inconclusive))
+    };
     let text = match (args.json, args.csv) {
         (true, _) => json(&report),
         (_, true) => report.csv(),
@@ -109,7 +113,7 @@ pub(crate) fn batch(args: &args::Batch) -> Result<Answer, Problem> {
          --loss 10"
             .into()
     });
-    Ok(Answer { text, note, violated })
+    Ok(Answer { text, note, status })
 }
 
 fn scenario(text: &str, args: &args::Batch) -> Result<Scenario, Problem> {
@@ -171,7 +175,8 @@ impl Summary {
     }
 
     fn violates(&self) -> bool {
-        !self.violated.is_empty() || self.search.as_ref().is_some_and(|it| it.search.is_violation())
+        !self.violated.is_empty()
+            || self.search.as_ref().is_some_and(|it| it.status() == Status::Failed)
     }
 
     /// Kinds of runs that one may want to look at.
@@ -339,5 +344,5 @@ fn searched(scenario: &Scenario, rates: FaultRates) -> Result<check::Report, Pro
     let budget = rates.budget();
     let query =
         Query { budget, timing: Timing::Asynchronous, limits, ..Query::new(scenario.clone()) };
-    Ok(check::Report::of(&query, Engine::Ours)?.0)
+    Ok(check::Report::of(&query)?.0)
 }

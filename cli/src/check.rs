@@ -1,27 +1,28 @@
 //! `coordinator check`: searches every schedule of a run.
 #![expect(clippy::disallowed_types, reason = "how long a search took is told to people only")]
 
+mod text;
+
 use std::time::Instant;
 
 use coordinator_core::{
-    checker::Progress,
-    explore::{Change, Exploration, Queries, Query, QueryResult, SmallerCase, Witness, explore},
-    protocol::Reached,
-    report::{SearchReport, SearchResult},
+    explore::{Change, Check, Exploration, Query, QueryLimit, SmallerCase},
+    report::{CheckReport, SearchResult},
     scenario::Link,
 };
 use serde::Serialize;
 
 use crate::{
-    answer::{Answer, Problem, interventions, json},
-    args::search as args,
+    answer::{Answer, Problem, Status, json},
+    args::search::{self as args, Engine, Expect},
     input,
 };
 
+/// A finished search and the time it took.
 #[derive(Serialize)]
 pub(crate) struct Report {
     #[serde(flatten)]
-    pub(crate) search: SearchReport,
+    pub(crate) check: CheckReport,
     seconds: f64,
 }
 
@@ -31,88 +32,87 @@ const WITHOUT_STATERIGHT: &str = "this program was built without stateright: lea
 
 /// Searches for what is asked.
 pub(crate) fn check(args: &args::Check) -> Result<Answer, Problem> {
-    let link = input::read(&args.scenario)?;
-    let query = args.settings.query(link.scenario);
-    let (report, _) = Report::of(&query, args.engine)?;
+    let (link, origin) = input::run_or_protocol(&args.scenario)?;
+    let query = args.settings.query(&link.scenario, origin)?;
+    let report = match args.engine {
+        Engine::Ours => Report::of(&query)?.0,
+        #[cfg(feature = "stateright")]
+        Engine::Stateright => {
+            let start = Instant::now();
+            let check = crate::stateright::check(&query, &args.settings.schedules)?;
+            Report::new(&check, start)
+        }
+        #[cfg(not(feature = "stateright"))]
+        Engine::Stateright => return Err(Problem::new(WITHOUT_STATERIGHT)),
+    };
     let text = if args.json { json(&report) } else { report.text() };
-    let is_inconclusive = report.search.result == SearchResult::Limit;
-    let note = if is_inconclusive && !args.json { smaller_case(&query) } else { None };
-    Ok(Answer { text, note, violated: report.search.is_violation() })
+    let mut answer = report.answer(text, args.settings.expect);
+    let is_too_large =
+        matches!(report.check.search.limit, Some(QueryLimit::States | QueryLimit::Memory));
+    if is_too_large && !args.json {
+        answer.note = smaller_case(&query);
+    }
+    Ok(answer)
 }
 
-/// What to search where a search was inconclusive, as a sentence.
+/// Suggests a command that searches a smaller case.
 fn smaller_case(query: &Query) -> Option<String> {
     let SmallerCase { scenario, grain, changes } = query.smaller_case()?;
     let grain = if grain == query.grain { "" } else { " --grain step" };
+    // A link has none of the defaults of a protocol name or a Lab source.
+    let votes = if query.budget.all_votes { " --votes all" } else { "" };
+    let work = match query.budget.work_failures {
+        0 => String::new(),
+        count => format!(" --work-failures {count}"),
+    };
     let link = Link::new(scenario);
     // What is too long for a link is no argument either.
     link.shareable()?;
     let changes: Vec<String> = changes.iter().map(Change::to_string).collect();
     Some(format!(
-        "`coordinator check {}{grain}` with the other settings as they are searches a smaller case, with {}",
+        "`coordinator check {}{grain}{votes}{work}` with the same faults, timing and goal searches a smaller case, with {}",
         link.code(),
         changes.join(", ")
     ))
 }
 
 impl Report {
-    /// Searches to the end; and the run that was found, if one was.
-    pub(crate) fn of(
-        query: &Query,
-        engine: args::Engine,
-    ) -> Result<(Self, Option<Witness>), Problem> {
+    /// Searches to the end, and returns the finished search along with its report.
+    pub(crate) fn of(query: &Query) -> Result<(Self, Check), Problem> {
         let start = Instant::now();
-        let (found, progress) = match engine {
-            args::Engine::Ours => explore(query).map_err(Problem::new)?.finish(),
-            #[cfg(feature = "stateright")]
-            args::Engine::Stateright => crate::stateright::searched(query)?,
-            #[cfg(not(feature = "stateright"))]
-            args::Engine::Stateright => return Err(Problem::new(WITHOUT_STATERIGHT)),
+        let mut check = Check::new(query).map_err(Problem::new)?;
+        check.finish();
+        Ok((Self::new(&check, start), check))
+    }
+
+    fn new(check: &Check, start: Instant) -> Self {
+        let check = CheckReport::new(check).expect("the search has finished");
+        Self { check, seconds: start.elapsed().as_secs_f64() }
+    }
+
+    /// Returns the exit status that applies without `--expect`.
+    pub(crate) fn status(&self) -> Status {
+        match self.check.search.result {
+            SearchResult::Limit | SearchResult::Stopped => Status::Inconclusive,
+            SearchResult::Found | SearchResult::None => {
+                Status::failed_if(self.check.search.is_violation())
+            }
+        }
+    }
+
+    /// Adds the exit status to the output, and a note if the result is not the expected one.
+    pub(crate) fn answer(&self, text: String, expect: Option<Expect>) -> Answer {
+        let (status, note) = match (expect, self.check.search.result) {
+            (None, _) | (_, SearchResult::Limit | SearchResult::Stopped) => (self.status(), None),
+            (Some(Expect::Found), SearchResult::Found)
+            | (Some(Expect::None), SearchResult::None) => (Status::Fine, None),
+            (Some(Expect::Found), SearchResult::None) => {
+                (Status::Failed, Some("`--expect found` failed: no run reaches the goal"))
+            }
+            (Some(Expect::None), SearchResult::Found) => {
+                (Status::Failed, Some("`--expect none` failed: a run reaches the goal"))
+            }
         };
-        Ok(Self::new(query, start, found, &progress))
-    }
-
-    /// Searches several queries as one, the first of which stands for all; and what was reached of their program.
-    pub(crate) fn of_all(queries: &[Query]) -> Result<(Self, Option<Witness>, Reached), Problem> {
-        let start = Instant::now();
-        let mut batch = Queries::new(queries).map_err(Problem::new)?;
-        let (found, progress) = batch.finish();
-        let first = queries.first().expect("there is one");
-        // A run without an end is looked for as one more violation.
-        let query = Query { goal: first.goal.clone(), ..batch.found_by().unwrap_or(first).clone() };
-        let (report, witness) = Self::new(&query, start, found, &progress);
-        Ok((report, witness, batch.reached().clone()))
-    }
-
-    fn new(
-        query: &Query,
-        start: Instant,
-        found: QueryResult,
-        progress: &Progress,
-    ) -> (Self, Option<Witness>) {
-        let seconds = start.elapsed().as_secs_f64();
-        let search =
-            SearchReport::new(query, &found, progress).expect("it was searched to its end");
-        let witness = match found {
-            QueryResult::Found(witness) => Some(*witness),
-            _ => None,
-        };
-        (Self { search, seconds }, witness)
-    }
-
-    /// The same in words.
-    pub(crate) fn text(&self) -> String {
-        let Self { search, seconds } = self;
-        let SearchReport { transitions, depth, bytes, .. } = search;
-        let mut lines = vec![search.sentence.clone()];
-        lines.extend(search.why.clone());
-        lines.extend(interventions(&search.faults, &search.ordering));
-        lines.extend(search.link.iter().map(|link| format!("Run: {link}")));
-        lines.push(search.covered.clone());
-        lines.push(format!(
-            "{transitions} transitions, depth {depth}, {seconds:.2} s, {} MiB",
-            bytes >> 20
-        ));
-        lines.join("\n") + "\n"
+        Answer { text, note: note.map(String::from), status }
     }
 }

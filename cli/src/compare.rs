@@ -4,12 +4,12 @@ use coordinator_core::{
     compare::{MOST_RUNS, Under, as_variant},
     protocols::ProtocolId,
     report::{Comparison, Played},
-    scenario::{Draft, Invalid, Scenario},
+    scenario::{Invalid, Scenario},
     simulate::simulate,
 };
 
 use crate::{
-    answer::{Answer, Problem, json},
+    answer::{Answer, Problem, Status, json},
     args, input,
 };
 
@@ -20,9 +20,6 @@ enum Operand<'a> {
     /// The id of a variant, of which a run has yet to be made.
     Variant(&'a str),
 }
-
-/// How many participants a protocol has if no run says it.
-const PARTICIPANTS: u8 = 3;
 
 /// Compares runs.
 pub(crate) fn compare(args: &args::Compare) -> Result<Answer, Problem> {
@@ -44,7 +41,7 @@ pub(crate) fn compare(args: &args::Compare) -> Result<Answer, Problem> {
     });
     let model = match faults_of.as_ref().or(first) {
         Some(run) => run.clone(),
-        None => undisturbed(&args.runs[0])?,
+        None => input::protocol(&args.runs[0])?,
     };
     let run = |(operand, text): (Operand<'_>, &String)| {
         let under = match (operand, &faults_of) {
@@ -65,7 +62,7 @@ pub(crate) fn compare(args: &args::Compare) -> Result<Answer, Problem> {
     let verdict = report.measures.iter().find(|measure| measure.id == "verdict");
     let violated = verdict.is_some_and(|it| it.values.iter().any(|value| value.text != "nothing"));
     let text = if args.json { json(&report) } else { words(&report) };
-    Ok(Answer { text, note: None, violated })
+    Ok(Answer { text, note: None, status: Status::failed_if(violated) })
 }
 
 fn operand(text: &str) -> Result<Operand<'_>, Problem> {
@@ -79,19 +76,12 @@ fn operand(text: &str) -> Result<Operand<'_>, Problem> {
 pub(crate) fn run_or_variant(text: &str) -> Result<Scenario, Problem> {
     match operand(text)? {
         Operand::Run(scenario) => Ok(scenario),
-        Operand::Variant(id) => undisturbed(id),
+        Operand::Variant(id) => input::protocol(id),
     }
 }
 
 fn read(text: &str) -> Result<Scenario, Problem> {
     Ok(Played::whole(input::read(text)?)?.trace.scenario)
-}
-
-/// A failure-free run of a variant.
-fn undisturbed(id: &str) -> Result<Scenario, Problem> {
-    let (protocol, _) = ProtocolId::variant(id)
-        .ok_or_else(|| Problem::new(format_args!("there is no protocol `{id}`")))?;
-    Draft::new(protocol, PARTICIPANTS).build().map_err(Problem::new)
 }
 
 fn words(report: &Comparison) -> String {

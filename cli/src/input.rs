@@ -8,7 +8,10 @@ use std::{
     path::{Path, is_separator},
 };
 
-use coordinator_core::scenario::{Draft, Link, Scenario, TextError, entry};
+use coordinator_core::{
+    protocols::ProtocolId,
+    scenario::{Draft, Link, Scenario, TextError, entry},
+};
 
 use crate::{answer::Problem, lab};
 
@@ -17,16 +20,48 @@ const ROUTE: &str = "#/play/";
 /// How long a file may be. The longest scenario there can be is far shorter.
 const MAX_BYTES: u64 = 1024 * 1024;
 /// How many take part in a run of a protocol that is read without one.
-const PARTICIPANTS: u8 = 3;
+pub(crate) const PARTICIPANTS: u8 = 3;
+
+/// The kind of input that a scenario came from, which decides the defaults of a search.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Origin {
+    /// A link, a library run or a scenario file. It has votes of its own.
+    Run,
+    /// The name of a protocol or variant.
+    Protocol,
+    /// A source file in the Lab's language.
+    Lab,
+}
+
+/// Reads SCENARIO or the name of a protocol. A library run or a file of that name takes precedence.
+pub(crate) fn run_or_protocol(text: &str) -> Result<(Link, Origin), Problem> {
+    if ProtocolId::variant(text).is_some() && entry(text).is_none() && !Path::new(text).is_file() {
+        return Ok((Link::new(protocol(text)?), Origin::Protocol));
+    }
+    read_with_origin(text)
+}
+
+/// Returns the failure-free run of a protocol or variant.
+pub(crate) fn protocol(id: &str) -> Result<Scenario, Problem> {
+    let (protocol, variant) = ProtocolId::variant(id)
+        .ok_or_else(|| Problem::new(format_args!("there is no protocol `{id}`")))?;
+    let options = protocol.info().options_of(variant);
+    Draft { options, ..Draft::new(protocol, PARTICIPANTS) }.build().map_err(Problem::new)
+}
 
 /// Reads SCENARIO. What could be several things is a library name first, then a file.
 pub(crate) fn read(text: &str) -> Result<Link, Problem> {
+    read_with_origin(text).map(|(link, _)| link)
+}
+
+fn read_with_origin(text: &str) -> Result<(Link, Origin), Problem> {
+    let as_link = || Link::parse(text).map(|link| (link, Origin::Run)).map_err(Problem::new);
     if text == "-" {
         return from_file("standard input", io::stdin().lock());
     }
     let name = text.split_once('@').map_or(text, |(name, _)| name);
     if text.contains(ROUTE) || entry(name).is_some() {
-        return Link::parse(text).map_err(Problem::new);
+        return as_link();
     }
     let path = Path::new(text);
     if path.exists() {
@@ -38,10 +73,10 @@ pub(crate) fn read(text: &str) -> Result<Link, Problem> {
         return Err(Problem::new(missing));
     }
     let is_file = |ending: &str| path.extension().is_some_and(|it| it.eq_ignore_ascii_case(ending));
-    if is_file("json") || is_file("txt") || text.contains(is_separator) {
+    if is_file("json") || is_file("txt") || is_file("lab") || text.contains(is_separator) {
         return Err(Problem::new(format_args!("there is no file `{text}`")));
     }
-    Link::parse(text).map_err(Problem::new)
+    as_link()
 }
 
 /// A run with more lines, as a scenario file has them.
@@ -89,12 +124,12 @@ fn text_of(name: &impl Display, file: impl Read) -> Result<String, Problem> {
     Ok(text.strip_prefix('\u{feff}').map(str::to_owned).unwrap_or(text))
 }
 
-fn from_file(name: impl Display, file: impl Read) -> Result<Link, Problem> {
+fn from_file(name: impl Display, file: impl Read) -> Result<(Link, Origin), Problem> {
     let text = text_of(&name, file)?;
     if is_program(&text) {
         let program = lab::program(&name, &text)?;
         let run = Draft::of_program(&program, PARTICIPANTS).build();
-        return run.map(Link::new).map_err(Problem::new);
+        return run.map(|run| (Link::new(run), Origin::Lab)).map_err(Problem::new);
     }
     let wrong = |why: &dyn Display| Problem::new(format_args!("{name}: {why}"));
     let scenario = if is_text(&text) {
@@ -102,7 +137,7 @@ fn from_file(name: impl Display, file: impl Read) -> Result<Link, Problem> {
     } else {
         Scenario::from_json(&text).map_err(|why| wrong(&why))
     };
-    scenario.map(Link::new)
+    scenario.map(|run| (Link::new(run), Origin::Run))
 }
 
 /// Whether a file is in the form that a person writes, which begins with a comment or with its protocol.

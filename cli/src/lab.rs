@@ -1,5 +1,7 @@
 //! `coordinator lab`: protocols of one's own, written in the Lab's language.
 
+mod story;
+
 use std::{
     fmt::{Display, Write},
     fs::{self, File},
@@ -7,21 +9,25 @@ use std::{
 };
 
 use coordinator_core::{
-    analysis::verdict::Verdict,
-    explore::{Budget, Query, Witness, every_vote, writes::WriteSearch},
+    explore::{
+        Budget, Exploration, QueryResult,
+        writes::{Need, Unjudged, WriteSearch},
+    },
     lab::{Diagnostic, Span, TEMPLATES, Template, format},
     protocol::Program,
-    report::{EVERY_VOTE, SearchResult, Step, WriteReport, WritesReport},
+    report::{SearchResult, WriteReport, WritesReport},
     scenario::{Draft, Link, Scenario},
-    simulate::simulate,
 };
 use serde::Serialize;
 
 use crate::{
-    answer::{Answer, Problem, json},
+    answer::{Answer, Problem, Status, json},
     args::lab as args,
-    check, input, run,
+    check,
+    input::{self, Origin},
+    run,
 };
+use story::Story;
 
 /// Does what is asked.
 pub(crate) fn lab(command: &args::Lab) -> Result<Answer, Problem> {
@@ -54,12 +60,9 @@ fn mistakes(file: impl Display, errors: &[Diagnostic]) -> Problem {
     Problem::several(errors.iter().map(|error| format!("{file}:{error}")))
 }
 
-/// A run of a protocol: who takes part, and what happens to it.
-fn scenario(program: &Program, args: &args::Program, with: &[String]) -> Result<Scenario, Problem> {
-    let plain = Draft::of_program(program, 1).build().map_err(Problem::new)?;
-    let votes = args.votes.as_ref().map(|votes| format!("votes: {votes}"));
-    let who = votes.unwrap_or_else(|| format!("participants: {}", args.participants));
-    input::with_lines(&plain, &[&[who], with].concat())
+/// Returns the failure-free run of a protocol at the default size.
+fn scenario(program: &Program) -> Result<Scenario, Problem> {
+    Draft::of_program(program, input::PARTICIPANTS).build().map_err(Problem::new)
 }
 
 #[derive(Serialize)]
@@ -67,8 +70,8 @@ struct Checked {
     warnings: Vec<Warning>,
     #[serde(flatten)]
     search: check::Report,
-    /// The run found, up to where it shows the goal.
-    story: Vec<Step>,
+    #[serde(flatten)]
+    story: Story,
     /// What no schedule reaches, if that is asked for and every schedule was searched.
     unreached: Option<Vec<Unreached>>,
     #[serde(skip)]
@@ -90,27 +93,11 @@ struct Unreached {
     text: String,
 }
 
-/// The query with every combination of votes, or only with those that are given.
-fn with_votes(query: &Query, args: &args::Program) -> Vec<Query> {
-    if args.votes.is_some() {
-        return vec![query.clone()];
-    }
-    let with = |scenario| Query { scenario, ..query.clone() };
-    every_vote(&query.scenario).into_iter().map(with).collect()
-}
-
 fn check(args: &args::Check) -> Result<Answer, Problem> {
     let program = read(&args.program)?;
-    let query = args.settings.query(scenario(&program, &args.program, &[])?);
-    let mut queries = with_votes(&query, &args.program);
-    let has_votes = queries.len() > 1;
-    queries.extend(query.of_termination().iter().flat_map(|it| with_votes(it, &args.program)));
-    let (mut search, witness, reached) = check::Report::of_all(&queries)?;
-    let is_whole = search.search.result == SearchResult::None;
-    if is_whole && has_votes {
-        search.search.covered += EVERY_VOTE;
-    }
-    let violated = search.search.is_violation();
+    let query = args.settings.query(&scenario(&program)?, Origin::Lab)?;
+    let (search, mut check) = check::Report::of(&query)?;
+    let is_whole = search.check.search.result == SearchResult::None;
     let warning = |it: &Diagnostic| Warning {
         line: it.span.at.line,
         column: it.span.at.column,
@@ -122,28 +109,38 @@ fn check(args: &args::Check) -> Result<Answer, Problem> {
         text: program.text()[it.start as usize..it.end as usize].into(),
     };
     let warnings = program.checked().warnings().iter().map(warning).collect();
-    let story = witness.as_ref().map(story).unwrap_or_default();
+    let story = match check.answer() {
+        QueryResult::Found(witness) => Story::of(&witness),
+        _ => Story::default(),
+    };
     let unreached = (args.coverage && is_whole)
-        .then(|| program.checked().unreached(&reached).iter().map(unreached).collect());
+        .then(|| program.checked().unreached(check.reached()).iter().map(unreached).collect());
     let checked = Checked { warnings, search, story, unreached, coverage: args.coverage };
     let text = if args.json { json(&checked) } else { checked.text(&args.program.file) };
-    Ok(Answer { text, note: None, violated })
+    Ok(checked.search.answer(text, args.settings.expect))
 }
 
 fn writes(args: &args::Writes) -> Result<Answer, Problem> {
     let program = read(&args.program)?;
-    let mut query = args.schedules.query(scenario(&program, &args.program, &[])?);
-    if !query.budget.has_faults() {
+    let mut query = args.schedules.query(&scenario(&program)?, Origin::Lab)?;
+    // Failed work alone never makes a process read its log.
+    let other_faults = Budget { work_failures: 0, ..query.budget };
+    if !other_faults.has_faults() {
         query.budget = Budget { crashes: 1, recoveries: 1, ..query.budget };
     }
-    let queries = with_votes(&query, &args.program);
-    let mut search = WriteSearch::new(&queries).map_err(Problem::new)?;
-    while !search.advance(u32::MAX).map_err(Problem::new)? {}
-    let mut report = WritesReport::new(&query, &search);
-    if queries.len() > 1 {
-        report.covered += EVERY_VOTE;
+    let mut search = WriteSearch::new(std::slice::from_ref(&query)).map_err(Problem::new)?;
+    loop {
+        match search.advance(u32::MAX) {
+            Ok(true) => break,
+            Ok(false) => {}
+            Err(why @ Unjudged::Limit) => return Ok(Answer::inconclusive(why)),
+            Err(why) => return Err(Problem::new(why)),
+        }
     }
-    Ok(Answer::fine(if args.json { json(&report) } else { told(&report) }))
+    let report = WritesReport::new(&query, &search);
+    let text = if args.json { json(&report) } else { told(&report) };
+    let is_open = search.writes().iter().any(|(_, need)| *need == Need::Unknown);
+    Ok(Answer { text, note: None, status: Status::inconclusive_if(is_open) })
 }
 
 /// The writes of a protocol, a line each.
@@ -154,22 +151,6 @@ fn told(report: &WritesReport) -> String {
         let _ = writeln!(text, "{line:6}  {write:width$}  {sentence}");
     }
     text + "\n" + &report.covered + "\n"
-}
-
-/// The run that was found, up to where it shows what was looked for.
-fn story(witness: &Witness) -> Vec<Step> {
-    let trace = simulate(&witness.scenario);
-    let steps = witness.cursor.unwrap_or_else(|| {
-        // What is violated stays violated, so the first step that violates it can be bisected.
-        let is_violated = |cursor: u32| Verdict::at(&trace, cursor).violated().is_some();
-        let (mut before, mut at) = (0, trace.len());
-        while witness.property.is_some() && before + 1 < at {
-            let middle = before.midpoint(at);
-            if is_violated(middle) { at = middle } else { before = middle }
-        }
-        at
-    });
-    (0..steps).map(|step| Step::of(&trace, step)).collect()
 }
 
 impl Checked {
@@ -183,15 +164,10 @@ impl Checked {
         }
         // Whoever has the file needs no link, which is as long as the program; JSON has it.
         let lines = self.search.text();
-        let lines = lines.split_inclusive('\n').filter(|line| !line.starts_with("Run: "));
+        let lines =
+            lines.split_inclusive('\n').filter(|line| !line.trim_start().starts_with("Run: "));
         text.extend(lines);
-        if !self.story.is_empty() {
-            text.push_str("\n  step  line\n");
-        }
-        for (number, step) in (1..).zip(&self.story) {
-            let line = step.line.map_or_else(String::new, |line| line.to_string());
-            let _ = writeln!(text, "{number:6}{line:>6}  {}", step.sentence);
-        }
+        text.push_str(&self.story.text());
         match &self.unreached {
             None if self.coverage => {
                 text.push_str(
@@ -215,7 +191,8 @@ impl Checked {
 
 fn play(args: &args::Run) -> Result<Answer, Problem> {
     let program = read(&args.program)?;
-    run::judge(Link::new(scenario(&program, &args.program, &args.with)?), &args.judging)
+    let scenario = args.participants.for_run(&scenario(&program)?)?;
+    run::judge(Link::new(input::with_lines(&scenario, &args.with)?), &args.judging)
 }
 
 fn fmt(args: &args::Fmt) -> Result<Answer, Problem> {
@@ -224,7 +201,7 @@ fn fmt(args: &args::Fmt) -> Result<Answer, Problem> {
     let differs = formatted != text;
     if args.check {
         let note = differs.then(|| format!("`{}` is not formatted", args.file));
-        return Ok(Answer { text: String::new(), note, violated: differs });
+        return Ok(Answer { text: String::new(), note, status: Status::failed_if(differs) });
     }
     if args.file == "-" {
         return Ok(Answer::fine(formatted));

@@ -1,8 +1,7 @@
 //! The command line: the same core from a terminal and from CI.
 //!
 //! A command turns its arguments into an [`answer::Answer`] or a [`answer::Problem`]; only
-//! [`answer`] writes, and only it knows the exit status: 0 fine, 1 a property is violated, 2 bad
-//! input.
+//! [`answer`] writes, and [`answer::Status`] lists the exit statuses.
 
 mod answer;
 mod args;

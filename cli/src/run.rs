@@ -14,7 +14,7 @@ use coordinator_core::{
 use serde::Serialize;
 
 use crate::{
-    answer::{Answer, Problem, json},
+    answer::{Answer, Problem, Status, json},
     args,
     assertions::{self, Assertion},
     input,
@@ -22,10 +22,15 @@ use crate::{
 
 /// Plays a run and judges it.
 pub(crate) fn run(args: &args::Run) -> Result<Answer, Problem> {
-    let mut link = input::read(&args.scenario)?;
+    let (mut link, _) = input::run_or_protocol(&args.scenario)?;
+    let mut scenario = args.participants.for_run(&link.scenario)?;
     if !args.with.is_empty() {
+        scenario = input::with_lines(&scenario, &args.with)?;
+    }
+    // The step and the check value of a link apply only to its own run.
+    if scenario != link.scenario || !args.with.is_empty() {
         let convention = link.view.convention;
-        link = Link::new(input::with_lines(&link.scenario, &args.with)?);
+        link = Link::new(scenario);
         link.view.convention = convention;
     }
     judge(link, &args.judging)
@@ -54,11 +59,11 @@ pub(crate) fn judge(mut link: Link, args: &args::Judging) -> Result<Answer, Prob
                  the whole run"
             )
         }),
-        violated: if assertions.is_empty() {
+        status: Status::failed_if(if assertions.is_empty() {
             played.verdict.violated().is_some()
         } else {
             assertions::any_fails(&assertions)
-        },
+        }),
     })
 }
 

@@ -14,7 +14,7 @@ use coordinator_core::{
 use serde::Serialize;
 
 use crate::{
-    answer::{Answer, Problem, json},
+    answer::{Answer, Problem, Status, json},
     args::Spec,
 };
 
@@ -30,11 +30,11 @@ pub(crate) fn spec(args: &Spec) -> Result<Answer, Problem> {
     while search.advance(SLICE).outcome == SearchOutcome::Unfinished {}
     let progress = search.progress();
     if let SearchOutcome::Stopped(_) = progress.outcome {
-        return Err(too_little_memory(args.memory, &progress));
+        return Ok(too_little_memory(args.memory, &progress));
     }
     let report = Report::new(&instance, &progress, start, search.as_mut());
     let text = if args.json { json(&report) } else { report.text() };
-    Ok(Answer { text, note: None, violated: !report.holds })
+    Ok(Answer { text, note: None, status: Status::failed_if(!report.holds) })
 }
 
 fn instance(args: &Spec) -> Result<Instance, Problem> {
@@ -64,10 +64,10 @@ fn instance(args: &Spec) -> Result<Instance, Problem> {
     })
 }
 
-fn too_little_memory(mebibytes: u32, progress: &Progress) -> Problem {
+fn too_little_memory(mebibytes: u32, progress: &Progress) -> Answer {
     let Progress { states, complete_depth, .. } = progress;
-    Problem::new(format_args!(
-        "{mebibytes} MiB are not enough: the search ended after {states} states and has all of them \
+    Answer::inconclusive(format_args!(
+        "inconclusive: {mebibytes} MiB are not enough: the search ended after {states} states and has all of them \
          only up to depth {complete_depth}, which proves nothing about the rest; give it more with \
          --memory, or take --symmetry or smaller numbers"
     ))

@@ -2,17 +2,50 @@
 
 use coordinator_core::{
     checker::{Progress, SearchOutcome},
-    explore::{Query, QueryResult, Witness},
+    explore::{Check, Goal, Query, QueryLimit, QueryResult, Target, Witness},
     num::bounded,
     protocol::Protocol,
     protocols::Visit,
 };
 use stateright::{Checker, Model};
 
-use crate::{answer::Problem, worlds::Worlds};
+use crate::{answer::Problem, args::search::Schedules, worlds::Worlds};
+
+/// Checks the part of a query that the reference model covers: safety, with one set of votes.
+///
+/// Defaults are narrowed to that part, and the report says so. An explicit request for more is an error.
+pub(crate) fn check(query: &Query, args: &Schedules) -> Result<Check, Problem> {
+    if args.participants.all_votes() == Some(true) {
+        return Err(Problem::new(
+            "stateright searches one set of votes: list them in --votes, or leave --engine out",
+        ));
+    }
+    if query.budget.partial_cuts {
+        return Err(Problem::new(
+            "stateright does not search partial cuts: leave --engine or --partial-cuts out",
+        ));
+    }
+    let mut query = query.clone();
+    query.budget.all_votes = false;
+    match query.target().map_err(Problem::new)? {
+        Target::Violated => query.goal = Goal::Safety,
+        Target::Properties(_) => {
+            return Err(Problem::new(
+                "stateright does not check a single property: use `--goal safety`, or leave --engine out",
+            ));
+        }
+        _ => {}
+    }
+    let (mut result, progress) = searched(&query)?;
+    // The reference model merges identical messages and omits schedules that a Lab source can observe.
+    if result == QueryResult::None && query.scenario.program.is_some() {
+        result = QueryResult::Limit(QueryLimit::Copies);
+    }
+    Check::searched(&query, result, progress).map_err(Problem::new)
+}
 
 /// Searches to the end, whatever memory it takes.
-pub(crate) fn searched(query: &Query) -> Result<(QueryResult, Progress), Problem> {
+fn searched(query: &Query) -> Result<(QueryResult, Progress), Problem> {
     struct Search<'a>(&'a Query);
     impl Visit for Search<'_> {
         type Out = Result<(QueryResult, Progress), Problem>;

@@ -7,7 +7,7 @@ use coordinator_core::{
 };
 
 use crate::{
-    answer::{Answer, Problem, json},
+    answer::{Answer, Problem, Status, json},
     args::search::{self as args, limits},
 };
 
@@ -33,11 +33,9 @@ pub(crate) fn table(args: &args::Table) -> Result<Answer, Problem> {
             entries.push(CellReport::new(row, class, &filled(row, class, limits)?));
         }
     }
-    Ok(Answer::fine(if args.json {
-        json(&entries)
-    } else {
-        words(&entries) + &restrictions(&rows)
-    }))
+    let text = if args.json { json(&entries) } else { words(&entries) + &restrictions(&rows) };
+    let status = Status::inconclusive_if(entries.iter().any(|cell| cell.limited));
+    Ok(Answer { text, note: None, status })
 }
 
 fn filled(row: &Row, class: FaultClass, limits: Limits) -> Result<Cell, Problem> {

@@ -6,25 +6,26 @@ use clap::{Args as Arguments, Subcommand, ValueEnum};
 use coordinator_core::lab::Judge;
 
 use super::{
-    ASSERT, EXIT_STATUS, FINE_OR_BAD, Judging, number,
-    search::{Schedules, Settings},
+    ASSERT, EXIT_STATUS, FINE_OR_BAD, Judging, Participants, SURVEY_STATUS,
+    search::{CHECK_STATUS, Schedules, Settings},
 };
 
 const CHECK: &str = "\
-Reads FILE, says what is wrong with it and where, and searches every schedule with the budget of faults that is given \
-and, unless --votes says how they end, every combination of votes. What is found is a shortest run, told step by step, \
-each with the line of FILE that acts. Options and goals are those of `coordinator check`; `state:` takes the states of \
-FILE.
+Compiles FILE and searches every schedule within the fault budget. Every combination of votes is searched unless --votes \
+lists one. A saga is searched with one failure of local work unless --work-failures is given. Options, goals and the \
+verdict table are those of `coordinator check`; `state:` takes the states of FILE. If a run is found, its steps are \
+printed up to the violation, each with the line of FILE that acts.
 
 JSON: as `coordinator check`, and warnings (array of {line, column, message}), story (array of {tick, line, \
-sentence, events}: the run found, up to where it shows the goal) and unreached (array of {line, column, text}; null \
+sentence, events}: the run found, up to where it shows the goal), endless (true if that run never finishes and story \
+omits its repetitions) and unreached (array of {line, column, text}; null \
 without --coverage, and where a run was found or a limit ended the search).";
 
 const WRITES: &str = "\
 Leaves out each log write of FILE in turn and searches every schedule again; where a property is violated without a \
-forced write, it tries `append` as well. Each write is judged alone: what two can do, one of them may have to. Without \
-a budget of faults there may be one crash and one recovery, and unless --votes says how they end, every combination of \
-votes is searched.
+forced write, it tries `append` as well. Each write is judged alone: what two can do, one of them may have to. Unless \
+a fault other than --work-failures is given, the budget has one crash and one recovery. As in `lab check`, the defaults \
+are every combination of votes and, for a saga, one failure of local work.
 
 JSON: writes (array of {line, column, write, need, sentence, property, why, link}), states, covered (sentence). need is \
 needed, lazy (the process need not wait for it), unneeded, unreached (no schedule comes to it) or unknown (a limit ended a \
@@ -56,7 +57,7 @@ pub(crate) enum Lab {
 }
 
 #[derive(Debug, Arguments)]
-#[command(allow_negative_numbers = true, after_help = format!("{CHECK}\n\n{EXIT_STATUS}"))]
+#[command(allow_negative_numbers = true, after_help = format!("{CHECK}\n\n{CHECK_STATUS}"))]
 pub(crate) struct Check {
     #[command(flatten)]
     pub(crate) program: Program,
@@ -71,7 +72,7 @@ pub(crate) struct Check {
 }
 
 #[derive(Debug, Arguments)]
-#[command(allow_negative_numbers = true, after_help = format!("{WRITES}\n\n{EXIT_STATUS}"))]
+#[command(allow_negative_numbers = true, after_help = format!("{WRITES}\n\n{SURVEY_STATUS}"))]
 pub(crate) struct Writes {
     #[command(flatten)]
     pub(crate) program: Program,
@@ -87,6 +88,8 @@ pub(crate) struct Writes {
 pub(crate) struct Run {
     #[command(flatten)]
     pub(crate) program: Program,
+    #[command(flatten)]
+    pub(crate) participants: Participants,
     /// Lets something happen that the protocol would not: a trigger and a fault; may be given several times.
     #[arg(long, value_name = "EVENT")]
     pub(crate) with: Vec<String>,
@@ -94,17 +97,11 @@ pub(crate) struct Run {
     pub(crate) judging: Judging,
 }
 
-/// A protocol, and who takes part.
+/// A protocol, and the properties it is judged by.
 #[derive(Debug, Arguments)]
 pub(crate) struct Program {
     /// A protocol in the Lab's language, or - for standard input.
     pub(crate) file: String,
-    /// How many participants there are, or services of a saga.
-    #[arg(long, value_name = "N", default_value = "3", value_parser = number)]
-    pub(crate) participants: u32,
-    /// How the local work of each ends, in place of their number: yes,no,yes.
-    #[arg(long, value_name = "VOTES", conflicts_with = "participants")]
-    pub(crate) votes: Option<String>,
     /// Judges it as this, whatever FILE says.
     #[arg(long, value_enum)]
     pub(crate) judge: Option<JudgeName>,
@@ -112,9 +109,9 @@ pub(crate) struct Program {
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
 pub(crate) enum JudgeName {
-    /// Atomic commitment: AC1 to AC5.
+    /// The properties of atomic commitment.
     Commit,
-    /// A saga: S1 to S5.
+    /// The properties of a saga.
     Saga,
 }
 

@@ -7,17 +7,35 @@ use coordinator_core::{
     checker::Limits,
     explore::{Budget, Goal, Grain, Query, Timing},
     fault::BUDGETED,
+    protocol::ProtocolFamily,
     scenario::Scenario,
 };
 
-use super::{EXIT_STATUS, SCENARIO, number};
+use super::{EXIT_STATUS, PROTOCOL, Participants, SCENARIO, SURVEY_STATUS, number};
+use crate::{answer::Problem, input::Origin};
+
+pub(super) const CHECK_STATUS: &str = "\
+Exit status: 0 fine, 1 a property can be violated, 2 bad input (one sentence on standard error), 3 inconclusive. \
+Goals other than violated, safety and violated(ID) exit with 0 whether or not a run is found. With --expect, the \
+status is 0 if the result is as expected, 1 if it is not, and 3 if the search is inconclusive.";
 
 const CHECK: &str = "\
-Searches the protocol, options and votes of SCENARIO; its interventions are ignored. Faults may occur at any \
-step and in any order. One process never crashes, unless --total-failure is given.
+Searches every schedule of SCENARIO's protocol and options. The faults come from the budget, not from SCENARIO, and may \
+occur at any step and in any order. One process never crashes, unless --total-failure is given.
+
+A protocol name or a Lab source is searched with every combination of votes. A library run, a link or a scenario file \
+keeps its own votes. --votes overrides both. A Lab source of a saga has --work-failures 1 by default, as in `lab check`.
+
+The verdict is a table: each property holds, is violated, or is not checked. It applies only within the bounds printed \
+below it.
+
+  coordinator check 2pc --crashes 1 --recoveries 1
+  coordinator check 3pc --participants 2 --crashes 1 --goal blocked --expect none
 
 GOAL is one of
-  violated         a property is violated (the default)
+  violated         any property is violated, including termination (the default)
+  safety           a safety property is violated; termination is not checked
+  violated(SER)    the property with this code is violated
   blocked          a process is blocked
   undecided        a process never decides although every failure is repaired (AC5)
   commit, abort    a process decides so
@@ -34,9 +52,10 @@ or an expression, as in 'blocked(p1) and up(C)', of
 with and, or, not and parentheses. From all-know on, the link opens the run at the step that shows the goal.
 
 JSON: result (found, none or limit), states, transitions, depth, complete_depth, bytes, seconds, goal, limit \
-(states, memory or interventions, if one ended the search: inconclusive), sentence, covered, property (the \
+(why the search is inconclusive, such as states or memory; otherwise null), sentence, covered, property (the \
 violated one), why, faults (array of phrases), ordering (those of them that only order events), \
-link (opens the run found). Exit status 1 if a property can be violated.";
+link (opens the run found), properties (array of {id, name, result (holds, violated or not checked), why, faults, \
+link}; empty if the goal is not about properties), bounds (array of {name, value}).";
 
 const TABLE: &str = "\
 JSON: array of {protocol, class, safe (null: inconclusive, a limit ended the search), blocking (null: not \
@@ -44,14 +63,14 @@ searched, or inconclusive), states, limited, as_published (false if the literatu
 link}; the link opens a run that violates a property, or else one in which a process is blocked.";
 
 #[derive(Debug, Arguments)]
-#[command(allow_negative_numbers = true, after_help = format!("{SCENARIO}\n\n{CHECK}\n\n{EXIT_STATUS}"))]
+#[command(allow_negative_numbers = true, after_help = format!("{SCENARIO}{PROTOCOL}\n\n{CHECK}\n\n{CHECK_STATUS}"))]
 pub(crate) struct Check {
-    /// A link, a bare code, a library name or a file.
+    /// A link, a bare code, a library name, a file or a protocol.
     pub(crate) scenario: String,
     #[command(flatten)]
     pub(crate) settings: Settings,
     /// The search engine: ours, or stateright's on every core, as a second opinion, if the program was built with
-    /// the feature `stateright`.
+    /// the feature `stateright`. It checks only safety, with one set of votes, and cannot prove a Lab source correct.
     #[arg(long, value_enum, default_value = "ours")]
     pub(crate) engine: Engine,
     /// Prints JSON.
@@ -70,11 +89,23 @@ pub(crate) struct Settings {
     /// How many counterexamples to skip; the next one has its last fault in another state of the process.
     #[arg(long, value_name = "K", default_value = "0")]
     pub(crate) skip: u8,
+    /// Exits with status 0 if the search has this result, and with 1 if it has the other.
+    #[arg(long, value_enum, value_name = "RESULT")]
+    pub(crate) expect: Option<Expect>,
+}
+
+/// The result that `--expect` asserts.
+#[derive(Clone, Copy, Debug, ValueEnum)]
+pub(crate) enum Expect {
+    Found,
+    None,
 }
 
 /// What a search may do.
 #[derive(Debug, Arguments)]
 pub(crate) struct Schedules {
+    #[command(flatten)]
+    pub(crate) participants: Participants,
     #[command(flatten)]
     pub(crate) budget: FaultBudget,
     /// When timers may fire: only if what they wait for cannot arrive, or whenever they are armed.
@@ -93,22 +124,28 @@ pub(crate) struct Schedules {
 
 impl Settings {
     /// The search of a run with these settings.
-    pub(crate) fn query(&self, scenario: Scenario) -> Query {
-        Query { goal: Goal::of_text(&self.goal), skip: self.skip, ..self.schedules.query(scenario) }
+    pub(crate) fn query(&self, scenario: &Scenario, origin: Origin) -> Result<Query, Problem> {
+        let query = self.schedules.query(scenario, origin)?;
+        Ok(Query { goal: Goal::of_text(&self.goal), skip: self.skip, ..query })
     }
 }
 
 impl Schedules {
     /// The search of a run with these settings, for violated properties.
-    pub(crate) fn query(&self, scenario: Scenario) -> Query {
-        Query {
-            budget: self.budget.0,
+    pub(crate) fn query(&self, scenario: &Scenario, origin: Origin) -> Result<Query, Problem> {
+        let is_lab_saga = origin == Origin::Lab && scenario.info().family == ProtocolFamily::Saga;
+        Ok(Query {
+            budget: Budget {
+                work_failures: self.budget.work_failures.unwrap_or(is_lab_saga.into()),
+                all_votes: self.participants.all_votes().unwrap_or(origin != Origin::Run),
+                ..self.budget.given
+            },
             timing: self.timing.into(),
             grain: self.grain.into(),
             symmetry: self.symmetry,
             limits: limits(self.memory),
-            ..Query::new(scenario)
-        }
+            ..Query::new(self.participants.for_search(scenario)?)
+        })
     }
 }
 
@@ -126,8 +163,14 @@ pub(crate) enum Engine {
 
 /// How many faults and repairs there may be: a flag for each kind that a search budgets.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct FaultBudget(pub(crate) Budget);
+pub(crate) struct FaultBudget {
+    given: Budget,
+    /// `None` without the flag, because the default depends on the protocol.
+    work_failures: Option<u8>,
+}
 
+const WORK_FAILURES: &str = "work-failures";
+const PARTIAL_CUTS: &str = "partial-cuts";
 const TIMEOUTS: &str = "timeouts";
 const TOTAL_FAILURE: &str = "total-failure";
 
@@ -136,15 +179,23 @@ impl Arguments for FaultBudget {
         let count = |id: &'static str| {
             Arg::new(id).long(id).value_name("K").value_parser(value_parser!(u8))
         };
+        let flag = |id: &'static str| Arg::new(id).long(id).action(ArgAction::SetTrue);
         for info in &BUDGETED {
-            command = command.arg(count(info.id).default_value("0").help(info.about));
+            command = command.arg(if info.id == WORK_FAILURES {
+                count(info.id)
+                    .help(format!("{} [default: 1 for a Lab source of a saga, else 0]", info.about))
+            } else {
+                count(info.id).default_value("0").help(info.about)
+            });
         }
-        command.arg(count(TIMEOUTS).help("Timers that fire; if absent, as many as may")).arg(
-            Arg::new(TOTAL_FAILURE)
-                .long(TOTAL_FAILURE)
-                .action(ArgAction::SetTrue)
-                .help("Lets every process crash at some time"),
-        )
+        command
+            .arg(
+                flag(PARTIAL_CUTS).help(
+                    "Lets the cuts of --cuts be one-way, separate any two groups, and overlap",
+                ),
+            )
+            .arg(count(TIMEOUTS).help("Timers that fire; if absent, as many as may"))
+            .arg(flag(TOTAL_FAILURE).help("Lets every process crash at some time"))
     }
 
     fn augment_args_for_update(command: Command) -> Command {
@@ -157,6 +208,7 @@ impl FromArgMatches for FaultBudget {
         let mut budget = Budget {
             timeouts: matches.get_one(TIMEOUTS).copied(),
             total_failure: matches.get_flag(TOTAL_FAILURE),
+            partial_cuts: matches.get_flag(PARTIAL_CUTS),
             ..Budget::default()
         };
         for info in &BUDGETED {
@@ -166,7 +218,7 @@ impl FromArgMatches for FaultBudget {
                 *count = *given;
             }
         }
-        Ok(Self(budget))
+        Ok(Self { given: budget, work_failures: matches.get_one(WORK_FAILURES).copied() })
     }
 
     fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
@@ -218,7 +270,7 @@ pub(crate) struct Shrink {
 }
 
 #[derive(Debug, Arguments)]
-#[command(allow_negative_numbers = true, after_help = format!("{TABLE}\n\n{EXIT_STATUS}"))]
+#[command(allow_negative_numbers = true, after_help = format!("{TABLE}\n\n{SURVEY_STATUS}"))]
 pub(crate) struct Table {
     /// Only this protocol or variant.
     #[arg(long, value_name = "PROTOCOL")]

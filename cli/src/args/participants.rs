@@ -1,0 +1,82 @@
+//! `--participants` and `--votes`, which `run`, `check` and the Lab commands share.
+
+use clap::Args as Arguments;
+use coordinator_core::{
+    protocol::WorkOutcome,
+    scenario::{Draft, Environment, Notes, Scenario},
+};
+
+use super::number;
+use crate::{answer::Problem, input::with_lines};
+
+/// The value of `--votes` that asks for every combination.
+const ALL: &str = "all";
+
+/// Overrides the size and the votes of a scenario.
+#[derive(Debug, Arguments)]
+pub(crate) struct Participants {
+    /// The number of participants, or of services in a saga. A protocol has 3 by default.
+    #[arg(long = "participants", value_name = "N", value_parser = number)]
+    count: Option<u32>,
+    /// How each participant's local work ends, as in yes,no,read. A search also accepts `all`, for every combination.
+    #[arg(long, value_name = "VOTES")]
+    votes: Option<String>,
+}
+
+impl Participants {
+    /// Returns whether every combination of votes is requested, or `None` without `--votes`.
+    pub(crate) fn all_votes(&self) -> Option<bool> {
+        self.votes.as_ref().map(|votes| votes == ALL)
+    }
+
+    /// Returns the scenario to play. Its interventions must still name existing processes.
+    pub(crate) fn for_run(&self, scenario: &Scenario) -> Result<Scenario, Problem> {
+        if self.all_votes() == Some(true) {
+            return Err(Problem::new(
+                "a run has one set of votes: list them, as in `--votes yes,no`, or use `check` to search all",
+            ));
+        }
+        let votes = self.apply(&undisturbed(scenario)?)?.draft().votes;
+        if votes == scenario.votes {
+            return Ok(scenario.clone());
+        }
+        // Process numbers depend on the size. The text form refers to processes by name instead.
+        let votes: Vec<&str> = votes.into_iter().map(WorkOutcome::id).collect();
+        with_lines(scenario, &[format!("votes: {}", votes.join(","))])
+    }
+
+    /// Returns the scenario to search. Interventions are kept only if it is still the same run.
+    pub(crate) fn for_search(&self, scenario: &Scenario) -> Result<Scenario, Problem> {
+        let changed = self.apply(&undisturbed(scenario)?)?;
+        Ok(if changed.votes == scenario.votes { scenario.clone() } else { changed })
+    }
+
+    fn apply(&self, scenario: &Scenario) -> Result<Scenario, Problem> {
+        if let Some(votes) = self.votes.as_ref().filter(|votes| *votes != ALL) {
+            let listed = votes.split(',').count();
+            if let Some(count) = self.count.filter(|count| *count as usize != listed) {
+                return Err(Problem::new(format_args!(
+                    "--participants is {count}, but --votes lists {listed}: give one vote for each participant"
+                )));
+            }
+            return with_lines(scenario, &[format!("votes: {votes}")]);
+        }
+        let Some(count) = self.count else { return Ok(scenario.clone()) };
+        let mut resized = with_lines(scenario, &[format!("participants: {count}")])?.draft();
+        for (vote, own) in resized.votes.iter_mut().zip(&scenario.votes) {
+            *vote = *own;
+        }
+        resized.build().map_err(Problem::new)
+    }
+}
+
+/// Removes everything that refers to a particular process, so that the scenario can be resized.
+fn undisturbed(scenario: &Scenario) -> Result<Scenario, Problem> {
+    let draft = Draft {
+        interventions: Vec::new(),
+        notes: Notes::default(),
+        environment: Environment { slow: None, ..scenario.environment },
+        ..scenario.draft()
+    };
+    draft.build().map_err(Problem::new)
+}

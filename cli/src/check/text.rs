@@ -1,0 +1,61 @@
+//! The result of a search as text: the headline, the run found, the verdict table and the bounds.
+
+use coordinator_core::report::{BoundReport, PropertyReport, PropertyResult, SearchReport};
+
+use super::Report;
+use crate::answer::interventions;
+
+impl Report {
+    /// Formats the report. Each link is on a line of its own that starts with `Run: `.
+    pub(crate) fn text(&self) -> String {
+        let sections = [self.headline(), self.table(), self.bounds(), self.statistics()];
+        let sections = sections.iter().filter(|lines| !lines.is_empty());
+        sections.map(|lines| lines.join("\n") + "\n").collect::<Vec<_>>().join("\n")
+    }
+
+    fn headline(&self) -> Vec<String> {
+        let search = &self.check.search;
+        let mut lines = vec![search.sentence.clone()];
+        lines.extend(search.why.clone());
+        lines.extend(interventions(&search.faults, &search.ordering));
+        lines.extend(search.link.iter().map(|link| format!("Run: {link}")));
+        lines
+    }
+
+    fn table(&self) -> Vec<String> {
+        titled("Properties:", self.check.properties.iter().flat_map(|it| self.row(it)))
+    }
+
+    fn row(&self, property: &PropertyReport) -> Vec<String> {
+        let PropertyReport { id, name, result, why, faults, link } = property;
+        let result = if *result == PropertyResult::Violated { "VIOLATED" } else { result.name() };
+        let why = why.as_ref().map(|why| format!(": {why}")).unwrap_or_default();
+        let mut lines = vec![format!("  {result:11}  {name} ({id}){why}")];
+        // The run below the headline is not printed twice.
+        if (link, faults) != (&self.check.search.link, &self.check.search.faults) {
+            let run = faults.iter().cloned().chain(link.iter().map(|it| format!("Run: {it}")));
+            lines.extend(run.map(|line| format!("{:17}{line}", "")));
+        }
+        lines
+    }
+
+    fn bounds(&self) -> Vec<String> {
+        let row = |BoundReport { name, value }: &BoundReport| format!("  {name:11}  {value}");
+        titled("Bounds:", self.check.bounds.iter().map(row))
+    }
+
+    fn statistics(&self) -> Vec<String> {
+        let SearchReport { covered, transitions, depth, bytes, .. } = &self.check.search;
+        let (seconds, memory) = (self.seconds, bytes >> 20);
+        vec![
+            covered.clone(),
+            format!("{transitions} transitions, depth {depth}, {seconds:.2} s, {memory} MiB"),
+        ]
+    }
+}
+
+/// Returns the rows below a title, or nothing if there are no rows.
+fn titled(title: &str, rows: impl Iterator<Item = String>) -> Vec<String> {
+    let mut rows = rows.peekable();
+    rows.peek().map(|_| title.to_owned()).into_iter().chain(rows).collect()
+}

@@ -1,0 +1,82 @@
+//! The steps of the run that `lab check` found, cut to the part that explains the result.
+
+use std::{collections::BTreeSet, fmt::Write};
+
+use coordinator_core::{
+    analysis::verdict::{Ruling, Verdict},
+    explore::Witness,
+    num::bounded,
+    report::Step,
+    simulate::simulate,
+    trace::{End, Trace},
+};
+use serde::Serialize;
+
+/// The most steps shown after the last intervention of an endless run. A retry that carries a
+/// counter never repeats exactly, so removing repetitions alone does not bound the story.
+const MAX_ENDLESS_STEPS: usize = 200;
+
+#[derive(Default, Serialize)]
+pub(super) struct Story {
+    #[serde(rename = "story")]
+    steps: Vec<Step>,
+    /// Whether the run never ends, and `steps` is only its beginning.
+    endless: bool,
+}
+
+impl Story {
+    /// Returns the steps up to the one that shows the goal or violates the named property.
+    pub(super) fn of(witness: &Witness) -> Self {
+        let trace = simulate(&witness.scenario);
+        let violation = || witness.property.map(|id| first_violation(&trace, id));
+        let shown = witness.cursor.or_else(violation).unwrap_or(trace.len());
+        let endless = shown == trace.len() && trace.end != End::Quiet;
+        let shown = if endless { before_repetition(&trace) } else { shown };
+        Self { steps: (0..shown).map(|step| Step::of(&trace, step)).collect(), endless }
+    }
+
+    /// Formats the steps as a table with their source lines.
+    pub(super) fn text(&self) -> String {
+        let mut text = String::new();
+        if !self.steps.is_empty() {
+            text.push_str("\n  step  line\n");
+        }
+        for (number, step) in (1..).zip(&self.steps) {
+            let line = step.line.map_or_else(String::new, |line| line.to_string());
+            let _ = writeln!(text, "{number:6}{line:>6}  {}", step.sentence);
+        }
+        if self.endless {
+            text.push_str("The run goes on like this and never finishes.\n");
+        }
+        text
+    }
+}
+
+/// Returns the number of steps after which a property is first violated.
+fn first_violation(trace: &Trace, id: &str) -> u32 {
+    let is_violated = |cursor| {
+        Verdict::at(trace, cursor).property(id).is_some_and(|it| it.ruling == Ruling::Violated)
+    };
+    // A violated property stays violated, so bisection finds the step.
+    let (mut before, mut at) = (0, trace.len());
+    while before + 1 < at {
+        let middle = before.midpoint(at);
+        if is_violated(middle) { at = middle } else { before = middle }
+    }
+    at
+}
+
+/// Returns the number of steps after which an endless run only repeats itself.
+fn before_repetition(trace: &Trace) -> u32 {
+    let last_intervention = trace.steps.iter().rposition(|step| step.intervention.is_some());
+    let start: u32 = bounded(last_intervention.map_or(0, |step| step + 1));
+    let mut seen = BTreeSet::new();
+    let mut end = start;
+    for step in (start..trace.len()).take(MAX_ENDLESS_STEPS) {
+        let Step { line, sentence, .. } = Step::of(trace, step);
+        if seen.insert((line, sentence)) {
+            end = step + 1;
+        }
+    }
+    end
+}
