@@ -1,4 +1,7 @@
-//! The search for one combination of votes, repeated with a finer model of the network until its result is certain.
+//! The search for one combination of votes, repeated with a more exact model until its result is certain.
+//!
+//! A built-in protocol takes one pass. Under synchronous timing a Lab source takes at least two: one that trusts its `awaits`
+//! and one that does not.
 //!
 //! Retries can put any number of identical messages in flight, so a search counts them only up to a cap. If a Lab source
 //! exceeds the cap and nothing is found, a second pass lets the messages concerned arrive any number of times, which covers
@@ -11,6 +14,7 @@ use alloc::{boxed::Box, vec::Vec};
 
 use super::{
     Exploration, Query, QueryLimit, QueryResult, Target, Witness,
+    queries::{NO_PROGRESS, together},
     schedules::{Copies, MAX_COPIES, MakeSchedules, Obligations, Packed},
     sweep::Sweep,
 };
@@ -52,6 +56,8 @@ struct Refinement<const W: usize> {
     later: Option<Query>,
     search: Search<Packed<W>>,
     sweep: Sweep,
+    /// The figures of the pass that trusted `awaits`, once it has ended.
+    earlier: Progress,
     /// The number of states of the latest pass with capped copies.
     capped_states: u64,
     /// The number of runs that are still to be skipped.
@@ -74,6 +80,7 @@ impl<const W: usize> Refinement<W> {
             make_schedules,
             later,
             sweep: Sweep::default(),
+            earlier: NO_PROGRESS,
             capped_states: 0,
             answer: QueryResult::Unfinished,
             unproved: PropertySet::MAX,
@@ -84,6 +91,10 @@ impl<const W: usize> Refinement<W> {
         &self.search.model().0.copies
     }
 
+    fn trusts_awaits(&self) -> bool {
+        self.search.model().0.trusts_awaits()
+    }
+
     /// Starts another pass with a changed model.
     fn restart(&mut self, change: impl FnOnce(&mut Packed<W>)) -> QueryResult {
         self.search.restart(change);
@@ -91,11 +102,16 @@ impl<const W: usize> Refinement<W> {
         QueryResult::Unfinished
     }
 
-    fn raise_cap(&mut self) -> QueryResult {
+    /// Continues with a more exact model, if there is one.
+    fn refine(&mut self) -> QueryResult {
+        if self.trusts_awaits() {
+            self.earlier = self.search.progress();
+            return self.restart(|model| model.0.ignore_awaits());
+        }
         if self.copies().cap == MAX_COPIES {
             return QueryResult::Limit(QueryLimit::Copies);
         }
-        self.restart(|model| model.0.raise_cap())
+        self.restart(|model| model.0.set_cap(model.0.copies.cap + 1))
     }
 
     fn search_slice(&mut self, states: u32) -> QueryResult {
@@ -105,9 +121,9 @@ impl<const W: usize> Refinement<W> {
             self.capped_states = progress.states;
         }
         match progress.outcome {
-            _ if progress.states > self.capped_states * MAX_GROWTH => self.raise_cap(),
+            _ if progress.states > self.capped_states * MAX_GROWTH => self.refine(),
             SearchOutcome::Unfinished => QueryResult::Unfinished,
-            SearchOutcome::Stopped(_) if is_unlimited => self.raise_cap(),
+            SearchOutcome::Stopped(_) if is_unlimited => self.refine(),
             SearchOutcome::Stopped(limit) => QueryResult::Limit(limit.into()),
             SearchOutcome::Violated(_) => self.confirm(&[self.search.found() - 1]),
             SearchOutcome::Holds => {
@@ -140,9 +156,12 @@ impl<const W: usize> Refinement<W> {
             let spread = shown.iter().step_by(shown.len().div_ceil(MAX_REPLAYS));
             return self.confirm(&spread.copied().collect::<Vec<_>>());
         }
+        if self.trusts_awaits() {
+            return self.refine();
+        }
         let all = stuck.iter().fold(Obligations::NONE, |all, it| all.union(*it));
         match (all.starves_timer(), self.copies().is_unlimited) {
-            (true, true) => return self.raise_cap(),
+            (true, true) => return self.refine(),
             (true, false) => return QueryResult::Limit(QueryLimit::Timing),
             (false, false) if self.copies().grew => {
                 return self.restart(|model| model.0.copies.lift_limit());
@@ -156,7 +175,7 @@ impl<const W: usize> Refinement<W> {
     /// Returns the run to the first of these states that the simulator reproduces.
     fn confirm(&mut self, states: &[u32]) -> QueryResult {
         if self.copies().is_unlimited {
-            return self.raise_cap();
+            return self.refine();
         }
         if self.skip > 0 && self.pass_over(states[0]) {
             return QueryResult::Unfinished;
@@ -172,8 +191,8 @@ impl<const W: usize> Refinement<W> {
                 return QueryResult::Found(Box::new(witness));
             }
         }
-        if self.copies().grew && self.copies().cap < MAX_COPIES {
-            return self.raise_cap();
+        if self.trusts_awaits() || (self.copies().grew && self.copies().cap < MAX_COPIES) {
+            return self.refine();
         }
         QueryResult::Limit(QueryLimit::Replay)
     }
@@ -212,7 +231,7 @@ impl<const W: usize> Exploration for Refinement<W> {
             self.answer = self.search_slice(states);
         }
         let progress = self.search.progress();
-        Progress { bytes: progress.bytes + self.sweep.bytes(), ..progress }
+        together(&self.earlier, Progress { bytes: progress.bytes + self.sweep.bytes(), ..progress })
     }
 
     fn answer(&mut self) -> QueryResult {

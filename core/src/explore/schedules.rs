@@ -76,6 +76,7 @@ pub(super) struct Schedules {
     /// The properties whose violation the target asks about.
     covered: PropertySet,
     pub(super) copies: Copies,
+    timer_rule: timing::TimerRule,
     initial: Row,
     transitions: NodeTransitions,
     networks: Interner<Box<[u32]>>,
@@ -163,7 +164,8 @@ impl Schedules {
             ))),
             networks: Interner::new(),
             deliveries: Memo::new(),
-            environments: EnvironmentTable::new(query.timing),
+            environments: EnvironmentTable::new(query.timing.into()),
+            timer_rule: query.timing.into(),
             machines: setup.ids().map(|id| setup.on_host_of(id)).collect(),
             cuts: cuts::possible(&setup, &query.budget),
             covered: target.covered(&Monitor::new(query.scenario.info(), &setup)),

@@ -39,8 +39,8 @@ impl Copies {
 }
 
 impl Schedules {
-    pub(in crate::explore) fn raise_cap(&mut self) {
-        self.copies = Copies::capped(self.copies.cap + 1);
+    pub(in crate::explore) fn set_cap(&mut self, cap: usize) {
+        self.copies = Copies::capped(cap);
         self.deliveries = Memo::new();
         self.begin();
     }

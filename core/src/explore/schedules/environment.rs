@@ -6,11 +6,12 @@ use alloc::{vec, vec::Vec};
 use super::{
     cuts::Cut,
     interner::{Interner, Memo},
+    timing::TimerRule,
 };
 use crate::{
     analysis::verdict::{Monitor, PropertySet},
     event::{Event, Loss, MessageId},
-    explore::query::{Query, Timing},
+    explore::query::Query,
     fault::{Budget, FaultKind},
     protocol::{Decision, Names, ProcessId, ProcessSet, Setup},
 };
@@ -93,10 +94,10 @@ pub(super) struct EnvironmentTable {
 }
 
 impl EnvironmentTable {
-    pub(super) fn new(timing: Timing) -> Self {
+    pub(super) fn new(rule: TimerRule) -> Self {
         let mut turns = Interner::new();
         turns.number(EnvironmentStep::None);
-        let keeps_losses = timing == Timing::Synchronous;
+        let keeps_losses = rule == TimerRule::Awaited;
         Self { known: Interner::new(), facts: Vec::new(), turns, memo: Memo::new(), keeps_losses }
     }
 

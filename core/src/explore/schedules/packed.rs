@@ -3,7 +3,10 @@
 use alloc::{format, string::String, vec::Vec};
 use core::fmt;
 
-use super::{FIRST, INEXACT, Obligations, REST, Row, ScheduleStep, Schedules, node};
+use super::{
+    EnvironmentStep, FIRST, INEXACT, Obligations, REST, Row, ScheduleStep, Schedules, Stimulus,
+    node,
+};
 use crate::{
     analysis::verdict::PropertySet,
     checker::{Invariant, Model},
@@ -35,7 +38,7 @@ impl<const W: usize> Packed<W> {
 
     /// Leaves out a fault wherever its process is in the state that it has here, log and all.
     pub(in crate::explore) fn leave_out(&mut self, fault: ScheduleStep, state: &[u32; W]) {
-        let place = place(&fault, &unpacked(state));
+        let place = self.0.place(&fault, &unpacked(state));
         self.0.left_out.push((without_flush(fault), place));
     }
 
@@ -83,14 +86,18 @@ fn unpacked<const W: usize>(state: &[u32; W]) -> Row {
     row
 }
 
-/// The state of the process that a fault befalls.
-fn place(fault: &ScheduleStep, row: &Row) -> u32 {
-    let process = match fault {
-        ScheduleStep::Fault(fault) => fault.process().copied(),
-        ScheduleStep::FlushAndCrash(id) => Some(*id),
-        _ => None,
-    };
-    process.map_or(0, |id| node(row, id))
+impl Schedules {
+    /// Returns the state of the process that a fault affects, whether its timers are overdue or not.
+    fn place(&mut self, fault: &ScheduleStep, row: &Row) -> u32 {
+        let process = match fault {
+            ScheduleStep::Fault(fault) => fault.process().copied(),
+            ScheduleStep::FlushAndCrash(id) => Some(*id),
+            _ => None,
+        };
+        process.map_or(0, |id| {
+            node(&self.reacted(*row, id, Stimulus::Wait, None, EnvironmentStep::None), id)
+        })
+    }
 }
 
 /// A crash is the same whether lazy records had reached the disk or not.
@@ -111,8 +118,13 @@ impl<const W: usize> Model for Packed<W> {
 
     fn successors(&mut self, state: Self::State, mut found: impl FnMut(Self::Action, Self::State)) {
         let row = unpacked(&state);
-        let left_out = self.0.left_out.iter().filter(|(fault, at)| place(fault, &row) == *at);
-        let left_out: Vec<ScheduleStep> = left_out.map(|(fault, _)| *fault).collect();
+        let left_out = self
+            .0
+            .left_out
+            .clone()
+            .into_iter()
+            .filter(|(fault, at)| self.0.place(fault, &row) == *at);
+        let left_out: Vec<ScheduleStep> = left_out.map(|(fault, _)| fault).collect();
         self.0.every_successor(row, &mut |step, after| {
             if !left_out.contains(&without_flush(step)) {
                 found(Move { step, is_exact: after[INEXACT] == 0 }, packed(&after));

@@ -152,9 +152,7 @@ impl Schedules {
         }
         for kind in node.timers.clone() {
             if self.may_fire(&state, id, kind, flights) {
-                let turn = EnvironmentStep::Timeout {
-                    is_idle: flights.is_empty() && self.is_quiet(&state, flights),
-                };
+                let turn = EnvironmentStep::Timeout { is_idle: self.is_idle(&state) };
                 let after = self.reacted(state, id, Stimulus::Fire(kind), None, turn);
                 found(ScheduleStep::Fire(id, kind), self.settled(after));
             }

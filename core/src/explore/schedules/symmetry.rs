@@ -45,6 +45,11 @@ impl Symmetry {
         Self { renamings, ..Self::none() }
     }
 
+    /// Must be called when environments are numbered anew.
+    pub(super) fn forget_environments(&mut self) {
+        self.rests = Memo::new();
+    }
+
     pub(super) fn bytes(&self) -> u64 {
         self.nodes.bytes() + self.networks.bytes() + self.rests.bytes()
     }

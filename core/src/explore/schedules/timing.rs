@@ -1,22 +1,42 @@
 //! Decides when a timer may fire.
 //!
 //! Synchronous timing assumes that a timeout is longer than any chain of messages and local work. A built-in protocol states
-//! whom each timer awaits, and is trusted. A Lab source may state it wrongly, so its timers also become *overdue* whenever
-//! the whole system is idle, and may fire at any time from then on. A wrong `awaits` can add schedules, but hides none.
+//! whom each timer awaits, and is trusted. A Lab source may state it wrongly, so it is searched a second time with a rule that
+//! ignores `awaits`. A wrong `awaits` can therefore add schedules, but hides none.
 
 use super::{
-    NETWORK, Row, Schedules,
-    environment::EnvironmentStep,
+    MAX_COPIES, NETWORK, Row, Schedules,
+    environment::{EnvironmentStep, EnvironmentTable},
     node,
     processes::{Activity, Stimulus},
 };
 use crate::{explore::Timing, protocol::ProcessId};
 
+/// The condition under which an armed timer may fire.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum TimerRule {
+    Always,
+    /// Every process that it awaits is down, cut off or has lost a message; or nothing else can happen.
+    Awaited,
+    /// The whole system has been idle at some point since it was armed.
+    Overdue,
+}
+
+impl From<Timing> for TimerRule {
+    fn from(timing: Timing) -> Self {
+        match timing {
+            Timing::Synchronous => Self::Awaited,
+            Timing::Asynchronous => Self::Always,
+        }
+    }
+}
+
 impl Schedules {
     pub(super) fn may_fire(&self, state: &Row, id: ProcessId, kind: u8, flights: &[u32]) -> bool {
-        if self.query.timing == Timing::Asynchronous || self.node(state, id).overdue.contains(&kind)
-        {
-            return true;
+        match self.timer_rule {
+            TimerRule::Always => return true,
+            TimerRule::Overdue => return self.node(state, id).overdue.contains(&kind),
+            TimerRule::Awaited => {}
         }
         let rest = self.rest(state);
         let on_its_way = |from: ProcessId| {
@@ -34,7 +54,7 @@ impl Schedules {
     }
 
     /// Whether nothing but timers, faults and repairs can happen.
-    pub(super) fn is_quiet(&self, state: &Row, flights: &[u32]) -> bool {
+    fn is_quiet(&self, state: &Row, flights: &[u32]) -> bool {
         let rest = self.rest(state);
         let arrives = |envelope: &u32| {
             let (from, to) = self.transitions.ends(*envelope);
@@ -47,15 +67,31 @@ impl Schedules {
         !flights.iter().any(arrives) && !self.setup.ids().any(acts)
     }
 
+    /// Returns whether no message is in flight and no process has work or effects pending.
+    pub(super) fn is_idle(&self, state: &Row) -> bool {
+        self.networks.value(state[NETWORK]).is_empty() && self.is_quiet(state, &[])
+    }
+
+    /// Returns whether this pass relies on the `awaits` of a Lab source, and so proves nothing.
+    pub(in crate::explore) fn trusts_awaits(&self) -> bool {
+        self.setup.program.is_some() && self.timer_rule == TimerRule::Awaited
+    }
+
+    /// Switches to [`TimerRule::Overdue`]. Retries cannot pile up under it, so copies are counted as far as possible.
+    pub(in crate::explore) fn ignore_awaits(&mut self) {
+        self.timer_rule = TimerRule::Overdue;
+        self.environments = EnvironmentTable::new(self.timer_rule);
+        self.symmetry.forget_environments();
+        self.set_cap(MAX_COPIES);
+    }
+
     pub(super) fn tracks_overdue_timers(&self) -> bool {
-        self.setup.program.is_some() && self.query.timing == Timing::Synchronous
+        self.timer_rule == TimerRule::Overdue
     }
 
     /// Marks every armed timer as overdue if the system is idle.
     pub(super) fn with_overdue_timers(&mut self, mut state: Row) -> Row {
-        if self.tracks_overdue_timers()
-            && self.is_quiet(&state, self.networks.value(state[NETWORK]))
-        {
+        if self.tracks_overdue_timers() && self.is_idle(&state) {
             for id in self.setup.ids() {
                 state = self.reacted(state, id, Stimulus::Wait, None, EnvironmentStep::None);
             }
