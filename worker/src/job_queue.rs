@@ -1,5 +1,6 @@
 //! Works on requests: short ones at once, searches a slice at a time.
 
+mod minimise;
 mod programs;
 
 use std::{collections::VecDeque, ops::Range};
@@ -7,22 +8,19 @@ use std::{collections::VecDeque, ops::Range};
 use coordinator_core::{
     batch::{Batch, FaultRates, Tally},
     checker::Limits,
-    event::Event,
     explore::{
-        Exploration, Goal, Queries, Query, QueryResult, SearchSettings, Symptom, every_vote,
+        Check, Exploration, Query, QueryResult, SearchSettings,
         fault_matrix::{CellSearch, FaultClass, ROWS, Row},
         shrink,
     },
     export::Format,
-    fault::{FaultKind, Nature},
-    protocol::Convention,
-    report::{CellReport, EVERY_VOTE, SearchReport, ShrinkReport, goal_in_words},
+    report::{CellReport, CheckReport, ShrinkReport, goal_in_words},
     scenario::{Link, Scenario},
-    simulate::{anchored, simulate},
-    snapshot::ProcessView,
+    simulate::simulate,
 };
 
-use crate::messages::{Checked, Figures, Reply, Request, SmallerCase, Ticket};
+use crate::messages::{CONVENTION, Checked, Figures, Reply, Request, SmallerCase, Ticket};
+use minimise::minimise;
 use programs::{Judging, Weighing};
 
 /// How many states are searched between two looks at the clock.
@@ -49,10 +47,9 @@ struct Job {
 }
 
 enum Work {
-    /// Of a protocol that is written as a text, with every combination of votes.
     Check {
-        queries: Vec<Query>,
-        batch: Box<Queries>,
+        query: Box<Query>,
+        check: Box<Check>,
     },
     Cell {
         row: &'static Row,
@@ -138,9 +135,8 @@ impl JobQueue {
         let place = self.jobs.iter().position(|job| job.ticket == ticket)?;
         let job = self.jobs.remove(place)?;
         let reply = match job.work {
-            Work::Check { queries, mut batch } => {
-                let report = SearchReport::stopped(&queries[0], &batch.advance(0));
-                Reply::Checked(Checked { report, figures: job.figures, remarks: vec![] })
+            Work::Check { check, .. } => {
+                Reply::Checked(Checked::new(CheckReport::stopped(&check), job.figures, vec![]))
             }
             Work::Writes(weighing) => weighing.answer(),
             Work::Cell { .. } | Work::Judge(_) => Reply::Failed("it was stopped".into()),
@@ -164,23 +160,16 @@ impl Job {
     /// Searches a slice, or plays a run; the last reply, if it has come to its end.
     fn advance(&mut self, now: impl Fn() -> f64) -> Option<Reply> {
         match &mut self.work {
-            Work::Check { queries, batch } => {
-                let progress = batch.advance(SLICE);
-                let figures = Figures::new(&progress, 0, now() - self.begun);
-                self.figures = figures;
-                let answer = batch.answer();
-                let query = batch.found_by().unwrap_or(&queries[0]);
-                // A run without an end was looked for as one more violation.
-                let query = Query { goal: queries[0].goal.clone(), ..query.clone() };
-                let mut report = SearchReport::new(&query, &answer, &progress)?;
-                minimise(&mut report, &answer);
-                let program = query.scenario.program.as_ref();
-                let program = program.filter(|_| answer == QueryResult::None);
-                let remarks = program.map_or_else(Vec::new, |program| {
-                    report.covered += if queries.len() > 1 { EVERY_VOTE } else { "" };
-                    programs::unreached(program, batch.reached())
-                });
-                Some(Reply::Checked(Checked { report, figures, remarks }))
+            Work::Check { query, check } => {
+                self.figures = Figures::new(&check.advance(SLICE), 0, now() - self.begun);
+                let answer = check.answer();
+                let mut report = CheckReport::new(check)?;
+                minimise(&mut report, query);
+                let program =
+                    query.scenario.program.as_ref().filter(|_| answer == QueryResult::None);
+                let remarks =
+                    program.map_or_else(Vec::new, |it| programs::unreached(it, check.reached()));
+                Some(Reply::Checked(Checked::new(report, self.figures, remarks)))
             }
             Work::Judge(judging) => {
                 let reply = judging.advance();
@@ -223,28 +212,14 @@ fn limits(memory: u32) -> Limits {
 
 fn check(link: &str, settings: SearchSettings) -> Result<Work, String> {
     let link = Link::parse(link).map_err(|error| error.to_string())?;
-    let query = settings.of(link.scenario);
-    let queries = if query.scenario.program.is_some() {
-        let mut queries = with_every_vote(&query);
-        queries.extend(query.of_termination().iter().flat_map(with_every_vote));
-        queries
-    } else {
-        vec![query]
-    };
-    let batch = Box::new(Queries::new(&queries).map_err(|error| error.to_string())?);
-    Ok(Work::Check { queries, batch })
-}
-
-/// A query with each combination of votes.
-fn with_every_vote(query: &Query) -> Vec<Query> {
-    let with = |scenario| Query { scenario, ..query.clone() };
-    every_vote(&query.scenario).into_iter().map(with).collect()
+    let query = Box::new(settings.of(link.scenario));
+    let check = Box::new(Check::new(&query).map_err(|error| error.to_string())?);
+    Ok(Work::Check { query, check })
 }
 
 fn batch(link: &str, rates: FaultRates, seeds: Range<u32>) -> Result<Work, String> {
     let link = Link::parse(link).map_err(|error| error.to_string())?;
-    // As the page counts the runs that it compares.
-    let batch = Batch::new(&link.scenario, rates, Convention::RStar);
+    let batch = Batch::new(&link.scenario, rates, CONVENTION);
     let batch = Box::new(batch.map_err(|error| error.to_string())?);
     Ok(Work::Batch { batch, seeds, tally: Tally::default() })
 }
@@ -271,57 +246,6 @@ fn smaller_case(link: &str, settings: SearchSettings) -> Reply {
         grain: case.grain,
         changes: case.changes,
     }))
-}
-
-/// Leaves out of a run that was found what it comes to the same without. Its last fault stays where it falls: by that,
-/// one run that a search finds differs from the next. A run that shows how things are in passing, or a process that
-/// never decides, stays as it is: only how a run ends can be kept.
-fn minimise(report: &mut SearchReport, found: &QueryResult) {
-    let (QueryResult::Found(witness), Some(_)) = (found, &report.link) else {
-        return;
-    };
-    let found = &witness.scenario;
-    let shown = (Symptom::of(&simulate(found)), last_fault(found));
-    let is_kept = matches!(
-        (&report.goal, &shown.0),
-        (Goal::Violated, Symptom::Violated(_))
-            | (Goal::Blocked, Symptom::Blocked)
-            | (Goal::Decided(_), Symptom::Decided(_))
-    );
-    if !is_kept {
-        return;
-    }
-    let places = 0..found.interventions.len();
-    // What names an event, and no step, means the same without what comes before it.
-    let anchored = anchored(found);
-    let least = places.rev().fold(anchored, |run, place| {
-        let mut draft = run.draft();
-        draft.interventions.remove(place);
-        let fewer = draft.build().ok().filter(|fewer| {
-            let trace = simulate(fewer);
-            trace.refused.is_empty() && (Symptom::of(&trace), last_fault(fewer)) == shown
-        });
-        fewer.unwrap_or(run)
-    });
-    let least = ShrinkReport::new(found, &least);
-    report.link = Some(least.link);
-    report.faults = least.interventions;
-    report.ordering = least.ordering;
-    report.why = least.why.or_else(|| report.why.take());
-}
-
-/// The last fault of a run, and the process that it befalls, as that is just before; absent if there is none.
-fn last_fault(run: &Scenario) -> Option<(FaultKind, Option<ProcessView>)> {
-    let trace = simulate(run);
-    let fault_in = |step: u32| {
-        let place = trace.steps[step as usize].intervention?;
-        let kind = run.interventions[usize::from(place)].fault.kind();
-        (kind.info().nature != Nature::Order).then_some((step, kind))
-    };
-    let (step, kind) = (0..trace.len()).rev().find_map(fault_in)?;
-    let process = trace.events_of(step).iter().find_map(Event::process);
-    let befallen = process.map(|id| trace.snapshot(step).processes[id.index()].clone());
-    Some((kind, befallen))
 }
 
 fn cell(variant: &str, class: &str, memory: u32) -> Result<Work, String> {

@@ -9,7 +9,8 @@ use coordinator_core::{
     batch::{FaultRates, Tally},
     checker::{Progress, SearchOutcome},
     explore::{Change, Grain, SearchSettings},
-    report::{CellReport, SearchReport, ShrinkReport},
+    protocol::Convention,
+    report::{BoundReport, CellReport, CheckReport, PropertyReport, SearchReport, ShrinkReport},
 };
 use coordinator_learn::{
     blocks::Check,
@@ -22,7 +23,10 @@ use wasm_bindgen::{JsCast as _, JsValue};
 
 /// The version of the messages. Raise it with every change of [`Request`] or [`Reply`], and of what
 /// a link can hold.
-pub const VERSION: u32 = 15;
+pub const VERSION: u32 = 16;
+
+/// The convention by which Compare counts costs, in single runs and in a [`Request::Batch`].
+pub const CONVENTION: Convention = Convention::RStar;
 
 /// The number of a request; its replies carry it too.
 pub type Ticket = u32;
@@ -44,7 +48,7 @@ pub enum Request {
     },
     /// A search through every schedule.
     Check {
-        /// The run whose protocol, options and votes count.
+        /// The run to vary, with its interventions: if it violates a property within the budget, the check fails.
         link: String,
         /// Fault budget, goal and limits.
         settings: SearchSettings,
@@ -215,15 +219,28 @@ pub struct SmallerCase {
     pub changes: Vec<Change>,
 }
 
-/// A search that has ended.
+/// A search that has ended. It holds the fields of a [`CheckReport`] separately because postcard cannot encode a
+/// flattened struct.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Checked {
     /// What came of it.
     pub report: SearchReport,
+    /// The result for each property; empty if the goal is not about properties.
+    pub properties: Vec<PropertyReport>,
+    /// The bounds within which the result holds.
+    pub bounds: Vec<BoundReport>,
     /// The figures at the end.
     pub figures: Figures,
     /// What no schedule runs of a protocol that is written as a text, if every schedule was searched.
     pub remarks: Vec<Remark>,
+}
+
+impl Checked {
+    /// Creates the reply for a report.
+    pub fn new(report: CheckReport, figures: Figures, remarks: Vec<Remark>) -> Self {
+        let CheckReport { search, properties, bounds } = report;
+        Self { report: search, properties, bounds, figures, remarks }
+    }
 }
 
 /// What a search has to say of a place in the text of a protocol.

@@ -16,7 +16,7 @@ use coordinator_learn::{
     stage::{KnownMistake, StageSearch},
 };
 
-use super::{SLICE, with_every_vote};
+use super::SLICE;
 use crate::messages::{Judged, Remark, Reply, Weighed};
 
 fn remark(Span { at, start, end }: Span, words: String) -> Remark {
@@ -80,7 +80,8 @@ impl Weighing {
     pub(super) fn new(link: &str, settings: SearchSettings) -> Result<Self, String> {
         let link = Link::parse(link).map_err(|error| error.to_string())?;
         let query = settings.of(link.scenario);
-        let search = WriteSearch::new(&with_every_vote(&query)).map_err(|why| why.to_string())?;
+        let search =
+            WriteSearch::new(std::slice::from_ref(&query)).map_err(|why| why.to_string())?;
         Ok(Self { query, search })
     }
 

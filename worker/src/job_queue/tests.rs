@@ -1,6 +1,9 @@
 use coordinator_core::{
-    analysis::narrate,
-    explore::{Change, Grain, QueryError, QueryLimit},
+    analysis::{
+        narrate,
+        verdict::{Ruling, Verdict},
+    },
+    explore::{Change, Goal, Grain, QueryError, QueryLimit, Symptom},
     fault::Budget,
     lab::TEMPLATES,
     protocol::Program,
@@ -296,11 +299,10 @@ fn words(remarks: &[Remark]) -> Vec<&str> {
 
 #[test]
 fn of_a_program_every_vote_is_searched_and_what_never_runs_is_told() {
-    let budget = Budget::default();
+    let budget = Budget { all_votes: true, ..Budget::default() };
     let settings = SearchSettings { budget, goal: Goal::Violated, ..SearchSettings::default() };
     let Checked { report, remarks, .. } = checked(link_to(&template()), settings);
     assert_eq!(report.result, SearchResult::None);
-    assert!(report.covered.ends_with(EVERY_VOTE), "{}", report.covered);
     let words = words(&remarks);
     assert!(words.contains(&"on boot when log has commit"), "{words:?}");
     assert!(!words.contains(&"on prepare no in PREPARING"), "{words:?}");
@@ -308,7 +310,7 @@ fn of_a_program_every_vote_is_searched_and_what_never_runs_is_told() {
 
 #[test]
 fn writes_that_nobody_misses_are_told() {
-    let budget = Budget { crashes: 1, recoveries: 1, ..Budget::default() };
+    let budget = Budget { crashes: 1, recoveries: 1, all_votes: true, ..Budget::default() };
     let settings = SearchSettings { budget, ..SearchSettings::default() };
     let link = link_to(&template());
     let Reply::Weighed(weighed) = searched(Request::Writes { link, settings }) else {
@@ -339,4 +341,35 @@ fn a_protocol_is_judged_by_a_stage_and_its_mistake_is_known() {
     assert_eq!(judged(same, known.clone()).mistake, Some(0), "whatever its states are called");
     let other = wrong("force commit", "append commit");
     assert_eq!(judged(other, known).mistake, None);
+}
+
+#[test]
+fn minimised_counterexamples_violate_their_property() {
+    for (name, query) in [
+        ("m15-no-direction", "crashes=0&goal=violated&votes=all"),
+        ("m21-no-outbox", "recoveries=1&goal=violated"),
+        ("m9-aborts-without-acks", "goal=safety"),
+        ("kv-no-locks", "crashes=0&goal=violated(SER)"),
+    ] {
+        let settings = SearchSettings::parse(query).expect("the query is valid");
+        let Checked { report, properties, .. } = checked(code(name), settings);
+        assert!(report.is_violation(), "{name}");
+        let row = properties.iter().find(|row| Some(&row.id) == report.property.as_ref());
+        assert_eq!(row.map(|row| (&row.link, &row.why)), Some((&report.link, &report.why)));
+        for row in &properties {
+            let Some(link) = &row.link else { continue };
+            let run = Link::parse(link).expect("the link opens").scenario;
+            let trace = simulate(&run);
+            let ruling = Verdict::at(&trace, trace.len()).property(&row.id).map(|it| it.ruling);
+            assert_eq!(ruling, Some(Ruling::Violated), "{name}: {}", row.id);
+        }
+    }
+}
+
+#[test]
+fn a_verdict_survives_the_encoding_of_messages() {
+    let sent = checked(code("m5-majority"), SearchSettings::of_query("crashes=0&goal=violated"));
+    assert!(!sent.properties.is_empty() && !sent.bounds.is_empty());
+    let bytes = postcard::to_allocvec(&sent).expect("a verdict can be encoded");
+    assert_eq!(postcard::from_bytes(&bytes), Ok(sent));
 }
