@@ -22,6 +22,7 @@ pub mod state;
 pub mod state_diagram;
 mod storage;
 pub mod typing;
+mod verdict;
 pub mod versions;
 mod writes;
 
@@ -81,8 +82,9 @@ pub fn Lab() -> Html {
             state.run.run.clone(),
             state.settings.clone(),
             state.stage.clone(),
+            checking.job.asked.clone(),
         ),
-        |_| Requests::of(&state),
+        |_| Requests::of(&state, checking.job.asked.as_ref()),
     );
     let remarks: Rc<[Remark]> = requests.remarks(&checking.job, &judging.job, &weighing.job).into();
     let on_run = {
@@ -124,7 +126,7 @@ pub fn Lab() -> Html {
                     if let Some(open) = state.stage.clone().filter(|_| !state.document.is_read_only()) {
                         <StagePanel state={state.clone()} {open} request={requests.stage.clone()} job={judging} />
                     } else {
-                        { check(&state, requests.check.as_ref(), &checking) }
+                        { check(&state, &requests, &checking) }
                     }
                     { writes(requests.writes.as_ref(), &weighing) }
                 </section>

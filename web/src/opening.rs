@@ -3,7 +3,8 @@
 
 use coordinator_core::{
     explore::SearchSettings,
-    scenario::{Link, LinkError, Scenario},
+    protocols::ProtocolId,
+    scenario::{Draft, Link, LinkError, Scenario, entry},
 };
 
 use crate::{
@@ -19,12 +20,38 @@ pub enum Opening {
     Playground(Box<State>),
 }
 
+/// The number of participants in a check that names only a protocol.
+const PARTICIPANTS: u8 = 3;
+
+/// Parses a URL. On Check, the name of a protocol or variant stands for its default run with all votes searched.
+pub fn route(received: &str) -> Route {
+    let route = Route::parse(received);
+    let name = route.run.trim_start_matches(Screen::Play.route());
+    // Some variants share their name with a library run, and links to those runs must keep their meaning.
+    if !route.screen.has_query() || entry(name).is_some() {
+        return route;
+    }
+    match default_run(name) {
+        Some(run) => Route { run: Link::new(run).to_string(), ..route }.with_all_votes(),
+        None => route,
+    }
+}
+
+fn default_run(name: &str) -> Option<Scenario> {
+    let (protocol, options) = match ProtocolId::variant(name) {
+        Some((protocol, variant)) => (protocol, protocol.info().options_of(variant)),
+        None => ProtocolId::named(name).map(|protocol| (protocol, protocol.info().defaults()))?,
+    };
+    let (least, greatest) = protocol.info().participants;
+    Draft { options, ..Draft::new(protocol, PARTICIPANTS.clamp(least, greatest)) }.build().ok()
+}
+
 /// Reads the address of the playground, as it stands behind the `#` and as a person reads it.
 pub fn open(address: &str, received: &str) -> Opening {
     if let Some(page) = other_page(address) {
         return Opening::Page(page);
     }
-    let route = Route::parse(received);
+    let route = route(received);
     let mut state = match Link::parse_without_program(&route.run) {
         Ok(link) => State::new(&link),
         Err(error) => {
@@ -42,7 +69,7 @@ pub fn open(address: &str, received: &str) -> Opening {
 
 /// What has to be done on the open page, in this order, when its address becomes this one.
 pub fn actions(received: &str) -> Vec<Action> {
-    let route = Route::parse(received);
+    let route = route(received);
     let opened = action(received, false);
     let problem = match &opened {
         Action::Open { link, .. } => misfit(received, &route, &link.scenario),
@@ -55,7 +82,7 @@ pub fn actions(received: &str) -> Vec<Action> {
 
 /// The action that a text, pasted as a link, asks for. One with a step is not played.
 pub fn action(received: &str, play: bool) -> Action {
-    match Link::parse_without_program(&Route::parse(received).run) {
+    match Link::parse_without_program(&route(received).run) {
         Ok(link) => Action::Open { play: play && link.cursor.is_none(), link: Box::new(link) },
         Err(error) => Action::CannotOpen(unread(received, &error)),
     }
@@ -83,7 +110,7 @@ fn misfit(received: &str, route: &Route, scenario: &Scenario) -> Option<Problem>
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{lab::TEMPLATES, protocol::Program, scenario::Draft};
+    use coordinator_core::{lab::TEMPLATES, protocol::Program, scenario::FIRST};
 
     use super::*;
 
@@ -122,5 +149,31 @@ mod tests {
             panic!("{actions:?}")
         };
         assert_eq!((settings, &link.scenario), (&state.settings, state.run.scenario()));
+    }
+
+    #[test]
+    fn every_protocol_and_variant_can_be_checked_by_name() {
+        for protocol in ProtocolId::all() {
+            let info = protocol.info();
+            for name in info.variants.iter().map(|variant| variant.id).chain([info.id]) {
+                let state = opened(&format!("#/check/{name}?crashes=2"));
+                assert_eq!(state.problem, None, "{name}");
+                assert_eq!(state.run.scenario().protocol, protocol, "{name}");
+                let budget = state.settings.budget;
+                assert_eq!(
+                    (budget.crashes, budget.all_votes),
+                    (2, entry(name).is_none()),
+                    "{name}"
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn only_a_check_of_a_given_run_keeps_its_votes() {
+        let all_votes = |url: &str| opened(url).settings.budget.all_votes;
+        assert!(all_votes("#/check") && all_votes("#/play/2pc-abort"));
+        let code = Link::new(FIRST.scenario()).code();
+        assert!(!all_votes("#/check/2pc-abort") && !all_votes(&format!("#/check/{code}")));
     }
 }

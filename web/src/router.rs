@@ -30,6 +30,9 @@ pub const EMBED_PAGE: &str = "embed.html";
 /// What its address begins with.
 pub const EMBED_ROUTE: &str = "#/embed/";
 
+/// The query of a new check, which searches every combination of votes.
+const ALL_VOTES: &str = "votes=all";
+
 /// Leads from a run, by its code, to its comparison with another protocol.
 pub fn comparison(code: &str) -> String {
     format!("{COMPARE_PAGE}{COMPARE_ROUTE}{code}")
@@ -61,6 +64,12 @@ impl Screen {
             Self::Table => "#/table/",
             Self::Present => "#/present/",
         }
+    }
+
+    /// Returns the URL fragment that opens a run, given by name or code, on this screen. On Check that is a new check.
+    pub fn url(self, run: &str) -> String {
+        let url = format!("{}{run}", self.route());
+        if self.has_query() { format!("{url}?{ALL_VOTES}") } else { url }
     }
 
     /// The text of a link to it.
@@ -136,6 +145,13 @@ impl Route {
         self.screen.has_query().then(|| SearchSettings::of_query(&self.query))
     }
 
+    /// Returns the same route with a query that searches every combination of votes.
+    #[must_use]
+    pub fn with_all_votes(self) -> Self {
+        let separator = if self.query.is_empty() { "" } else { "&" };
+        Self { query: format!("{ALL_VOTES}{separator}{}", self.query), ..self }
+    }
+
     /// The route to a screen other than [`Screen::Play`]. Without a run it has the [first one](FIRST).
     fn of(screen: Screen, address: &str) -> Option<Self> {
         if screen == Screen::Play {
@@ -143,12 +159,11 @@ impl Route {
         }
         let (_, rest) = address.split_once(screen.route().trim_end_matches('/'))?;
         let (code, query) = rest.split_once('?').unwrap_or((rest, ""));
-        let code = match code {
-            "" | "/" => FIRST.id,
-            code => code.strip_prefix('/')?,
-        };
+        let has_run = !matches!(code, "" | "/");
+        let code = if has_run { code.strip_prefix('/')? } else { FIRST.id };
         let run = format!("{}{code}", Screen::Play.route());
-        Some(Self { screen, run, query: query.into() })
+        let route = Self { screen, run, query: query.into() };
+        Some(if has_run || !screen.has_query() { route } else { route.with_all_votes() })
     }
 }
 

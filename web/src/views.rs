@@ -16,3 +16,4 @@ pub mod scene;
 pub mod space_time;
 pub mod stage;
 pub mod unseen;
+pub mod verdict_table;

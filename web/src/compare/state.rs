@@ -6,10 +6,10 @@ use coordinator_core::{
     compare::{
         Cursors, FaultFate, Lock, Measure, Parting, Side, Under, aligned, divergence, measures,
     },
-    protocol::Convention,
     scenario::Link,
     trace::{Tick, Trace},
 };
+use coordinator_worker::messages::CONVENTION;
 use yew::Reducible;
 
 pub use super::action::Action;
@@ -187,7 +187,7 @@ impl State {
         self.panes = panes;
         self.show_past(past.as_ref());
         let traces: Vec<&Trace> = self.panes.iter().map(|it| &it.state.run.trace).collect();
-        self.measures = Rc::new(measures(&traces, Convention::RStar));
+        self.measures = Rc::new(measures(&traces, CONVENTION));
         self.parted = divergence(&traces).map(Rc::new);
         self.front = self.front.min(self.panes.len() - 1);
         self.align();

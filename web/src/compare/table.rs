@@ -4,6 +4,7 @@ use coordinator_core::{
     compare::{FaultFate, Measure, Value},
     fault::Nature,
 };
+use coordinator_worker::messages::CONVENTION;
 use yew::prelude::*;
 
 use super::{
@@ -20,6 +21,10 @@ pub(super) fn table(state: &State) -> Html {
             if !alone {
                 { differences(state, &differ) }
             }
+            <p class="about">
+                { format!("All runs are counted by the {} convention: {}. Other conventions give other numbers.",
+                    CONVENTION.name(), CONVENTION.about()) }
+            </p>
             if !same.is_empty() {
                 <details>
                     <summary>

@@ -9,13 +9,7 @@ use web_sys::{Event, EventTarget};
 use yew::prelude::*;
 
 use super::use_listener::use_listener;
-use crate::{
-    dom::page,
-    model::run::Run,
-    opening,
-    router::{Route, Screen},
-    store::State,
-};
+use crate::{dom::page, model::run::Run, opening, router::Screen, store::State};
 
 /// How long the address rests after a step was written, so that a scrubbed run does not flood the browser's history:
 /// browsers refuse more than a hundred entries in ten seconds or so.
@@ -151,7 +145,7 @@ impl Writer {
 fn write(state: &State, opened: bool) {
     let address = whole_address(state);
     let shown = received();
-    let route = Route::parse(&shown);
+    let route = opening::route(&shown);
     // An address that holds the run already is what it was opened by.
     let holds = |link: &str| {
         Link::parse_without_program(link).is_ok_and(|link| link.scenario == *state.run.scenario())

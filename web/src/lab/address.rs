@@ -60,9 +60,12 @@ fn stage(name: &str) -> Opened {
 
 /// The address of a run with its text, from the folder of the playground; nothing if it would be too long.
 pub fn of(link: &Link) -> Option<String> {
-    let address = link.shareable()?;
-    let code = address.trim_start_matches(Screen::Play.route());
-    Some(format!("{LAB_PAGE}{LAB_ROUTE}{code}"))
+    link.shareable().as_deref().map(of_play_link)
+}
+
+/// Returns the Lab's URL for a `#/play/` link, the form that reports use.
+pub fn of_play_link(link: &str) -> String {
+    format!("{LAB_PAGE}{LAB_ROUTE}{}", link.trim_start_matches(Screen::Play.route()))
 }
 
 #[cfg(test)]

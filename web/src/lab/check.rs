@@ -1,35 +1,36 @@
 //! The search of every schedule of the text: what is asked, and what came of it.
 
 use coordinator_core::{
-    explore::{Condition, Goal, SearchSettings},
+    explore::{Condition, Goal, SearchSettings, Timing},
     fault::{BUDGETED, BudgetInfo},
     num::bounded,
-    report::{SearchReport, SearchResult},
 };
-use coordinator_worker::messages::{Reply, Request};
+use coordinator_worker::messages::Request;
 use yew::prelude::*;
 
-use super::state::{Action, Part, State};
+use super::{
+    requests::Requests,
+    state::{Action, Part, State},
+    verdict::verdict,
+};
 use crate::{
     hooks::use_job::JobHandle,
     model::{job::Progress, labels},
-    views::controls::{
-        field::SelectField,
-        icon::{Icon, icon},
-    },
+    views::controls::field::SelectField,
 };
 
 /// How many kinds of faults are seen at first: those that every protocol has to survive.
 const FIRST: usize = 4;
 /// The most of each.
 const MOST: u8 = 3;
+/// The timing models and their labels.
+const TIMINGS: [(Timing, &str); 2] =
+    [(Timing::Synchronous, "synchronous"), (Timing::Asynchronous, "asynchronous")];
 
 /// What is asked, and what came of it.
-pub(super) fn check(
-    state: &UseReducerHandle<State>,
-    request: Option<&Request>,
-    job: &JobHandle,
-) -> Html {
+pub(super) fn check(state: &UseReducerHandle<State>, requests: &Requests, job: &JobHandle) -> Html {
+    let request = requests.check.as_ref();
+    let timing_name = TIMINGS[timing_place(state)].1;
     let (first, more) = BUDGETED.split_at(FIRST);
     html! {
         <>
@@ -38,11 +39,11 @@ pub(super) fn check(
                 { for first.iter().map(|info| faults(state, info)) }
                 { start_button(request, job) }
                 <details class="more">
-                    <summary>{ labels::more_faults(&state.settings.budget, more) }</summary>
-                    <div>{ for more.iter().map(|info| faults(state, info)) }</div>
+                    <summary>{ labels::more_faults(&state.settings.budget, more) }{ format!(" · Timing: {timing_name}") }</summary>
+                    <div>{ timing(state) }{ for more.iter().map(|info| faults(state, info)) }</div>
                 </details>
             </form>
-            <div class="verdict" role="status">{ verdict(state, request, job) }</div>
+            { verdict(state, requests, job) }
         </>
     }
 }
@@ -87,6 +88,24 @@ fn goal(state: &UseReducerHandle<State>) -> Html {
     }
 }
 
+fn timing_place(state: &State) -> usize {
+    TIMINGS.iter().position(|(timing, _)| *timing == state.settings.timing).unwrap_or(0)
+}
+
+/// Chooses when timers may fire.
+fn timing(state: &UseReducerHandle<State>) -> Html {
+    let choices: Vec<AttrValue> = TIMINGS.iter().map(|(_, name)| (*name).into()).collect();
+    let onchange = ask(state, |settings, place: usize| {
+        settings.timing = TIMINGS.get(place).map_or(Timing::Synchronous, |(timing, _)| *timing);
+    });
+    html! {
+        <div class="asked timing" title="With asynchronous timing, a timer may fire while the other process is merely slow">
+            <label for="lab-timing">{ "Timing" }</label>
+            <SelectField id="lab-timing" {choices} chosen={timing_place(state)} {onchange} />
+        </div>
+    }
+}
+
 /// How many faults of a kind there may be.
 fn faults(state: &UseReducerHandle<State>, info: &'static BudgetInfo) -> Html {
     let id = AttrValue::from(format!("lab-{}", info.id));
@@ -117,22 +136,6 @@ fn ask<T: 'static>(
     })
 }
 
-/// What came of the last search.
-fn verdict(state: &UseReducerHandle<State>, request: Option<&Request>, job: &JobHandle) -> Html {
-    if let Some(words) = unanswered(state, request, job) {
-        return words;
-    }
-    match job.job.answer(request) {
-        Some(Reply::Checked(checked)) => found(state, &checked.report),
-        _ => html! {
-            <p class="about">
-                { "Tries every order of events, every vote, and these faults at every step. What it finds is played \
-                   here." }
-            </p>
-        },
-    }
-}
-
 /// What is said while there is no answer about the text as it stands, though one was asked for.
 pub(super) fn unanswered(
     state: &State,
@@ -153,27 +156,6 @@ pub(super) fn unanswered(
         },
         Progress::Done(_) | Progress::Idle => return None,
     })
-}
-
-fn found(state: &UseReducerHandle<State>, report: &SearchReport) -> Html {
-    let (class, shape) = match (report.result, &report.goal) {
-        (SearchResult::Found, Goal::Violated | Goal::Blocked | Goal::Undecided) => {
-            ("found", Icon::Warning)
-        }
-        (SearchResult::Found | SearchResult::None, _) => ("none", Icon::Check),
-        (SearchResult::Limit | SearchResult::Stopped, _) => ("limit", Icon::Open),
-    };
-    html! {
-        <>
-            <p class={classes!("answer", class)}>
-                { icon(shape) }<strong>{ &report.sentence }</strong>{ show(state, report.link.as_ref()) }
-            </p>
-            if let Some(why) = &report.why {
-                <p>{ why }</p>
-            }
-            <p class="about">{ &report.covered }</p>
-        </>
-    }
 }
 
 /// Plays a run that was found, once more.

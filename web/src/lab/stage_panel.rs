@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use coordinator_core::analysis::verdict::Verdict;
 use coordinator_learn::{
-    blocks::Hint,
+    blocks::{Check, Hint},
     stage::{Failure, Stage},
 };
 use coordinator_worker::messages::{Judged, Reply, Request};
@@ -76,7 +76,7 @@ pub(super) fn StagePanel(props: &StagePanelProps) -> Html {
                 <div class="purpose">{ rich(&stage.purpose) }</div>
             </details>
             <ol class="stage-checks" aria-label="Judged in every schedule">
-                { for stage.checks.iter().enumerate().map(|(place, check)| item(place, &check.say, judged)) }
+                { for stage.checks.iter().enumerate().map(|(place, check)| item(place, check, judged)) }
             </ol>
             <form onsubmit={on_submit(request.as_ref(), job)}>
                 { start_button(request.as_ref(), job) }
@@ -90,8 +90,8 @@ pub(super) fn StagePanel(props: &StagePanelProps) -> Html {
                     (None, Some(judged)) => answer(state, stage, judged),
                     (None, None) => html! {
                         <p class="about">
-                            { "Write, and check: each goes through every order of events, every vote, and the faults that \
-                               it names." }
+                            { format!("Checks run with {}. Each tries every order of events, every vote, and the faults \
+                                       that it names.", sizes(stage)) }
                         </p>
                     },
                 } }
@@ -130,8 +130,17 @@ fn resume(state: &UseReducerHandle<State>, text: &str) -> Html {
     }
 }
 
+/// Returns the sizes that a stage checks, in words.
+fn sizes(stage: &Stage) -> &'static str {
+    match stage.checks.iter().filter(|check| check.sizes().len() > 1).count() {
+        0 => "two participants",
+        both if both == stage.checks.len() => "two and three participants",
+        _ => "two and three participants, except where noted",
+    }
+}
+
 /// A check, and whether it holds.
-fn item(place: usize, say: &str, judged: Option<&Judged>) -> Html {
+fn item(place: usize, check: &Check, judged: Option<&Judged>) -> Html {
     let failing = judged.map(|judged| judged.failure.as_ref().map(|failure| failure.check));
     let (class, shape, word) = match failing {
         None => ("open", Icon::Open, ""),
@@ -141,7 +150,10 @@ fn item(place: usize, say: &str, judged: Option<&Judged>) -> Html {
     };
     html! {
         <li key={place} {class}>
-            { icon(shape) }<span class="visually-hidden">{ word }</span>{ rich(say) }
+            { icon(shape) }<span class="visually-hidden">{ word }</span>{ rich(&check.say) }
+            if check.sizes().len() == 1 {
+                <small class="about">{ "two participants only" }</small>
+            }
         </li>
     }
 }
@@ -173,13 +185,13 @@ fn passed(state: &UseReducerHandle<State>, stage: &Stage) -> Html {
     html! {
         <>
             <p class="answer none">
-                { icon(Icon::Check) }<strong>{ "Solved: every check holds, in every schedule." }</strong>
+                { icon(Icon::Check) }<strong>{ format!("Solved: every check holds, with {}.", sizes(stage)) }</strong>
             </p>
+            if let Some(words) = still_violated(state) {
+                <p class="told">{ words }</p>
+            }
             if let Some(after) = &stage.after {
                 <p>{ rich(after) }</p>
-            }
-            if let Some(words) = still_violated(state) {
-                <p>{ words }</p>
             }
             if let Some(next) = &stage.next {
                 <p><button type="button" class="primary" onclick={go_on}>{ format!("Next: {}", next.title) }</button></p>
@@ -196,8 +208,8 @@ fn still_violated(state: &State) -> Option<String> {
     let verdict = Verdict::at(trace, trace.len());
     let property = verdict.violated().filter(|_| state.is_followed())?;
     Some(format!(
-        "Your run still violates {}: {} This stage does not ask for that.",
-        property.id, property.why
+        "Your run still violates “{}” ({}): {} This stage does not ask for that.",
+        property.name, property.id, property.why
     ))
 }
 

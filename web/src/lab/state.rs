@@ -7,8 +7,7 @@ use coordinator_core::{
     explore::{Goal, SearchSettings},
     fault::Budget,
     lab::TEMPLATES,
-    num::bounded,
-    protocol::Program,
+    protocol::{Program, ProtocolFamily},
     scenario::{Draft, Invalid, Link, Scenario},
     simulate::{Edited, edited},
 };
@@ -146,8 +145,6 @@ const PARTICIPANTS: u8 = 3;
 impl State {
     /// The page with a text. While that has errors, what is played is a version without, or the first template.
     pub fn new(document: Document) -> Self {
-        let budget = Budget { crashes: 1, recoveries: 1, ..Budget::NONE };
-        let settings = SearchSettings { budget, goal: Goal::Violated, ..SearchSettings::default() };
         let mut versions = document.versions.all().iter();
         let program = document
             .program
@@ -155,6 +152,9 @@ impl State {
             .or_else(|| versions.find_map(|version| Program::parse(&version.text).ok()))
             .unwrap_or_else(first_program);
         let run = Rc::new(RunState::new(&Link::new(first_run(&program))));
+        let budget = Budget { crashes: 1, recoveries: 1, all_votes: true, ..Budget::NONE };
+        let mut settings = SearchSettings { budget, ..SearchSettings::default() };
+        reset_for(program.info().family, &mut settings);
         Self {
             document,
             run,
@@ -182,13 +182,6 @@ impl State {
     pub fn acting_line(&self) -> Option<u32> {
         let steps = self.run.run.trace.steps.iter().take(self.run.cursor as usize);
         steps.rev().find_map(|step| step.line).filter(|_| self.is_followed())
-    }
-
-    /// The run that a search begins with: that of the text among as many as in the one that is played. How they vote there
-    /// does not count, since every combination is searched.
-    pub fn searched(&self) -> Option<Scenario> {
-        let run = self.run.run.scenario();
-        Draft::of_program(run.program.as_ref()?, bounded(run.votes.len())).build().ok()
     }
 
     /// The address of the text and its run, from the folder of the playground; or why there is none.
@@ -314,6 +307,12 @@ fn shown_at(run: &Run) -> u32 {
     violated.map_or_else(|| run.end(), |marker| marker.step + 1)
 }
 
+/// Resets the settings that depend on the kind of protocol. Sagas exist to handle failed steps, so one may fail.
+fn reset_for(family: ProtocolFamily, settings: &mut SearchSettings) {
+    settings.goal = Goal::Violated;
+    settings.budget.work_failures = u8::from(family == ProtocolFamily::Saga);
+}
+
 fn first_program() -> Program {
     Program::parse(TEMPLATES[0].source).expect("a template has no errors")
 }
@@ -380,6 +379,10 @@ impl Reducible for State {
             Action::SeekModel(cursor) => next.in_both(|both| both.follow(1, cursor)),
             Action::Say(words) => next.notice = Some(words),
             Action::Hush => next.notice = None,
+        }
+        let family = next.run.run.scenario().info().family;
+        if family != self.run.run.scenario().info().family {
+            reset_for(family, &mut next.settings);
         }
         next.keep_beside();
         if next == *self { self } else { Rc::new(next) }

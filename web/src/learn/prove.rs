@@ -1,14 +1,11 @@
 //! A question about every schedule, asked of the checker.
 
-use coordinator_core::{
-    explore::SearchSettings,
-    report::{SearchReport, SearchResult},
-    scenario::Link,
-};
+use coordinator_core::{report::SearchResult, scenario::Link};
 use coordinator_learn::{blocks::Prove, run};
+use coordinator_worker::messages::Checked;
 use yew::prelude::*;
 
-use crate::dom::page;
+use crate::dom::{focus, page};
 
 use super::{
     block_view::{broken, rich},
@@ -18,6 +15,7 @@ use super::{
 use crate::{
     hooks::{use_focus_rescued::use_focus_rescued, use_search::use_search},
     model::{labels, search_state::Stage},
+    views::verdict_table::{Counterexamples, explanation, verdict_table},
 };
 
 /// The properties of [`ProveIt`].
@@ -32,28 +30,33 @@ pub(super) struct ProveItProps {
 pub(super) fn ProveIt(props: &ProveItProps) -> Html {
     let ProveItProps { prove, id } = props;
     let search = use_search();
+    let chosen = use_state(ChosenRun::default);
     let answer = use_node_ref();
     use_focus_rescued(&answer, core::mem::discriminant(&search.state.stage));
     let scenario = match run::read(&prove.run) {
         Ok(scenario) => scenario,
         Err(error) => return broken(&error.to_string()),
     };
+    let settings = match prove.settings() {
+        Ok(settings) => settings,
+        Err(error) => return broken(&error.to_string()),
+    };
+    let goal = settings.goal.name();
     let code = Link::new(scenario).code();
     let begin = {
         let (search, code) = (search.clone(), code.clone());
-        let settings = SearchSettings::of_query(&prove.query);
         Callback::from(move |_: MouseEvent| search.start(code.clone(), settings.clone()))
     };
     let stop = {
         let search = search.clone();
         Callback::from(move |_: MouseEvent| search.stop())
     };
-    let in_check = format!("{}#/check/{code}?{}", page::root(), prove.query);
+    let in_check = format!("{}#/check/{code}?{}", page::root(), prove.explicit_query());
     html! {
         <>
             <p class="claim">{ rich(&prove.claim) }</p>
             <p class="may">
-                { "Goal of the search: " }{ SearchSettings::of_query(&prove.query).goal.name() }{ ". " }
+                { "Goal of the search: " }{ goal }{ ". " }
                 <a href={in_check}>{ "Open in Check" }</a>
             </p>
             <div ref={answer} tabindex="-1">{ match &search.state.stage {
@@ -67,13 +70,29 @@ pub(super) fn ProveIt(props: &ProveItProps) -> Html {
                     </p>
                 },
                 Stage::Failed(why) => html! { <p role="alert">{ labels::sentence(why) }</p> },
-                Stage::Done(checked) => done(prove, &checked.report, id),
+                Stage::Done(checked) => html! {
+                    <>
+                        { done(prove, checked, id, &chosen) }
+                        if checked.report.result == SearchResult::Stopped {
+                            <button type="button" onclick={begin}>{ "Search again" }</button>
+                        }
+                    </>
+                },
             } }</div>
         </>
     }
 }
 
-fn done(prove: &Prove, report: &SearchReport, id: &str) -> Html {
+/// The counterexample that the reader chose in the table.
+#[derive(Default)]
+struct ChosenRun {
+    link: Option<String>,
+    /// The player's key, so that choosing the same run again restarts it.
+    clicks: u32,
+}
+
+fn done(prove: &Prove, checked: &Checked, id: &str, chosen: &UseStateHandle<ChosenRun>) -> Html {
+    let report = &checked.report;
     let proves = match report.result {
         SearchResult::Found => prove.finds,
         SearchResult::None => !prove.finds,
@@ -82,19 +101,27 @@ fn done(prove: &Prove, report: &SearchReport, id: &str) -> Html {
     if proves {
         progress::solved(id);
     }
-    let run = report
-        .link
-        .as_ref()
-        .and_then(|link| Some(Link::parse_without_program(link).ok()?.scenario));
+    let link = chosen.link.as_ref().or(report.link.as_ref());
+    let run = link.and_then(|link| Some(Link::parse_without_program(link).ok()?.scenario));
+    let player = format!("[data-proof=\"{id}\"]");
+    let (setter, clicks) = (chosen.setter(), chosen.clicks.wrapping_add(1));
+    let runs = Counterexamples {
+        url: |link| format!("{}{link}", page::root()),
+        play: Callback::from(move |link| {
+            focus::show_first(&player);
+            setter.set(ChosenRun { link: Some(link), clicks });
+        }),
+    };
     html! {
         <div class="answered">
             <p role="status"><strong>{ &report.sentence }</strong></p>
-            <p class="covered">{ &report.covered }</p>
-            if let Some(why) = &report.why {
+            if let Some(why) = explanation(checked) {
                 <p>{ why }</p>
             }
+            { verdict_table(checked, &runs) }
+            <p class="covered about">{ &report.covered }</p>
             if let Some(scenario) = run {
-                <Player {scenario} play=true />
+                <div data-proof={id.to_owned()}><Player key={chosen.clicks} {scenario} play=true /></div>
             }
             if let Some(after) = prove.after.as_ref().filter(|_| proves) {
                 <p class="solved">{ rich(after) }</p>

@@ -131,7 +131,8 @@ pub fn timer(info: &ProtocolInfo, timer: Timer) -> String {
 
 /// The name of what holds the rarer kinds of faults, with how many of them a search allows.
 pub fn more_faults(budget: &Budget, more: &[BudgetInfo]) -> String {
-    match more.iter().filter(|info| budget.count(info.kind) > 0).count() {
+    let kinds = more.iter().filter(|info| budget.count(info.kind) > 0).count();
+    match kinds + usize::from(budget.partial_cuts) {
         0 => "More faults".into(),
         allowed => format!("More faults: {} set", count(allowed, "kind", "kinds")),
     }

@@ -3,8 +3,9 @@
 use std::rc::Rc;
 
 use coordinator_core::{
-    explore::{Change, SearchSettings},
+    explore::{Change, QueryLimit, SearchSettings},
     report::SearchResult,
+    scenario::Scenario,
 };
 use coordinator_worker::messages::{Checked, Figures, Reply, Unread};
 use yew::Reducible;
@@ -43,12 +44,13 @@ pub struct SearchState {
 const LONG: u32 = 300_000;
 
 impl SearchState {
-    /// Whether its reader is better off with a smaller case: it takes long, or was inconclusive.
+    /// Whether its reader is better off with a smaller case: it takes long, was stopped, or ran out of space.
     pub fn is_too_large(&self) -> bool {
         match &self.stage {
             Stage::Running(Some(figures)) => figures.states >= LONG,
             Stage::Done(checked) => {
-                matches!(checked.report.result, SearchResult::Limit | SearchResult::Stopped)
+                checked.report.result == SearchResult::Stopped
+                    || matches!(checked.report.limit, Some(QueryLimit::States | QueryLimit::Memory))
             }
             Stage::Idle | Stage::Running(None) | Stage::Failed(_) => false,
         }
@@ -87,8 +89,18 @@ pub fn differences(changes: &[Change]) -> String {
     changes.iter().map(Change::to_string).collect::<Vec<_>>().join(", ")
 }
 
+/// Returns whether checks of two runs explore the same schedules, as those of a run and its counterexample do.
+pub fn is_same_search(a: &Scenario, b: &Scenario, settings: &SearchSettings) -> bool {
+    let same_votes =
+        if settings.budget.all_votes { a.votes.len() == b.votes.len() } else { a.votes == b.votes };
+    same_votes
+        && (a.protocol, &a.options, &a.script, &a.program)
+            == (b.protocol, &b.options, &b.script, &b.program)
+}
+
 /// What happens to a [`SearchState`].
 #[derive(Clone, Debug)]
+#[allow(clippy::large_enum_variant, reason = "consumed at once, never stored")]
 pub enum News {
     /// A search begins.
     Asked(String, SearchSettings),
@@ -152,7 +164,7 @@ mod tests {
             complete_depth: 3,
             bytes: 0,
             goal: Goal::Blocked,
-            limit: None,
+            limit: (result == SearchResult::Limit).then_some(QueryLimit::Memory),
             sentence: "A sentence.".into(),
             covered: String::new(),
             property: None,
@@ -161,7 +173,13 @@ mod tests {
             ordering: vec![],
             link: None,
         };
-        let checked = Checked { report, figures: Figures::default(), remarks: vec![] };
+        let checked = Checked {
+            report,
+            properties: vec![],
+            bounds: vec![],
+            figures: Figures::default(),
+            remarks: vec![],
+        };
         News::Heard(Ok(Reply::Checked(checked)))
     }
 

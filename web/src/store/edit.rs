@@ -63,6 +63,8 @@ impl State {
         let before = self.run.scenario().clone();
         self.remember();
         self.show(scenario, if at_end { u32::MAX } else { self.cursor });
+        // Another protocol starts a new check: the votes were chosen for the previous one.
+        self.settings.budget.all_votes |= scenario.protocol != before.protocol;
         if !scenario.plays_as(&before) {
             self.by_hand = Rc::default();
         }

@@ -90,9 +90,11 @@ impl State {
     /// The page with a run that can only be looked at.
     fn at(run: Run, cursor: u32) -> Self {
         let history = History::new(run.scenario().clone(), cursor);
+        let mut settings = SearchSettings::default();
+        settings.budget.all_votes = true;
         Self {
             screen: Screen::default(),
-            settings: SearchSettings::default(),
+            settings,
             run: Rc::new(run),
             opened: 0,
             cursor,

@@ -299,7 +299,7 @@ fn a_shrunk_run_can_be_taken_back_and_replaces_no_other() {
 fn the_screen_and_what_is_asked_stand_in_the_address() {
     let state = after(open("2pc-commit"), [Action::Play, Action::Go(Screen::Check)]);
     assert!(!state.playing, "nothing plays where nobody sees it");
-    assert_eq!(state.address(), "#/check/2pc-commit");
+    assert_eq!(state.address(), "#/check/2pc-commit?votes=all");
     let settings = SearchSettings { symmetry: true, ..SearchSettings::default() };
     let state = after(state, [Action::Ask(settings)]);
     assert_eq!(state.address(), "#/check/2pc-commit?symmetry");

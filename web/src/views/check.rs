@@ -23,7 +23,10 @@ use crate::{
         use_fault_matrix::FaultMatrixHandle, use_focus_rescued::use_focus_rescued,
         use_search::SearchHandle, use_smaller_case::use_smaller_case, use_theme::Theme,
     },
-    model::{labels, search_state::Stage},
+    model::{
+        labels,
+        search_state::{Stage, is_same_search},
+    },
     router::Screen,
     store::{Dispatch, State},
     worker::WorkerHandle,
@@ -75,7 +78,7 @@ pub fn Check(props: &CheckProps) -> Html {
                     </section>
                 } else {
                     <section ref={result} class="check-zone check-outcome" aria-label="Result" tabindex="-1">
-                        { outcome(check, is_current(check, &code, &settings), smaller.as_ref(), &dispatch) }
+                        { outcome(check, is_current(check, state.run.scenario(), &settings), smaller.as_ref(), &dispatch) }
                     </section>
                     <section class="check-zone check-form" aria-label="Query">
                         <CheckForm run={state.run.clone()} settings={settings.clone()} code={code.clone()}
@@ -89,7 +92,7 @@ pub fn Check(props: &CheckProps) -> Html {
                     { notice(&said.words, &dispatch) }
                 }
             </main>
-            if is_table { { table_bar(table) } } else { { check_bar(check, &code, &settings, state) } }
+            if is_table { { table_bar(table) } } else { { check_bar(check, &settings, state) } }
             <p class="visually-hidden" role="status" aria-live="polite">{ words }</p>
             <Help />
         </div>
@@ -115,20 +118,22 @@ fn kinds(state: &UseReducerHandle<State>) -> Html {
 }
 
 /// Whether what was asked is what the form asks. It does not ask for another run than the first.
-fn is_current(check: &SearchHandle, code: &str, now: &SearchSettings) -> bool {
+fn is_current(check: &SearchHandle, run: &Scenario, now: &SearchSettings) -> bool {
     let asked = check.state.asked.as_ref();
     asked.is_some_and(|(link, settings)| {
-        link == code && SearchSettings { skip: now.skip, ..settings.clone() } == *now
+        SearchSettings { skip: now.skip, ..settings.clone() } == *now
+            && Link::parse_without_program(link)
+                .is_ok_and(|link| is_same_search(&link.scenario, run, now))
     })
 }
 
-fn check_bar(check: &SearchHandle, code: &str, settings: &SearchSettings, state: &State) -> Html {
+fn check_bar(check: &SearchHandle, settings: &SearchSettings, state: &State) -> Html {
     let start = {
-        let (check, code, settings) = (check.clone(), code.to_owned(), settings.clone());
+        let (check, run, settings) = (check.clone(), state.run.clone(), settings.clone());
         Callback::from(move |_| {
             // On a phone it stands above the form that was just scrolled through.
             focus::show_first(".check-outcome");
-            check.start(code.clone(), settings.clone());
+            check.start(Link::new(run.scenario().clone()).code(), settings.clone());
         })
     };
     let stop = {

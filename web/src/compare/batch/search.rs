@@ -9,7 +9,6 @@ use yew::prelude::*;
 use crate::{
     hooks::{use_focus_rescued::use_focus_rescued, use_search::use_search},
     model::{labels, search_state::Stage},
-    router::Screen,
 };
 
 /// The properties of [`EverySchedule`].
@@ -60,7 +59,7 @@ pub(super) fn EverySchedule(props: &EveryScheduleProps) -> Html {
                     <p role="status">
                         { &checked.report.sentence }
                         if let Some(link) = &checked.report.link {
-                            { " " }<a href={format!("{}{link}", Screen::Play.route())}>{ "Open the run" }</a>
+                            { " " }<a href={link.clone()}>{ "Open the run" }</a>
                         }
                     </p>
                     <small class="about">{ &checked.report.covered }</small>

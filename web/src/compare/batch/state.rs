@@ -4,10 +4,9 @@ use std::{cell::RefCell, collections::BTreeMap, rc::Rc};
 
 use coordinator_core::{
     batch::{Batch, Tally},
-    protocol::Convention,
     scenario::{Link, Scenario},
 };
-use coordinator_worker::messages::{Reply, Unread};
+use coordinator_worker::messages::{CONVENTION, Reply, Unread};
 use yew::{AttrValue, Reducible};
 
 use super::settings::Settings;
@@ -73,7 +72,7 @@ impl Counted {
     /// If there are no such runs. Form and address have no such settings.
     pub fn new(settings: &Settings, like: Scenario) -> Self {
         let run = settings.apply(&like).expect("form and address keep the latency possible");
-        let batch = Batch::new(&run, settings.rates, Convention::RStar);
+        let batch = Batch::new(&run, settings.rates, CONVENTION);
         let batch = batch.expect("form and address keep the rates within their bounds");
         let runs = Rc::new(Runs { batch, addresses: RefCell::default() });
         let link = Link::new(run).code();

@@ -6,7 +6,7 @@ use coordinator_core::{
 use coordinator_learn::stage::NextStage;
 
 use super::*;
-use crate::lab::versions::Versions;
+use crate::lab::{requests::Requests, versions::Versions};
 
 fn template(id: &str) -> &'static str {
     TEMPLATES.iter().find(|template| template.id == id).expect("there is such a template").source
@@ -66,8 +66,19 @@ fn what_a_check_asks_stays_when_it_shows_what_it_found() {
     let vote = RunAction::SetVote(ProcessId(2), coordinator_core::protocol::WorkOutcome::Refused);
     let crash = RunAction::Plan(Trigger::BeforeWrite { process: ProcessId(0), nth: 1 }, CRASH);
     let found = state.clone().reduce(Action::Run(vote)).reduce(Action::Run(crash));
-    assert_eq!(found.searched(), state.searched());
-    assert!(state.searched().is_some());
+    let asked = Requests::of(&state, None).check;
+    let requests = Requests::of(&found, asked.as_ref());
+    assert!(asked.is_some());
+    assert_eq!(requests.checked, asked);
+    assert_ne!(requests.check, asked, "the next check includes the new faults");
+    assert_eq!(Requests::of(&typed(&found, template("3pc")), asked.as_ref()).checked, None);
+}
+
+#[test]
+fn sagas_are_checked_with_one_work_failure_by_default() {
+    let (commit, saga) = (template("2pc"), template("saga-orchestrated"));
+    let states = [page(commit), page(saga), typed(&page(commit), saga), typed(&page(saga), commit)];
+    assert_eq!(states.map(|state| state.settings.budget.work_failures), [0, 1, 1, 0]);
 }
 
 #[test]

@@ -67,14 +67,11 @@ pub(crate) fn CheckForm(props: &CheckFormProps) -> Html {
                 <h2>{ "Protocol" }</h2>
                 { variant(&choices, in_first_variant) }
                 { participants(&choices) }
+                { searched_votes(&ask, &choices) }
             </section>
             { sought(&ask, words) }
             { faults(&ask) }
             { schedules(&ask) }
-            <section>
-                <h2>{ term("vote", "Votes") }</h2>
-                { votes(&choices) }
-            </section>
             <section>
                 <h2>{ format!("Options of {}", run.protocol()) }</h2>
                 { options(&choices) }
@@ -163,6 +160,21 @@ impl Asking {
     }
 }
 
+/// Chooses between all votes and the run's own, which can then be edited.
+fn searched_votes(ask: &Asking, choices: &Choices) -> Html {
+    let all_votes = ask.settings.budget.all_votes;
+    let scopes = [(true, "every combination"), (false, "this run’s votes")];
+    html! {
+        <>
+            { field(("votes", "Votes"), "Which votes, or results of a saga’s steps, are searched", None,
+                ask.choice("votes", all_votes, scopes, |settings, it| settings.budget.all_votes = it)) }
+            if !all_votes {
+                { votes(choices) }
+            }
+        </>
+    }
+}
+
 /// What an expression is at first: one that makes sense of every protocol.
 const FIRST_EXPRESSION: &str = "decided(commit) and down";
 
@@ -243,6 +255,9 @@ fn faults(ask: &Asking) -> Html {
             <details class="more-faults">
                 <summary>{ labels::more_faults(&ask.settings.budget, rare) }</summary>
                 <div class="counts">{ for rare.iter().map(&count) }</div>
+                { ask.tick(("partial-cuts", "Partial cuts"),
+                    html! { <>{ term("network-partition", "partitions") }{ " may be one-way, and may overlap" }</> },
+                    ask.settings.budget.partial_cuts, |settings, is_so| settings.budget.partial_cuts = is_so) }
             </details>
             { ask.tick(("total-failure", "Any process may crash"), term("total-failure", "total failure"),
                 ask.settings.budget.total_failure, |settings, is_so| settings.budget.total_failure = is_so) }

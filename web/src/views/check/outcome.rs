@@ -1,26 +1,25 @@
 //! The result of a search: a sentence, the run that was found, and what was covered.
 
-use coordinator_core::{
-    explore::{Condition, Goal},
-    report::SearchResult,
-};
 use coordinator_worker::messages::{Checked, SmallerCase};
 use yew::prelude::*;
 
 use super::{
     figures::{figures, rounded},
-    witness::witness,
+    witness::{play, witness},
 };
 use crate::{
-    hooks::use_search::SearchHandle,
+    hooks::{use_address, use_search::SearchHandle},
     model::{
         labels,
         search_state::{SearchState, Stage, differences},
     },
     store::Dispatch,
-    views::controls::{
-        icon::{Icon, icon},
-        term::term,
+    views::{
+        controls::{
+            icon::{Icon, icon},
+            term::term,
+        },
+        verdict_table::{Counterexamples, UNSETTLED, headline_style, verdict_table},
     },
 };
 
@@ -65,10 +64,7 @@ pub(crate) fn outcome(
         },
         Stage::Done(checked) => html! {
             <>
-                { done(search, checked, smaller, dispatch) }
-                if !is_current {
-                    <p class="about">{ "The form has changed since: start again to search for that." }</p>
-                }
+                { done(search, checked, is_current, smaller, dispatch) }
                 { figures(&checked.figures) }
             </>
         },
@@ -122,33 +118,26 @@ fn answer(class: &'static str, shape: Icon, sentence: &str) -> Html {
 fn done(
     search: &SearchHandle,
     checked: &Checked,
+    is_current: bool,
     smaller: Option<&SmallerCase>,
     dispatch: &Dispatch,
 ) -> Html {
     let report = &checked.report;
-    // That a decision can be made is no bad news, and what an expression means only its writer knows.
-    let is_good = |goal: &Goal| {
-        matches!(
-            goal,
-            Goal::Decided(_)
-                | Goal::Reached(Condition::EverybodyKnows | Condition::State(_))
-                | Goal::Expression(_)
-        )
-    };
-    let (class, shape) = match report.result {
-        SearchResult::Found if !is_good(&report.goal) => ("found", Icon::Warning),
-        SearchResult::Found | SearchResult::None => ("none", Icon::Check),
-        SearchResult::Limit | SearchResult::Stopped => ("limit", Icon::Open),
-    };
+    let (class, shape) = if is_current { headline_style(report) } else { UNSETTLED };
+    let runs = Counterexamples { url: use_address::of_link, play: play(dispatch) };
     html! {
         <>
             { answer(class, shape, &report.sentence) }
+            if !is_current {
+                <p class="scope">{ "The form has changed since this check. Press Start to check again." }</p>
+            }
             { scope(&search.state) }
             { smaller.map(|case| offer(search, case)) }
             if let Some(link) = &report.link {
-                { witness(search, report, link, dispatch) }
+                { witness(search, checked, link, dispatch) }
             }
-            <p class="covered">{ &report.covered }</p>
+            { verdict_table(checked, &runs) }
+            <p class="covered about">{ &report.covered }</p>
         </>
     }
 }

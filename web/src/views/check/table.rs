@@ -64,7 +64,9 @@ pub(crate) fn TruthTable(props: &TruthTableProps) -> Html {
             <p class="about">
                 { "Each cell is a search of every schedule under a " }
                 { term("fault-class", "class of faults") }
-                { ", made here and now with one or two participants, and compared with the literature." }
+                { ", made here and now with one or two participants, and compared with the literature. " }
+                { "“Safe” means that the " }{ term("safety-vs-liveness", "safety properties") }
+                { " hold when every participant votes YES." }
             </p>
             <div class="table-box" tabindex="0" role="region" aria-label="Cells">
                 <table class="truth">
@@ -128,7 +130,7 @@ fn legend() -> Html {
             "unsafe",
             Icon::Cross,
             term("safety-vs-liveness", "unsafe"),
-            "a property can be violated; opens such a run",
+            "a safety property can be violated; opens such a run",
         ),
         ("unchecked", Icon::Check, term("safety-vs-liveness", "safe"), "blocking was not checked"),
         (

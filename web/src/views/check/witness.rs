@@ -5,9 +5,9 @@ use std::rc::Rc;
 use coordinator_core::{
     fault::Nature,
     num::bounded,
-    report::SearchReport,
     scenario::{Link, Scenario},
 };
+use coordinator_worker::messages::Checked;
 use yew::prelude::*;
 
 use crate::{
@@ -17,16 +17,19 @@ use crate::{
     opening,
     router::Screen,
     store::{Action, Dispatch},
-    views::{controls::ordering::ordering, panels::event_list::EventList},
+    views::{
+        controls::ordering::ordering, panels::event_list::EventList, verdict_table::explanation,
+    },
 };
 
 /// The run that was found: what it shows, its faults, its events, and the ways on.
 pub(super) fn witness(
     search: &SearchHandle,
-    found: &SearchReport,
+    checked: &Checked,
     link: &str,
     dispatch: &Dispatch,
 ) -> Html {
+    let found = &checked.report;
     let another = {
         let search = search.clone();
         Callback::from(move |_: MouseEvent| search.another())
@@ -43,7 +46,9 @@ pub(super) fn witness(
     html! {
         <div class="found-run">
             <div class="found-words">
-                <p>{ found.why.as_deref().unwrap_or_default() }</p>
+                if let Some(why) = explanation(checked) {
+                    <p>{ why }</p>
+                }
                 if faults.is_empty() {
                     <p class="about">{ "Happens without any fault." }</p>
                 } else {
@@ -154,8 +159,14 @@ fn copy_link(link: &str, dispatch: &Dispatch) -> Callback<MouseEvent> {
 
 /// Opens a run that was found, and plays it.
 pub(crate) fn open_in_play(link: &str, dispatch: &Dispatch) -> Callback<MouseEvent> {
-    let (link, dispatch) = (link.to_owned(), dispatch.clone());
-    Callback::from(move |_| {
+    let link = link.to_owned();
+    play(dispatch).reform(move |_| link.clone())
+}
+
+/// Returns a callback that opens a link in Play and starts the run.
+pub(super) fn play(dispatch: &Dispatch) -> Callback<String> {
+    let dispatch = dispatch.clone();
+    Callback::from(move |link: String| {
         dispatch.dispatch(Action::Go(Screen::Play));
         dispatch.dispatch(opening::action(&link, !reduced_motion()));
     })

@@ -25,8 +25,8 @@ pub fn in_bar(here: &'static str, links: Html) -> Html {
 pub fn screens((here, address): (&'static str, &str), run: &str) -> Html {
     let links = [
         ("Learn", LEARN_PAGE.into()),
-        (Screen::Play.name(), format!("{}{run}", Screen::Play.route())),
-        (Screen::Check.name(), format!("{}{run}", Screen::Check.route())),
+        (Screen::Play.name(), Screen::Play.url(run)),
+        (Screen::Check.name(), Screen::Check.url(run)),
         ("Compare", format!("{COMPARE_PAGE}{COMPARE_ROUTE}{run}")),
         ("Lab", LAB_PAGE.into()),
     ];

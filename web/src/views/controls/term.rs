@@ -16,6 +16,7 @@ pub fn of_property(id: &str) -> String {
         "ISO" => "isolation".into(),
         "SER" => "serializability".into(),
         "DIRTY" => "dirty-read".into(),
+        "RUNS" => "property".into(),
         "RYW" => "read-your-writes".into(),
         _ => id.to_ascii_lowercase(),
     }
@@ -108,6 +109,8 @@ const FIELDS: &[(&str, &str)] = &[
     ("uncertain-writes", "disk-fault"),
     ("variant", "variant"),
     ("view-rule", "view-rule"),
+    ("votes", "vote"),
+    ("work-failures", "work-failure"),
     ("work-ticks", "can-commit"),
 ];
 

@@ -108,7 +108,7 @@ pub fn screen_link(
             dispatch.dispatch(Action::Go(to));
         }
     });
-    let href = format!("{}{}", to.route(), state.code());
+    let href = to.url(&state.code());
     html! { <a key={to.route()} {href} aria-current={here.then_some("page")} {onclick}>{ name }</a> }
 }
 
