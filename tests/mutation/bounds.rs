@@ -1,0 +1,54 @@
+//! Chooses the size, votes, fault budget and timing under which a mutant is tested.
+
+use coordinator_core::{
+    checker::Limits,
+    explore::{Query, Timing},
+    fault::{BUDGETED, Budget, FaultKind},
+    protocol::{Program, WorkOutcome},
+    scenario::Draft,
+};
+
+use crate::random::Random;
+
+pub(crate) fn query(program: &Program, states: u32, random: &mut Random) -> Query {
+    let size = match random.below(16) {
+        0 => 1,
+        1 => 3,
+        _ => 2,
+    };
+    let mut draft = Draft::of_program(program, size);
+    for vote in &mut draft.votes {
+        if random.one_in(3) {
+            *vote = random.pick(program.info().outcomes).map_or(WorkOutcome::Done, |it| it.outcome);
+        }
+    }
+    let timing = if random.one_in(4) { Timing::Asynchronous } else { Timing::Synchronous };
+    // The larger state spaces get fewer faults, so that most searches finish.
+    let faults = if size == 3 || timing == Timing::Asynchronous {
+        random.below(2)
+    } else {
+        1 + u16::from(random.one_in(3))
+    };
+    let mut budget = Budget { total_failure: random.one_in(4), ..Budget::NONE };
+    for _ in 0..faults {
+        // Most handlers deal with restarts and lost messages, so these get extra weight.
+        let common = [FaultKind::Recover, FaultKind::Drop].repeat(3);
+        let kind = random.pick(BUDGETED.iter().map(|info| info.kind).chain(common));
+        allow(&mut budget, kind.expect("there are fault kinds"));
+    }
+    budget.partial_cuts = budget.cuts > 0 && random.one_in(2);
+    let limits = Limits { states, ..Limits::default() };
+    Query { budget, timing, limits, ..Query::new(draft.build().expect("the votes are valid")) }
+}
+
+/// Adds one fault of this kind, and whatever it needs to have an effect.
+fn allow(budget: &mut Budget, kind: FaultKind) {
+    *budget.count_mut(kind).expect("the kind is budgeted") += 1;
+    match kind {
+        FaultKind::Recover => budget.crashes += 1,
+        FaultKind::Heal => budget.cuts += 1,
+        FaultKind::LoseLog | FaultKind::SetBackLog => allow(budget, FaultKind::Recover),
+        FaultKind::FailWrite | FaultKind::UncertainWrite => budget.recoveries += 1,
+        _ => {}
+    }
+}
