@@ -82,7 +82,12 @@ fn search<P: Protocol>(query: &Query) -> Result<(QueryResult, Progress), Problem
             let steps = turns.into_iter().map(|turn| turn.step);
             let scenario = worlds.0.scenario(steps).map_err(Problem::new)?;
             let target = query.target().map_err(Problem::new)?;
-            QueryResult::Found(Box::new(Witness::of(&target, scenario, length)))
+            let witness = Witness::of(&target, scenario, length);
+            if target.is_about_properties() && witness.property.is_none() {
+                QueryResult::Limit(QueryLimit::Replay)
+            } else {
+                QueryResult::Found(Box::new(witness))
+            }
         }
     };
     let progress = Progress {

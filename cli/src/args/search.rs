@@ -48,7 +48,8 @@ GOAL is one of
 or an expression, as in 'blocked(p1) and up(C)', of
   blocked, in_doubt, up, down, locks, knows   of some process, or with (p1, p2) of all of these
   decided(commit), decided(abort) by p1       some process, or p1, has decided so
-  state(p1) = READY, violated
+  state(p1) = READY
+  violated                                    within an expression, a safety property is violated
 with and, or, not and parentheses. From all-know on, the link opens the run at the step that shows the goal.
 
 JSON: result (found, none or limit), states, transitions, depth, complete_depth, bytes, seconds, goal, limit \
@@ -136,7 +137,7 @@ impl Schedules {
         let is_lab_saga = origin == Origin::Lab && scenario.info().family == ProtocolFamily::Saga;
         Ok(Query {
             budget: Budget {
-                work_failures: self.budget.work_failures.unwrap_or(is_lab_saga.into()),
+                work_failures: self.budget.work_failures.unwrap_or_else(|| is_lab_saga.into()),
                 all_votes: self.participants.all_votes().unwrap_or(origin != Origin::Run),
                 ..self.budget.given
             },

@@ -74,7 +74,7 @@ fn links() {
         .is_refused_with(&["`https://example.org/`", "has no `#/play/` in it"]);
     say(&["run", "#/check/2pc"]).is_refused_with(&["has no `#/play/` in it"]);
     say(&["run", "2pc-commit@five"]).is_refused_with(&["`five` after the `@`"]);
-    say(&["run", "2pc"])
+    say(&["shrink", "2pc"])
         .is_refused_with(&["`2pc` is a protocol, not a run", "called `2pc-commit`"]);
     for name in ["NOSUCHNAME", "nope", "@5"] {
         say(&["run", name]).is_refused_with(&["nor anything like it"]);

@@ -3,6 +3,12 @@
 use crate::heard::say;
 
 #[test]
+fn a_variant_is_played_with_its_own_options() {
+    let report = say(&["batch", "2pc-pa", "--seeds", "0..1", "--json"]).json();
+    assert_eq!(report["runs"][0]["protocol"], "2pc-pa");
+}
+
+#[test]
 fn random_crashes_block_some_runs_and_each_has_a_link() {
     let heard = say(&["batch", "2pc", "3pc", "--crash", "50", "--seeds", "0..300", "--json"]);
     assert_eq!((heard.status, heard.err.as_str()), (0, ""));
@@ -27,7 +33,7 @@ fn the_search_finds_what_random_runs_do_not() {
     assert!(alone.out.contains("a property violated            0\n"), "{}", alone.out);
     let with_search = say(&[&args[..], &["--search"]].concat());
     assert_eq!(with_search.status, 1);
-    assert!(with_search.out.contains("Every schedule of 1. 3pc:\nA property can be violated."));
+    assert!(with_search.out.contains("Every schedule of 1. 3pc:\nA property can be violated"));
 }
 
 #[test]

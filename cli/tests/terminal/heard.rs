@@ -24,6 +24,11 @@ pub(crate) fn say(args: &[&str]) -> Heard {
     say_with(args, "")
 }
 
+/// Starts it with the words of a command line.
+pub(crate) fn command(line: &str) -> Heard {
+    say(&line.split_whitespace().collect::<Vec<_>>())
+}
+
 /// Starts it with these arguments and this on standard input.
 pub(crate) fn say_with(args: &[&str], input: &str) -> Heard {
     let mut child = program()
@@ -47,6 +52,30 @@ impl Heard {
     /// What it says as JSON.
     pub(crate) fn json(&self) -> Value {
         serde_json::from_str(&self.out).expect("it is JSON")
+    }
+
+    /// Asserts the exit status.
+    #[track_caller]
+    pub(crate) fn exits(self, status: i32) -> Self {
+        assert_eq!(self.status, status, "{}{}", self.out, self.err);
+        self
+    }
+
+    /// Returns a property's row from the JSON of a run or a check.
+    #[track_caller]
+    pub(crate) fn property(&self, id: &str) -> Value {
+        let report = self.json();
+        let rows = report["properties"].as_array().expect("properties are listed");
+        rows.iter().find(|row| row["id"] == id).expect("the property is listed").clone()
+    }
+
+    /// Asserts that a check reports a property as violated, and that its link replays the violation.
+    #[track_caller]
+    pub(crate) fn finds(self, id: &str) {
+        let row = self.property(id);
+        assert_eq!((self.status, row["result"].as_str()), (1, Some("violated")), "{}", self.out);
+        let run = say(&["run", row["link"].as_str().expect("it has a run"), "--json"]);
+        assert_eq!(run.exits(1).property(id)["ruling"], "violated");
     }
 
     /// Checks that it was bad input, and that this sentence says so, alone.

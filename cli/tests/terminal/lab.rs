@@ -39,7 +39,11 @@ fn a_right_protocol_passes_and_a_mistake_is_found_with_its_lines() {
     let budget = ["check", "-", "--participants", "2", "--crashes", "1", "--recoveries", "1"];
     let heard = lab(&budget, &template("2pc"));
     assert_eq!((heard.status, heard.err.as_str()), (0, ""));
-    assert!(heard.out.starts_with("No property can be violated.\n"), "{}", heard.out);
+    assert!(
+        heard.out.starts_with("No property can be violated within these bounds.\n"),
+        "{}",
+        heard.out
+    );
 
     let hasty = hasty();
     let heard = lab(&budget, &hasty);

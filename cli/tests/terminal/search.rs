@@ -68,7 +68,10 @@ fn a_goal_may_be_an_expression() {
     assert!(run["blocked"].as_array().is_some_and(|all| all.contains(&"p1".into())), "{run}");
     args.pop();
     args.push("blocked(p1) and up(C)");
-    assert_eq!(say(&args).json()["sentence"], "Unreachable: p1 is blocked, and C is up.");
+    assert_eq!(
+        say(&args).json()["sentence"],
+        "Unreachable within these bounds, with the votes YES, YES, YES: p1 is blocked, and C is up."
+    );
     let has_stateright = cfg!(feature = "stateright");
     let engines = ["ours", "stateright"].into_iter().filter(|it| has_stateright || *it == "ours");
     for engine in engines {
@@ -96,7 +99,7 @@ fn a_broken_promise_is_status_1() {
 
 #[test]
 fn a_limit_is_inconclusive_and_says_so() {
-    let limit = found("check 2pc-commit --crashes 2 --recoveries 2 --timing async --memory 1", 0);
+    let limit = found("check 2pc-commit --crashes 2 --recoveries 2 --timing async --memory 1", 3);
     assert_eq!(limit["result"], "limit");
     let heard = say(&["check", "2pc-commit", "--crashes", "2", "--memory", "1"]);
     assert!(heard.out.contains("Inconclusive: out of memory."), "{}", heard.out);
@@ -143,7 +146,7 @@ fn a_row_of_the_table_has_a_cell_for_each_class() {
 
 #[test]
 fn what_a_limit_ended_is_not_called_safe() {
-    let table = found("table --protocol 3pc-quorum --memory 1", 0);
+    let table = found("table --protocol 3pc-quorum --memory 1", 3);
     let cells = table.as_array().expect("it is an array");
     assert!(cells.iter().any(|cell| cell["limited"] == true), "one MiB is too little");
     for cell in cells.iter().filter(|cell| cell["limited"] == true) {
@@ -163,8 +166,10 @@ fn an_engine_that_was_left_out_is_refused_with_the_way_to_get_it() {
 fn stateright_is_of_the_same_opinion() {
     for line in ["check 2pc-commit --crashes 1 --recoveries 1", "check m4 --crashes 1"] {
         let status = i32::from(line.contains("m4"));
-        let (ours, theirs) =
-            (found(line, status), found(&format!("{line} --engine stateright"), status));
+        let (ours, theirs) = (
+            found(&format!("{line} --goal safety"), status),
+            found(&format!("{line} --engine stateright"), status),
+        );
         assert_eq!(ours["result"], theirs["result"], "{line}");
         assert_eq!(ours["property"], theirs["property"], "{line}");
         if status == 0 {

@@ -77,9 +77,9 @@ fn what_cannot_be_checked_is_refused() {
 
 #[test]
 fn a_search_without_enough_memory_proves_nothing() {
-    say(&["spec", "TwoPhase", "--resource-managers", "9", "--memory", "8"]).is_refused_with(&[
-        "8 MiB are not enough",
-        "all of them only up to depth",
-        "proves nothing",
-    ]);
+    let heard = say(&["spec", "TwoPhase", "--resource-managers", "9", "--memory", "8"]).exits(3);
+    assert_eq!(heard.out, "");
+    for words in ["inconclusive: 8 MiB are not enough", "only up to depth", "proves nothing"] {
+        assert!(heard.err.contains(words), "{}", heard.err);
+    }
 }

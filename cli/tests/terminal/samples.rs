@@ -1,0 +1,134 @@
+//! The protocols in `tests/verdicts/samples`, which are easy to misjudge. The first line of each
+//! file states the expected result.
+
+use crate::heard::{Heard, say};
+
+/// Runs a command on a sample, with two participants to keep the search small.
+fn sample(command: &str, file: &str) -> Heard {
+    let path = format!("{}/../tests/verdicts/samples/{file}", env!("CARGO_MANIFEST_DIR"));
+    say(&command.split_whitespace().chain([&path, "--participants", "2"]).collect::<Vec<_>>())
+}
+
+fn lab_check(name: &str, flags: &str) -> Heard {
+    sample(&format!("lab check --json {flags}"), &format!("{name}.lab"))
+}
+
+#[test]
+fn an_abort_that_is_never_acknowledged_is_found() {
+    lab_check("abort-never-acked", "--losses 1").finds("FORGET");
+}
+
+#[test]
+fn a_mistake_on_the_third_timeout_is_found() {
+    lab_check("aborts-on-third-timeout", "--crashes 1").finds("AC1");
+}
+
+#[test]
+fn voting_no_without_a_reason_is_found_with_any_budget() {
+    lab_check("always-no", "").finds("AC4");
+    lab_check("always-no", "--crashes 1").finds("AC4");
+}
+
+#[test]
+fn a_saga_is_searched_with_one_work_failure_by_default() {
+    lab_check("failed-step-says-done", "").finds("S1");
+    let file = "failed-step-says-done.lab";
+    sample("check --json", file).finds("S1");
+    sample("lab check --work-failures 0", file).exits(0);
+    sample("check --work-failures 0", file).exits(0);
+    sample("lab writes --duplicates 1", file).is_refused_with(&["no write can be judged"]);
+    sample("lab writes --duplicates 1 --work-failures 0", file).exits(0);
+}
+
+#[test]
+fn a_last_resource_is_correct_until_a_crash() {
+    lab_check("last-resource", "").exits(0);
+    lab_check("last-resource", "--crashes 1").finds("AC1");
+}
+
+#[test]
+fn locks_that_are_never_released_are_found() {
+    lab_check("locks-for-ever", "--rivals 1").finds("RELEASE");
+}
+
+#[test]
+fn a_protocol_that_never_asks_for_votes_fails() {
+    lab_check("never-asks", "").finds("AC4");
+    lab_check("never-asks", "--expect found").exits(0);
+}
+
+#[test]
+fn check_and_lab_check_both_find_a_protocol_that_never_decides() {
+    sample("check --json", "never-decides.lab").finds("AC5");
+    lab_check("never-decides", "").finds("AC5");
+}
+
+#[test]
+fn independent_steps_may_be_compensated_in_any_order() {
+    lab_check("parallel-saga-right", "").exits(0);
+}
+
+#[test]
+fn an_ignored_read_vote_is_found() {
+    sample("check --json", "read-ignored.txt").finds("FORGET");
+}
+
+#[test]
+fn a_saga_that_never_completes_fails() {
+    lab_check("saga-always-aborts", "").finds("S8");
+}
+
+#[test]
+fn a_read_only_step_needs_no_effect() {
+    lab_check("saga-read-only-step", "").exits(0);
+}
+
+#[test]
+fn reservations_that_are_never_cancelled_are_found() {
+    lab_check("tcc-never-cancels", "").finds("RELEASE");
+}
+
+#[test]
+fn a_reservation_after_the_cancellation_is_found() {
+    lab_check("tcc-no-fence", "").finds("RELEASE");
+}
+
+#[test]
+fn a_state_declaration_does_not_make_the_prepare_record_unnecessary() {
+    let text = sample("lab writes", "unknown-not-involved.lab").exits(0).out;
+    assert!(
+        text.lines().any(|it| it.contains("force prepare") && it.contains("Needed: ")),
+        "{text}"
+    );
+}
+
+#[test]
+fn an_orphaned_branch_is_found() {
+    sample("check --losses 1 --json", "xa-orphan.txt").finds("AC5");
+}
+
+#[test]
+fn a_yes_after_refused_work_is_found() {
+    lab_check("yes-despite-no", "").finds("AC3");
+    sample("check --json", "yes-despite-no.lab").finds("AC3");
+}
+
+#[test]
+fn the_story_ends_at_the_step_that_violates_the_named_property() {
+    let report = lab_check("aborts-on-third-timeout", "--crashes 1").exits(1).json();
+    let steps = report["story"].as_array().expect("it has a story").len();
+    let link = report["link"].as_str().expect("it has a link");
+    let holds_after = |steps: usize| {
+        say(&["run", link, "--json", "--until", &steps.to_string()]).property("AC1")["holds"]
+            == true
+    };
+    assert!(holds_after(steps - 1) && !holds_after(steps));
+    assert_eq!(report["endless"], false);
+}
+
+#[test]
+fn the_story_of_an_endless_run_shows_each_retry_once() {
+    let text = sample("lab check", "never-decides.lab").exits(1).out;
+    assert_eq!(text.matches("p1 sends INQUIRY to C again.").count(), 1, "{text}");
+    assert!(text.ends_with("The run goes on like this and never finishes.\n"), "{text}");
+}
