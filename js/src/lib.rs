@@ -5,13 +5,14 @@
 //! A scenario is read as a scenario file is, so that one description of it is enough. Whatever is wrong with it is thrown as an `Error` with a sentence.
 
 mod limits;
+mod participants;
 mod scenario;
 mod types;
 
 use coordinator_core::{
     checker::Progress,
-    explore::{Exploration, Query, explore},
-    report::{self, Played, SearchReport},
+    explore::{Check, Exploration},
+    report::{self, CheckReport, Played},
 };
 use js_sys::{Date, JSON};
 use serde::Serialize;
@@ -21,19 +22,28 @@ use wasm_bindgen::prelude::*;
 /// How many states are searched between two looks at the answer.
 const SLICE: u32 = 100_000;
 
-/// Plays a run and judges it: where its link stands, or at its end.
+/// Plays a run and judges it: where its link stands, or at its end. `options` overrides its size and votes.
 ///
 /// Throws an `Error` if `scenario` is none, or if something that intervenes in it has no effect.
 #[wasm_bindgen(unchecked_return_type = "Run")]
 pub fn simulate(
     #[wasm_bindgen(unchecked_param_type = "Scenario")] scenario: &JsValue,
+    #[wasm_bindgen(unchecked_optional_param_type = "RunOptions")] options: &JsValue,
 ) -> Result<JsValue, JsError> {
-    let played = Played::new(scenario::read(scenario)?)?;
+    let mut link = scenario::read(scenario)?;
+    // `names.map(simulate)` passes an index here.
+    if options.as_f64().is_none() {
+        link = participants::Participants::read(options)
+            .and_then(|it| it.for_run(link))
+            .map_err(|why| JsError::new(&why))?;
+    }
+    let played = Played::new(link)?;
     object(&report::Run::of(&played))
 }
 
-/// Searches every schedule of a run, with a budget of faults, to the end. What intervenes in the run is
-/// left out. Nothing else happens in the page meanwhile: see `Search` for a search that can be stopped.
+/// Searches every schedule within a fault budget, to the end. A protocol name is searched with every
+/// combination of votes, and a run with its own votes.
+/// Nothing else happens in the page meanwhile: see `Search` for a search that can be stopped.
 ///
 /// Throws an `Error` if `scenario` is none, or if `limits` says something that cannot be searched.
 #[wasm_bindgen(unchecked_return_type = "Answer")]
@@ -51,10 +61,9 @@ pub fn check(
 /// A search that goes on only while it is told to: a slice, then whatever else the page has to do.
 #[wasm_bindgen]
 pub struct Search {
-    query: Query,
-    exploration: Box<dyn Exploration>,
+    check: Check,
     progress: Progress,
-    answer: Option<SearchReport>,
+    answer: Option<CheckReport>,
     seconds: f64,
 }
 
@@ -85,7 +94,7 @@ struct Told {
 #[tsify(rename = "Answer")]
 struct Timed<'a> {
     #[serde(flatten)]
-    search: &'a SearchReport,
+    search: &'a CheckReport,
     /// Seconds spent searching.
     seconds: f64,
 }
@@ -100,10 +109,11 @@ impl Search {
         #[wasm_bindgen(unchecked_param_type = "Scenario")] scenario: &JsValue,
         #[wasm_bindgen(unchecked_optional_param_type = "Limits")] limits: &JsValue,
     ) -> Result<Self, JsError> {
-        let query = limits::query(scenario::read(scenario)?.scenario, limits)?;
-        let mut exploration = explore(&query)?;
-        let progress = exploration.advance(0);
-        Ok(Self { query, exploration, progress, answer: None, seconds: 0.0 })
+        let is_protocol = scenario::protocol(scenario).is_some();
+        let query = limits::query(&scenario::read(scenario)?.scenario, is_protocol, limits)?;
+        let mut check = Check::new(&query)?;
+        let progress = check.advance(0);
+        Ok(Self { check, progress, answer: None, seconds: 0.0 })
     }
 
     /// Searches so many states more, or fewer if it comes to its end before, and says how far it is.
@@ -150,8 +160,8 @@ impl Search {
             return;
         }
         let start = Date::now();
-        self.progress = self.exploration.advance(states);
-        self.answer = SearchReport::new(&self.query, &self.exploration.answer(), &self.progress);
+        self.progress = self.check.advance(states);
+        self.answer = CheckReport::new(&self.check);
         // A clock that is set back must not make it shorter.
         self.seconds += (Date::now() - start).max(0.0) / 1000.0;
     }

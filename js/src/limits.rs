@@ -10,12 +10,15 @@ use coordinator_core::{
 };
 use serde::{
     Deserialize, Deserializer,
-    de::{Error, MapAccess, Visitor},
+    de::{DeserializeOwned, Error, MapAccess, Visitor},
 };
 use tsify::Tsify;
 use wasm_bindgen::prelude::*;
 
-use crate::text;
+use crate::{
+    participants::{Participants, Votes},
+    text,
+};
 
 /// How much memory a search takes if nothing is said, in MiB.
 const MEMORY: u32 = 1024;
@@ -33,6 +36,13 @@ pub(crate) struct Asked {
     timeouts: Option<Count>,
     /// Whether every process may have crashed at some time.
     total_failure: bool,
+    /// Whether `cuts` may be one-way, separate any two groups, and overlap.
+    partial_cuts: bool,
+    /// The number of participants; by default that of the run, or 3 for a protocol name.
+    participants: Option<Count>,
+    /// One vote for each participant, or `"all"` for every combination, which is the default for a protocol name.
+    #[tsify(type = "\"all\" | Vote[]")]
+    votes: Option<Votes>,
     /// When timers fire: only if what they wait for is missing (`"sync"`), or whenever they are armed.
     #[tsify(type = "Timing")]
     timing: TimingName,
@@ -48,8 +58,18 @@ pub(crate) struct Asked {
 }
 
 /// The fields beside those of the fault budget, which its table names.
-const OTHER_FIELDS: [&str; 7] =
-    ["timeouts", "total_failure", "timing", "grain", "goal", "memory", "states"];
+const OTHER_FIELDS: [&str; 10] = [
+    "timeouts",
+    "total_failure",
+    "partial_cuts",
+    "participants",
+    "votes",
+    "timing",
+    "grain",
+    "goal",
+    "memory",
+    "states",
+];
 
 /// Every field.
 pub(crate) const FIELDS: [&str; BUDGETED.len() + OTHER_FIELDS.len()] = {
@@ -89,6 +109,9 @@ impl<'de> Visitor<'de> for AskedFields {
                 (Some(count), name) => *count = few(name, fields.next_value()?)?,
                 (None, "timeouts") => asked.timeouts = fields.next_value()?,
                 (None, "total_failure") => asked.total_failure = fields.next_value()?,
+                (None, "partial_cuts") => asked.partial_cuts = fields.next_value()?,
+                (None, "participants") => asked.participants = fields.next_value()?,
+                (None, "votes") => asked.votes = fields.next_value()?,
                 (None, "timing") => asked.timing = fields.next_value()?,
                 (None, "grain") => asked.grain = fields.next_value()?,
                 (None, "goal") => asked.goal = fields.next_value()?,
@@ -99,6 +122,7 @@ impl<'de> Visitor<'de> for AskedFields {
         }
         asked.budget.timeouts = asked.timeouts.map(|it| few("timeouts", it)).transpose()?;
         asked.budget.total_failure = asked.total_failure;
+        asked.budget.partial_cuts = asked.partial_cuts;
         Ok(asked)
     }
 }
@@ -112,7 +136,7 @@ fn few<E: Error>(name: &str, Count(count): Count) -> Result<u8, E> {
 /// A whole number from 0 to 4294967295.
 #[derive(Clone, Copy, Default, Deserialize, Tsify)]
 #[serde(try_from = "f64")]
-struct Count(u32);
+pub(crate) struct Count(pub(crate) u32);
 
 /// When timers fire.
 #[derive(Default, Deserialize, Tsify)]
@@ -155,7 +179,11 @@ pub(crate) fn whole(number: f64) -> Option<u32> {
 }
 
 /// The query that a script asks about a run.
-pub(crate) fn query(scenario: Scenario, limits: &JsValue) -> Result<Query, JsError> {
+pub(crate) fn query(
+    scenario: &Scenario,
+    is_protocol: bool,
+    limits: &JsValue,
+) -> Result<Query, JsError> {
     let asked = read(limits).map_err(|why| JsError::new(&why))?;
     let memory = asked.memory.map_or(MEMORY, |memory| memory.0);
     if memory > MOST_MEMORY {
@@ -163,8 +191,11 @@ pub(crate) fn query(scenario: Scenario, limits: &JsValue) -> Result<Query, JsErr
             format!("`memory` is {memory}, and a search in a page takes at most {MOST_MEMORY}");
         return Err(JsError::new(&why));
     }
+    let all_votes = asked.votes.as_ref().map_or(is_protocol, |votes| matches!(votes, Votes::All));
+    let participants = Participants { count: asked.participants, votes: asked.votes };
+    let scenario = participants.for_search(scenario).map_err(|why| JsError::new(&why))?;
     Ok(Query {
-        budget: asked.budget,
+        budget: Budget { all_votes, ..asked.budget },
         timing: match asked.timing {
             TimingName::Sync => Timing::Synchronous,
             TimingName::Async => Timing::Asynchronous,
@@ -183,16 +214,22 @@ pub(crate) fn query(scenario: Scenario, limits: &JsValue) -> Result<Query, JsErr
 }
 
 fn read(limits: &JsValue) -> Result<Asked, String> {
-    if limits.is_undefined() || limits.is_null() {
-        return Ok(Asked::default());
+    let settings =
+        settings(limits).ok_or("the limits of a search are an object, as in { crashes: 1 }")?;
+    settings.map_err(|why| format!("the limits of the search cannot be read: {why}"))
+}
+
+/// Reads an optional object of settings. Returns `None` if the value is of another type.
+pub(crate) fn settings<T: Default + DeserializeOwned>(
+    value: &JsValue,
+) -> Option<Result<T, String>> {
+    if value.is_undefined() || value.is_null() {
+        return Some(Ok(T::default()));
     }
-    let object = limits.is_object().then(|| text(limits)).flatten();
-    let object = object.filter(|text| text.starts_with('{'));
-    let object = object.ok_or("the limits of a search are an object, as in { crashes: 1 }")?;
-    serde_json::from_str(&object).map_err(|error| {
+    let object = text(value).filter(|text| text.starts_with('{'))?;
+    Some(serde_json::from_str(&object).map_err(|error| {
         // The text is not the script's own, so that line and column mean nothing to it.
         let why = error.to_string();
-        let why = why.rsplit_once(" at line ").map_or(&*why, |(why, _)| why);
-        format!("the limits of the search cannot be read: {why}")
-    })
+        why.rsplit_once(" at line ").map_or(&*why, |(why, _)| why).to_owned()
+    }))
 }

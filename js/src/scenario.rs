@@ -1,12 +1,31 @@
 //! What a script may give as a scenario.
 
-use coordinator_core::scenario::{Link, Scenario};
+use coordinator_core::{
+    protocols::ProtocolId,
+    scenario::{Draft, Link, Scenario, entry},
+};
 use wasm_bindgen::prelude::*;
 
 use crate::text;
 
-/// Reads a link, a bare code, a library name, a scenario file's text, or an object of its shape.
+/// The number of participants of a protocol that is given by name.
+const PARTICIPANTS: u8 = 3;
+
+/// Returns the failure-free run of a protocol or variant, unless a library run has the same name.
+pub(crate) fn protocol(scenario: &JsValue) -> Option<Draft> {
+    let name = scenario.as_string().filter(|name| entry(name.trim()).is_none())?;
+    let (protocol, variant) = ProtocolId::variant(name.trim())?;
+    Some(Draft {
+        options: protocol.info().options_of(variant),
+        ..Draft::new(protocol, PARTICIPANTS)
+    })
+}
+
+/// Reads a link, a bare code, a library or protocol name, a scenario file's text, or an object of its shape.
 pub(crate) fn read(scenario: &JsValue) -> Result<Link, JsError> {
+    if let Some(draft) = protocol(scenario) {
+        return Ok(Link::new(draft.build()?));
+    }
     let given = scenario.as_string();
     match &given {
         Some(link) if !link.trim_start().starts_with('{') => return Ok(Link::parse(link)?),
@@ -15,7 +34,7 @@ pub(crate) fn read(scenario: &JsValue) -> Result<Link, JsError> {
     let file = given.or_else(|| scenario.is_object().then(|| text(scenario)).flatten());
     let file = file.ok_or_else(|| {
         JsError::new(
-            "a scenario is a link, a code, the name of a run of the library, or an object in the \
+            "a scenario is a link, a code, the name of a library run or a protocol, or an object in the \
              shape of a scenario file",
         )
     })?;

@@ -6,7 +6,8 @@ use wasm_bindgen::prelude::*;
 const SCENARIO: &str = r#"
 /**
  * A run: a link, the code in it, the name of a run of the library (`"2pc-coordinator-crash"`, with a
- * step `"2pc-commit@5"`), the text of a scenario file, or an object of its shape.
+ * step `"2pc-commit@5"`), the name of a protocol or variant (`"2pc"`), the text of a scenario file,
+ * or an object of its shape.
  */
 export type Scenario = string | ScenarioFile;
 "#;
@@ -59,7 +60,8 @@ const DECLARED_FAULT_BUDGET: &str = FAULT_BUDGET;
 #[cfg(test)]
 mod tests {
     use coordinator_core::{
-        report::{self, Played, SearchReport},
+        explore::{Check, Exploration, Query},
+        report::{self, BoundReport, CheckReport, Played, PropertyReport, SearchReport},
         scenario::{Link, entry},
     };
     use serde_json::Value;
@@ -91,18 +93,16 @@ mod tests {
 
     #[test]
     fn the_declarations_name_every_key_of_a_search() {
-        let (query, mut exploration) = {
-            let run = entry("2pc-commit").expect("it is in the library").scenario();
-            let query = coordinator_core::explore::Query::new(run);
-            let exploration =
-                coordinator_core::explore::explore(&query).expect("it can be searched");
-            (query, exploration)
-        };
-        let progress = exploration.advance(1);
-        let report = SearchReport::stopped(&query, &progress);
-        declares(SearchReport::DECL, &serde_json::to_value(&report).expect("it is JSON"));
+        let run = entry("2pc-commit").expect("it is in the library").scenario();
+        let mut check = Check::new(&Query::new(run)).expect("it can be searched");
+        check.finish();
+        let report = serde_json::to_value(CheckReport::new(&check)).expect("it is JSON");
+        declares(&[SearchReport::DECL, CheckReport::DECL].concat(), &report);
+        declares(PropertyReport::DECL, &report["properties"][0]);
+        declares(BoundReport::DECL, &report["bounds"][0]);
+        assert!(CheckReport::DECL.contains("extends SearchReport"), "{}", CheckReport::DECL);
         assert!(SearchReport::DECL.contains("    link: string | null;"), "{}", SearchReport::DECL);
-        assert!(crate::Timed::DECL.contains("extends SearchReport"), "{}", crate::Timed::DECL);
+        assert!(crate::Timed::DECL.contains("extends CheckReport"), "{}", crate::Timed::DECL);
     }
 
     #[test]

@@ -59,6 +59,8 @@ suite(
       await ready(page, open);
       await button(page, 'Search').click();
       await eventually(async () => assert.match(await progress(page).textContent(), /^Not found: all \d+ states/));
+      await page.getByRole('list', { name: 'Verdict' }).getByText('(AC5): holds').waitFor();
+      await page.getByRole('list', { name: 'Bounds' }).getByText(/^Votes: /).waitFor();
       await page.getByLabel('Goal').selectOption('blocked');
       await button(page, 'Search').click();
       await eventually(async () => assert.match(await progress(page).textContent(), /^Found in .* crash C/));
@@ -106,6 +108,36 @@ suite(
       assert.deepEqual(slices, [undefined, whole.result, whole.states, 0]);
     });
 
+    test('gives a verdict for each property, with its run and the bounds', async ({ page, open }) => {
+      await ready(page, open);
+      const termination = ({ properties }) => properties.find(({ id }) => id === 'S5');
+      const found = await evaluate(page, "check('m21-no-outbox', { crashes: 1, recoveries: 1 })");
+      assert.deepEqual([found.result, termination(found).result], ['found', 'violated']);
+      assert.match(found.bounds.find(({ name }) => name === 'Faults').value, /1 crash/);
+      const replayed = await evaluate(page, `simulate(${JSON.stringify(termination(found).link)})`);
+      assert.equal(termination(replayed).ruling, 'violated');
+      const safety = await evaluate(page, "check('m21-no-outbox', { crashes: 1, recoveries: 1, goal: 'safety' })");
+      assert.deepEqual([safety.result, termination(safety).result], ['none', 'not checked']);
+    });
+
+    test('takes a protocol name, a size and votes', async ({ page, open }) => {
+      await ready(page, open);
+      for (const [expression, expected] of [
+        ["simulate('2pc-pa').protocol", '2pc-pa'],
+        ["simulate('2pc', { participants: 1 }).decisions", { C: 'commit', p1: 'commit' }],
+        ["simulate('2pc', { votes: ['no'] }).decisions", { C: 'abort', p1: 'abort' }],
+        ["simulate('2pc-cooperative').link.split('@')[0]", '#/play/2pc-cooperative'],
+        ["['2pc', '3pc'].map(simulate).length", 2],
+        ["check('2pc', { goal: 'abort', participants: 2 }).result", 'found'],
+        ["check('2pc', { goal: 'abort', votes: ['yes', 'yes'] }).result", 'none'],
+        ["check('2pc-commit', { goal: 'abort' }).result", 'none'],
+        ["check('2pc-commit', { goal: 'abort', votes: 'all' }).result", 'found'],
+        ["check('2pc-commit', { goal: 'abort', work_failures: 1 }).result", 'found'],
+      ]) {
+        assert.deepEqual(await evaluate(page, expression), expected, expression);
+      }
+    });
+
     test('plays and searches a protocol that is written as a text', async ({ page, open }) => {
       await ready(page, open);
       const program = readFileSync(new URL('../../lab/templates/2pc.lab', import.meta.url), 'utf8');
@@ -129,6 +161,10 @@ suite(
         ["simulate({ coordinator: 1, protocol: '2pc', participants: 4e9 })", /participants/],
         ["simulate({ coordinator: 1, protocol: '2pc', seed: 1n })", /^a scenario is a link, a code/],
         ["simulate('2pc-commit@4000')", /stands at step 4000, and this run has 39 steps/],
+        ["simulate('2pc', { votes: 'all' })", /a run has one set of votes/],
+        ["simulate('2pc', 'yes')", /^the options of a run are an object/],
+        ["check('2pc', { votes: ['maybe'] })", /`votes` must be an array of 'yes'/],
+        ["check('2pc', { participants: 4e9 })", /takes 1 to 64 participants/],
         ["check('2pc-commit', 3)", /^the limits of a search are an object/],
         ["check('2pc-commit', [])", /^the limits of a search are an object/],
         ["check('2pc-commit', { crash: 1 })", /unknown field `crash`, expected one of `crashes`/],

@@ -1,0 +1,163 @@
+//! The `participants` and `votes` settings of `simulate`, `check` and `Search`.
+
+use coordinator_core::{
+    protocol::WorkOutcome,
+    scenario::{Draft, Invalid, Link, Notes, Scenario, TextError},
+};
+use serde::Deserialize;
+use serde_json::Value;
+use tsify::Tsify;
+use wasm_bindgen::prelude::*;
+
+use crate::limits::{Count, settings};
+
+#[wasm_bindgen(typescript_custom_section)]
+const VOTE: &str = r#"
+/** How the local work of a participant ends. */
+export type Vote = "yes" | "no" | "read" | "fail";
+"#;
+
+/// Overrides the size and the votes of a scenario.
+#[derive(Default, Deserialize, Tsify)]
+#[tsify(rename = "RunOptions")]
+#[serde(default, deny_unknown_fields)]
+pub(crate) struct Participants {
+    /// The number of participants. Added participants vote YES.
+    #[serde(rename = "participants")]
+    pub(crate) count: Option<Count>,
+    /// One vote for each participant.
+    #[tsify(type = "Vote[]")]
+    pub(crate) votes: Option<Votes>,
+}
+
+#[derive(Deserialize)]
+#[serde(try_from = "Value")]
+pub(crate) enum Votes {
+    All,
+    Listed(Vec<WorkOutcome>),
+}
+
+impl TryFrom<Value> for Votes {
+    type Error = &'static str;
+
+    fn try_from(value: Value) -> Result<Self, Self::Error> {
+        use WorkOutcome::{Done, Failed, ReadOnly, Refused};
+        if value == "all" {
+            return Ok(Self::All);
+        }
+        let vote =
+            |word: &Value| [Done, Refused, ReadOnly, Failed].into_iter().find(|it| word == it.id());
+        let votes = value.as_array().and_then(|words| words.iter().map(vote).collect());
+        votes.map(Self::Listed).ok_or(
+            "`votes` must be an array of 'yes', 'no', 'read' and 'fail', or 'all' in a search",
+        )
+    }
+}
+
+impl Participants {
+    /// Reads the options of `simulate`.
+    pub(crate) fn read(options: &JsValue) -> Result<Self, String> {
+        let options = settings(options)
+            .ok_or("the options of a run are an object, as in { participants: 2 }")?;
+        options.map_err(|why| format!("the options of the run cannot be read: {why}"))
+    }
+
+    /// Returns the link to play. Its interventions must still name existing processes.
+    pub(crate) fn for_run(&self, link: Link) -> Result<Link, String> {
+        if matches!(self.votes, Some(Votes::All)) {
+            return Err(
+                "a run has one set of votes: list them, or use `check` to search all".into()
+            );
+        }
+        let votes = self.votes(&link.scenario)?;
+        if votes == link.scenario.votes {
+            return Ok(link);
+        }
+        // Process numbers depend on the size. The text form refers to processes by name instead.
+        let votes: Vec<&str> = votes.into_iter().map(WorkOutcome::id).collect();
+        let text = format!("{}votes: {}\n", link.scenario.to_text(), votes.join(","));
+        let mut changed = Link::new(Scenario::from_text(&text).map_err(|why| match why {
+            TextError::Line { why, .. } => why,
+            why => why.to_string(),
+        })?);
+        changed.view.convention = link.view.convention;
+        Ok(changed)
+    }
+
+    /// Returns the scenario to search. Interventions are kept only if it is still the same run.
+    pub(crate) fn for_search(&self, scenario: &Scenario) -> Result<Scenario, String> {
+        let mut draft = Draft { votes: self.votes(scenario)?, ..scenario.draft() };
+        if draft.votes != scenario.votes {
+            draft.interventions.clear();
+            draft.notes = Notes::default();
+            draft.environment.slow = None;
+        }
+        draft.build().map_err(|why| why.to_string())
+    }
+
+    fn votes(&self, scenario: &Scenario) -> Result<Vec<WorkOutcome>, String> {
+        let count = self.count.map(|count| count.0 as usize);
+        let mut votes = match (&self.votes, count) {
+            (Some(Votes::Listed(votes)), Some(count)) if votes.len() != count => {
+                return Err(format!(
+                    "`participants` is {count}, but `votes` lists {}: give one vote for each participant",
+                    votes.len()
+                ));
+            }
+            (Some(Votes::Listed(votes)), _) => votes.clone(),
+            _ => scenario.votes.clone(),
+        };
+        let found = count.unwrap_or(votes.len());
+        let (protocol, (least, greatest)) = (scenario.info().name, scenario.info().participants);
+        // Checked before resizing, so that a huge number allocates nothing.
+        if !(usize::from(least)..=usize::from(greatest)).contains(&found) {
+            return Err(Invalid::Participants { protocol, least, greatest, found }.to_string());
+        }
+        votes.resize(found, WorkOutcome::Done);
+        Ok(votes)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn options(json: &str) -> Participants {
+        serde_json::from_str(json).expect("the options are valid")
+    }
+
+    fn link(name: &str) -> Link {
+        Link::parse(name).expect("it is in the library")
+    }
+
+    #[test]
+    fn a_resized_run_keeps_its_votes_and_faults() {
+        let four = options(r#"{"participants": 4}"#);
+        let run = |name| four.for_run(link(name)).expect("it can be resized").scenario;
+        let votes: Vec<&str> = run("m15").votes.iter().map(|it| it.id()).collect();
+        assert_eq!(votes, ["yes", "yes", "no", "yes"]);
+        assert_eq!(run("2pc-coordinator-crash").interventions.len(), 1);
+    }
+
+    #[test]
+    fn only_a_search_may_remove_a_participant_that_a_fault_names() {
+        let (one, run) = (options(r#"{"votes": ["no"]}"#), link("m16"));
+        assert!(one.for_search(&run.scenario).is_ok_and(|it| it.votes == [WorkOutcome::Refused]));
+        assert_eq!(options("{}").for_search(&run.scenario).as_ref(), Ok(&run.scenario));
+        assert!(one.for_run(run).is_err_and(|why| why.contains("s2")));
+    }
+
+    #[test]
+    fn invalid_sizes_and_votes_are_rejected() {
+        for (json, expected) in [
+            (r#"{"participants": 4e9}"#, "1 to 64 participants"),
+            (r#"{"votes": []}"#, "1 to 64 participants"),
+            (r#"{"participants": 2, "votes": ["yes"]}"#, "one vote for each"),
+            (r#"{"votes": "all"}"#, "one set of votes"),
+        ] {
+            let why = options(json).for_run(link("2pc-commit")).expect_err(json);
+            assert!(why.contains(expected), "{json}: {why}");
+        }
+        assert!(serde_json::from_str::<Votes>(r#"["maybe"]"#).is_err());
+    }
+}
