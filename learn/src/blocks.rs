@@ -177,7 +177,7 @@ pub struct Repair {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Prove {
-    /// The run whose protocol, options and votes are searched.
+    /// The run whose protocol, options and size are searched. Its votes count only if [`Self::keeps_votes`].
     pub run: String,
     /// The settings of the search, as the address of Check has them.
     pub query: String,

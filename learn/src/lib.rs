@@ -26,5 +26,6 @@ pub mod edit;
 pub mod judge;
 pub mod progress;
 pub mod run;
+mod settings;
 pub mod stage;
 pub mod task_link;

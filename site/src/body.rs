@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use coordinator_learn::{
-    blocks::Block,
+    blocks::{Block, Prove},
     compare::{Row, Table},
 };
 use pulldown_cmark::{
@@ -11,7 +11,7 @@ use pulldown_cmark::{
 };
 use serde::de::DeserializeOwned;
 
-use crate::{claims, complaint::Complaint, page::Page, references::References};
+use crate::{claims, complaint::Complaint, page::Page, quotations, references::References};
 
 /// A piece of a page, in their order.
 #[derive(Clone, Debug)]
@@ -50,7 +50,7 @@ const BLOCKS: [(&str, Read); 8] = [
     ("predict", |text| read(text, Block::Predict)),
     ("break", |text| read(text, Block::Break)),
     ("fix", |text| read(text, Block::Fix)),
-    ("prove", |text| read(text, Block::Prove)),
+    ("prove", |text| read(text, proof)),
     ("hunt", |text| read(text, Block::Hunt)),
     ("compare", |text| read(text, Block::Compare)),
     ("write", |text| read(text, Block::Write)),
@@ -58,6 +58,11 @@ const BLOCKS: [(&str, Read); 8] = [
 
 fn read<T: DeserializeOwned>(text: &str, make: fn(T) -> Block) -> Result<Block, toml::de::Error> {
     toml::from_str(text).map(make)
+}
+
+/// Spells out the votes of a proof, so that the live page and its link to Check run the search that was verified.
+fn proof(prove: Prove) -> Block {
+    Block::Prove(Prove { query: prove.explicit_query(), ..prove })
 }
 
 struct Reader<'a> {
@@ -76,7 +81,7 @@ pub(crate) fn read_body(page: &Page, references: &References<'_>) -> (Body, Vec<
     let mut reader = Reader {
         page,
         references,
-        complaints: Vec::new(),
+        complaints: quotations::unsourced(page),
         body: Body::default(),
         events: Vec::new(),
         links: Vec::new(),

@@ -60,7 +60,7 @@ impl Frame<'_> {
 <nav id="screens" class="screens" popover="auto" aria-label="Screens">
 <a href="{to_learn}index.html" aria-current="page">Learn</a>
 <a href="{to_root}index.html#/play/2pc-commit">Play</a>
-<a href="{to_root}index.html#/check/2pc-commit">Check</a>
+<a href="{to_root}index.html#/check/2pc">Check</a>
 <a href="{to_root}compare.html">Compare</a>
 <a href="{to_root}lab.html">Lab</a>
 </nav>

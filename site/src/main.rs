@@ -9,6 +9,7 @@ mod figures;
 mod html;
 mod page;
 mod programs;
+mod quotations;
 mod references;
 mod runs;
 mod stages;

@@ -3,14 +3,14 @@
 use std::{fs, path::Path};
 
 use coordinator_core::{
-    explore::{Goal, Grain, SearchSettings, Timing},
+    explore::{Goal, Grain, Timing},
     fault::BUDGETED,
     lab::TEMPLATES,
     protocol::Program,
 };
 use coordinator_learn::{
     blocks::{Check, Write, WrongAnswer},
-    stage::{Failure, KnownMistake, PARTICIPANTS, StageSearch},
+    stage::{Failure, KnownMistake, StageSearch},
 };
 
 /// The protocol of a file in `docs/stages`, or of a template of the Lab.
@@ -42,12 +42,17 @@ pub(crate) fn failure(program: &Program, checks: &[Check]) -> Result<Option<Fail
     Ok(StageSearch::new(program, checks)?.finish()?.err())
 }
 
-/// How each wrong answer fails.
+/// Returns the checks of a stage with two participants only. Three would slow down every build of the site.
+pub(crate) fn quick_checks(write: &Write) -> Vec<Check> {
+    write.checks.iter().map(Check::with_two_only).collect()
+}
+
+/// Returns how each wrong answer fails with two participants.
 pub(crate) fn mistakes(root: &Path, write: &Write) -> Result<Vec<KnownMistake>, String> {
     let answer = read(root, &write.answer)?;
     let mistake = |(place, known): (usize, &WrongAnswer)| {
         let WrongAnswer { because, why, .. } = known;
-        match failure(&wrong(&answer, known)?, &write.checks)? {
+        match failure(&wrong(&answer, known)?, &quick_checks(write))? {
             Some(failure) if failure.because == *because => {
                 Ok(KnownMistake { failure, why: why.clone() })
             }
@@ -60,11 +65,11 @@ pub(crate) fn mistakes(root: &Path, write: &Write) -> Result<Vec<KnownMistake>, 
     (1..).zip(&write.wrong).map(mistake).collect()
 }
 
-/// The command that makes a check.
-pub(crate) fn command(check: &Check) -> String {
-    let settings = SearchSettings::parse(&check.query).unwrap_or_default();
+/// Returns the command that runs a check with `size` participants.
+pub(crate) fn command(check: &Check, size: u8) -> String {
+    let settings = check.settings().unwrap_or_default();
     let verb = if check.lean { "writes" } else { "check" };
-    let mut words = vec![format!("coordinator lab {verb} mine.lab --participants {PARTICIPANTS}")];
+    let mut words = vec![format!("coordinator lab {verb} mine.lab --participants {size}")];
     for info in &BUDGETED {
         let count = settings.budget.count(info.kind);
         words.extend((count > 0).then(|| format!("--{} {count}", info.id)));
@@ -73,5 +78,7 @@ pub(crate) fn command(check: &Check) -> String {
     words.extend((settings.grain == Grain::Step).then(|| "--grain step".into()));
     let has_goal = !check.lean && settings.goal != Goal::Violated;
     words.extend(has_goal.then(|| format!("--goal '{}'", settings.goal)));
+    let expected = if check.finds { "found" } else { "none" };
+    words.extend(has_goal.then(|| format!("--expect {expected}")));
     words.join(" ")
 }

@@ -2,6 +2,8 @@ use std::path::Path;
 
 use super::*;
 
+mod scope;
+
 /// The folder of the project.
 fn project() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the crate lies in the project").into()
@@ -205,7 +207,7 @@ fn a_claim_over_every_schedule_is_searched() {
         ("crashes=1", "crash=1", "`query`: `crash=1`: there is no such setting of a search"),
         ("goal=blocked", "goal=blocked&timeouts=1", "`query`: goal `blocked` needs unlimited"),
         ("goal=blocked", "goal=state:PRECOMMITTED", "`query`: goal `state:PRECOMMITTED` does not"),
-        ("crashes=1", "crashes=9&losses=9&async", "`query`: the search comes to no end within"),
+        ("crashes=1", "crashes=9&losses=9&async", "`query`: no answer after"),
     ] {
         let found = complaints(&prove.replace(part, instead));
         assert!(found.iter().any(|it| it.contains(wrong)), "{instead}: {found:?}");
@@ -251,28 +253,25 @@ fn a_protocol_to_write_is_tried_from_three_sides() {
 }
 
 #[test]
-fn a_stage_is_not_passed_by_doing_nothing() {
-    let root = project();
-    for (name, checks) in [("collect-votes", 3), ("survive-a-participant", 3)] {
-        let text =
-            fs::read_to_string(root.join(format!("docs/stages/{name}.md"))).expect("it is there");
-        let page = page::parse(Kind::Stage, name, "", &text).expect("its front matter is right");
-        let references =
-            References { pages: &[], runs: &Runs::default(), root: &root, searches: false };
-        let (body, _) = body::read_body(&page, &references);
-        let write = body.pieces.iter().find_map(|piece| match piece {
-            Piece::Block(block, _) => match &**block {
-                Block::Write(write) => Some(write),
-                _ => None,
-            },
-            Piece::Html(_) => None,
-        });
-        let write = write.expect("it asks for a protocol");
-        assert_eq!(write.checks.len(), checks);
-        let answer = programs::read(&root, &write.answer).expect("it is there");
-        let idle = answer.text().replace("    send VOTE-REQ to participants\n", "");
-        let idle = programs::parse(&idle).expect("it has no errors");
-        let failure = programs::failure(&idle, &write.checks).expect("it can be judged");
-        assert!(failure.is_some(), "{name}");
+fn a_reported_quotation_needs_a_source() {
+    let report = |text| complaints(&format!("## What people report\n\n{text}\n"));
+    for text in [
+        "The coordinator's log grows.",
+        "[\"It hangs.\"](https://example.org/1)",
+        "It hangs.\n\n## The fix\n\nAnswer \"refused\".",
+    ] {
+        assert_eq!(report(text), [""; 0], "{text}");
+    }
+    for text in [
+        "\"It hangs.\"",
+        "“It hangs.”",
+        "'It hangs.'",
+        "> It hangs.",
+        "[Another report](https://example.org/1) exists. \"It hangs.\"",
+        "[\"It hangs.\"](run:2pc-commit)",
+    ] {
+        let found = report(text);
+        assert_eq!(found.len(), 1, "{text}");
+        assert!(found[0].starts_with("8: this quotation has no source"), "{found:?}");
     }
 }

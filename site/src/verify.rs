@@ -1,11 +1,10 @@
 //! Whether what a page asks can be asked, and is answered as the page says.
 
-use std::path::Path;
-
 use coordinator_core::{
     analysis::narrate,
     checker::Limits,
-    explore::{Query, QueryResult, SearchSettings, explore},
+    explore::{Check, Exploration, Query, QueryResult},
+    report::CheckReport,
     scenario::{Intervention, Scenario},
     trace::Trace,
 };
@@ -39,7 +38,7 @@ pub(crate) fn block(block: &Block, references: &References<'_>) -> Vec<String> {
             Ok(())
         }
         Block::Write(write) => {
-            wrong.extend(check_write(write, references.root).err());
+            wrong.extend(check_write(write, references).err());
             Ok(())
         }
     };
@@ -202,10 +201,16 @@ fn check_fix(fix: &Fix, runs: &Runs, wrong: &mut Vec<String>) -> Checked {
 
 /// The most states that a search on a page may take: a browser needs some seconds for them.
 const MOST_STATES: u32 = 300_000;
+/// The words with which a claim can name its votes.
+const VOTE_WORDS: [&str; 6] = ["YES", "NO", "READ", "succeed", "refused", "fails"];
 
 fn check_prove(prove: &Prove, references: &References<'_>, wrong: &mut Vec<String>) -> Checked {
     let scenario = references.runs.get(&prove.run)?.scenario.clone();
-    let query = match SearchSettings::parse(&prove.query) {
+    if prove.keeps_votes() && !VOTE_WORDS.iter().any(|word| prove.claim.contains(word)) {
+        let words = VOTE_WORDS.join(", ");
+        wrong.push(format!("`claim`: with `votes=own`, name the votes, using one of: {words}"));
+    }
+    let query = match prove.settings() {
         Ok(settings) => settings.of(scenario),
         Err(error) => {
             wrong.push(format!("`query`: {error}"));
@@ -213,7 +218,7 @@ fn check_prove(prove: &Prove, references: &References<'_>, wrong: &mut Vec<Strin
         }
     };
     let limits = Limits { states: MOST_STATES, ..query.limits };
-    let mut search = match explore(&Query { limits, ..query }) {
+    let mut search = match Check::new(&Query { limits, ..query }) {
         Ok(search) => search,
         Err(error) => {
             wrong.push(format!("`query`: {error}"));
@@ -231,11 +236,11 @@ fn check_prove(prove: &Prove, references: &References<'_>, wrong: &mut Vec<Strin
         ((QueryResult::None, _), true) => {
             wrong.push("`finds`: there is no such schedule".into());
         }
-        ((QueryResult::Limit(limit), progress), _) => wrong.push(format!(
-            "`query`: the search comes to no end within {} states ({limit:?})",
-            progress.states
-        )),
-        ((QueryResult::Unfinished, _), _) => unreachable!("it was searched to its end"),
+        ((QueryResult::Limit(_) | QueryResult::Unfinished, progress), _) => {
+            let report = CheckReport::new(&search).unwrap_or_else(|| CheckReport::stopped(&search));
+            let (states, reason) = (progress.states, report.search.sentence);
+            wrong.push(format!("`query`: no answer after {states} states. {reason}"));
+        }
     }
     Ok(())
 }
@@ -288,8 +293,10 @@ fn check_compare(compare: &Compare, wrong: &mut Vec<String>) {
 
 /// The start does not pass, the answer does, and each wrong answer fails for its reason, by which it is told from the
 /// others. Hints are about what fails.
-fn check_write(write: &Write, root: &Path) -> Result<(), String> {
-    let failure = |name| programs::failure(&programs::read(root, name)?, &write.checks);
+fn check_write(write: &Write, references: &References<'_>) -> Result<(), String> {
+    let root = references.root;
+    let checks = if references.searches { &write.checks } else { &programs::quick_checks(write) };
+    let failure = |name| programs::failure(&programs::read(root, name)?, checks);
     let Some(start) = failure(&write.start)? else {
         return Err("the start passes every check".into());
     };

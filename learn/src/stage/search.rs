@@ -3,130 +3,101 @@
 use coordinator_core::{
     checker::Limits,
     explore::{
-        Exploration, Queries, Query, QueryResult, SearchSettings, Witness, every_vote,
+        Exploration, Query, QueryLimit, QueryResult, Witness, explore,
         writes::{Need, WriteSearch},
     },
     fault::Fault,
-    protocol::{Program, Reached},
+    protocol::{Program, ProtocolFamily, Reached},
     scenario::{Draft, Link, Scenario},
 };
 
 use super::Failure;
 use crate::blocks::Check;
 
-/// How many participants a protocol is searched with: enough for one to know what another does not.
+/// The smallest number of participants that a stage searches with. See [`Check::sizes`].
 pub const PARTICIPANTS: u8 = 2;
 /// The most states that one search may take: a browser needs some seconds for them.
 const MOST_STATES: u32 = 300_000;
 
 /// Judges a protocol by one check after the other, some states at a time, until one fails.
 pub struct StageSearch {
-    program: Program,
-    checks: Vec<Check>,
-    /// The place of the check that is made.
-    check: usize,
-    queries: Vec<Query>,
-    search: Search,
+    /// The unfinished searches, each with the index of its check. The current one is last.
+    pending: Vec<(usize, Search)>,
     reached: Reached,
     states: u64,
 }
 
 enum Search {
-    Schedules(Box<Queries>),
+    Schedules(Box<Schedules>),
     Writes(Box<WriteSearch>),
 }
 
+/// One check at one size.
+struct Schedules {
+    query: Query,
+    finds: bool,
+    search: Box<dyn Exploration>,
+}
+
 impl StageSearch {
-    /// Begins with the first check.
+    /// Prepares every check at each of its sizes.
     ///
     /// # Errors
-    /// If it cannot be made of this protocol.
+    /// If a check does not apply to this protocol.
     pub fn new(program: &Program, checks: &[Check]) -> Result<Self, String> {
-        let queries = checks.first().map(|check| queries(program, check)).transpose()?;
-        let queries = queries.unwrap_or_default();
-        let batch = Queries::new(&queries).map_err(|error| error.to_string())?;
-        Ok(Self {
-            program: program.clone(),
-            checks: checks.to_vec(),
-            check: 0,
-            queries,
-            search: Search::Schedules(Box::new(batch)),
-            reached: Reached::new(),
-            states: 0,
-        })
+        let mut pending = Vec::new();
+        for (index, check) in checks.iter().enumerate() {
+            let queries = queries(program, check)?;
+            for query in &queries {
+                let search = explore(query).map_err(|error| error.to_string())?;
+                let schedules = Schedules { query: query.clone(), finds: check.finds, search };
+                pending.push((index, Search::Schedules(Box::new(schedules))));
+            }
+            if check.lean {
+                let search = WriteSearch::new(&queries).map_err(|error| error.to_string())?;
+                pending.push((index, Search::Writes(Box::new(search))));
+            }
+        }
+        pending.reverse();
+        Ok(Self { pending, reached: Reached::new(), states: 0 })
     }
 
-    /// Searches at most this number of further states. Tells once it is known whether the protocol passes, and if it does
-    /// not, why.
+    /// Searches at most `states` further states. Returns the verdict once it is known.
     ///
     /// # Errors
-    /// If a check cannot be made of this protocol, or has too many states.
+    /// If a search is inconclusive. The message gives the reason.
     pub fn advance(&mut self, states: u32) -> Result<Option<Result<(), Failure>>, String> {
-        let Some(check) = self.checks.get(self.check) else { return Ok(Some(Ok(()))) };
-        let (before, is_lean, finds) = (self.states, check.lean, check.finds);
-        match &mut self.search {
-            Search::Schedules(batch) => {
-                let progress = batch.advance(states);
-                match batch.answer() {
+        let Some((check, search)) = self.pending.last_mut() else { return Ok(Some(Ok(()))) };
+        match search {
+            Search::Schedules(schedules) => {
+                let progress = schedules.search.advance(states);
+                match schedules.search.answer() {
                     QueryResult::Unfinished => return Ok(None),
-                    QueryResult::Found(run) if !finds => {
-                        return Ok(Some(Err(self.found(&run))));
+                    QueryResult::Found(run) if !schedules.finds => {
+                        return Ok(Some(Err(schedules.found(*check, &run))));
                     }
-                    QueryResult::None if finds => return Ok(Some(Err(self.missed()))),
-                    QueryResult::Limit(_) => return Err(TOO_MANY.into()),
+                    QueryResult::None if schedules.finds => {
+                        return Ok(Some(Err(schedules.missed(*check))));
+                    }
+                    QueryResult::Limit(limit) => return Err(schedules.inconclusive(*check, limit)),
                     QueryResult::Found(_) | QueryResult::None => {}
                 }
-                self.states = before + progress.states;
-                self.reached.extend(batch.reached());
-                if is_lean {
-                    let search = WriteSearch::new(&self.queries).map_err(|why| why.to_string())?;
-                    self.search = Search::Writes(Box::new(search));
-                    return Ok(None);
-                }
+                self.states += progress.states;
+                self.reached.extend(schedules.search.reached());
             }
             Search::Writes(search) => {
                 if !search.advance(states).map_err(|why| why.to_string())? {
                     return Ok(None);
                 }
-                self.states = before + search.states();
-                if let Some(failure) = needless(search, self.check) {
+                self.states += search.states();
+                if let Some(failure) = needless(search, *check) {
                     return Ok(Some(Err(failure)));
                 }
+                require_judged(search)?;
             }
         }
-        self.check += 1;
-        let Some(check) = self.checks.get(self.check) else { return Ok(Some(Ok(()))) };
-        self.queries = queries(&self.program, check)?;
-        let batch = Queries::new(&self.queries).map_err(|error| error.to_string())?;
-        self.search = Search::Schedules(Box::new(batch));
-        Ok(None)
-    }
-
-    /// A run does what none may.
-    fn found(&self, run: &Witness) -> Failure {
-        Failure {
-            check: self.check,
-            because: run.property.map_or_else(|| self.goal(), Into::into),
-            why: run.why.clone(),
-            run: run.link().shareable(),
-            crashed: first_crash(&run.scenario),
-        }
-    }
-
-    /// No run does what one has to.
-    fn missed(&self) -> Failure {
-        let run = self.queries.first().map(|query| Link::new(query.scenario.clone()));
-        Failure {
-            check: self.check,
-            because: self.goal(),
-            why: "No schedule comes to that. This is the run in which nothing fails.".into(),
-            run: run.and_then(|run| run.shareable()),
-            crashed: None,
-        }
-    }
-
-    fn goal(&self) -> String {
-        self.queries.first().map_or_else(String::new, |query| query.goal.to_string())
+        self.pending.pop();
+        Ok(self.pending.is_empty().then_some(Ok(())))
     }
 
     /// Judges to the end.
@@ -152,6 +123,47 @@ impl StageSearch {
     }
 }
 
+impl Schedules {
+    /// Returns the size in words, such as "3 participants".
+    fn size(&self) -> String {
+        let scenario = &self.query.scenario;
+        let is_saga = scenario.info().family == ProtocolFamily::Saga;
+        format!("{} {}", scenario.votes.len(), if is_saga { "services" } else { "participants" })
+    }
+
+    /// Reports a run that reaches a forbidden goal.
+    fn found(&self, check: usize, run: &Witness) -> Failure {
+        Failure {
+            check,
+            because: run.property.map_or_else(|| self.query.goal.to_string(), Into::into),
+            why: format!("With {}: {}", self.size(), run.why),
+            run: run.link().shareable(),
+            crashed: first_crash(&run.scenario),
+        }
+    }
+
+    /// Reports that no run reaches a required goal.
+    fn missed(&self, check: usize) -> Failure {
+        let because = self.query.goal.to_string();
+        let why = format!(
+            "With {}, no schedule reaches the goal “{because}”. The protocol has to work with both two and \
+             three. This is the run in which nothing fails.",
+            self.size()
+        );
+        let run = Link::new(self.query.scenario.clone()).shareable();
+        Failure { check, because, why, run, crashed: None }
+    }
+
+    fn inconclusive(&self, check: usize, limit: QueryLimit) -> String {
+        let advice = if matches!(limit, QueryLimit::States | QueryLimit::Memory) {
+            ". Look for a variable that grows without bound, or messages that this stage does not need"
+        } else {
+            ""
+        };
+        format!("check {} is inconclusive with {}: {limit}{advice}", check + 1, self.size())
+    }
+}
+
 /// The role of the process that crashes first in a run.
 fn first_crash(scenario: &Scenario) -> Option<String> {
     let crashed = scenario.interventions.iter().find_map(|it| match it.fault {
@@ -161,19 +173,27 @@ fn first_crash(scenario: &Scenario) -> Option<String> {
     crashed.map(|id| scenario.setup().processes[id.index()].role.name().into())
 }
 
-const TOO_MANY: &str = "there are too many states to search them all: a variable that grows without end makes each \
-                        state a new one";
-
-/// A check as queries, one for each combination of votes.
+/// Returns the queries of a check, one for each size.
 fn queries(program: &Program, check: &Check) -> Result<Vec<Query>, String> {
-    let settings = SearchSettings::parse(&check.query).map_err(|error| error.to_string())?;
-    let scenario =
-        Draft::of_program(program, PARTICIPANTS).build().map_err(|error| error.to_string())?;
-    let query = |scenario| {
-        let query = settings.clone().of(scenario);
-        Query { limits: Limits { states: MOST_STATES, ..query.limits }, ..query }
+    let settings = check.settings().map_err(|error| error.to_string())?;
+    let query = |size: &u8| {
+        let scenario = Draft::of_program(program, *size).build();
+        let query = settings.clone().of(scenario.map_err(|error| error.to_string())?);
+        Ok(Query { limits: Limits { states: MOST_STATES, ..query.limits }, ..query })
     };
-    Ok(every_vote(&scenario).into_iter().map(query).collect())
+    check.sizes().iter().map(query).collect()
+}
+
+/// Fails if the search could not determine whether a forced write is needed.
+fn require_judged(search: &WriteSearch) -> Result<(), String> {
+    match search.writes().iter().find(|(write, need)| write.forced && *need == Need::Unknown) {
+        Some((write, _)) => Err(format!(
+            "line {}: the search without `force {}` was inconclusive. Remove that write and check again \
+             to see why",
+            write.span.at.line, write.record
+        )),
+        None => Ok(()),
+    }
 }
 
 /// A forced write that nothing needs, or nothing waits for.

@@ -4,9 +4,7 @@ use std::fmt::Write;
 
 use coordinator_core::simulate::simulate;
 use coordinator_learn::{
-    blocks::{
-        Block, Break, Check, Compare, Figure, Fix, Hunt, Predict, Prove, Write as WriteBlock,
-    },
+    blocks::{Block, Break, Compare, Figure, Fix, Hunt, Predict, Prove, Write as WriteBlock},
     judge, run,
 };
 
@@ -229,16 +227,13 @@ impl Writer<'_, '_> {
             return String::new();
         };
         let checks = items(write.checks.iter().map(|check| self.text(&check.say)));
-        let command = |check: &Check| {
-            let finds = if check.finds { " # has to find a run" } else { "" };
-            format!("{}{finds}\n", escaped(&programs::command(check)))
-        };
-        let commands: String = write.checks.iter().map(command).collect();
+        let commands = write.checks.iter().flat_map(|check| {
+            check.sizes().iter().map(|size| escaped(&programs::command(check, *size)))
+        });
+        let commands = commands.collect::<Vec<_>>().join("\n");
         let commands = Self::details(
             "From a terminal",
-            &format!(
-                "<p>Each has to find nothing, unless it says so:</p><pre><code>{commands}</code></pre>"
-            ),
+            &format!("<p>Each command has to succeed:</p><pre><code>{commands}</code></pre>"),
         );
         let text = |text: &str| format!("<pre><code>{}</code></pre>", escaped(text));
         let begin = Self::details("The text to begin with", &text(start.text()));
