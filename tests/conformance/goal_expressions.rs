@@ -208,7 +208,7 @@ fn what_a_search_cannot_know_is_refused_with_its_sentence() {
         ("ever blocked(p1)", "goal: a search looks at every state of every run: leave out `ever`"),
         ("down or not at end", "goal: a search looks at every state, be it the last"),
         ("not holds(AC1)", "goal: `holds(AC1)` is ruled on a whole run"),
-        ("violated(AC1)", "goal: a search tells that some property is violated, and not which"),
+        ("violated(AC1) and up", "goal: `violated(AC1)` cannot be combined with other conditions"),
     ] {
         let error = explore(&query("2pc", expression(text), CALM)).err();
         let said = error.expect(text).to_string();

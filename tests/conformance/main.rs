@@ -1,5 +1,6 @@
 //! What the literature says of the protocols, as tests.
 
+mod abstractions;
 mod contract;
 mod cost;
 mod disk;
@@ -14,4 +15,5 @@ mod schedule;
 #[path = "../second_opinion/lib.rs"]
 mod second_opinion;
 mod templates;
+mod verdict_table;
 mod writes;

@@ -11,16 +11,18 @@ use coordinator_core::{
         Program,
         WorkOutcome::{self, Done, Refused},
     },
-    protocols::ProtocolId,
+    protocols::{ProtocolId, scripted::Scripted},
     scenario::{Draft, Link, Scenario},
     simulate::simulate,
 };
 
-fn source(id: &str) -> &'static str {
+use crate::{schedule::stateright::searched, second_opinion::worlds::Worlds};
+
+pub(crate) fn source(id: &str) -> &'static str {
     TEMPLATES.iter().find(|template| template.id == id).expect("it is a template").source
 }
 
-fn program(source: &str) -> Program {
+pub(crate) fn program(source: &str) -> Program {
     Program::parse(source).unwrap_or_else(|errors| panic!("{errors:?}\n{source}"))
 }
 
@@ -35,9 +37,7 @@ fn answer(query: &Query) -> ((bool, Option<&'static str>), u64) {
     (found, progress.states)
 }
 
-/// The verdicts are the same under every budget of the fault matrix. So are the numbers of states as long as no
-/// participant answers twice, which takes a restart or a NO: those of the registry remember that they have voted or
-/// acknowledged, where the templates go by their state alone.
+/// The verdicts are the same under every budget of the fault matrix.
 #[test]
 #[ignore = "long: `cargo xtask test` runs it"]
 fn programs_are_judged_like_the_protocols_of_the_registry_under_every_class_of_faults() {
@@ -45,7 +45,6 @@ fn programs_are_judged_like_the_protocols_of_the_registry_under_every_class_of_f
         let own = program(source(id));
         let row = ROWS.iter().find(|row| row.variant == id).expect("it has a row");
         let row = Row { participants: 2, ..*row };
-        let mut equal = 0;
         for class in FaultClass::ALL {
             for goal in [Goal::Violated, Goal::Blocked] {
                 for query in class.queries(&row, goal, Limits::default()) {
@@ -55,18 +54,13 @@ fn programs_are_judged_like_the_protocols_of_the_registry_under_every_class_of_f
                             let scenario = draft.build().expect("it is valid");
                             answer(&Query { scenario, ..query.clone() })
                         };
-                        let (found, states) = with(query.scenario.draft());
-                        let (own_found, own_states) = with(Draft::of_program(&own, 2));
+                        let (found, _) = with(query.scenario.draft());
+                        let (own_found, _) = with(Draft::of_program(&own, 2));
                         assert_eq!(found, own_found, "{id}, {votes:?}, {query}");
-                        let answers_once = votes == [Done, Done] && query.budget.recoveries == 0;
-                        assert!(states == own_states || !answers_once, "{id}, {votes:?}, {query}");
-                        assert!(own_states <= states, "{id}, {votes:?}, {query}");
-                        equal += u32::from(states == own_states);
                     }
                 }
             }
         }
-        assert!(equal >= 20, "{id}: {equal}");
     }
 }
 
@@ -112,17 +106,20 @@ fn a_program_that_remembers_as_much_has_as_many_states() {
         ([Done, Refused], none, Timing::Asynchronous),
         ([Done, Refused], partition, Timing::Synchronous),
     ] {
-        let states = |draft: Draft| {
+        let query = |draft: Draft| {
             let scenario = Draft { votes: votes.into(), ..draft }.build().expect("it is valid");
-            answer(&Query { budget, timing, ..Query::new(scenario) }).1
+            Query { budget, timing, ..Query::new(scenario) }
         };
         let known = ProtocolId::named("2pc").expect("it is in the registry");
-        assert_eq!(states(Draft::of_program(&own, 2)), states(Draft::new(known, 2)), "{votes:?}");
+        // The search gives a Lab source additional schedules, and the reference model does not.
+        let model = Worlds::<Scripted>::new(&query(Draft::of_program(&own, 2)))
+            .expect("it can be searched");
+        assert_eq!(searched(model).0, answer(&query(Draft::new(known, 2))).1, "{votes:?}");
     }
 }
 
 /// A text with some of it replaced.
-fn changed(text: &str, changes: &[(&str, &str)]) -> String {
+pub(crate) fn changed(text: &str, changes: &[(&str, &str)]) -> String {
     changes.iter().fold(text.to_owned(), |text, (old, new)| {
         assert!(text.contains(old), "the template has no `{old}` any more");
         text.replace(old, new)

@@ -155,8 +155,8 @@ impl<M: Mapping> Known<M> {
 
 /// Which faults there have been, after one more step.
 fn used_after<L>(mut used: Budget, step: &ScheduleStep<L>) -> Budget {
-    if let Some(kind) = step.fault() {
-        *used.count_mut(kind).expect("a search uses what is budgeted") += 1;
+    if let Some(count) = step.fault().and_then(|kind| used.count_mut(kind)) {
+        *count += 1;
     }
     if let ScheduleStep::Fire(..) = step {
         // They are counted only where there may not be any number of them.

@@ -2,5 +2,5 @@
 
 mod mistakes;
 mod search;
-mod stateright;
+pub(crate) mod stateright;
 mod truth_table;

@@ -28,7 +28,7 @@ fn judged(source: &str) -> Result<Vec<String>, Unjudged> {
             Need::Unreached => "unreached".into(),
             Need::Unneeded => "unneeded".into(),
             Need::Lazy => "lazy".into(),
-            Need::Needed(run) => run.property.unwrap_or("waits").to_owned(),
+            Need::Needed(run) => run.property.expect("it violates one").to_owned(),
             Need::Unknown => "unknown".into(),
         };
         format!("{} {}: {need}", if write.forced { "force" } else { "append" }, write.record)
@@ -84,7 +84,7 @@ fn a_record_is_needed_if_somebody_would_wait_for_ever_without_it() {
         text.replacen(old, new, 1)
     });
     let judged = judged(&silent).expect("it violates nothing");
-    assert_eq!(judged[0], "force begin: waits", "{judged:?}");
+    assert_eq!(judged[0], "force begin: AC5", "{judged:?}");
 }
 
 #[test]

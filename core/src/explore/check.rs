@@ -99,9 +99,7 @@ impl Check {
         if target.is_about_properties() {
             let trace = simulate(&query.scenario);
             let verdict = Verdict::at(&trace, trace.len());
-            violated_by_run.extend(
-                violations(&target, PropertySet::MAX, &trace, &verdict).iter().map(|it| it.id),
-            );
+            violated_by_run.extend(violations(&target, &trace, &verdict).iter().map(|it| it.id));
             is_run_in_budget = fits(&trace, query.budget);
             for (info, kind) in Monitor::at(&trace, 0).properties() {
                 let is_asked = target.covers(info.id)
@@ -217,6 +215,7 @@ fn fits(trace: &Trace, mut budget: Budget) -> bool {
         let fault = trace.scenario.interventions[usize::from(place)].fault;
         let Some(left) = budget.count_mut(fault.kind()) else { return true };
         let count = match fault {
+            // Work that always fails counts once, and no budget is larger than 255: in doubt, the run fits.
             Fault::Fail { times, .. } => u8::try_from(times.max(1)).unwrap_or(u8::MAX),
             _ => 1,
         };

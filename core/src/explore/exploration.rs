@@ -71,6 +71,8 @@ pub enum QueryLimit {
     Replay,
     /// The search found nothing, but the scenario's own run violates a property with faults that the budget allows.
     Run,
+    /// Another engine found nothing, but it does not search every schedule of a Lab source.
+    Engine,
 }
 
 /// The reason and what to do about it, to follow "Inconclusive: ".
@@ -78,6 +80,7 @@ impl fmt::Display for QueryLimit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Self::States => "too many states",
+            Self::Engine => "this engine does not search every schedule of a Lab source. Use the default engine",
             Self::Memory => "out of memory",
             Self::Interventions => "the run found has more interventions than a scenario may have",
             Self::Bound => "some runs reach the limit on timeouts, ballots or elections before they finish. The goal `safety` does not depend on that",

@@ -136,6 +136,7 @@ impl<P: Protocol> ReferenceModel<P> {
         let kinds = kinds.map(|it| it.kind).filter(|kind| state.left.count(*kind) > 0);
         steps.extend(kinds.flat_map(|kind| self.faults(state, kind, at)));
         let may_flush = |id: &ProcessId| match state.node(*id).next_effect() {
+            _ if state.node(*id).log.stable() == state.node(*id).log.records().len() => false,
             Some(Effect::Append(_)) => state.left.halts(),
             Some(Effect::Force(_)) => state.left.failed_writes > 0,
             _ => false,

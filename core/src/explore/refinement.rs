@@ -27,7 +27,9 @@ use crate::{
 
 /// Unlimited copies can make a finite protocol infinite, so that pass is abandoned when it has this many times the states of
 /// the pass before it.
-const MAX_GROWTH: u64 = 50;
+const MAX_GROWTH: u64 = 200;
+/// A capped pass with more states than this is postponed once, because it is not needed if the unlimited pass finds nothing.
+const POSTPONE_AFTER: u32 = 20_000;
 /// The most paths to states that can never finish that are tried in the simulator.
 const MAX_REPLAYS: usize = 16;
 
@@ -48,6 +50,14 @@ pub(super) fn start(query: Query, target: Target, make: MakeSchedules) -> Box<dy
     }
 }
 
+/// Whether a capped pass has been [postponed](POSTPONE_AFTER).
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Postponed {
+    Never,
+    Now,
+    Before,
+}
+
 struct Refinement<const W: usize> {
     query: Query,
     target: Target,
@@ -60,6 +70,7 @@ struct Refinement<const W: usize> {
     earlier: Progress,
     /// The number of states of the latest pass with capped copies.
     capped_states: u64,
+    postponed: Postponed,
     /// The number of runs that are still to be skipped.
     skip: u8,
     answer: QueryResult,
@@ -82,6 +93,7 @@ impl<const W: usize> Refinement<W> {
             sweep: Sweep::default(),
             earlier: NO_PROGRESS,
             capped_states: 0,
+            postponed: Postponed::Never,
             answer: QueryResult::Unfinished,
             unproved: PropertySet::MAX,
         }
@@ -108,6 +120,10 @@ impl<const W: usize> Refinement<W> {
             self.earlier = self.search.progress();
             return self.restart(|model| model.0.ignore_awaits());
         }
+        if self.postponed == Postponed::Now {
+            self.postponed = Postponed::Before;
+            return self.restart(|model| model.0.set_cap(model.0.copies.cap));
+        }
         if self.copies().cap == MAX_COPIES {
             return QueryResult::Limit(QueryLimit::Copies);
         }
@@ -115,12 +131,27 @@ impl<const W: usize> Refinement<W> {
     }
 
     fn search_slice(&mut self, states: u32) -> QueryResult {
-        let progress = self.search.advance(states);
+        let progress = self.search.advance(states.min(POSTPONE_AFTER));
         let is_unlimited = self.copies().is_unlimited;
         if !is_unlimited {
             self.capped_states = progress.states;
         }
+        let may_postpone =
+            self.postponed == Postponed::Never && !is_unlimited && !self.trusts_awaits();
         match progress.outcome {
+            SearchOutcome::Unfinished | SearchOutcome::Holds
+                if self.copies().grew && is_unlimited =>
+            {
+                self.restart(|model| model.0.copies.lift_limit())
+            }
+            SearchOutcome::Unfinished
+                if self.copies().grew
+                    && may_postpone
+                    && progress.states > POSTPONE_AFTER.into() =>
+            {
+                self.postponed = Postponed::Now;
+                self.restart(|model| model.0.copies.lift_limit())
+            }
             _ if progress.states > self.capped_states * MAX_GROWTH => self.refine(),
             SearchOutcome::Unfinished => QueryResult::Unfinished,
             SearchOutcome::Stopped(_) if is_unlimited => self.refine(),
@@ -129,11 +160,9 @@ impl<const W: usize> Refinement<W> {
             SearchOutcome::Holds => {
                 if let Some(query) = self.later.take() {
                     let model = Packed((self.make_schedules)(&query, self.target.clone()));
+                    self.postponed = Postponed::Never;
                     (self.search, self.query) = (Search::new(model, query.limits), query);
                     return QueryResult::Unfinished;
-                }
-                if self.copies().grew && is_unlimited {
-                    return self.restart(|model| model.0.copies.lift_limit());
                 }
                 if self.search.model().0.has_obligations()
                     && !self.sweep.advance(&mut self.search, states)
@@ -217,11 +246,7 @@ impl<const W: usize> Refinement<W> {
         let steps: Vec<_> = path.steps.iter().map(|(it, _)| it.step).collect();
         let model = self.search.model();
         let scenario = model.0.scenario(&self.query, &steps).ok()?;
-        let suspects = match self.sweep.stuck.get(number as usize) {
-            Some(stuck) => stuck.violated(),
-            None => model.violated(&self.search.state(number)),
-        };
-        Some(Witness::among(&self.target, suspects, scenario, bounded(steps.len())))
+        Some(Witness::of(&self.target, scenario, bounded(steps.len())))
     }
 }
 

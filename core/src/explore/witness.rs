@@ -4,7 +4,7 @@ use alloc::{format, string::String, vec::Vec};
 
 use super::Target;
 use crate::{
-    analysis::verdict::{Monitor, Property, PropertySet, Ruling, Verdict},
+    analysis::verdict::{Monitor, Property, Ruling, Verdict},
     protocol::{Decision, ProcessId, ProcessSet},
     scenario::{Link, Scenario},
     simulate::simulate,
@@ -42,23 +42,12 @@ impl Witness {
 
     /// What is to be said of a run that was found. `target` is [that](Query::target) of its query.
     pub fn of(target: &Target, scenario: Scenario, steps: u32) -> Self {
-        Self::among(target, PropertySet::MAX, scenario, steps)
-    }
-
-    /// Like [`Self::of`], but names only one of the properties that the search saw violated. The simulator continues the run
-    /// with its own timing, and may violate others outside the bounds of the search.
-    pub(super) fn among(
-        target: &Target,
-        suspects: PropertySet,
-        scenario: Scenario,
-        steps: u32,
-    ) -> Self {
         let trace = simulate(&scenario);
         let verdict = Verdict::at(&trace, trace.len());
         let mut cursor = None;
         let (property, why, who) = match target {
             Target::Violated | Target::Safety | Target::Properties(_) | Target::Undecided => {
-                let broken = violations(target, suspects, &trace, &verdict).first().copied();
+                let broken = violations(target, &trace, &verdict).first().copied();
                 let why = broken.map_or_else(String::new, |broken| broken.why.clone());
                 (broken.map(|broken| broken.id), why, ProcessSet::EMPTY)
             }
@@ -101,18 +90,16 @@ fn deciders(verdict: &Verdict, decision: Decision) -> ProcessSet {
     decided.filter(|(_, made)| **made == Some(decision)).map(|(id, _)| id).collect()
 }
 
-/// Returns the violated properties that a target covers, among `suspects`. Safety violations come first, and termination
+/// Returns the violated properties that a target covers. Safety violations come first, and termination
 /// before non-triviality, which follows from it.
 pub(super) fn violations<'a>(
     target: &Target,
-    suspects: PropertySet,
     trace: &Trace,
     verdict: &'a Verdict,
 ) -> Vec<&'a Property> {
     let monitor = Monitor::at(trace, trace.len());
     let for_good = monitor.violated(&trace.setup);
-    let asked =
-        suspects & target.covered(&monitor) & if *target == Target::Safety { for_good } else { !0 };
+    let asked = target.covered(&monitor) & if *target == Target::Safety { for_good } else { !0 };
     let mut violated: Vec<_> = (0..).zip(&verdict.properties).collect();
     violated.retain(|(bit, it)| asked >> bit & 1 == 1 && it.ruling == Ruling::Violated);
     violated.sort_by_key(|(bit, it)| match for_good >> bit & 1 {

@@ -333,8 +333,7 @@ impl<'a> Parser<'a> {
     /// One of some words in parentheses.
     fn property(&mut self) -> Result<&'static str, ParseError> {
         let properties = Monitor::new(self.info, &self.setup).properties();
-        let known: Vec<&str> = properties.iter().map(|(it, _)| it.id).collect();
-        self.one_of(&known, "a property")
+        self.one_of(&properties.iter().map(|(it, _)| it.id).collect::<Vec<_>>(), "a property")
     }
 
     fn one_of(

@@ -262,7 +262,7 @@ fn no_schedule_breaks_a_promise() {
         ("kv", 1, "T1: r(x); T2: w(x)", Budget { duplicates: 1, ..none }, Timing::Asynchronous),
     ] {
         let scenario = scripted(variant, shards, script).build().expect("it is valid");
-        let query = Query { budget, timing, ..Query::new(scenario) };
+        let query = Query { budget, timing, goal: Goal::Safety, ..Query::new(scenario) };
         assert_eq!(answer(&query), QueryResult::None, "{variant} {script} {query}");
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use coordinator_core::{
-    analysis::verdict::{Property, Reason, Ruling, SagaReason, Verdict},
+    analysis::verdict::{Reason, Ruling, SagaReason, Verdict},
     explore::{Budget, QueryResult},
     protocol::{Phase, ProcessId},
     scenario::{Fault, Trigger},
@@ -12,7 +12,7 @@ use coordinator_core::{
 
 use coordinator_tests::draft;
 
-use crate::protocol::sagas::{counted, every_schedule_within, play, played, refused_at};
+use crate::protocol::sagas::{counted, every_schedule_within, is_kept, play, played, refused_at};
 
 #[test]
 fn a_failure_that_is_fanned_out_costs_what_the_formulas_say() {
@@ -62,7 +62,7 @@ fn compensations_that_are_fanned_out_come_in_any_order_and_only_those_may() {
     for id in ["saga-events-fan-out", "saga-events-fan-out-lost"] {
         let trace = played(id);
         let verdict = Verdict::at(&trace, trace.len());
-        assert!(verdict.properties.iter().all(|it| it.ruling == Ruling::Holds), "{id}");
+        assert!(verdict.properties.iter().all(is_kept), "{id}");
         let reason = &verdict.property("S3").expect("it is judged").reason;
         let Reason::Saga(SagaReason::Independent(Some((place, _)))) = reason else {
             panic!("{reason:?}");
@@ -98,14 +98,13 @@ fn without_an_outbox_a_failure_that_is_fanned_out_reaches_some() {
             .with(Trigger::Tick(150), Fault::Recover(s3));
         let trace = play(draft);
         assert!(trace.refused.is_empty(), "{:?}", trace.refused);
-        let kept = |it: &&Property| it.ruling == Ruling::Holds;
         let verdict = Verdict::at(&trace, trace.len());
-        assert_eq!(verdict.properties.iter().filter(|it| it.id != "S5").filter(kept).count(), 5);
+        assert!(verdict.properties.iter().filter(|it| it.id != "S5").all(is_kept));
         verdict.property("S5").expect("it is judged").ruling
     };
     assert_eq!([1, 2, 3, 4].map(|nth| crashed(0, nth)), [Ruling::Holds; 4], "all is sent again");
     // Once s1 has undone its step it tells the bus so for ever.
-    let without = [Ruling::Violated, Ruling::Violated, Ruling::Pending, Ruling::Holds];
+    let without = [Ruling::Violated, Ruling::Violated, Ruling::Violated, Ruling::Holds];
     assert_eq!([1, 2, 3, 4].map(|nth| crashed(1, nth)), without, "by how many messages have left");
 }
 

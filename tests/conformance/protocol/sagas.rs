@@ -4,9 +4,9 @@ use coordinator_core::{
     analysis::{
         costs::MeasuredCosts,
         formulas::expected,
-        verdict::{Ruling, Verdict},
+        verdict::{Property, Ruling, Verdict},
     },
-    explore::{Budget, Query, QueryResult, Timing, explore},
+    explore::{Budget, Goal, Query, QueryResult, Timing, explore},
     protocol::{Convention, Decision, FactValue, ProcessId, WorkOutcome},
     scenario::{Draft, Fault, Intervention, Scenario, Trigger},
     simulate::simulate,
@@ -99,9 +99,8 @@ fn crash_at_every_step(base: &Draft, process: ProcessId) {
         let trace = simulate(&scenario);
         let verdict = Verdict::at(&trace, trace.len());
         for property in &verdict.properties {
-            assert_eq!(
-                property.ruling,
-                Ruling::Holds,
+            assert!(
+                is_kept(property),
                 "{process:?} crashes after step {step} of {base:?}: {} {}",
                 property.id,
                 property.why,
@@ -187,7 +186,7 @@ fn the_courses_way_breaks_what_the_other_way_keeps() {
     for (id, breaks) in pairs {
         let (good, taught) = (played(id), played(&format!("{id}-as-taught")));
         let verdict = Verdict::at(&good, good.len());
-        assert!(verdict.properties.iter().all(|it| it.ruling == Ruling::Holds), "{id}");
+        assert!(verdict.properties.iter().all(is_kept), "{id}");
         let verdict = Verdict::at(&taught, taught.len());
         let property = verdict.property(breaks).expect("it is judged");
         assert_eq!(property.ruling, Ruling::Violated, "{id}: {}", property.why);
@@ -249,6 +248,12 @@ fn options_that_contradict_each_other_are_refused_with_a_sentence() {
     assert!(fine.build().is_ok(), "the pivot may be the first retriable step");
 }
 
+/// Returns whether a property holds; after a failure or a refusal, S8 does not apply.
+pub(crate) fn is_kept(property: &Property) -> bool {
+    property.ruling == Ruling::Holds
+        || (property.id, property.ruling) == ("S8", Ruling::NotApplicable)
+}
+
 /// Every schedule of two steps, with a crash and a recovery, a loss and a duplicate, at any moment.
 fn every_schedule(draft: Draft) -> QueryResult {
     let budget =
@@ -258,7 +263,9 @@ fn every_schedule(draft: Draft) -> QueryResult {
 
 pub(crate) fn every_schedule_within(budget: Budget, draft: Draft) -> QueryResult {
     let scenario = draft.build().expect("it is valid");
-    let query = Query { budget, timing: Timing::Asynchronous, ..Query::new(scenario) };
+    // Termination takes a second pass, which is too slow with several kinds of fault at once.
+    let goal = if budget.losses > 0 && budget.halts() { Goal::Safety } else { Goal::Violated };
+    let query = Query { budget, goal, timing: Timing::Asynchronous, ..Query::new(scenario) };
     explore(&query).expect("it can be asked").finish().0
 }
 

@@ -74,6 +74,9 @@ fn every_mistake_is_found_and_nothing_without_it() {
                 }
             });
             let (with, goal) = exposing.unwrap_or_else(|| panic!("{} is not found", mistake.id));
+            // Even a correct saga never finishes if its log is restored to an empty one.
+            let broken = Goal::of_text(&format!("violated({})", mistake.breaks));
+            let goal = if with.0.log_restores > 0 { broken } else { goal };
             let without = answer(&ask(&right, with, goal));
             assert_eq!(without, QueryResult::None, "without {}: {with:?}", mistake.id);
         }

@@ -30,7 +30,7 @@ impl Visit for Theirs<'_> {
     }
 }
 
-fn searched<M: Checkable>(model: M) -> (u64, Option<usize>) {
+pub(crate) fn searched<M: Checkable>(model: M) -> (u64, Option<usize>) {
     let checker = model.checker().threads(1).spawn_bfs().join();
     let path = checker.discovery("goal");
     (checker.unique_state_count() as u64, path.map(|path| path.into_actions().len()))

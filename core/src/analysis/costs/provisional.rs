@@ -30,7 +30,8 @@ impl Provisional {
         match note {
             // What comes after the end is not provisional any more, only wrong.
             Note::Applied { saga, step } if !self.ended.contains(&saga) => {
-                self.begin(process, (saga, step), at);
+                // The effect uses up a reservation.
+                self.begin(process, (saga, step), at).marked = false;
             }
             Note::Marked { saga, step } => {
                 self.begin(process, (saga, step), at).marked = true;

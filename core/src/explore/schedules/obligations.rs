@@ -43,7 +43,7 @@ impl Obligations {
     }
 
     /// Returns the properties that are not fulfilled although no bound is reached.
-    pub(in crate::explore) fn violated(self) -> PropertySet {
+    fn violated(self) -> PropertySet {
         bounded(self.0 >> 16 & 0xffff)
     }
 

@@ -4,11 +4,9 @@ use alloc::{format, string::String, vec::Vec};
 use core::fmt;
 
 use super::{
-    EnvironmentStep, FIRST, INEXACT, Obligations, REST, Row, ScheduleStep, Schedules, Stimulus,
-    node,
+    EnvironmentStep, FIRST, INEXACT, Obligations, Row, ScheduleStep, Schedules, Stimulus, node,
 };
 use crate::{
-    analysis::verdict::PropertySet,
     checker::{Invariant, Model},
     fault::Fault,
     protocol::ProcessSet,
@@ -59,11 +57,6 @@ impl<const W: usize> Packed<W> {
         stuck: Obligations,
     ) -> bool {
         self.0.is_stuck_at_goal(&unpacked(state), stuck)
-    }
-
-    /// Returns the properties that a state violates whatever happens later.
-    pub(in crate::explore) fn violated(&self, state: &[u32; W]) -> PropertySet {
-        self.0.environments.facts(state[REST]).violated
     }
 
     /// As [`Schedules::reaches_goal_with`].

@@ -30,6 +30,8 @@ pub(in super::super) struct Observations {
     pub(super) locking: ProcessSet,
     /// The processes that had to refuse a step.
     refused: ProcessSet,
+    /// The processes that have held a semantic lock, with which they may turn another saga away.
+    contended: ProcessSet,
     /// How the local work of each step has ended.
     work: Vec<StepWork>,
     /// For each process of a Lab source with lazy records: the steps that they changed, with the counts before.
@@ -72,6 +74,7 @@ impl Observations {
             sagas: vec![],
             locking: ProcessSet::EMPTY,
             refused: ProcessSet::EMPTY,
+            contended: ProcessSet::EMPTY,
             work: vec![StepWork::default(); usize::from(setup.participants)],
             unflushed: vec![None; processes],
             gave_up_needlessly: false,
@@ -154,6 +157,9 @@ impl Observations {
             | Note::Settled { saga, step }
             | Note::Marked { saga, step }
             | Note::Unmarked { saga, step } => {
+                if matches!(note, Note::Marked { .. }) && setup.leaders().len() > 1 {
+                    self.contended.insert(process);
+                }
                 let before = *self.saga(setup, saga).step(step);
                 if let Some(unflushed) = &mut self.unflushed[process.index()]
                     && unflushed.iter().all(|(known, _)| *known != step)
@@ -250,6 +256,9 @@ impl Observations {
             self.reversed.get_or_insert((saga, at));
         }
         if decision == Decision::Abort {
+            if self.refused.is_empty() {
+                self.refused = self.contended;
+            }
             self.gave_up_needlessly |= self.excuse().is_none();
         } else if let Some((step, _)) = (0..).zip(&self.work).find(|(_, work)| !work.succeeded) {
             self.unfounded.get_or_insert((Place { saga, step, at }, false));
@@ -297,7 +306,9 @@ impl Observations {
         self.decisions = names.reordered(&self.decisions);
         self.unflushed = names.reordered(&self.unflushed);
         self.disturbance.rename(names);
-        for set in [&mut self.locking, &mut self.refused, &mut self.faults.down] {
+        for set in
+            [&mut self.locking, &mut self.contended, &mut self.refused, &mut self.faults.down]
+        {
             *set = names.of_all(*set);
         }
     }

@@ -1,0 +1,126 @@
+//! A verdict claims no more than was searched.
+
+use coordinator_core::{
+    analysis::verdict::{Ruling, Verdict},
+    checker::Limits,
+    explore::{
+        Budget, Check, Exploration, Query, QueryError, QueryLimit, QueryResult, SearchSettings,
+        Timing, explore,
+    },
+    fault::Fault,
+    protocols::ProtocolId,
+    report::{
+        CheckReport,
+        PropertyResult::{self, Holds, NotChecked, Violated},
+    },
+    scenario::{Draft, LIBRARY, Link, Scenario},
+    simulate::simulate,
+};
+use coordinator_tests::library;
+
+fn query(scenario: Scenario, settings: &str) -> Query {
+    let settings = SearchSettings::parse(&format!("crashes=0&goal=violated&{settings}"));
+    settings.expect("they are valid").of(scenario)
+}
+
+fn report(query: &Query) -> CheckReport {
+    let mut check = Check::new(query).expect("it can be searched");
+    check.finish();
+    CheckReport::new(&check).expect("it has finished")
+}
+
+fn ids(report: &CheckReport, result: PropertyResult) -> Vec<&str> {
+    report.properties.iter().filter(|it| it.result == result).map(|it| it.id.as_str()).collect()
+}
+
+fn faults_of(scenario: &Scenario) -> Budget {
+    let mut budget = Budget::NONE;
+    for fault in scenario.interventions.iter().map(|it| it.fault) {
+        if let Some(count) = budget.count_mut(fault.kind()) {
+            *count += match fault {
+                Fault::Fail { times, .. } => u8::try_from(times.max(1)).expect("they are few"),
+                _ => 1,
+            };
+        }
+    }
+    budget
+}
+
+#[test]
+#[ignore = "long: `cargo xtask test` runs it"]
+fn no_library_run_that_violates_a_property_passes_with_its_own_faults() {
+    let (mut found, mut inconclusive) = (0, 0);
+    for entry in LIBRARY.iter() {
+        let scenario = entry.scenario();
+        let trace = simulate(&scenario);
+        if Verdict::at(&trace, trace.len()).violated().is_none() {
+            continue;
+        }
+        let limits = Limits { states: 30_000, ..Limits::default() };
+        let query = Query { budget: faults_of(&scenario), limits, ..Query::new(scenario) };
+        match Check::new(&query).expect("it can be searched").finish().0 {
+            QueryResult::Found(_) => found += 1,
+            QueryResult::Limit(QueryLimit::Run) => {
+                // The advice that comes with this answer has to work, without the help of the run.
+                let budget = Budget { total_failure: true, partial_cuts: true, ..query.budget };
+                let wider = Query { budget, timing: Timing::Asynchronous, ..query };
+                let (result, _) = explore(&wider).expect("it can be searched").finish();
+                assert_ne!(result, QueryResult::None, "{}", entry.id);
+                inconclusive += 1;
+            }
+            QueryResult::Limit(_) => inconclusive += 1,
+            result => panic!("{}: {result:?}", entry.id),
+        }
+    }
+    println!("{found} found, {inconclusive} inconclusive");
+    assert!(found > 2 * inconclusive);
+}
+
+#[test]
+fn each_violated_property_has_a_run_that_violates_it() {
+    let report = report(&query(library("2pc-xa-orphan"), "losses=1&votes=all"));
+    assert_eq!(ids(&report, Violated), ["AC5", "RELEASE"]);
+    assert_eq!(ids(&report, Holds), ["AC1", "AC2", "AC3", "AC4", "FORGET"]);
+    for row in report.properties.iter().filter(|it| it.result == Violated) {
+        let link = Link::parse(row.link.as_ref().expect("it has a run")).expect("it opens");
+        let trace = simulate(&link.scenario);
+        let verdict = Verdict::at(&trace, trace.len());
+        assert_eq!(verdict.property(&row.id).map(|it| it.ruling), Some(Ruling::Violated));
+    }
+}
+
+#[test]
+fn narrower_searches_leave_termination_unchecked() {
+    let report = |settings| report(&query(library("2pc-commit"), settings));
+    assert_eq!(ids(&report("goal=safety"), Holds), ["AC1", "AC2", "AC3"]);
+    assert_eq!(ids(&report("goal=violated(AC2)"), Holds), ["AC2"]);
+    let bounded = report("losses=1&timeouts=0");
+    assert_eq!(bounded.search.limit, Some(QueryLimit::Bound));
+    assert_eq!(ids(&bounded, NotChecked), ["AC5", "ISO", "FORGET", "RELEASE"]);
+}
+
+#[test]
+fn nothing_holds_before_the_search_has_finished() {
+    let mut check =
+        Check::new(&query(library("2pc-commit"), "losses=1&votes=all")).expect("it is valid");
+    while check.answer() == QueryResult::Unfinished {
+        assert!(ids(&CheckReport::stopped(&check), Holds).is_empty());
+        check.advance(500);
+    }
+    assert_eq!(ids(&CheckReport::stopped(&check), NotChecked), ["ISO"]);
+}
+
+#[test]
+fn too_many_combinations_of_votes_are_an_error() {
+    let many =
+        Draft::new(ProtocolId::named("2pc").expect("it exists"), 13).build().expect("it is valid");
+    let error = Check::new(&query(many, "crashes=1&votes=all")).err();
+    assert_eq!(error, Some(QueryError::Votes(4_096)));
+}
+
+#[test]
+fn a_saga_that_a_semantic_lock_turns_away_may_give_up() {
+    let impatient = library("checkout-last-item").draft().with_option("retries", 0);
+    let report = report(&query(impatient.build().expect("it is valid"), "goal=violated(S8)"));
+    assert_eq!(ids(&report, Holds), ["S8"]);
+}
