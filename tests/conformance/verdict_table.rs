@@ -94,6 +94,7 @@ fn narrower_searches_leave_termination_unchecked() {
     let report = |settings| report(&query(library("2pc-commit"), settings));
     assert_eq!(ids(&report("goal=safety"), Holds), ["AC1", "AC2", "AC3"]);
     assert_eq!(ids(&report("goal=violated(AC2)"), Holds), ["AC2"]);
+    assert!(report("goal=violated+and+up").search.sentence.contains("safety violations only"));
     let bounded = report("losses=1&timeouts=0");
     assert_eq!(bounded.search.limit, Some(QueryLimit::Bound));
     assert_eq!(ids(&bounded, NotChecked), ["AC5", "ISO", "FORGET", "RELEASE"]);

@@ -10,8 +10,8 @@ use alloc::{
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    explore::{Check, Exploration, Grain, MAX_SPLIT_MACHINES, Query, QueryResult, Target, Timing},
-    protocol::{MistakeInfo, OptionKind, ProtocolFamily},
+    explore::{Check, Exploration, Grain, MAX_SPLIT_MACHINES, Query, QueryResult, Timing},
+    protocol::{MistakeInfo, OptionKind, ProtocolFamily, WorkOutcome},
     scenario::Scenario,
 };
 
@@ -31,7 +31,6 @@ pub(super) fn bounds(check: &Check) -> Vec<BoundReport> {
     let own_run = (!is_found && !check.violated_by_run.is_empty()).then(|| {
         format!("violates {} in a schedule that was not searched", check.violated_by_run.join(", "))
     });
-    let is_narrowed = matches!(&check.target, Target::Expression(it) if it.is_about_violations());
     let bounds = [
         ("Protocol", Some(protocol(scenario))),
         ("Mistake", mistake(scenario).map(|it| format!("{}: {}", it.id, it.about))),
@@ -46,7 +45,6 @@ pub(super) fn bounds(check: &Check) -> Vec<BoundReport> {
                 .is_none()
                 .then(|| "a message that is resent while still in flight counts once".into()),
         ),
-        ("Goal", is_narrowed.then(|| "within an expression, `violated` covers safety only".into())),
         ("Never ran", never_ran(check)),
         ("Given run", own_run),
     ];
@@ -90,7 +88,11 @@ pub(super) fn mistake(scenario: &Scenario) -> Option<&'static MistakeInfo> {
 }
 
 pub(super) fn votes(scenario: &Scenario) -> String {
-    let votes: Vec<_> = scenario.votes.iter().map(|it| scenario.info().outcome(*it)).collect();
+    let info = scenario.info();
+    // The words of a saga, such as "is refused", do not read as a list; these are the ones that `--votes` takes.
+    let word =
+        |it: &WorkOutcome| if info.family.info().has_steps { it.id() } else { info.outcome(*it) };
+    let votes: Vec<_> = scenario.votes.iter().map(word).collect();
     votes.join(", ")
 }
 

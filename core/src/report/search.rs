@@ -136,6 +136,9 @@ impl SearchReport {
 pub fn goal_in_words(query: &Query) -> Result<String, QueryError> {
     query.check()?;
     Ok(match query.target()? {
+        Target::Expression(expression) if expression.is_about_violations() => {
+            expression.sentence(&query.scenario.setup()) + " (counting safety violations only)"
+        }
         Target::Expression(expression) => expression.sentence(&query.scenario.setup()),
         Target::Properties(ids) => format!("{} is violated", ids.join(", ")),
         _ => query.goal.name(),
