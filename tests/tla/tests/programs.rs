@@ -1,20 +1,25 @@
-//! Programs of the Lab as TLA+ modules: they have as many states as our own search knows, and the same mistakes.
+//! Programs of the Lab as TLA+ modules: they have as many states as the reference model, and the same mistakes.
 #![expect(clippy::disallowed_types, reason = "states are only counted, and have no order")]
 
-use std::{collections::HashSet, mem, path::Path};
+use std::{
+    collections::{BTreeSet, HashSet},
+    mem,
+    path::Path,
+};
 
 use coordinator_core::{
     explore::{
-        Budget, Goal, Query, Timing,
+        Budget, Envelope, Goal, Query, ScheduleStep, Timing,
         reference_model::{ReferenceModel, State},
     },
     export::{Tla, tla},
+    fault::{Fault, FaultKind},
     lab::TEMPLATES,
     protocol::{
-        Effect, Program,
+        Effect, ProcessId, Program,
         WorkOutcome::{self, Done, ReadOnly, Refused},
     },
-    protocols::scripted::Scripted,
+    protocols::scripted::{Message, Scripted},
     scenario::{Draft, Scenario},
 };
 use coordinator_tla::state_space;
@@ -62,16 +67,66 @@ fn ours(scenario: Scenario, budget: Budget, timing: Timing) -> usize {
     let query = Query { budget, timing, goal, ..Query::new(scenario) };
     let model = ReferenceModel::<Scripted>::new(&query).expect("it can be asked");
     let first = plain(model.initial());
-    let (mut known, mut next) = (HashSet::from([first.clone()]), vec![first]);
-    while let Some(state) = next.pop() {
-        for (_, after) in model.successors(&state) {
-            let after = plain(after);
-            if known.insert(after.clone()) {
-                next.push(after);
+    let mut known = HashSet::new();
+    let mut next = vec![(first, Faults::default())];
+    while let Some((state, faults)) = next.pop() {
+        if !known.insert((state.nodes.clone(), state.flights.clone(), faults.clone())) {
+            continue;
+        }
+        for (step, after) in model.successors(&state) {
+            // In the module, a crash keeps all appended records or none.
+            if step.fault() != Some(FaultKind::Flush) {
+                next.push((plain(after), faults.clone().after(&state, &step, timing)));
             }
         }
     }
     known.len()
+}
+
+/// The counterpart of the module's variable `faults`.
+#[derive(Clone, Default, PartialEq, Eq, Hash)]
+struct Faults {
+    used: [u8; FaultKind::COUNT],
+    crashed: BTreeSet<ProcessId>,
+    lost: BTreeSet<(ProcessId, ProcessId)>,
+}
+
+impl Faults {
+    fn after(
+        mut self,
+        state: &State<Scripted>,
+        step: &ScheduleStep<Envelope<Message>>,
+        timing: Timing,
+    ) -> Self {
+        if let Some(kind) = step.fault() {
+            self.used[kind as usize] += 1;
+        }
+        match step {
+            ScheduleStep::Fault(Fault::Crash(id)) | ScheduleStep::FlushAndCrash(id) => {
+                self.crashed.insert(*id);
+            }
+            ScheduleStep::Deliver(it) if state.node(it.to).running.is_some() => {
+                self.lost.remove(&(it.from, it.to));
+            }
+            ScheduleStep::Deliver(it) | ScheduleStep::Fault(Fault::Drop(it))
+                if timing == Timing::Synchronous =>
+            {
+                self.lost.insert((it.from, it.to));
+            }
+            _ => {}
+        }
+        self
+    }
+}
+
+/// Returns the module with a constant `seen`. Its properties need less history than ours, so history is not compared.
+fn without_history(mut tla: Tla) -> Tla {
+    let freeze = |line: &str| match line.split_once("seen' = ") {
+        Some((before, _)) => format!("{before}UNCHANGED seen\n"),
+        None => format!("{line}\n"),
+    };
+    tla.module = tla.module.lines().map(freeze).collect();
+    tla
 }
 
 /// A state without what makes no difference to any process: what observers are told, and whether a process that is busy has
@@ -101,10 +156,12 @@ fn plain(state: State<Scripted>) -> State<Scripted> {
     state
 }
 
-/// A text and its module have as many states.
+/// Asserts that the module satisfies its invariants and has as many states as the reference model.
 fn agrees(name: &str, text: &str, votes: &[WorkOutcome], budget: Budget, timing: Timing) {
     let scenario = scenario(text, votes);
-    let found = theirs(name, &module(&scenario, budget, timing));
+    let module = module(&scenario, budget, timing);
+    assert_eq!(theirs(name, &module).err(), None, "{name}, {votes:?}, {budget}, {timing:?}");
+    let found = theirs(name, &without_history(module));
     assert_eq!(
         found,
         Ok(ours(scenario, budget, timing)),
@@ -116,7 +173,7 @@ const CRASH: Budget = Budget { crashes: 1, ..Budget::NONE };
 const LOSS: Budget = Budget { losses: 1, ..Budget::NONE };
 
 #[test]
-fn templates_have_the_states_of_our_search() {
+fn templates_have_the_states_of_the_reference_model() {
     for id in ["2pc", "2pc-pa", "2pc-pc", "3pc", "easycommit"] {
         agrees(id, template(id), &[Done], CRASH, Timing::Synchronous);
         agrees(id, template(id), &[Refused], LOSS, Timing::Synchronous);
@@ -159,4 +216,16 @@ fn a_mistake_in_a_program_is_found() {
     let why = theirs("mistake", &module(&wrong, Budget::NONE, Timing::Synchronous));
     let why = why.expect_err("it commits against a NO");
     assert!(why.contains(r#""invariant_name": "AC"#), "{why}");
+}
+
+#[test]
+fn a_mistake_at_a_later_attempt_is_found() {
+    for limit in ["3", "count(all) + 1"] {
+        let handler = "on timeout decision in READY";
+        let gives_up = format!("{handler} when attempt == {limit} {{ abort() }}\n{handler}");
+        let wrong = scenario(&template("2pc").replace(handler, &gives_up), &[Done]);
+        let why = theirs("attempt", &module(&wrong, CRASH, Timing::Synchronous));
+        let why = why.expect_err("it aborts alone at its fourth timeout");
+        assert!(why.contains(r#""invariant_name": "AC1"#), "{why}");
+    }
 }
