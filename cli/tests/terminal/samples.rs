@@ -1,5 +1,5 @@
-//! The protocols in `tests/verdicts/samples`, which are easy to misjudge. The first line of each
-//! file states the expected result.
+//! The protocols in `tests/verdicts`, which are easy to misjudge. The first lines of each
+//! file state the expected result.
 
 use crate::heard::{Heard, say};
 
@@ -131,4 +131,37 @@ fn the_story_of_an_endless_run_shows_each_retry_once() {
     let text = sample("lab check", "never-decides.lab").exits(1).out;
     assert_eq!(text.matches("p1 sends INQUIRY to C again.").count(), 1, "{text}");
     assert!(text.ends_with("The run goes on like this and never finishes.\n"), "{text}");
+}
+
+/// Checks each protocol of a folder with the flags on its first line, against the result on its second.
+fn check_folder(folder: &str, least: usize) {
+    let folder = format!("{}/../tests/verdicts/{folder}", env!("CARGO_MANIFEST_DIR"));
+    let files: Vec<_> = std::fs::read_dir(folder).expect("it exists").flatten().collect();
+    assert!(files.len() >= least);
+    for path in files.iter().map(|file| file.path().display().to_string()) {
+        let text = std::fs::read_to_string(&path).expect("it is text");
+        let header = |key| text.lines().find_map(|it| it.strip_prefix(key)).expect(&path).trim();
+        let flags = header("// Check:").split_whitespace();
+        let report =
+            say(&["lab", "check", "--json", &path].into_iter().chain(flags).collect::<Vec<_>>())
+                .json();
+        match header("// Expected:") {
+            "holds" => assert_eq!(report["result"], "none", "{path}"),
+            "inconclusive" => assert_eq!(report["result"], "limit", "{path}"),
+            id => {
+                let mut rows = report["properties"].as_array().expect("it is a table").iter();
+                assert!(rows.any(|it| it["id"] == id && it["result"] == "violated"), "{path}");
+            }
+        }
+    }
+}
+
+#[test]
+fn no_wrong_protocol_passes() {
+    check_folder("wrong", 30);
+}
+
+#[test]
+fn no_correct_protocol_is_rejected() {
+    check_folder("correct", 10);
 }

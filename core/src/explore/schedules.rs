@@ -59,7 +59,7 @@ const NETWORK: usize = 0;
 const REST: usize = 1;
 const FIRST: usize = 2;
 
-/// The last slot of a row is not stored. It is set if the step to this state merged or invented a copy of a message.
+/// The last slot of a row is not stored. It is set if the step to this state depends on a guess about the copies of a message.
 const INEXACT: usize = 32;
 
 /// A state, wide enough for every run that can be searched. Those of a search are [packed](Packed).

@@ -69,7 +69,10 @@ impl Schedules {
         }
         let result = self.deliveries.result(known);
         state[NETWORK] = result >> 1;
-        state[INEXACT] |= result & 1;
+        // Under asynchronous timing an uncounted copy is simply late; under synchronous timing it holds back timers.
+        if self.tracks_overdue_timers() {
+            state[INEXACT] |= result & 1;
+        }
     }
 
     /// Returns the messages in flight, without one copy of `taken`.

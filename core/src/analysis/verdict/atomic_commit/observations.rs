@@ -31,6 +31,10 @@ pub(in super::super) struct Observations {
     keeping: ProcessSet,
     /// The processes that hold locks.
     pub(super) locking: ProcessSet,
+    /// The participants that have prepared, have not voted yet, and have since entered a state without locks.
+    unprotected: ProcessSet,
+    /// One of those whose rows another transaction wrote. It must prepare again before it votes YES.
+    overwritten: Option<(ProcessId, u32)>,
     /// Whether a process aborted without an [excuse](Self::excuse). A later failure does not excuse it.
     pub(super) aborted_needlessly: bool,
     pub(super) reversed: Option<(ProcessId, u32)>,
@@ -58,6 +62,8 @@ impl Observations {
             booting: ProcessSet::EMPTY,
             keeping: ProcessSet::EMPTY,
             locking: ProcessSet::EMPTY,
+            unprotected: ProcessSet::EMPTY,
+            overwritten: None,
             aborted_needlessly: false,
             reversed: None,
             unfounded: None,
@@ -72,7 +78,9 @@ impl Observations {
         self.faults.observe(event);
         self.disturbance.observe(event, step);
         let is_participant = |id: ProcessId| setup.processes[id.index()].role == Role::Participant;
-        if event.process().is_some_and(is_participant) {
+        // The simulator hides the decisions of every process that has sent READ, so the search has to ignore them too.
+        let leaves = matches!(event, Event::Sent { vote: Some(WorkOutcome::ReadOnly), .. });
+        if leaves || event.process().is_some_and(is_participant) {
             self.votes.observe(event);
         }
         match *event {
@@ -82,6 +90,16 @@ impl Observations {
             }
             Event::Sent { from, vote: Some(WorkOutcome::Done), .. } if is_participant(from) => {
                 self.promised.set(from, self.decisions[from.index()].first().is_none());
+                let overwritten = self.overwritten.filter(|it| it.0 == from);
+                self.trespass = self.trespass.or(overwritten);
+                self.unprotected.remove(from);
+            }
+            Event::WorkEnded { process, .. } => {
+                self.unprotected.remove(process);
+                self.overwritten.take_if(|it| it.0 == process);
+            }
+            Event::RivalWrote { process } if self.unprotected.contains(process) => {
+                self.overwritten.get_or_insert((process, step));
             }
             Event::Changed { process, ref status, .. } => self.change(setup, process, status, step),
             Event::Crashed { process, .. } => self.keeping.set(process, false),
@@ -111,6 +129,8 @@ impl Observations {
         {
             self.decide(setup, process, decision, step);
         }
+        let is_unlocked = !status.locks && !self.booting.contains(process);
+        self.unprotected.set(process, is_unlocked && self.votes.is_about_to_vote(process));
     }
 
     fn decide(&mut self, setup: &Setup, process: ProcessId, decision: Decision, step: u32) {
@@ -134,9 +154,10 @@ impl Observations {
             self.votes.yes.insert(process);
         }
         let missing = participants.without(self.votes.yes).without(self.votes.read);
-        for (first, set) in
-            [(&mut self.unfounded, missing), (&mut self.unprepared, self.votes.untrue())]
-        {
+        for (first, set) in [
+            (&mut self.unfounded, missing),
+            (&mut self.unprepared, self.votes.untrue().intersection(participants)),
+        ] {
             if !set.is_empty() {
                 first.get_or_insert((process, step, set));
             }
@@ -185,7 +206,7 @@ impl Observations {
     #[cfg(feature = "reference-model")]
     pub(in super::super) fn forget_states(&mut self) {
         self.standings.fill(OutcomeStatus::Undecided);
-        [self.keeping, self.locking, self.booting] = [ProcessSet::EMPTY; 3];
+        [self.keeping, self.locking, self.booting, self.unprotected] = [ProcessSet::EMPTY; 4];
         self.votes.forget_work();
     }
 
@@ -194,12 +215,13 @@ impl Observations {
         self.decisions = names.reordered(&self.decisions);
         self.votes.rename(names);
         self.disturbance.rename(names);
-        let Self { promised, booting, keeping, locking, .. } = self;
-        for set in [promised, booting, keeping, locking, &mut self.faults.down] {
+        let Self { promised, booting, unprotected, keeping, locking, .. } = self;
+        for set in [promised, booting, unprotected, keeping, locking, &mut self.faults.down] {
             *set = names.of_all(*set);
         }
-        let Self { reversed, trespass, committed_lost_work, .. } = self;
-        for (id, _) in [reversed, trespass, committed_lost_work].into_iter().flatten() {
+        let Self { reversed, trespass, overwritten, committed_lost_work, .. } = self;
+        for (id, _) in [reversed, trespass, overwritten, committed_lost_work].into_iter().flatten()
+        {
             *id = names.of(*id);
         }
         let Self { unfounded, unprepared, forgotten, .. } = self;

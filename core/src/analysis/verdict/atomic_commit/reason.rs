@@ -104,7 +104,7 @@ impl AtomicCommitReason {
                 trace.setup.names(unprepared),
             ),
             Self::CommittedLostWork { process, step } => format!(
-                "{}, but had lost its prepared work: it crashed with nothing in its stable log.",
+                "{}, but had lost its prepared work: it crashed before logging that work.",
                 committed(process, step),
             ),
             Self::Release(reason) => reason.sentence(trace, "No process holds locks."),

@@ -14,13 +14,13 @@ pub(super) struct Votes {
     pub(super) read: ProcessSet,
     /// The processes whose local work was refused or failed.
     pub(super) refused: ProcessSet,
-    /// The processes that crashed with an empty stable log after voting YES, and have not prepared again.
+    /// The processes that voted YES, crashed before their work was logged, and have not prepared again.
     pub(super) lost_work: ProcessSet,
     /// The processes whose local work succeeded and has something to commit.
     prepared: ProcessSet,
     /// The processes whose local work only read.
     only_read: ProcessSet,
-    /// The processes that have a record on stable storage.
+    /// The processes that have put a record on stable storage since they prepared.
     logged: ProcessSet,
 }
 
@@ -40,7 +40,11 @@ impl Votes {
                 }
             },
             Event::Wrote { process, forced: true, .. }
-            | Event::Fault { process, fault: Fault::Flush(_) } => (&mut self.logged, process),
+            | Event::Fault { process, fault: Fault::Flush(_) }
+                if self.prepared.contains(process) && !self.lost_work.contains(process) =>
+            {
+                (&mut self.logged, process)
+            }
             Event::Crashed { process, .. } if !self.logged.contains(process) => {
                 self.roll_back(process);
                 return self.lost_work.set(process, self.prepared.contains(process));
@@ -54,7 +58,13 @@ impl Votes {
     pub(super) fn roll_back(&mut self, process: ProcessId) {
         if !self.yes.contains(process) {
             self.prepared.remove(process);
+            self.logged.remove(process);
         }
+    }
+
+    /// Returns whether a process has prepared and has not voted YES yet.
+    pub(super) const fn is_about_to_vote(&self, process: ProcessId) -> bool {
+        self.prepared.without(self.yes).contains(process)
     }
 
     /// Returns the processes that voted READ and really only read.

@@ -57,10 +57,8 @@ struct StepWork {
     succeeded: bool,
     /// Whether the latest attempt failed after an earlier one had succeeded, as a confirm may after its try.
     failed: bool,
-    /// Whether the latest attempt at the compensation succeeded; `None` before the first has ended.
-    compensation: Option<bool>,
-    /// Whether the compensation was recorded before its first attempt ended.
-    recorded_early: bool,
+    /// Whether the latest attempt at the compensation succeeded.
+    undone: bool,
 }
 
 impl Observations {
@@ -142,12 +140,9 @@ impl Observations {
         if work == Work::Step(step) {
             known.succeeded |= !failed;
             known.failed = failed && known.succeeded;
-            return;
+        } else {
+            known.undone = !failed;
         }
-        if failed && known.recorded_early {
-            self.unfounded.get_or_insert((Place { saga: 0, step, at }, true));
-        }
-        (known.compensation, known.recorded_early) = (Some(!failed), false);
     }
 
     fn note(&mut self, setup: &Setup, process: ProcessId, note: Note, at: u32) {
@@ -210,7 +205,7 @@ impl Observations {
         let Place { saga, step, .. } = place;
         let compensation = matches!(note, Note::Compensated { .. });
         let (mut doubled, mut unfounded) = (false, false);
-        let work = self.work.get_mut(usize::from(step));
+        let work = self.work.get(usize::from(step));
         match note {
             Note::Applied { .. } => {
                 (doubled, unfounded) = (counts.applied > 0, work.is_some_and(|it| it.failed));
@@ -228,10 +223,7 @@ impl Observations {
             }
             Note::Compensated { .. } => {
                 doubled = counts.compensated > 0;
-                if let Some(work) = work {
-                    unfounded = work.compensation == Some(false);
-                    work.recorded_early = work.compensation.is_none();
-                }
+                unfounded = work.is_some_and(|it| !it.undone);
                 counts.compensated = counts.compensated.saturating_add(1);
                 (counts.settled, counts.reserved) = (true, false);
                 if let Some(later) = self.saga(setup, saga).dependant_of(setup, step) {
