@@ -6,7 +6,8 @@ use coordinator_core::{
     explore::{Goal, Grain, Timing},
     fault::BUDGETED,
     lab::TEMPLATES,
-    protocol::Program,
+    protocol::{Program, ProtocolFamily},
+    scenario::Draft,
 };
 use coordinator_learn::{
     blocks::{Check, Write, WrongAnswer},
@@ -66,7 +67,9 @@ pub(crate) fn mistakes(root: &Path, write: &Write) -> Result<Vec<KnownMistake>, 
 }
 
 /// Returns the command that runs a check with `size` participants.
-pub(crate) fn command(check: &Check, size: u8) -> String {
+pub(crate) fn command(check: &Check, size: u8, program: &Program) -> String {
+    let run = Draft::of_program(program, size).build();
+    let is_saga = run.is_ok_and(|run| run.info().family == ProtocolFamily::Saga);
     let settings = check.settings().unwrap_or_default();
     let verb = if check.lean { "writes" } else { "check" };
     let mut words = vec![format!("coordinator lab {verb} mine.lab --participants {size}")];
@@ -74,6 +77,9 @@ pub(crate) fn command(check: &Check, size: u8) -> String {
         let count = settings.budget.count(info.kind);
         words.extend((count > 0).then(|| format!("--{} {count}", info.id)));
     }
+    // The CLI allows a saga one work failure by default.
+    let overrides_default = is_saga && settings.budget.work_failures == 0;
+    words.extend(overrides_default.then(|| "--work-failures 0".into()));
     words.extend((settings.timing == Timing::Asynchronous).then(|| "--timing async".into()));
     words.extend((settings.grain == Grain::Step).then(|| "--grain step".into()));
     let has_goal = !check.lean && settings.goal != Goal::Violated;

@@ -228,7 +228,7 @@ impl Writer<'_, '_> {
         };
         let checks = items(write.checks.iter().map(|check| self.text(&check.say)));
         let commands = write.checks.iter().flat_map(|check| {
-            check.sizes().iter().map(|size| escaped(&programs::command(check, *size)))
+            check.sizes().iter().map(|size| escaped(&programs::command(check, *size, &answer)))
         });
         let commands = commands.collect::<Vec<_>>().join("\n");
         let commands = Self::details(
