@@ -4,7 +4,7 @@ use coordinator_core::{
     checker::Limits,
     explore::{Query, Timing},
     fault::{BUDGETED, Budget, FaultKind},
-    protocol::{Program, WorkOutcome},
+    protocol::{Program, ProtocolFamily, WorkOutcome},
     scenario::Draft,
 };
 
@@ -14,6 +14,8 @@ pub(crate) fn query(program: &Program, states: u32, random: &mut Random) -> Quer
     let size = match random.below(16) {
         0 => 1,
         1 => 3,
+        // The order of compensations shows when a third step is refused.
+        2..=5 if program.info().family == ProtocolFamily::Saga => 3,
         _ => 2,
     };
     let mut draft = Draft::of_program(program, size);

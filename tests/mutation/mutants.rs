@@ -63,11 +63,13 @@ impl Mutant<'_> {
 /// Returns an endless sequence that takes the originals in turn. A mutant has one or two changes.
 pub(crate) fn mutants(originals: &[Original], seed: u64) -> impl Iterator<Item = Mutant<'_>> {
     let mut random = Random(seed);
-    let mut seen: BTreeSet<String> = originals.iter().map(|it| it.source.clone()).collect();
-    originals.iter().cycle().map(move |original| {
+    let mut sources: BTreeSet<String> = originals.iter().map(|it| it.source.clone()).collect();
+    // Few originals are sagas, but half of the properties are theirs, so they get a second turn.
+    let sagas = originals.iter().filter(|it| it.source.contains("judge saga"));
+    originals.iter().chain(sagas).cycle().map(move |original| {
         loop {
             if let Some(mutant) = mutate(original, &mut random)
-                && seen.insert(mutant.program.text().into())
+                && sources.insert(mutant.program.text().into())
             {
                 break mutant;
             }

@@ -59,7 +59,7 @@ impl Trial {
             match explore(&query).expect("the query is valid").finish().0 {
                 QueryResult::None if self.violations.is_empty() => self.passed = true,
                 QueryResult::None => {
-                    self.disagreements.push(format!("`{goal}` passes, but a run violates it"))
+                    self.disagreements.push(format!("`{goal}` passes, but a run violates it"));
                 }
                 QueryResult::Found(witness) => {
                     self.witnesses += 1;
