@@ -214,6 +214,7 @@ impl<'a> Analysis<'a> {
             (false, Equal | Unequal | Less | AtLeast, true) => left.max + 1,
             _ => UNBOUNDED.into(),
         };
+        // `attempt` saturates, so no greater horizon is ever needed.
         self.horizon = self.horizon.max(u8::try_from(needed).unwrap_or(UNBOUNDED));
         Bound::UNKNOWN
     }
