@@ -75,7 +75,7 @@ fn all(list: &List) -> String {
         }
         lines.extend(scenario.lines(width));
     }
-    lines.push("\nProtocols, for `coordinator cost`:\n".into());
+    lines.push("\nProtocols, for `coordinator run`, `check` and `cost`:\n".into());
     for protocol in &list.protocols {
         lines.push(format!("  {:width$}  {}", protocol.id, protocol.name));
     }

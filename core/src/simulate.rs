@@ -33,6 +33,10 @@ use crate::{
     world::{Action, World},
 };
 
+/// The most log records, or pieces of pending work, that a process of a Lab source may have before its run is cut off.
+/// Snapshots copy both, so their memory would grow quadratically.
+const MAX_BACKLOG: usize = 4_096;
+
 /// Plays a scenario to its end.
 ///
 /// ```
@@ -118,7 +122,7 @@ impl<'a> Simulation<'a> {
     /// Lets happen what happens, and tells why nothing more does.
     fn play(&mut self) -> End {
         loop {
-            if self.trace.len() >= MAX_STEPS {
+            if self.trace.len() >= MAX_STEPS || self.is_overgrown() {
                 break End::StepLimit;
             }
             let next = self.clockwork.next().map(|entry| entry.at);
@@ -147,6 +151,14 @@ impl<'a> Simulation<'a> {
     fn deadline(&self) -> Tick {
         let last = self.interventions.last_tick().max(self.changed_at);
         Tick(last.0.saturating_add(self.scenario.environment.patience_ticks))
+    }
+
+    /// Returns whether the process that acted last has exceeded [`MAX_BACKLOG`].
+    fn is_overgrown(&self) -> bool {
+        let Some((_, Action::Advance(id))) = self.actions.last() else { return false };
+        let node = self.world.node(*id);
+        let work = node.running.as_ref().map_or(0, |running| running.work.len());
+        self.setup.program.is_some() && node.log.records().len().max(work) > MAX_BACKLOG
     }
 
     fn outlook(&self) -> Option<Vec<Event>> {

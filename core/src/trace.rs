@@ -128,7 +128,7 @@ pub enum End {
     Quiet,
     /// For as long as the environment has patience nothing has changed, and only retries are left.
     Patience,
-    /// The greatest number of steps was reached.
+    /// The greatest number of steps was reached, or a process's log or pending work grew beyond 4,096 entries.
     StepLimit,
 }
 

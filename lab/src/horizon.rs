@@ -50,7 +50,7 @@ impl Program {
     }
 }
 
-/// What is known about a value.
+/// The statically known part of a value.
 #[derive(Clone, Copy)]
 struct Bound {
     /// The greatest value, if it is a number.

@@ -125,3 +125,12 @@ fn a_saga_that_a_semantic_lock_turns_away_may_give_up() {
     let report = report(&query(impatient.build().expect("it is valid"), "goal=violated(S8)"));
     assert_eq!(ids(&report, Holds), ["S8"]);
 }
+
+#[test]
+fn a_budget_that_cannot_test_a_property_is_pointed_out() {
+    let error = Check::new(&query(library("m7"), "goal=violated(ISO)")).err();
+    assert!(error.expect("it is refused").to_string().contains("`rivals`"));
+    let rows = report(&query(library("m21"), "crashes=1")).properties;
+    let why = rows.into_iter().find(|it| it.id == "S5").and_then(|it| it.why);
+    assert!(why.expect("it has a caveat").contains("no recovery"));
+}

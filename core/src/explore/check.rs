@@ -10,7 +10,7 @@ use crate::{
     analysis::verdict::{Monitor, PropertyKind, PropertySet, Verdict},
     checker::Progress,
     fault::Fault,
-    protocol::{PropertyInfo, Reached},
+    protocol::{PropertyInfo, ProtocolFamily, Reached},
     simulate::simulate,
     trace::Trace,
 };
@@ -94,6 +94,11 @@ impl Check {
     fn unsearched(query: &Query) -> Result<Self, QueryError> {
         query.check()?;
         let target = query.target()?;
+        let is_commit = query.scenario.info().family == ProtocolFamily::AtomicCommit;
+        if is_commit && query.budget.rivals == 0 && target == Target::Properties(["ISO"].into()) {
+            let why = "only a rival transaction can violate ISO: set `rivals` to 1 or more";
+            return Err(QueryError::GoalNotApplicable(why.into()));
+        }
         let (mut properties, mut violated_by_run, mut is_run_in_budget) =
             (Vec::new(), Vec::new(), false);
         if target.is_about_properties() {

@@ -88,7 +88,7 @@ impl fmt::Display for QueryLimit {
                 return write!(f, "the result may depend on more than {MAX_COPIES} identical messages in flight");
             }
             Self::Timing => "processes can stay busy forever, so synchronous timing does not determine when a timer fires. Use asynchronous timing",
-            Self::Replay => "the search found a possible violation that the simulator does not reproduce",
+            Self::Replay => "the search found a possible violation, such as a livelock, that a single run cannot confirm",
             Self::Run => "the given run violates a property, and its faults fit the budget, but it is outside the other bounds. Try asynchronous timing, partial cuts or total failure",
         })
     }

@@ -86,7 +86,7 @@ impl FaultClass {
         }
     }
 
-    /// What is asked to tell whether a protocol reaches a goal, the smallest budget first. The matrix reports
+    /// Returns the queries that decide whether a protocol reaches a goal, the smallest budget first. The matrix reports
     /// blocking separately, so [`Goal::Violated`] stands for [`Goal::Safety`].
     ///
     /// # Panics

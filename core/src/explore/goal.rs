@@ -244,7 +244,7 @@ impl Target {
     }
 
     /// Returns whether an obligation that is never fulfilled counts.
-    pub(super) const fn is_about_liveness(&self) -> bool {
+    pub(crate) const fn is_about_liveness(&self) -> bool {
         matches!(self, Self::Violated | Self::Properties(_) | Self::Undecided)
     }
 

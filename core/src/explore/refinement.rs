@@ -23,6 +23,8 @@ use crate::{
     checker::{Progress, Search, SearchOutcome},
     num::bounded,
     protocol::Reached,
+    scenario::{Draft, Environment},
+    simulate::steer,
 };
 
 /// Unlimited copies can make a finite protocol infinite, so that pass is abandoned when it has this many times the states of
@@ -31,7 +33,7 @@ const MAX_GROWTH: u64 = 200;
 /// A capped pass with more states than this is postponed once, because it is not needed if the unlimited pass finds nothing.
 const POSTPONE_AFTER: u32 = 20_000;
 /// The most paths to states that can never finish that are tried in the simulator.
-const MAX_REPLAYS: usize = 16;
+const MAX_REPLAYS: usize = 4;
 
 /// The search for one combination of votes.
 pub(super) trait OneSearch: Exploration {
@@ -155,7 +157,10 @@ impl<const W: usize> Refinement<W> {
             _ if progress.states > self.capped_states * MAX_GROWTH => self.refine(),
             SearchOutcome::Unfinished => QueryResult::Unfinished,
             SearchOutcome::Stopped(_) if is_unlimited => self.refine(),
-            SearchOutcome::Stopped(limit) => QueryResult::Limit(limit.into()),
+            SearchOutcome::Stopped(limit) => match self.plain_violation() {
+                Some(run) => QueryResult::Found(Box::new(run)),
+                None => QueryResult::Limit(limit.into()),
+            },
             SearchOutcome::Violated(_) => self.confirm(&[self.search.found() - 1]),
             SearchOutcome::Holds => {
                 if let Some(query) = self.later.take() {
@@ -197,8 +202,24 @@ impl<const W: usize> Refinement<W> {
             }
             (false, _) => {}
         }
+        if let Some(run) = self.plain_violation() {
+            return QueryResult::Found(Box::new(run));
+        }
         self.unproved = if self.target.is_about_liveness() { all.unproved() } else { 0 };
         if self.unproved == 0 { QueryResult::None } else { QueryResult::Limit(QueryLimit::Bound) }
+    }
+
+    /// Returns the run of a Lab source without any intervention, if it violates a property. The simulator's timeouts are
+    /// finite, so a long chain of messages can outlast one where synchronous timing assumes that it does not.
+    fn plain_violation(&self) -> Option<Witness> {
+        let scenario = &self.query.scenario;
+        if scenario.program.is_none() || !self.target.is_about_properties() {
+            return None;
+        }
+        let plain =
+            Draft { environment: Environment::default(), ..scenario.draft() }.build().ok()?;
+        Some(Witness::of(&self.target, steer(&plain, &[]).ok()?, 0))
+            .filter(|it| it.property.is_some())
     }
 
     /// Returns the run to the first of these states that the simulator reproduces.
@@ -210,7 +231,8 @@ impl<const W: usize> Refinement<W> {
             return QueryResult::Unfinished;
         }
         let needs_property = self.target.is_about_properties() || self.target == Target::Undecided;
-        let may_be_spurious = self.target == Target::Blocked && self.copies().grew;
+        let may_be_spurious =
+            self.target == Target::Blocked && self.query.scenario.program.is_some();
         for number in states {
             let Some(witness) = self.witness(*number) else {
                 return QueryResult::Limit(QueryLimit::Interventions);

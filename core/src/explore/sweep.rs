@@ -47,7 +47,8 @@ impl Sweep {
             }
             search.follow(self.next, |step, to| edges.extend(to.map(|to| (step, to))));
             let after = edges.drain(..).fold(before, |stuck, (step, to)| {
-                let unhelped = search.model().unhelped_by(step, &search.state(to));
+                let unhelped =
+                    search.model().unhelped_by(step, &search.state(self.next), &search.state(to));
                 stuck.intersection(self.stuck[to as usize].union(unhelped))
             });
             self.is_stable &= after == before;

@@ -11,36 +11,36 @@ use crate::{
     trace::Trace,
 };
 
-/// What was found: an ordinary run.
+/// A run that shows the goal of a search.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Witness {
-    /// It does what was looked for.
+    /// The scenario that plays the run.
     pub scenario: Scenario,
     /// The property that it breaks, if it breaks one.
     pub property: Option<&'static str>,
-    /// What is to be seen in it, as a sentence.
+    /// A sentence that explains how the run shows the goal.
     pub why: String,
-    /// Who is blocked, or has decided, or is named by the goal.
+    /// The processes that are blocked, have decided, or are named by the goal.
     pub who: ProcessSet,
     /// How many steps of the search lead to it.
     pub steps: u32,
-    /// The step after which it is to be seen, if it passes.
+    /// The step that shows the goal, if it may stop holding later.
     pub cursor: Option<u32>,
     /// A check value of its run.
     pub digest: u32,
 }
 
-/// What is said of something that has begun and cannot end any more.
+/// The explanation for a transaction or saga that has begun and can no longer end.
 const CANNOT_END: &str = "Every failure is repaired, and no event that can still happen ends it.";
 
 impl Witness {
-    /// Opens it where it is to be seen.
+    /// Returns a link to the step that shows the goal.
     pub fn link(&self) -> Link {
         let check = Some(self.digest);
         Link { cursor: self.cursor, check, ..Link::new(self.scenario.clone()) }
     }
 
-    /// What is to be said of a run that was found. `target` is [that](Query::target) of its query.
+    /// Describes a run that was found for this [target](super::Query::target).
     pub fn of(target: &Target, scenario: Scenario, steps: u32) -> Self {
         let trace = simulate(&scenario);
         let verdict = Verdict::at(&trace, trace.len());

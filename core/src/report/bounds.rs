@@ -31,6 +31,7 @@ pub(super) fn bounds(check: &Check) -> Vec<BoundReport> {
     let own_run = (!is_found && !check.violated_by_run.is_empty()).then(|| {
         format!("violates {} in a schedule that was not searched", check.violated_by_run.join(", "))
     });
+    let is_about_ending = check.target.is_about_liveness() || check.target.is_about_blocking();
     let bounds = [
         ("Protocol", Some(protocol(scenario))),
         ("Mistake", mistake(scenario).map(|it| format!("{}: {}", it.id, it.about))),
@@ -44,6 +45,11 @@ pub(super) fn bounds(check: &Check) -> Vec<BoundReport> {
                 .program
                 .is_none()
                 .then(|| "a message that is resent while still in flight counts once".into()),
+        ),
+        (
+            "Fairness",
+            is_about_ending
+                .then(|| "a run that can always still finish is assumed to finish".into()),
         ),
         ("Never ran", never_ran(check)),
         ("Given run", own_run),
@@ -145,16 +151,13 @@ fn faults(Query { scenario, budget, grain, .. }: &Query) -> String {
             _ => "one partition at a time isolates a single machine",
         });
     }
-    if (budget.halts() && budget.recoveries == 0) || (budget.cuts > 0 && budget.heals == 0) {
-        parts.push("a run with an unrepaired fault need not finish");
-    }
     parts.join("; ")
 }
 
 fn timing(query: &Query) -> String {
     let mut words = String::from(match query.timing {
         Timing::Synchronous => {
-            "synchronous: no timer fires just because a message or a process is slow"
+            "synchronous: a timeout outlasts any chain of messages and local work"
         }
         Timing::Asynchronous => "asynchronous: a timer may fire at any time",
     });

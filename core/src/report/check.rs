@@ -34,7 +34,7 @@ pub struct PropertyReport {
     pub name: String,
     /// Whether it holds within the bounds.
     pub result: PropertyResult,
-    /// How it is violated, or why it was not checked.
+    /// How it is violated, why it was not checked, or which runs its holding says nothing about.
     pub why: Option<String>,
     /// The interventions of the run that violates it, one phrase each.
     pub faults: Vec<String>,
@@ -120,7 +120,11 @@ impl PropertyReport {
                 None if is_safety && *kind == PropertyKind::Both => {
                     "No finite run violates it, but runs that never finish were not searched."
                 }
-                None => return row(PropertyResult::Holds, None),
+                None => {
+                    let caveat =
+                        unrepaired(&check.query).filter(|_| *kind == PropertyKind::Liveness);
+                    return row(PropertyResult::Holds, caveat.map(String::from));
+                }
             },
         };
         row(PropertyResult::NotChecked, Some(why.into()))
@@ -141,5 +145,15 @@ fn untested(Query { scenario, budget, .. }: &Query, id: &str) -> Option<&'static
             Some("With these votes, some local work never succeeds.")
         }
         _ => None,
+    }
+}
+
+/// Returns a caveat if the budget has a fault without its repair: a run with that fault need not finish.
+fn unrepaired(Query { budget, .. }: &Query) -> Option<&'static str> {
+    if budget.halts() && budget.recoveries == 0 {
+        Some("Not tested after a crash: the budget has no recovery.")
+    } else {
+        (budget.cuts > 0 && budget.heals == 0)
+            .then_some("Not tested after a partition: the budget has no heal.")
     }
 }

@@ -52,7 +52,9 @@ fn stability(observed: &Observations) -> AtomicCommitReason {
 }
 
 fn commit_validity(observed: &Observations) -> AtomicCommitReason {
-    if let Some((process, step, missing)) = observed.unfounded {
+    if let Some((process, step)) = observed.false_read {
+        AtomicCommitReason::FalseRead { process, step }
+    } else if let Some((process, step, missing)) = observed.unfounded {
         AtomicCommitReason::CommittedWithoutVotes { process, step, missing }
     } else if let Some((process, step, unprepared)) = observed.unprepared {
         AtomicCommitReason::CommittedOnFalseVotes { process, step, unprepared }

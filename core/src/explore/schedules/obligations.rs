@@ -106,13 +106,21 @@ impl Schedules {
             || (self.rest(state).left.timeouts == Some(0) && !node.timers.is_empty())
     }
 
-    /// Returns the obligations that may not be fulfilled by way of this step into `after`.
-    pub(super) fn unhelped_by(&self, Move { step, is_exact }: Move, after: &Row) -> Obligations {
+    /// Returns the obligations that may not be fulfilled by way of this step.
+    pub(super) fn unhelped_by(
+        &self,
+        Move { step, is_exact }: Move,
+        before: &Row,
+        after: &Row,
+    ) -> Obligations {
         // With unlimited copies, only a way out that needs no guess about their number is sure to exist.
         if step.fault().is_some() || (self.copies.is_unlimited && !is_exact) {
             return Obligations(u64::MAX);
         }
         match step {
+            ScheduleStep::Fire(id, kind) if self.may_be_starved(before, id, kind) => {
+                Obligations(u64::MAX)
+            }
             // An early timeout excuses non-triviality, but a protocol cannot rely on one.
             ScheduleStep::Fire(..) if self.target.is_about_liveness() => {
                 let excused = self.environments.facts(after[REST]).excused;

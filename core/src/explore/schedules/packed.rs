@@ -46,8 +46,13 @@ impl<const W: usize> Packed<W> {
     }
 
     /// As [`Schedules::unhelped_by`].
-    pub(in crate::explore) fn unhelped_by(&self, step: Move, after: &[u32; W]) -> Obligations {
-        self.0.unhelped_by(step, &unpacked(after))
+    pub(in crate::explore) fn unhelped_by(
+        &self,
+        step: Move,
+        before: &[u32; W],
+        after: &[u32; W],
+    ) -> Obligations {
+        self.0.unhelped_by(step, &unpacked(before), &unpacked(after))
     }
 
     /// As [`Schedules::is_stuck_at_goal`].
@@ -88,7 +93,8 @@ impl Schedules {
             _ => None,
         };
         process.map_or(0, |id| {
-            node(&self.reacted(*row, id, Stimulus::Wait, None, EnvironmentStep::None), id)
+            let wait = |row, _| self.reacted(row, id, Stimulus::Wait, None, EnvironmentStep::None);
+            node(&(0..2).fold(*row, wait), id)
         })
     }
 }

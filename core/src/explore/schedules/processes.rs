@@ -77,6 +77,10 @@ pub(super) struct NodeView {
     pub(super) timers: Vec<u8>,
     /// The kinds of the timers that were already armed when the system was last idle.
     pub(super) overdue: Vec<u8>,
+    /// The kinds of the timers that have stayed armed from one idle moment to the next, if any timer is shorter.
+    pub(super) survivors: Vec<u8>,
+    /// The kinds of the armed timers that are not backing off.
+    pub(super) steady: Vec<u8>,
     /// `None` unless its next effect is a write.
     pub(super) next_write_is_forced: Option<bool>,
     /// How many records its log has.
@@ -136,11 +140,21 @@ struct Local<P: Protocol> {
     node: Node<P>,
     is_paused: bool,
     overdue: Vec<u8>,
+    survivors: Vec<u8>,
 }
 
 impl<P: Protocol> Local<P> {
     fn timers(&self) -> Vec<u8> {
         self.node.running.iter().flat_map(|it| &it.timers).map(|timer| timer.kind).collect()
+    }
+
+    /// Marks the armed timers after the system has been idle.
+    fn wait(&mut self, setup: &Setup) {
+        let timers = setup.program.as_ref().map_or(&[][..], |it| &it.info().timers);
+        let is_long =
+            |kind: &u8| timers.iter().any(|it| it.timeouts < timers[usize::from(*kind)].timeouts);
+        self.survivors = self.overdue.iter().copied().filter(is_long).collect();
+        self.overdue = self.timers();
     }
 
     /// Updates the scheduling state after the process has reacted.
@@ -150,6 +164,7 @@ impl<P: Protocol> Local<P> {
             events.iter().any(|it| matches!(it, Event::Armed { timer, .. } if timer.kind == kind))
         };
         self.overdue.retain(|kind| armed.contains(kind) && !is_restarted(*kind));
+        self.survivors.retain(|kind| self.overdue.contains(kind));
         if !matches!(stimulus, Stimulus::Rival | Stimulus::Flush) {
             self.is_paused = setup.program.is_some() && pauses(events, &self.node);
         }
@@ -159,7 +174,7 @@ impl<P: Protocol> Local<P> {
 /// The processes of a run of one protocol.
 pub(super) struct ProcessesOf<P: Protocol> {
     nodes: Interner<Local<P>>,
-    /// The size of the logs of all states, which a protocol may let grow without a bound.
+    /// The size of the logs and pending work of all states, which a protocol may let grow without a bound.
     log_bytes: u64,
     horizons: AttemptHorizons,
     /// Whether repeated records are invisible: a Lab source reads only the latest of each kind, unless its log is set back.
@@ -192,7 +207,8 @@ impl<P: Protocol> ProcessesOf<P> {
         if self.removes_repeats {
             local.node.log.remove_repeats();
         }
-        let records = size_of_val(local.node.log.records());
+        let records = size_of_val(local.node.log.records())
+            + local.node.running.as_ref().map_or(0, |it| size_of_val(&*it.work));
         let known = self.nodes.len();
         let number = self.nodes.number(local);
         self.log_bytes += (records * (self.nodes.len() - known)) as u64;
@@ -235,8 +251,12 @@ impl<P: Protocol> Processes for ProcessesOf<P> {
         let mut events: Vec<Event> = Vec::new();
         let begun = world.apply(setup, &Action::Begin, &mut events);
         debug_assert!(begun.is_ok(), "every world begins once");
-        let local =
-            |id| Local { node: world.node(id).clone(), is_paused: false, overdue: Vec::new() };
+        let local = |id| Local {
+            node: world.node(id).clone(),
+            is_paused: false,
+            overdue: Vec::new(),
+            survivors: Vec::new(),
+        };
         (setup.ids().map(|id| self.node_number(local(id))).collect(), events)
     }
 
@@ -270,7 +290,7 @@ impl<P: Protocol> Processes for ProcessesOf<P> {
                 Action::Fault(Fault::Crash(id))
             }
             Stimulus::Wait => {
-                local.overdue = local.timers();
+                local.wait(setup);
                 return Some(Reaction { node: self.node_number(local), sent: Vec::new(), events });
             }
             Stimulus::Flush => Action::Fault(Fault::Flush(id)),
@@ -317,6 +337,13 @@ impl<P: Protocol> Processes for ProcessesOf<P> {
             work: running.map(|running| running.work.clone()).unwrap_or_default(),
             timers: local.timers(),
             overdue: local.overdue.clone(),
+            survivors: local.survivors.clone(),
+            steady: running
+                .iter()
+                .flat_map(|it| &it.timers)
+                .filter(|it| it.attempt == 0)
+                .map(|it| it.kind)
+                .collect(),
             next_write_is_forced: match node.next_effect() {
                 Some(Effect::Force(_)) => Some(true),
                 Some(Effect::Append(_)) => Some(false),

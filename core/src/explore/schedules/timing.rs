@@ -85,6 +85,16 @@ impl Schedules {
         self.set_cap(MAX_COPIES);
     }
 
+    /// Returns whether a shorter timer might restart this one forever, as a heartbeat does. The timer may still fire, but
+    /// termination cannot rely on it until it has outlived a shorter one.
+    pub(super) fn may_be_starved(&self, state: &Row, id: ProcessId, kind: u8) -> bool {
+        let length = |kind: u8| self.query.scenario.info().timers[usize::from(kind)].timeouts;
+        let mut steady = self.setup.ids().flat_map(|other| &self.node(state, other).steady);
+        self.tracks_overdue_timers()
+            && !self.node(state, id).survivors.contains(&kind)
+            && steady.any(|other| length(*other) < length(kind))
+    }
+
     pub(super) fn tracks_overdue_timers(&self) -> bool {
         self.timer_rule == TimerRule::Overdue
     }

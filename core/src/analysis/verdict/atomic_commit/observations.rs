@@ -42,6 +42,8 @@ pub(in super::super) struct Observations {
     pub(super) unfounded: Option<(ProcessId, u32, ProcessSet)>,
     /// A commit, and the participants whose votes did not match their work.
     pub(super) unprepared: Option<(ProcessId, u32, ProcessSet)>,
+    /// A process that sent READ although its local work had not ended that way.
+    pub(super) false_read: Option<(ProcessId, u32)>,
     pub(super) committed_lost_work: Option<(ProcessId, u32)>,
     /// A participant whose rows were written by another transaction while it was in doubt.
     pub(super) trespass: Option<(ProcessId, u32)>,
@@ -68,6 +70,7 @@ impl Observations {
             reversed: None,
             unfounded: None,
             unprepared: None,
+            false_read: None,
             committed_lost_work: None,
             trespass: None,
             forgotten: None,
@@ -78,7 +81,7 @@ impl Observations {
         self.faults.observe(event);
         self.disturbance.observe(event, step);
         let is_participant = |id: ProcessId| setup.processes[id.index()].role == Role::Participant;
-        // The simulator hides the decisions of every process that has sent READ, so the search has to ignore them too.
+        // The simulator hides the decisions of every process that has sent READ, so a false READ is a violation by itself.
         let leaves = matches!(event, Event::Sent { vote: Some(WorkOutcome::ReadOnly), .. });
         if leaves || event.process().is_some_and(is_participant) {
             self.votes.observe(event);
@@ -93,6 +96,9 @@ impl Observations {
                 let overwritten = self.overwritten.filter(|it| it.0 == from);
                 self.trespass = self.trespass.or(overwritten);
                 self.unprotected.remove(from);
+            }
+            Event::Sent { from, .. } if leaves && !self.votes.truly_read_only().contains(from) => {
+                self.false_read.get_or_insert((from, step));
             }
             Event::WorkEnded { process, .. } => {
                 self.unprotected.remove(process);
@@ -154,10 +160,9 @@ impl Observations {
             self.votes.yes.insert(process);
         }
         let missing = participants.without(self.votes.yes).without(self.votes.read);
-        for (first, set) in [
-            (&mut self.unfounded, missing),
-            (&mut self.unprepared, self.votes.untrue().intersection(participants)),
-        ] {
+        for (first, set) in
+            [(&mut self.unfounded, missing), (&mut self.unprepared, self.votes.untrue())]
+        {
             if !set.is_empty() {
                 first.get_or_insert((process, step, set));
             }
@@ -219,8 +224,9 @@ impl Observations {
         for set in [promised, booting, unprotected, keeping, locking, &mut self.faults.down] {
             *set = names.of_all(*set);
         }
-        let Self { reversed, trespass, overwritten, committed_lost_work, .. } = self;
-        for (id, _) in [reversed, trespass, overwritten, committed_lost_work].into_iter().flatten()
+        let Self { reversed, trespass, overwritten, false_read, committed_lost_work, .. } = self;
+        for (id, _) in
+            [reversed, trespass, overwritten, false_read, committed_lost_work].into_iter().flatten()
         {
             *id = names.of(*id);
         }

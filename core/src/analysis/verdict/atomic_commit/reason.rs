@@ -45,6 +45,8 @@ pub enum AtomicCommitReason {
     CommittedOnFalseVotes { process: ProcessId, step: u32, unprepared: ProcessSet },
     /// AC3 is violated: a participant committed work that it had lost in a crash.
     CommittedLostWork { process: ProcessId, step: u32 },
+    /// AC3 is violated: a process left with a READ-ONLY vote that its local work did not justify.
+    FalseRead { process: ProcessId, step: u32 },
     /// RELEASE: whether every lock is released in the end.
     Release(Termination),
 }
@@ -64,6 +66,7 @@ impl AtomicCommitReason {
             | Self::CommittedWithoutVotes { .. }
             | Self::CommittedOnFalseVotes { .. }
             | Self::CommittedLostWork { .. }
+            | Self::FalseRead { .. }
             | Self::WrittenInDoubt { .. }
             | Self::ForgottenInDoubt { .. } => Ruling::Violated,
             Self::NonTriviality(reason) => reason.ruling(),
@@ -76,19 +79,15 @@ impl AtomicCommitReason {
     /// The reason as a sentence.
     pub fn sentence(&self, trace: &Trace) -> String {
         let name = |process: ProcessId| trace.setup.name(process);
-        let committed = |id, step: u32| format!("{} decided commit in step {}", name(id), step + 1);
+        let did = |id, verb, step: u32| format!("{} {verb} in step {}", name(id), step + 1);
+        let committed = |id, step| did(id, "decided commit", step);
         match *self {
-            Self::Diverged { commit: (one, commit), abort: (other, abort) } => format!(
-                "{}, {} decided abort in step {}.",
-                committed(one, commit),
-                name(other),
-                abort + 1,
-            ),
+            Self::Diverged { commit: (one, commit), abort: (other, abort) } => {
+                format!("{}, {}.", committed(one, commit), did(other, "decided abort", abort))
+            }
             Self::NoneDecided => "No process has decided yet.".into(),
             Self::AllDecided(it) => format!("Every decision so far is {}.", it.name()),
-            Self::Reversed { process, step } => {
-                format!("{} reversed its decision in step {}.", name(process), step + 1)
-            }
+            Self::Reversed { process, step } => did(process, "reversed its decision", step) + ".",
             Self::NoneReversed => "No decision was reversed.".into(),
             Self::CommittedWithoutVotes { process, step, missing } => format!(
                 "{}, before {} had voted YES or READ-ONLY.",
@@ -99,13 +98,17 @@ impl AtomicCommitReason {
                 "Every participant had voted YES or READ-ONLY before the first commit.".into()
             }
             Self::CommittedOnFalseVotes { process, step, unprepared } => format!(
-                "{}, but the local work of {} had not ended as voted.",
+                "{}, but {} had voted YES without being prepared.",
                 committed(process, step),
                 trace.setup.names(unprepared),
             ),
             Self::CommittedLostWork { process, step } => format!(
                 "{}, but had lost its prepared work: it crashed before logging that work.",
                 committed(process, step),
+            ),
+            Self::FalseRead { process, step } => format!(
+                "{}, but its local work had not ended as read-only.",
+                did(process, "voted READ-ONLY", step)
             ),
             Self::Release(reason) => reason.sentence(trace, "No process holds locks."),
             Self::NoneCommitted => "No process has committed.".into(),
@@ -122,9 +125,8 @@ impl AtomicCommitReason {
                 "No other transaction wrote the rows of a participant in doubt.".into()
             }
             Self::ForgottenInDoubt { process, step, in_doubt } => format!(
-                "{} forgot its decision in step {}, while {} in doubt and would be told the opposite.",
-                name(process),
-                step + 1,
+                "{}, while {} in doubt and would be told the opposite.",
+                did(process, "forgot its decision", step),
                 subject(trace, in_doubt, "was", "were"),
             ),
             Self::Forgetting(reason) => {

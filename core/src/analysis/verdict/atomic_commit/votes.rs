@@ -29,6 +29,7 @@ impl Votes {
         let (set, process) = match *event {
             Event::Sent { from, vote: Some(WorkOutcome::Done), .. } => (&mut self.yes, from),
             Event::Sent { from, vote: Some(WorkOutcome::ReadOnly), .. } => (&mut self.read, from),
+            Event::Sent { from, vote: Some(_), .. } => return self.roll_back(from),
             Event::WorkEnded { process, work, outcome } => match (work, outcome) {
                 (_, WorkOutcome::Refused | WorkOutcome::Failed) => (&mut self.refused, process),
                 // No vote of a scenario refuses a compensation, so its success proves nothing.
@@ -72,9 +73,9 @@ impl Votes {
         self.read.intersection(self.only_read)
     }
 
-    /// Returns the processes whose YES or READ does not match their local work.
+    /// Returns the processes whose YES does not match their local work.
     pub(super) const fn untrue(&self) -> ProcessSet {
-        self.yes.without(self.prepared).union(self.read).without(self.only_read)
+        self.yes.without(self.prepared).without(self.only_read)
     }
 
     #[cfg(feature = "reference-model")]

@@ -2,10 +2,10 @@
 
 use alloc::vec::Vec;
 
-/// Who has seen whose data.
+/// The reads of each saga, and the first anomalies among them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Isolation {
-    /// What has been read, by saga and key.
+    /// The reads, ordered by saga and key.
     reads: Vec<Read>,
     /// The first saga that read what another had written and not ended with.
     pub(super) dirty: Option<(u8, u8, u32)>,
@@ -18,7 +18,7 @@ pub(super) struct Isolation {
 struct Read {
     saga: u8,
     key: u8,
-    /// Who has written it since.
+    /// The saga that has written the key since.
     overwritten: Option<u8>,
 }
 

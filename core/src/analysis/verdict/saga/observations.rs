@@ -26,6 +26,8 @@ pub(in super::super) struct Observations {
     pub(super) independent: bool,
     /// The sagas that have begun, in the order of their numbers.
     pub(super) sagas: Vec<(u8, Saga)>,
+    /// Whether the orchestrator of a Lab source still knows of the request, even if nothing is logged yet.
+    is_requested: bool,
     /// The processes that hold locks.
     pub(super) locking: ProcessSet,
     /// The processes that had to refuse a step.
@@ -55,7 +57,7 @@ pub(in super::super) struct Observations {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 struct StepWork {
     succeeded: bool,
-    /// Whether the latest attempt failed after an earlier one had succeeded, as a confirm may after its try.
+    /// Whether the latest attempt at the step failed.
     failed: bool,
     /// Whether the latest attempt at the compensation succeeded.
     undone: bool,
@@ -70,6 +72,7 @@ impl Observations {
             disturbance: Disturbance::new(info, processes),
             independent: (info.independent)(&setup.options),
             sagas: vec![],
+            is_requested: setup.program.is_some(),
             locking: ProcessSet::EMPTY,
             refused: ProcessSet::EMPTY,
             contended: ProcessSet::EMPTY,
@@ -104,8 +107,9 @@ impl Observations {
             Event::Fault { process, fault: Fault::Flush(_) } => {
                 self.unflushed[process.index()] = None
             }
-            // In a Lab source the record is the effect, so a crash loses both.
             Event::Crashed { process, .. } => {
+                self.is_requested &= led_by(process).is_none();
+                // In a Lab source the record is the effect, so a crash loses both.
                 for (step, before) in self.unflushed[process.index()].take().unwrap_or_default() {
                     *self.saga(setup, 0).step(step) = before;
                     self.check_outcome(setup, 0, at);
@@ -139,7 +143,7 @@ impl Observations {
         let Some(known) = self.work.get_mut(usize::from(step)) else { return };
         if work == Work::Step(step) {
             known.succeeded |= !failed;
-            known.failed = failed && known.succeeded;
+            known.failed = failed;
         } else {
             known.undone = !failed;
         }
@@ -175,7 +179,9 @@ impl Observations {
             Note::Parked { saga } => {
                 self.gave_up_needlessly |= self.excuse().is_none();
                 // Parking is a last resort after a failure, and no substitute for compensation.
-                let is_justified = self.disturbance.has_occurred() || setup.program.is_none();
+                let is_justified = (self.disturbance.has_occurred()
+                    && setup.leaders().contains(process))
+                    || setup.program.is_none();
                 self.saga(setup, saga).parked |= is_justified;
             }
             Note::Ended { transaction, decision } => self.end(setup, transaction, decision, at),
@@ -279,6 +285,9 @@ impl Observations {
 
     /// Returns the first saga that has begun and is neither ended nor parked.
     pub(in super::super) fn unfinished(&self) -> Option<Unfinished> {
+        if self.sagas.is_empty() {
+            return self.is_requested.then_some(Unfinished::Saga(0));
+        }
         let open = self.sagas.iter().find(|(_, saga)| saga.ended.is_none() && !saga.parked);
         open.map(|(saga, _)| Unfinished::Saga(*saga))
     }

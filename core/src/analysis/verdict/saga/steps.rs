@@ -22,11 +22,11 @@ pub struct HalfDone<At> {
     pub place: Place<At>,
     /// How the saga had ended.
     pub decision: Decision,
-    /// What had taken effect by then.
+    /// The effects up to that step.
     pub counts: StepCounts,
 }
 
-/// What has become of a saga.
+/// The outcome of a saga and the effects of its steps.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Saga {
     pub(super) ended: Option<Decision>,
