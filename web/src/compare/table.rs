@@ -21,10 +21,7 @@ pub(super) fn table(state: &State) -> Html {
             if !alone {
                 { differences(state, &differ) }
             }
-            <p class="about">
-                { format!("All runs are counted by the {} convention: {}. Other conventions give other numbers.",
-                    CONVENTION.name(), CONVENTION.about()) }
-            </p>
+            { counting(state) }
             if !same.is_empty() {
                 <details>
                     <summary>
@@ -41,6 +38,21 @@ pub(super) fn table(state: &State) -> Html {
                 </details>
             }
         </section>
+    }
+}
+
+/// Names the counting convention, and warns where it favours one of the protocols.
+fn counting(state: &State) -> Html {
+    let is_paxos = |pane: &Pane| pane.state.run.scenario().info().id == "paxos-commit";
+    html! {
+        <p class="about">
+            { format!("All runs are counted by the {} convention: {}.", CONVENTION.name(), CONVENTION.about()) }
+            if state.panes.iter().any(is_paxos) && !state.panes.iter().all(is_paxos) {
+                { " This favours Paxos Commit, which is modelled without final ACKs or forced commit records. " }
+                <a href="learn/reference/comparison.html">{ "Counted without them" }</a>
+                { ", 2PC is cheaper." }
+            }
+        </p>
     }
 }
 

@@ -40,7 +40,7 @@ pub(super) fn check(state: &UseReducerHandle<State>, requests: &Requests, job: &
                 { start_button(request, job) }
                 <details class="more">
                     <summary>{ labels::more_faults(&state.settings.budget, more) }{ format!(" · Timing: {timing_name}") }</summary>
-                    <div>{ timing(state) }{ for more.iter().map(|info| faults(state, info)) }</div>
+                    <div>{ timing(state) }{ for more.iter().map(|info| faults(state, info)) }{ partial_cuts(state) }</div>
                 </details>
             </form>
             { verdict(state, requests, job) }
@@ -102,6 +102,19 @@ fn timing(state: &UseReducerHandle<State>) -> Html {
         <div class="asked timing" title="With asynchronous timing, a timer may fire while the other process is merely slow">
             <label for="lab-timing">{ "Timing" }</label>
             <SelectField id="lab-timing" {choices} chosen={timing_place(state)} {onchange} />
+        </div>
+    }
+}
+
+/// Chooses whether the search also cuts single links, as the run's menu can.
+fn partial_cuts(state: &UseReducerHandle<State>) -> Html {
+    let choices = vec![AttrValue::from("no"), AttrValue::from("yes")];
+    let chosen = usize::from(state.settings.budget.partial_cuts);
+    let onchange = ask(state, |settings, place: usize| settings.budget.partial_cuts = place == 1);
+    html! {
+        <div class="asked" title="Partitions may be one-way, and may overlap">
+            <label for="lab-partial-cuts">{ "Partial cuts" }</label>
+            <SelectField id="lab-partial-cuts" {choices} {chosen} {onchange} />
         </div>
     }
 }

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use coordinator_core::analysis::verdict::Verdict;
 use coordinator_learn::{
-    blocks::{Check, Hint},
+    blocks::Hint,
     stage::{Failure, Stage},
 };
 use coordinator_worker::messages::{Judged, Reply, Request};
@@ -76,7 +76,7 @@ pub(super) fn StagePanel(props: &StagePanelProps) -> Html {
                 <div class="purpose">{ rich(&stage.purpose) }</div>
             </details>
             <ol class="stage-checks" aria-label="Judged in every schedule">
-                { for stage.checks.iter().enumerate().map(|(place, check)| item(place, check, judged)) }
+                { for stage.checks.iter().enumerate().map(|(place, check)| item(place, &check.say, judged)) }
             </ol>
             <form onsubmit={on_submit(request.as_ref(), job)}>
                 { start_button(request.as_ref(), job) }
@@ -90,8 +90,7 @@ pub(super) fn StagePanel(props: &StagePanelProps) -> Html {
                     (None, Some(judged)) => answer(state, stage, judged),
                     (None, None) => html! {
                         <p class="about">
-                            { format!("Checks run with {}. Each tries every order of events, every vote, and the faults \
-                                       that it names.", sizes(stage)) }
+                            { format!("Each check tries every schedule and every vote, with {}.", sizes(stage)) }
                         </p>
                     },
                 } }
@@ -140,7 +139,7 @@ fn sizes(stage: &Stage) -> &'static str {
 }
 
 /// A check, and whether it holds.
-fn item(place: usize, check: &Check, judged: Option<&Judged>) -> Html {
+fn item(place: usize, say: &str, judged: Option<&Judged>) -> Html {
     let failing = judged.map(|judged| judged.failure.as_ref().map(|failure| failure.check));
     let (class, shape, word) = match failing {
         None => ("open", Icon::Open, ""),
@@ -150,10 +149,7 @@ fn item(place: usize, check: &Check, judged: Option<&Judged>) -> Html {
     };
     html! {
         <li key={place} {class}>
-            { icon(shape) }<span class="visually-hidden">{ word }</span>{ rich(&check.say) }
-            if check.sizes().len() == 1 {
-                <small class="about">{ "two participants only" }</small>
-            }
+            { icon(shape) }<span class="visually-hidden">{ word }</span>{ rich(say) }
         </li>
     }
 }

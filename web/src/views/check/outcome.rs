@@ -125,6 +125,7 @@ fn done(
     let report = &checked.report;
     let (class, shape) = if is_current { headline_style(report) } else { UNSETTLED };
     let runs = Counterexamples { url: use_address::of_link, play: play(dispatch) };
+    let table = verdict_table(checked, &runs);
     html! {
         <>
             { answer(class, shape, &report.sentence) }
@@ -134,9 +135,10 @@ fn done(
             { scope(&search.state) }
             { smaller.map(|case| offer(search, case)) }
             if let Some(link) = &report.link {
-                { witness(search, checked, link, dispatch) }
+                { witness(search, checked, link, table, dispatch) }
+            } else {
+                { table }
             }
-            { verdict_table(checked, &runs) }
             <p class="covered about">{ &report.covered }</p>
         </>
     }

@@ -22,11 +22,13 @@ use crate::{
     },
 };
 
-/// The run that was found: what it shows, its faults, its events, and the ways on.
+/// The run that was found: what it shows, its faults, and its events. The verdict `table` precedes the events,
+/// which would otherwise push it off a small screen.
 pub(super) fn witness(
     search: &SearchHandle,
     checked: &Checked,
     link: &str,
+    table: Html,
     dispatch: &Dispatch,
 ) -> Html {
     let found = &checked.report;
@@ -67,6 +69,7 @@ pub(super) fn witness(
                     }
                     <button type="button" onclick={copy_link(link, dispatch)}>{ "Copy link" }</button>
                 </div>
+                { table }
             </div>
             <FoundEvents link={AttrValue::from(link.to_owned())} dispatch={dispatch.clone()} />
         </div>
