@@ -85,7 +85,7 @@ const SCENES = [
   }],
   ['lab-checked', 'lab.html', async (page) => {
     await page.getByRole('button', { name: 'Check', exact: true }).last().dispatchEvent('click');
-    await page.getByText('No property can be violated.').waitFor();
+    await page.getByText(/^No property can be violated/).waitFor();
     await page.getByRole('button', { name: 'Is each log write needed?' }).dispatchEvent('click');
     await page.getByText(/could cost less/).waitFor();
   }],
