@@ -16,9 +16,9 @@ suite('every schedule', (test) => {
     await open('#/play/2pc-commit');
     await link(page, 'Check').click();
     await button(page, 'Start').click();
-    await answer(page).getByRole('heading', { name: 'A process can be blocked.' }).waitFor();
+    await answer(page).getByRole('heading', { name: /^A process can be blocked/ }).waitFor();
     await eventually(async () => assert.equal(await faults(page).count(), 1));
-    await answer(page).getByText(/with N = 3, at most 1 crash, synchronous timing/).waitFor();
+    await answer(page).getByText(/with N = 3, every combination of votes, at most 1 crash, synchronous timing/).waitFor();
     await button(page, 'Open in Play').click();
     await stage(page).waitFor();
     await page.keyboard.press('End');
@@ -26,7 +26,7 @@ suite('every schedule', (test) => {
     await eventually(async () => assert.match(await fragment(page), /^#\/play\/1/));
     // The answer is still there.
     await link(page, 'Check').click();
-    await answer(page).getByRole('heading', { name: 'A process can be blocked.' }).waitFor();
+    await answer(page).getByRole('heading', { name: /^A process can be blocked/ }).waitFor();
     await answer(page).getByText(/^The form has changed since/).waitFor({ state: 'detached' });
   }, { reducedMotion: 'reduce' });
 
@@ -81,9 +81,9 @@ suite('every schedule', (test) => {
     await open('#/check/2pc-commit');
     await field(page, 'Goal').selectOption('a violated property');
     await button(page, 'Start').click();
-    await answer(page).getByRole('heading', { name: 'No property can be violated.' }).waitFor();
+    await answer(page).getByRole('heading', { name: /^No property can be violated/ }).waitFor();
     const covered = await answer(page).getByText(/all [\d,]+ states explored/).textContent();
-    const states = await answer(page).locator('dd').first().textContent();
+    const states = await answer(page).locator('.figures dd').first().textContent();
     for (const part of ['N = 3', 'at most 1 crash', 'synchronous timing', `all ${states} states`]) {
       assert.ok(covered.includes(part), `${part}: ${covered}`);
     }
@@ -108,7 +108,7 @@ suite('every schedule', (test) => {
     await open('#/check/2pc-commit?goal=state:PRECOMMITTED');
     await problem(page).getByText(/does not apply to Two-phase commit/).waitFor();
     await button(page, 'Start').click();
-    await answer(page).getByRole('heading', { name: 'A process can be blocked.' }).waitFor();
+    await answer(page).getByRole('heading', { name: /^A process can be blocked/ }).waitFor();
   });
 
   test('a goal may be an expression, which stands in the address', async ({ page, open }) => {
@@ -148,7 +148,7 @@ suite('every schedule', (test) => {
     await open(LONG);
     await button(page, 'Start').click();
     const first = await eventually(async () => {
-      const states = Number((await answer(page).locator('dd').first().textContent()).replaceAll(',', ''));
+      const states = Number((await answer(page).locator('.figures dd').first().textContent()).replaceAll(',', ''));
       assert.ok(states > 0);
       return states;
     });
@@ -160,7 +160,7 @@ suite('every schedule', (test) => {
     await answer(page).getByRole('heading', { name: 'Inconclusive: stopped before its end.' }).waitFor();
     await link(page, 'Play').click();
     await link(page, 'Check').click();
-    const states = Number((await answer(page).locator('dd').first().textContent()).replaceAll(',', ''));
+    const states = Number((await answer(page).locator('.figures dd').first().textContent()).replaceAll(',', ''));
     assert.ok(states >= first, `${states} after ${first}`);
     await button(page, 'Start').waitFor();
   });
@@ -171,7 +171,7 @@ suite('every schedule', (test) => {
     await answer(page).getByRole('alert').getByText(/cannot be combined with a search for blocked processes/).waitFor();
     await page.getByLabel('Symmetry reduction').uncheck();
     await button(page, 'Start').click();
-    await answer(page).getByRole('heading', { name: 'A process can be blocked.' }).waitFor();
+    await answer(page).getByRole('heading', { name: /^A process can be blocked/ }).waitFor();
   });
 
   test('what is asked stands in the address, and its run comes from there', async ({ page, open }) => {
@@ -185,7 +185,7 @@ suite('every schedule', (test) => {
     await page.reload();
     await button(page, 'Start').click();
     await answer(page).getByText(/with N = 2, at most 1 crash, at most 2 lost messages/).waitFor();
-    await answer(page).getByRole('heading', { name: 'A process can decide abort.' }).waitFor();
+    await answer(page).getByRole('heading', { name: /^A process can decide abort/ }).waitFor();
   });
 
   test('an address that cannot be opened is explained here too', async ({ page, open }) => {

@@ -63,7 +63,7 @@ suite('the Lab', (test) => {
     await page.keyboard.press('Escape');
     await tabTo(page, button(page, 'Check'));
     await page.keyboard.press('Enter');
-    await check(page).getByText('A property can be violated.').waitFor();
+    await check(page).getByText(/^A property can be violated/).waitFor();
     await stage(page).getByText(/violated/).waitFor();
     await eventually(async () => assert.equal(await page.locator('.line.acts').count(), 1));
     // The text stays where it was edited.
@@ -77,7 +77,7 @@ suite('the Lab', (test) => {
   test('says so if no property can be violated', async ({ page, open }) => {
     await open('lab.html');
     await button(page, 'Check').click();
-    await check(page).getByText('No property can be violated.').waitFor();
+    await check(page).getByText(/^No property can be violated/).waitFor();
   }, { reducedMotion: 'reduce' });
 
   test('loses no text: not by a reload, nor by a wrong key, nor by a template', async ({ page, open }) => {
@@ -199,7 +199,7 @@ suite('the Lab', (test) => {
     const parts = page.getByRole('group', { name: 'The part in front' });
     await parts.getByRole('button', { name: 'Check' }).click();
     await check(page).getByRole('button', { name: 'Check' }).click();
-    await check(page).getByText('No property can be violated.').waitFor();
+    await check(page).getByText(/^No property can be violated/).waitFor();
     await settled(page);
     const width = await page.evaluate(() => [document.documentElement.scrollWidth, window.innerWidth]);
     assert.ok(width[0] <= width[1], `${width[0]} of ${width[1]}`);
@@ -208,7 +208,7 @@ suite('the Lab', (test) => {
   test('marks what no schedule runs, and the log writes that nobody misses', async ({ page, open }) => {
     await open('lab.html');
     await button(page, 'Check').click();
-    await check(page).getByText('No property can be violated.').waitFor();
+    await check(page).getByText(/^No property can be violated/).waitFor();
     const remarks = problems(page).getByRole('button', { name: /^Remark, line \d+/ });
     await remarks.filter({ hasText: 'No schedule of this check runs it.' }).first().waitFor();
     const unreached = await remarks.count();

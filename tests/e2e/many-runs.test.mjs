@@ -48,9 +48,10 @@ suite('many runs', (test) => {
     await played(page, '1,000');
     await row(page, /^a property violated 0$/i).waitFor();
     await button(page, 'Search for a violation').click();
-    await batch(page).getByText('A property can be violated.').waitFor();
+    await batch(page).getByText(/^A property can be violated/).waitFor();
     await link(page, 'Open the run').click();
     await page.waitForURL(/#\/play\//);
+    await page.getByRole('button', { name: /^Run: 3PC/ }).waitFor();
   });
 
   test('are chosen in a form, and all of it is in the link', async ({ page, open }) => {

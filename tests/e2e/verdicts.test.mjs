@@ -1,0 +1,194 @@
+// The verdict table on Check, in the Lab and in Learn, and the votes, sizes and faults that a verdict covers.
+import assert from 'node:assert/strict';
+import { assertAccessible } from './harness/axe.mjs';
+import { block, live, prove, tabTo } from './harness/learn.mjs';
+import { eventually } from './harness/patience.mjs';
+import { button, choose, fragment, lastStep, link, onStage, playToEnd, process, seek, stage, step } from './harness/play.mjs';
+import { suite } from './harness/suite.mjs';
+
+const STILL = { reducedMotion: 'reduce' };
+const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
+const PASSES = /^No property can be violated/;
+const FAILS = /^A property can be violated/;
+
+const field = (page, name) => page.getByRole('combobox', { name, exact: true });
+const headline = (page, name) => page.getByRole('heading', { name });
+const results = (page, result) => page.getByRole('table', { name: 'Properties' }).getByText(result, { exact: true });
+const bounds = (page) => page.getByRole('group', { name: 'Bounds' });
+const counterexample = (page) => page.getByRole('link', { name: /^Play the run that violates/ }).first();
+const editor = (page) => page.getByRole('textbox', { name: 'Protocol', exact: true });
+const panel = (page) => page.getByRole('region', { name: 'Check' });
+const colour = (element) => element.evaluate((it) => getComputedStyle(it).color);
+
+const assertChosen = (page, name, text) =>
+  eventually(async () => assert.equal(await field(page, name).inputValue(), text));
+
+/** Applies `[old, new]` replacements to the source in the Lab's editor. */
+async function edit(page, ...replacements) {
+  let source = await editor(page).inputValue();
+  for (const [before, after] of replacements) {
+    assert.ok(source.includes(before), before);
+    source = source.replace(before, after);
+  }
+  await editor(page).fill(source);
+}
+
+async function openTemplate(page, open, id) {
+  await open(`lab.html#/lab/${id}`);
+  await button(page, 'Make it mine').click();
+}
+
+async function checkInLab(page, expected) {
+  await button(panel(page), 'Check').click();
+  await panel(page).getByText(expected).waitFor();
+}
+
+suite('a verdict on Check', (test) => {
+  test('covers all votes once a protocol is chosen, and finds a mistake that needs a refusal', async ({ page, open }) => {
+    await open('#/check/2pc-commit');
+    await assertChosen(page, 'Votes', 'this run’s votes');
+    await field(page, 'Protocol').selectOption('Saga, orchestrated');
+    await assertChosen(page, 'Votes', 'every combination');
+    await page.getByRole('combobox', { name: /mistake/i }).selectOption('M15: a step and its compensation share a key');
+    await field(page, 'Goal').selectOption('a violated property');
+    await button(page, 'Start').tap();
+    await headline(page, FAILS).waitFor();
+    await bounds(page).getByText(/M15/).waitFor();
+    await assertAccessible(page);
+    await counterexample(page).tap();
+    await seek(page, await lastStep(page));
+    await stage(page).getByText(/violated/).waitFor();
+    // The counterexample has other votes than the run that was checked, but the verdict still applies.
+    await page.goBack();
+    await headline(page, FAILS).waitFor();
+    assert.equal(await page.getByText(/^The form has changed/).count(), 0);
+  }, { ...PHONE, ...STILL });
+
+  test('names the votes of a named run', async ({ page, open }) => {
+    await open('#/check/2pc-abort?goal=violated');
+    await button(page, 'Start').click();
+    await headline(page, /^No property can be violated.*votes.*NO/).waitFor();
+    await page.getByRole('row', { name: /^[A-Z][a-z].* AC1 holds$/ }).waitFor();
+  });
+
+  test('covers all votes of a protocol that the URL names', async ({ page, open }) => {
+    await open('#/check/2pc');
+    await assertChosen(page, 'Votes', 'every combination');
+    await open('#/check/paxos-commit');
+    await assertChosen(page, 'Protocol', 'Paxos Commit');
+    await eventually(async () => assert.match(await fragment(page), /\?votes=all$/));
+    await page.reload();
+    await assertChosen(page, 'Votes', 'every combination');
+    await page.goBack();
+    await assertChosen(page, 'Protocol', 'Two-phase commit');
+  });
+
+  test('covers all votes when the Check tab is opened', async ({ page, open }) => {
+    for (const from of ['#/play/2pc-abort', 'lab.html', 'learn/index.html']) {
+      await open(from);
+      await link(page.getByRole('banner'), 'Check').click();
+      await assertChosen(page, 'Votes', 'every combination');
+    }
+  });
+
+  test('leaves termination unchecked for the goal safety, and lists the extra faults', async ({ page, open }) => {
+    await open('#/check/2pc-commit?crashes=0&cuts=1&goal=safety');
+    await page.getByText('More faults').click();
+    await page.getByRole('spinbutton', { name: 'Work failures' }).fill('1');
+    await page.getByLabel('Partial cuts').check();
+    await eventually(async () => assert.match(await fragment(page), /work-failures=1.*partial-cuts/));
+    await button(page, 'Start').click();
+    await page.getByRole('row', { name: /AC5 not checked$/ }).waitFor();
+    await bounds(page).getByText(/1 work failure/).waitFor();
+  });
+
+  test('reports no property as holding when it is inconclusive', async ({ page, open }) => {
+    await open('#/check/2pc?crashes=4&recoveries=4&losses=6&async&goal=violated&memory=16');
+    await button(page, 'Start').click();
+    await headline(page, /^Inconclusive/).waitFor();
+    await results(page, 'not checked').first().waitFor();
+    assert.equal(await results(page, 'holds').count(), 0);
+  });
+});
+
+suite('a verdict in the Lab', (test) => {
+  test('plays a counterexample that depends on `attempt`, and links to the same run', async ({ page, open, browserContext }) => {
+    await page.clock.install();
+    await openTemplate(page, open, 'saga-orchestrated');
+    await edit(page, ['tries < 2', 'attempt < 2'], ['tries += 1', ''], ['compensate(step + 1)', 'compensate(0)']);
+    await checkInLab(page, FAILS);
+    await assertAccessible(page);
+    await tabTo(page, counterexample(page));
+    await page.keyboard.press('Enter');
+    await button(page, 'Pause').waitFor();
+    const end = await lastStep(page);
+    assert.ok((await step(page)) < end);
+    await playToEnd(page);
+    await eventually(async () => assert.equal(await step(page), end));
+    await stage(page).getByText(/S1 violated/).waitFor();
+
+    const other = await (await browserContext()).newPage();
+    await other.goto(await counterexample(page).evaluate((it) => it.href));
+    await button(other, 'Make it mine').waitFor();
+    assert.equal(await lastStep(other), end);
+    await seek(other, end);
+    await stage(other).getByText(/S1 violated/).waitFor();
+    assert.deepEqual(await onStage(other), await onStage(page));
+  });
+
+  test('explains a pass above a run that violates a property', async ({ page, open }) => {
+    await openTemplate(page, open, 'saga-orchestrated');
+    await edit(page, ['compensate(step + 1)', 'compensate(0)']);
+    await panel(page).getByText('More faults').click();
+    await assertChosen(page, 'Work failures', '1');
+    await field(page, 'Work failures').selectOption('0');
+    await field(page, 'Crashes').selectOption('0');
+    await checkInLab(page, PASSES);
+    const green = await colour(panel(page).getByText(PASSES));
+    await choose(page, process(page, 's2'), 'Crash here');
+    await panel(page).getByText(/^The current run violates .*\(S1\)\. The run has changed/).waitFor();
+    assert.notEqual(await colour(panel(page).getByText(PASSES)), green);
+    await checkInLab(page, /outside the bounds of this check/);
+    await field(page, 'Timing').selectOption('asynchronous');
+    await bounds(page).waitFor({ state: 'detached' });
+    await field(page, 'Partitions').selectOption('1');
+    await field(page, 'Partial cuts').selectOption('yes');
+    await checkInLab(page, FAILS);
+    await bounds(page).getByText(/^asynchronous/i).waitFor();
+    await bounds(page).getByText(/partial/).waitFor();
+  }, STILL);
+
+  test('rejects a solution of stage 1 that commits on two votes out of three', async ({ page, open }) => {
+    await open('lab.html#/stage/collect-votes');
+    await panel(page).getByText(/with two and three participants/).waitFor();
+    await edit(page, ['ignore YES, NO // count them here', `on YES from who in WAIT {
+    yes += who
+    if count(yes) == 2 { goto COMMITTED; send COMMIT to participants }
+  }
+  on NO in WAIT { goto ABORTED; send ABORT to participants }
+  ignore YES, NO //`]);
+    await checkInLab(page, 'One check does not hold.');
+    await stage(page).getByText(/violated/).waitFor();
+    await process(page, 'p3').waitFor();
+    await edit(page, ['count(yes) == 2', 'yes == participants']);
+    await checkInLab(page, /^Solved.*two and three participants/);
+  }, STILL);
+});
+
+suite('the scope of other results', (test) => {
+  test('a proof in Learn lists its properties and covers all votes', async ({ page, open }) => {
+    await open('learn/tasks/two-phase-commit.html');
+    await live(page);
+    await prove(page, 'prove-2');
+    await results(block(page, 'prove-2'), 'holds').first().waitFor();
+    await bounds(page).getByText(/every combination/i).waitFor();
+    await assertAccessible(page);
+  }, STILL);
+
+  test('the fault matrix defines "safe", and Compare names its counting convention', async ({ page, open }) => {
+    await open('#/table/2pc-commit');
+    await page.getByText(/safety properties hold when every participant votes YES/).waitFor();
+    await open('compare.html#/compare/2pc-commit,3pc,paxos-commit');
+    await page.getByText(/counted by the R\* convention.*favours Paxos Commit/).waitFor();
+  }, STILL);
+});
