@@ -163,3 +163,16 @@ fn a_one_way_cut_is_searched_on_request() {
     assert_eq!(search(&impatient, "cuts=1"), Ok(None));
     assert_eq!(search(&impatient, "cuts=1&partial-cuts"), Ok(Some("FORGET")));
 }
+
+#[test]
+fn a_log_that_grows_forever_is_inconclusive() {
+    let logging = "on timeout decision in READY { append end; append prepare; arm decision again }";
+    let growing = scenario(
+        "2pc",
+        &[
+            (ON_TIMEOUT, logging),
+            ("    arm decision\n", "    if me == first(participants) { arm decision }\n"),
+        ],
+    );
+    assert_eq!(search(&growing, "crashes=1&memory=64"), Err(QueryLimit::States));
+}

@@ -20,7 +20,7 @@ use super::{
 };
 use crate::{
     analysis::verdict::PropertySet,
-    checker::{Progress, Search, SearchOutcome},
+    checker::{Limit, Progress, Search, SearchOutcome},
     num::bounded,
     protocol::Reached,
     scenario::{Draft, Environment},
@@ -111,7 +111,10 @@ impl<const W: usize> Refinement<W> {
 
     /// Starts another pass with a changed model.
     fn restart(&mut self, change: impl FnOnce(&mut Packed<W>)) -> QueryResult {
-        self.search.restart(change);
+        self.search.restart(|model| {
+            model.0.is_truncated = false;
+            change(model);
+        });
         self.sweep = Sweep::default();
         QueryResult::Unfinished
     }
@@ -140,7 +143,13 @@ impl<const W: usize> Refinement<W> {
         }
         let may_postpone =
             self.postponed == Postponed::Never && !is_unlimited && !self.trusts_awaits();
-        match progress.outcome {
+        let outcome = match progress.outcome {
+            SearchOutcome::Holds if self.search.model().0.is_truncated => {
+                SearchOutcome::Stopped(Limit::States)
+            }
+            outcome => outcome,
+        };
+        match outcome {
             SearchOutcome::Unfinished | SearchOutcome::Holds
                 if self.copies().grew && is_unlimited =>
             {

@@ -62,6 +62,9 @@ const FIRST: usize = 2;
 /// The last slot of a row is not stored. It is set if the step to this state depends on a guess about the copies of a message.
 const INEXACT: usize = 32;
 
+/// The longest log that a search extends. Each reaction copies the log, so an endless one would take hours to fill memory.
+const MAX_RECORDS: usize = 128;
+
 /// A state, wide enough for every run that can be searched. Those of a search are [packed](Packed).
 type Row = [u32; INEXACT + 1];
 
@@ -77,6 +80,8 @@ pub(super) struct Schedules {
     covered: PropertySet,
     pub(super) copies: Copies,
     timer_rule: timing::TimerRule,
+    /// Whether this pass has left a state unexpanded because of [`MAX_RECORDS`].
+    pub(super) is_truncated: bool,
     initial: Row,
     transitions: NodeTransitions,
     networks: Interner<Box<[u32]>>,
@@ -157,6 +162,7 @@ impl Schedules {
                 Symmetry::none()
             },
             outcomes,
+            is_truncated: false,
             initial: [0; _],
             transitions: NodeTransitions::new(Box::new(ProcessesOf::<P>::new(
                 &setup,

@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use super::{
-    INEXACT, NETWORK, Row, ScheduleStep, Schedules,
+    INEXACT, MAX_RECORDS, NETWORK, Row, ScheduleStep, Schedules,
     cuts::Cut,
     environment::EnvironmentStep,
     node,
@@ -24,6 +24,12 @@ pub(super) type Found<'a> = &'a mut dyn FnMut(ScheduleStep, Row);
 impl Schedules {
     /// Every step that may come next, and the state after each.
     pub(super) fn every_successor(&mut self, state: Row, found: Found<'_>) {
+        if self.setup.program.is_some()
+            && self.setup.ids().any(|id| self.node(&state, id).records > MAX_RECORDS)
+        {
+            self.is_truncated = true;
+            return;
+        }
         if !self.tracks_overdue_timers() {
             return self.steps(state, found);
         }
