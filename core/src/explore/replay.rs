@@ -68,7 +68,7 @@ impl<P: Protocol> Replay<'_, P> {
         for event in &events {
             match *event {
                 Event::WorkBegan { process, work } => {
-                    self.begun.push((process, work, self.actions.len()))
+                    self.begun.push((process, work, self.actions.len()));
                 }
                 Event::WorkEnded { process, work, .. } => {
                     if let Some(place) =

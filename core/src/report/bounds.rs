@@ -94,12 +94,13 @@ pub(super) fn mistake(scenario: &Scenario) -> Option<&'static MistakeInfo> {
 }
 
 pub(super) fn votes(scenario: &Scenario) -> String {
+    scenario.votes.iter().map(|it| vote(scenario, *it)).collect::<Vec<_>>().join(", ")
+}
+
+/// The words of a saga, such as "is refused", do not read well in a list, so it gets those that `--votes` takes.
+fn vote(scenario: &Scenario, outcome: WorkOutcome) -> &'static str {
     let info = scenario.info();
-    // The words of a saga, such as "is refused", do not read as a list; these are the ones that `--votes` takes.
-    let word =
-        |it: &WorkOutcome| if info.family.info().has_steps { it.id() } else { info.outcome(*it) };
-    let votes: Vec<_> = scenario.votes.iter().map(word).collect();
-    votes.join(", ")
+    if info.family.info().has_steps { outcome.id() } else { info.outcome(outcome) }
 }
 
 fn searched_votes(check: &Check) -> String {
@@ -107,7 +108,8 @@ fn searched_votes(check: &Check) -> String {
     if !check.query.budget.all_votes {
         return format!("only {}", votes(scenario));
     }
-    let outcomes: Vec<_> = scenario.info().outcomes.iter().map(|it| it.name).collect();
+    let outcomes: Vec<_> =
+        scenario.info().outcomes.iter().map(|it| vote(scenario, it.outcome)).collect();
     let mut words = format!("every combination of {}", outcomes.join(" / "));
     if let QueryResult::Found(run) = &check.result {
         words.extend(["; the run found has ", &votes(&run.scenario)]);

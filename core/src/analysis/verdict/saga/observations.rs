@@ -105,7 +105,7 @@ impl Observations {
                 *unflushed = is_lazy.then(|| unflushed.take().unwrap_or_default());
             }
             Event::Fault { process, fault: Fault::Flush(_) } => {
-                self.unflushed[process.index()] = None
+                self.unflushed[process.index()] = None;
             }
             Event::Crashed { process, .. } => {
                 self.is_requested &= led_by(process).is_none();
