@@ -50,7 +50,7 @@ fn faults_of(scenario: &Scenario) -> Budget {
 #[ignore = "long: `cargo xtask test` runs it"]
 fn no_library_run_that_violates_a_property_passes_with_its_own_faults() {
     let (mut found, mut inconclusive) = (0, 0);
-    for entry in LIBRARY.iter() {
+    for entry in LIBRARY {
         let scenario = entry.scenario();
         let trace = simulate(&scenario);
         if Verdict::at(&trace, trace.len()).violated().is_none() {

@@ -87,7 +87,9 @@ impl<P: Protocol> ReferenceModel<P> {
             monitor.see(&self.setup, event);
         }
         let mut nodes = world.nodes().to_vec();
-        nodes.iter_mut().for_each(|node| forget_attempts(node, &self.horizons));
+        for node in &mut nodes {
+            forget_attempts(node, &self.horizons);
+        }
         self.settled(State::new(nodes, monitor, self.query.budget))
     }
 
