@@ -125,7 +125,7 @@ fn writes(args: &args::Writes) -> Result<Answer, Problem> {
     let mut query = args.schedules.query(&scenario(&program)?, Origin::Lab)?;
     // Failed work alone never makes a process read its log.
     let other_faults = Budget { work_failures: 0, ..query.budget };
-    if !other_faults.has_faults() {
+    if !other_faults.can_fail() {
         query.budget = Budget { crashes: 1, recoveries: 1, ..query.budget };
     }
     let mut search = WriteSearch::new(std::slice::from_ref(&query)).map_err(Problem::new)?;

@@ -130,6 +130,8 @@ fn a_saga_that_a_semantic_lock_turns_away_may_give_up() {
 fn a_budget_that_cannot_test_a_property_is_pointed_out() {
     let error = Check::new(&query(library("m7"), "goal=violated(ISO)")).err();
     assert!(error.expect("it is refused").to_string().contains("`rivals`"));
+    let repairs = report(&query(library("2pc-commit"), "recoveries=1&log-losses=1"));
+    assert!(repairs.search.sentence.contains("without faults"));
     let rows = report(&query(library("m21"), "crashes=1")).properties;
     let why = rows.into_iter().find(|it| it.id == "S5").and_then(|it| it.why);
     assert!(why.expect("it has a caveat").contains("no recovery"));

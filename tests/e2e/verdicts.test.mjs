@@ -71,6 +71,20 @@ suite('a verdict on Check', (test) => {
     await page.getByRole('row', { name: /^[A-Z][a-z].* AC1 holds$/ }).waitFor();
   });
 
+  test('is not shown as a pass after skipping every counterexample', async ({ page, open }) => {
+    await open('#/check/2pc-unilateral?goal=violated&step&skip=99');
+    await button(page, 'Start').click();
+    assert.match(await headline(page, /^No other run/).getAttribute('class'), /limit/);
+  });
+
+  test('does not vouch for another run of the same protocol', async ({ page, open }) => {
+    await open('#/check/3pc-commit?crashes=0&goal=violated');
+    await button(page, 'Start').click();
+    await headline(page, PASSES).waitFor();
+    await page.evaluate(() => location.assign('#/check/3pc-only-slow?crashes=0&goal=violated'));
+    await page.getByText(/^The form has changed/).waitFor();
+  });
+
   test('covers all votes of a protocol that the URL names', async ({ page, open }) => {
     await open('#/check/2pc');
     await assertChosen(page, 'Votes', 'every combination');

@@ -68,7 +68,7 @@ impl Check {
     pub fn new(query: &Query) -> Result<Self, QueryError> {
         let mut check = Self::unsearched(query)?;
         check.searches.push((Phase::Query, EveryVote::new(query, check.target.clone())?));
-        if check.target.is_about_properties() && query.budget.has_faults() && query.skip == 0 {
+        if check.target.is_about_properties() && query.budget.can_fail() && query.skip == 0 {
             let calm = Query { budget: query.budget.without_faults(), ..query.clone() };
             check
                 .searches

@@ -108,7 +108,8 @@ impl Query {
     /// Leaves out the last participants, as long as they vote as usual: another vote is part of the question.
     fn leave_out_participants(&self, case: &mut SmallerCase, few: usize) {
         let votes = &self.scenario.votes;
-        let as_usual = votes.iter().rev().take_while(|vote| **vote == WorkOutcome::Done).count();
+        let is_usual = |vote: &&WorkOutcome| self.budget.all_votes || **vote == WorkOutcome::Done;
+        let as_usual = votes.iter().rev().take_while(is_usual).count();
         let least = usize::from(self.scenario.info().participants.0).max(few);
         let left = least.max(votes.len() - as_usual);
         if left < votes.len() {
@@ -174,6 +175,8 @@ mod tests {
         let votes = [WorkOutcome::Done, WorkOutcome::Done, WorkOutcome::Refused, WorkOutcome::Done];
         let asked = query("2pc", &votes);
         assert_eq!(smaller(&asked).unwrap().0.scenario.votes, votes[..3]);
+        let asked = Query { budget: Budget { all_votes: true, ..asked.budget }, ..asked };
+        assert_eq!(smaller(&asked).unwrap().0.scenario.votes.len(), 2);
         let goal = Goal::of_text("blocked(p3)");
         let asked = Query { goal, ..query("2pc", &[WorkOutcome::Done; 3]) };
         assert_eq!(smaller(&asked), None, "p3 stays, and so do the states between two effects");

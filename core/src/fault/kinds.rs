@@ -302,6 +302,11 @@ impl Budget {
         BUDGETED.iter().any(|info| self.count(info.kind) > 0)
     }
 
+    /// Returns whether anything can fail. Repairs do not count, nor do faults of a log, which need a process that is down.
+    pub fn can_fail(&self) -> bool {
+        Self { recoveries: 0, heals: 0, log_losses: 0, log_restores: 0, ..*self }.has_faults()
+    }
+
     /// Returns the same budget without any fault or repair.
     pub(crate) const fn without_faults(self) -> Self {
         let Self { timeouts, total_failure, all_votes, partial_cuts, .. } = self;

@@ -131,7 +131,7 @@ fn counted(count: usize, noun: &str) -> String {
 }
 
 fn faults(Query { scenario, budget, grain, .. }: &Query) -> String {
-    if !budget.has_faults() {
+    if !budget.can_fail() {
         return "none".into();
     }
     let (counts, machines) = (budget.to_string(), scenario.setup().machines().len());
@@ -152,6 +152,9 @@ fn faults(Query { scenario, budget, grain, .. }: &Query) -> String {
             ..=MAX_SPLIT_MACHINES => "one partition at a time splits the whole network in two",
             _ => "one partition at a time isolates a single machine",
         });
+    }
+    if budget.log_losses.max(budget.log_restores) > 0 && !budget.halts() {
+        parts.push("no log is affected, because no process can crash");
     }
     parts.join("; ")
 }

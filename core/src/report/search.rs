@@ -179,7 +179,7 @@ fn sentence(query: &Query, result: SearchResult, limit: Option<QueryLimit>) -> S
 
 /// Returns the restrictions that belong in a headline. A run that was found needs few of them.
 fn scope(query: &Query, is_found: bool) -> String {
-    let mut scope = String::from(match (query.budget.has_faults(), is_found) {
+    let mut scope = String::from(match (query.budget.can_fail(), is_found) {
         (false, _) => " without faults",
         (true, false) => " within these bounds",
         (true, true) => "",

@@ -50,10 +50,12 @@ impl WritesReport {
         let name = program.map_or("", |program| program.checked().name());
         let text = program.map_or("", |program| program.text());
         let states = search.states();
+        let restarts = query.budget.halts() && query.budget.recoveries > 0;
+        let caveat = if restarts { "" } else { " No process restarts, so no log is ever read." };
         Self {
             writes: search.writes().iter().map(|it| WriteReport::new(text, it)).collect(),
             states,
-            covered: format!("{name}, {query}: {} states explored.", grouped(states)),
+            covered: format!("{name}, {query}: {} states explored.{caveat}", grouped(states)),
         }
     }
 }

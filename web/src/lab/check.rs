@@ -1,7 +1,7 @@
 //! The search of every schedule of the text: what is asked, and what came of it.
 
 use coordinator_core::{
-    explore::{Condition, Goal, SearchSettings, Timing},
+    explore::{Budget, Condition, Goal, SearchSettings, Timing},
     fault::{BUDGETED, BudgetInfo},
     num::bounded,
 };
@@ -40,7 +40,7 @@ pub(super) fn check(state: &UseReducerHandle<State>, requests: &Requests, job: &
                 { start_button(request, job) }
                 <details class="more">
                     <summary>{ labels::more_faults(&state.settings.budget, more) }{ format!(" · Timing: {timing_name}") }</summary>
-                    <div>{ timing(state) }{ for more.iter().map(|info| faults(state, info)) }{ partial_cuts(state) }</div>
+                    <div>{ timing(state) }{ for more.iter().map(|info| faults(state, info)) }{ for SWITCHES.map(|it| switch(state, it)) }</div>
                 </details>
             </form>
             { verdict(state, requests, job) }
@@ -106,15 +106,26 @@ fn timing(state: &UseReducerHandle<State>) -> Html {
     }
 }
 
-/// Chooses whether the search also cuts single links, as the run's menu can.
-fn partial_cuts(state: &UseReducerHandle<State>) -> Html {
+/// A yes-or-no setting of the fault budget: its id, its label, an explanation and its field.
+type Switch = (&'static str, &'static str, &'static str, fn(&mut Budget) -> &mut bool);
+
+const SWITCHES: [Switch; 2] = [
+    ("lab-partial-cuts", "Partial cuts", "Partitions may be one-way, and may overlap", |it| {
+        &mut it.partial_cuts
+    }),
+    ("lab-total-failure", "Total failure", "Every process may crash", |it| &mut it.total_failure),
+];
+
+fn switch(state: &UseReducerHandle<State>, (id, label, title, field): Switch) -> Html {
     let choices = vec![AttrValue::from("no"), AttrValue::from("yes")];
-    let chosen = usize::from(state.settings.budget.partial_cuts);
-    let onchange = ask(state, |settings, place: usize| settings.budget.partial_cuts = place == 1);
+    let mut budget = state.settings.budget;
+    let chosen = usize::from(*field(&mut budget));
+    let onchange =
+        ask(state, move |settings, place: usize| *field(&mut settings.budget) = place == 1);
     html! {
-        <div class="asked" title="Partitions may be one-way, and may overlap">
-            <label for="lab-partial-cuts">{ "Partial cuts" }</label>
-            <SelectField id="lab-partial-cuts" {choices} {chosen} {onchange} />
+        <div class="asked" {title}>
+            <label for={id}>{ label }</label>
+            <SelectField {id} {choices} {chosen} {onchange} />
         </div>
     }
 }

@@ -79,7 +79,7 @@ fn writes(program: &Program, state: &State) -> Option<Request> {
         None => state.settings.clone(),
     };
     let budget = match (Budget { all_votes: true, ..settings.budget }) {
-        budget if (Budget { work_failures: 0, ..budget }).has_faults() => budget,
+        budget if (Budget { work_failures: 0, ..budget }).can_fail() => budget,
         budget => Budget { crashes: 1, recoveries: 1, ..budget },
     };
     let run = Draft::of_program(program, PARTICIPANTS).build().ok()?;

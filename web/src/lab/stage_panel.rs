@@ -178,12 +178,13 @@ fn passed(state: &UseReducerHandle<State>, stage: &Stage) -> Html {
         let dispatch = state.dispatcher();
         Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::GoOn))
     };
+    let violated = still_violated(state);
     html! {
         <>
-            <p class="answer none">
+            <p class={classes!("answer", if violated.is_some() { "limit" } else { "none" })}>
                 { icon(Icon::Check) }<strong>{ format!("Solved: every check holds, with {}.", sizes(stage)) }</strong>
             </p>
-            if let Some(words) = still_violated(state) {
+            if let Some(words) = violated {
                 <p class="told">{ words }</p>
             }
             if let Some(after) = &stage.after {
@@ -204,7 +205,7 @@ fn still_violated(state: &State) -> Option<String> {
     let verdict = Verdict::at(trace, trace.len());
     let property = verdict.violated().filter(|_| state.is_followed())?;
     Some(format!(
-        "Your run still violates “{}” ({}): {} This stage does not ask for that.",
+        "Your run still violates “{}” ({}): {} That is outside the sizes, faults or properties that this stage checks.",
         property.name, property.id, property.why
     ))
 }

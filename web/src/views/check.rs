@@ -120,10 +120,13 @@ fn kinds(state: &UseReducerHandle<State>) -> Html {
 /// Whether what was asked is what the form asks. It does not ask for another run than the first.
 fn is_current(check: &SearchHandle, run: &Scenario, now: &SearchSettings) -> bool {
     let asked = check.state.asked.as_ref();
+    // A counterexample stays valid, but a pass also vouches for the run that was checked.
+    let covers_run = matches!(&check.state.stage, Stage::Done(it) if it.report.link.is_none() && !it.properties.is_empty());
     asked.is_some_and(|(link, settings)| {
         SearchSettings { skip: now.skip, ..settings.clone() } == *now
-            && Link::parse_without_program(link)
-                .is_ok_and(|link| is_same_search(&link.scenario, run, now))
+            && Link::parse_without_program(link).is_ok_and(|link| {
+                is_same_search(&link.scenario, run, now) && (!covers_run || link.scenario == *run)
+            })
     })
 }
 
@@ -148,8 +151,10 @@ fn check_bar(check: &SearchHandle, settings: &SearchSettings, state: &State) -> 
             labels::grouped(figures.per_second.into())
         ),
         Stage::Running(None) => "starting…".into(),
-        Stage::Done(_) => check.state.result().unwrap_or_default(),
-        Stage::Idle | Stage::Failed(_) => {
+        Stage::Done(_) if is_current(check, state.run.scenario(), settings) => {
+            check.state.result().unwrap_or_default()
+        }
+        Stage::Idle | Stage::Done(_) | Stage::Failed(_) => {
             let variant = state.run.scenario().info().variant_of(&state.run.scenario().options);
             format!("Searches {} for {}.", variant.name, settings.goal.name())
         }

@@ -36,6 +36,14 @@ pub fn headline_style(report: &SearchReport) -> (&'static str, Icon) {
     );
     match report.result {
         SearchResult::Found if report.is_violation() || !is_harmless => ("found", Icon::Warning),
+        SearchResult::None
+            if matches!(
+                report.goal,
+                Goal::Decided(_) | Goal::Reached(Condition::EverybodyKnows)
+            ) =>
+        {
+            UNSETTLED
+        }
         SearchResult::Found | SearchResult::None => PASSED,
         SearchResult::Limit | SearchResult::Stopped => UNSETTLED,
     }

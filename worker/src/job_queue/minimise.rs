@@ -120,7 +120,7 @@ impl Usage {
     }
 }
 
-/// The last fault of a run, and the process that it befalls, as that is just before; absent if there is none.
+/// Returns the last fault of a run, if any, and the affected process's state just before it.
 fn last_fault(trace: &Trace) -> Option<(FaultKind, Option<ProcessView>)> {
     let fault_in = |step: u32| {
         let place = trace.steps[step as usize].intervention?;

@@ -63,6 +63,9 @@ pub(super) fn EverySchedule(props: &EveryScheduleProps) -> Html {
                         }
                     </p>
                     <small class="about">{ &checked.report.covered }</small>
+                    if let Some((code, settings)) = &search.state.asked {
+                        <p><a href={format!("index.html#/check/{code}?{}", settings.query())}>{ "Check each property" }</a></p>
+                    }
                 </>
             },
         } }</div>

@@ -123,7 +123,9 @@ fn done(
     dispatch: &Dispatch,
 ) -> Html {
     let report = &checked.report;
-    let (class, shape) = if is_current { headline_style(report) } else { UNSETTLED };
+    let skips = search.state.searched.as_ref().is_some_and(|(_, settings)| settings.skip > 0);
+    let is_partial = search.state.holds_for_less() || (skips && report.link.is_none());
+    let (class, shape) = if is_current && !is_partial { headline_style(report) } else { UNSETTLED };
     let runs = Counterexamples { url: use_address::of_link, play: play(dispatch) };
     let table = verdict_table(checked, &runs);
     html! {
