@@ -174,7 +174,7 @@ suite('a verdict in the Lab', (test) => {
 
   test('rejects a solution of stage 1 that commits on two votes out of three', async ({ page, open }) => {
     await open('lab.html#/stage/collect-votes');
-    await panel(page).getByText(/with two and three participants/).waitFor();
+    await panel(page).getByText(/^Each check.*with two and three participants/).waitFor();
     await edit(page, ['ignore YES, NO // count them here', `on YES from who in WAIT {
     yes += who
     if count(yes) == 2 { goto COMMITTED; send COMMIT to participants }
