@@ -17,6 +17,12 @@ pub use tla::{NoModule, Tla, tla};
 
 use crate::trace::Trace;
 
+/// Replaces a character that would end a line, or that XML forbids, with a space.
+fn printable(character: char) -> char {
+    let is_special = matches!(character, '\u{2028}' | '\u{2029}' | '\u{fffe}' | '\u{ffff}');
+    if character.is_control() || is_special { ' ' } else { character }
+}
+
 /// How a format is offered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FormatInfo {

@@ -94,7 +94,7 @@ impl Program {
              {sets}Processes == {all}\n\n\
              \\* The vote that a message is.\n\
              Vote(message) ==\n    {votes}{{}}\n\n",
-            name = self.name(),
+            name = self.name().replace(char::is_control, " "),
             all = all.join(" \\cup "),
             votes = votes.collect::<String>(),
         )

@@ -80,3 +80,17 @@ fn what_has_no_module_is_refused() {
     say(&[&args[..], &["my-run.tla"]].concat()).is_refused_with(&["`my-run` is no name of one"]);
     say(&[&args[..], &["run.txt"]].concat()).is_refused_with(&["files that end in .tla"]);
 }
+
+#[test]
+fn sequence_diagrams_keep_the_title_and_notes_as_plain_text() {
+    let run = "protocol: 2pc\ntitle: A; B\njust after C's 1st log write: note <b>--now";
+    for (format, title, note) in [
+        ("mermaid", "title A#59; B\n", "Note over C,p3: #60;b#62;-#45;now\n"),
+        ("plantuml", "title A<U+003B> B\n", "note over C, p3 : <U+003C>b<U+003E>-<U+002D>now\n"),
+    ] {
+        let text = say_with(&["export", "-", "--format", format], run).exits(0).out;
+        let (before, after) = text.split_once(note).expect(&text);
+        assert!(before.contains(title) && before.contains("force commit"), "{text}");
+        assert!(!before.contains("COMMIT") && after.contains("COMMIT"), "{text}");
+    }
+}

@@ -22,9 +22,11 @@ pub(super) fn csv(trace: &Trace) -> String {
     text
 }
 
-/// A field as it stands between commas.
+/// Quotes a field, and prefixes one that a spreadsheet would evaluate as a formula with an apostrophe.
 fn quoted(field: &str) -> String {
-    if field.contains([',', '"', '\r', '\n']) {
+    if field.trim_start().starts_with(['=', '+', '-', '@']) {
+        quoted(&format!("'{field}"))
+    } else if field.contains([',', ';', '\t', '"', '\r', '\n']) {
         format!("\"{}\"", field.replace('"', "\"\""))
     } else {
         field.into()
@@ -38,6 +40,8 @@ mod tests {
     #[test]
     fn a_field_keeps_its_commas_quotes_and_lines() {
         assert_eq!(quoted("C crashes"), "C crashes");
+        assert_eq!(quoted("=1+1"), "'=1+1");
+        assert_eq!(quoted("a;=1"), "\"a;=1\"");
         assert_eq!(quoted("p1, p2"), "\"p1, p2\"");
         assert_eq!(quoted("a \"b\"\nc"), "\"a \"\"b\"\"\nc\"");
     }

@@ -1,14 +1,18 @@
 //! A run as a sequence diagram in Mermaid's language.
 
-use alloc::string::String;
+use alloc::{format, string::String};
 use core::fmt::Write;
 
-use super::sequence::{Arrow, Line, lines};
+use super::sequence::{Arrow, Line, escaped, lines};
 use crate::trace::Trace;
 
 /// A message stands where it left; if it was lost, its arrow ends in a cross and says why.
 pub(super) fn mermaid(trace: &Trace) -> String {
     let mut text = String::from("sequenceDiagram\n");
+    let title = &trace.scenario.notes.title;
+    if !title.is_empty() {
+        put(&mut text, format_args!("title {}", plain(title)));
+    }
     for process in &trace.setup.processes {
         put(&mut text, format_args!("participant {}", process.name));
     }
@@ -20,21 +24,23 @@ pub(super) fn mermaid(trace: &Trace) -> String {
                     Arrow::Lost => "-x",
                     Arrow::InFlight => "-)",
                 };
-                put(&mut text, format_args!("{from}{arrow}{to}: {words}"));
+                put(&mut text, format_args!("{from}{arrow}{to}: {}", plain(&words)));
             }
             Line::Note { from, to, words } if from == to => {
-                put(&mut text, format_args!("Note over {from}: {words}"));
+                put(&mut text, format_args!("Note over {from}: {}", plain(&words)));
             }
             Line::Note { from, to, words } => {
-                put(&mut text, format_args!("Note over {from},{to}: {words}"));
+                put(&mut text, format_args!("Note over {from},{to}: {}", plain(&words)));
             }
         }
     }
     text
 }
 
-/// A semicolon would end the line for Mermaid.
 fn put(text: &mut String, line: core::fmt::Arguments<'_>) {
-    let line = alloc::format!("{line}").replace(';', ",");
     writeln!(text, "    {line}").expect("a string takes every text");
+}
+
+fn plain(text: &str) -> String {
+    escaped(text, |code| format!("#{code};"))
 }

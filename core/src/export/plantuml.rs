@@ -1,9 +1,9 @@
 //! A run as a sequence diagram in PlantUML's language.
 
-use alloc::string::String;
+use alloc::{format, string::String};
 use core::fmt::Write;
 
-use super::sequence::{Arrow, Line, lines};
+use super::sequence::{Arrow, Line, escaped, lines};
 use crate::trace::Trace;
 
 /// A message stands where it left; if it was lost, its arrow ends in a cross and says why.
@@ -12,6 +12,10 @@ pub(super) fn plantuml(trace: &Trace) -> String {
     let mut put = |line: core::fmt::Arguments<'_>| {
         writeln!(text, "{line}").expect("a string takes every text");
     };
+    let title = &trace.scenario.notes.title;
+    if !title.is_empty() {
+        put(format_args!("title {}", plain(title)));
+    }
     for process in &trace.setup.processes {
         put(format_args!("participant {}", process.name));
     }
@@ -23,16 +27,20 @@ pub(super) fn plantuml(trace: &Trace) -> String {
                     Arrow::Lost => "->x",
                     Arrow::InFlight => "->>",
                 };
-                put(format_args!("{from} {arrow} {to} : {words}"));
+                put(format_args!("{from} {arrow} {to} : {}", plain(&words)));
             }
             Line::Note { from, to, words } if from == to => {
-                put(format_args!("note over {from} : {words}"));
+                put(format_args!("note over {from} : {}", plain(&words)));
             }
             Line::Note { from, to, words } => {
-                put(format_args!("note over {from}, {to} : {words}"));
+                put(format_args!("note over {from}, {to} : {}", plain(&words)));
             }
         }
     }
     put(format_args!("@enduml"));
     text
+}
+
+fn plain(text: &str) -> String {
+    escaped(text, |code| format!("<U+{code:04X}>"))
 }

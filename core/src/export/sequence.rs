@@ -23,9 +23,35 @@ pub(super) enum Arrow {
     InFlight,
 }
 
-/// The lines of a run, in order.
+/// Returns the lines of a run in order, with its author's notes after the steps that they belong to.
 pub(super) fn lines(trace: &Trace) -> Vec<Line<'_>> {
-    trace.events.iter().filter_map(|event| line(trace, event)).collect()
+    let (mut lines, mut notes) = (Vec::new(), trace.notes().into_iter().peekable());
+    for cursor in 0..=trace.len() {
+        while let Some((_, text)) = notes.next_if(|(at, _)| *at <= cursor) {
+            lines.extend(over_all(trace, text.into()));
+        }
+        lines.extend(trace.events_of(cursor).iter().filter_map(|event| line(trace, event)));
+    }
+    lines
+}
+
+/// Replaces each character that a diagram language could read as markup with its `escape`.
+pub(super) fn escaped(text: &str, escape: fn(u32) -> String) -> String {
+    let (mut escaped, mut previous) = (String::new(), None);
+    for character in text.chars().map(super::printable) {
+        // A single hyphen or full stop is plain text, but two of them, or one at the start, can be markup.
+        let is_plain = match character {
+            '-' | '.' | '\'' => previous.is_some_and(|it| it != character),
+            _ => !character.is_ascii_punctuation() || ",()?".contains(character),
+        };
+        if is_plain {
+            escaped.push(character);
+        } else {
+            escaped.push_str(&escape(character.into()));
+        }
+        previous = Some(character);
+    }
+    escaped
 }
 
 fn line<'a>(trace: &'a Trace, event: &Event) -> Option<Line<'a>> {

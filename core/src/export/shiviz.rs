@@ -20,13 +20,15 @@ const NETWORK: &str = "network";
 /// An event for each step and each process that it happens at. Clocks are Fidge's and Mattern's: an event counts itself,
 /// and whoever receives a message knows what its sender knew.
 pub(super) fn shiviz(trace: &Trace) -> String {
-    let mut text = String::new();
+    // An uploaded file starts with two lines of regular expressions; empty ones select the defaults.
+    let mut text = String::from("\n\n");
     for Entry { host, clock, step } in log(trace) {
         let hosts = trace.setup.processes.iter().map(|process| &*process.name).chain([NETWORK]);
         let hosts: Vec<&str> = hosts.collect();
         let known = hosts.iter().zip(&clock).filter(|(_, count)| **count > 0);
         let known: Vec<String> = known.map(|(host, count)| format!("\"{host}\":{count}")).collect();
-        let (words, host) = (narrate::step(trace, step), hosts[host]);
+        let words: String = narrate::step(trace, step).chars().map(super::printable).collect();
+        let host = hosts[host];
         writeln!(text, "{words}\n{host} {{{}}}", known.join(", "))
             .expect("a string takes every text");
     }

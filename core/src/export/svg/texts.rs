@@ -79,7 +79,7 @@ impl Display for Escaped<'_> {
             '&' => f.write_str("&amp;"),
             '<' => f.write_str("&lt;"),
             '>' => f.write_str("&gt;"),
-            char => f.write_char(char),
+            char => f.write_char(crate::export::printable(char)),
         })
     }
 }
