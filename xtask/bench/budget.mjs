@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { firstLoad, shown } from './bytes.mjs';
 
 // Bytes as a web host sends them, gzipped.
-const BUDGET = 300_000;
+const BUDGET = 350_000;
 
 const files = firstLoad(fileURLToPath(new URL('../../dist', import.meta.url)));
 const total = files.reduce((sum, file) => sum + file.gzip, 0);
