@@ -57,22 +57,22 @@ pub(crate) fn read(text: &str) -> Result<Link, Problem> {
 fn read_with_origin(text: &str) -> Result<(Link, Origin), Problem> {
     let as_link = || Link::parse(text).map(|link| (link, Origin::Run)).map_err(Problem::new);
     if text == "-" {
-        return from_file("standard input", io::stdin().lock());
+        return from_file("standard input", io::stdin().lock(), false);
     }
     let name = text.split_once('@').map_or(text, |(name, _)| name);
     if text.contains(ROUTE) || entry(name).is_some() {
         return as_link();
     }
     let path = Path::new(text);
+    let is_file = |ending: &str| path.extension().is_some_and(|it| it.eq_ignore_ascii_case(ending));
     if path.exists() {
         let file = File::open(path).map_err(|why| unreadable(format_args!("`{text}`"), &why))?;
-        return from_file(format_args!("`{text}`"), file);
+        return from_file(format_args!("`{text}`"), file, is_file("lab"));
     }
     if text.starts_with('#') || text.contains("://") {
         let missing = format!("there is no run in the link `{text}`: it has no `{ROUTE}` in it");
         return Err(Problem::new(missing));
     }
-    let is_file = |ending: &str| path.extension().is_some_and(|it| it.eq_ignore_ascii_case(ending));
     if is_file("json") || is_file("txt") || is_file("lab") || text.contains(is_separator) {
         return Err(Problem::new(format_args!("there is no file `{text}`")));
     }
@@ -116,17 +116,33 @@ fn text_of(name: &impl Display, file: impl Read) -> Result<String, Problem> {
             "{name} is longer than {MAX_BYTES} bytes: no run and no protocol is"
         )));
     }
+    // Windows PowerShell writes UTF-16 with a byte order mark when output is redirected.
+    match bytes.split_first_chunk() {
+        Some(([0xff, 0xfe], rest)) => return utf16(name, rest, u16::from_le_bytes),
+        Some(([0xfe, 0xff], rest)) => return utf16(name, rest, u16::from_be_bytes),
+        _ => {}
+    }
     let text = String::from_utf8(bytes).map_err(|error| {
         let place = error.utf8_error().valid_up_to() + 1;
         Problem::new(format_args!("{name} is not UTF-8 text: byte {place} is wrong"))
     })?;
+    // A file without any line feed may end its lines with carriage returns alone.
+    let text = if text.contains('\n') { text } else { text.replace('\r', "\n") };
     // Some editors put a mark before the text.
     Ok(text.strip_prefix('\u{feff}').map(str::to_owned).unwrap_or(text))
 }
 
-fn from_file(name: impl Display, file: impl Read) -> Result<(Link, Origin), Problem> {
+fn utf16(name: &impl Display, bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, Problem> {
+    let (pairs, odd) = bytes.as_chunks();
+    let units: Vec<u16> = pairs.iter().copied().map(unit).collect();
+    String::from_utf16(&units).ok().filter(|_| odd.is_empty()).ok_or_else(|| {
+        Problem::new(format_args!("{name} is not valid UTF-16 text: save it again as UTF-8"))
+    })
+}
+
+fn from_file(name: impl Display, file: impl Read, is_lab: bool) -> Result<(Link, Origin), Problem> {
     let text = text_of(&name, file)?;
-    if is_program(&text) {
+    if is_lab || is_program(&text) {
         let program = lab::program(&name, &text)?;
         let run = Draft::of_program(&program, PARTICIPANTS).build();
         return run.map(|run| (Link::new(run), Origin::Lab)).map_err(Problem::new);
@@ -143,7 +159,7 @@ fn from_file(name: impl Display, file: impl Read) -> Result<(Link, Origin), Prob
 /// Whether a file is in the form that a person writes, which begins with a comment or with its protocol.
 fn is_text(text: &str) -> bool {
     let text = text.trim_start();
-    text.starts_with('#') || text.starts_with("protocol:")
+    text.starts_with('#') || text.to_ascii_lowercase().starts_with("protocol")
 }
 
 /// Whether a file is a protocol in the Lab's language, which begins with its version.

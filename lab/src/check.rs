@@ -210,7 +210,8 @@ impl Checker<'_> {
                 Role::Service => "No role carries out the steps: describe `role service`.",
                 _ => "No role votes: describe `role participant`.",
             };
-            let span = protocol.roles.last().map(|role| role.span).unwrap_or_default();
+            let start = Span { at: Position { line: 1, column: 1 }, ..Span::default() };
+            let span = protocol.roles.last().map_or(start, |role| role.span);
             self.complain(span, message);
         }
     }

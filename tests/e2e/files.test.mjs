@@ -194,3 +194,12 @@ suite('files', (test) => {
     });
   }
 });
+
+suite('a file saved on Windows', (test) => {
+  test('opens although it is UTF-16', async ({ page, open }) => {
+    await open('#/play/2pc-commit@0');
+    const text = '\ufeff{"coordinator": 1, "protocol": "2pc", "votes": ["yes", "yes", "yes", "yes", "no"]}\r\n';
+    await opened(page, 'run.json', Buffer.from(text, 'utf16le'));
+    await process(page, 'p5').waitFor();
+  });
+});

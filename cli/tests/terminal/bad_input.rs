@@ -14,7 +14,7 @@ fn edited(field: &str, value: Value) -> Heard {
     say_with(&["run", "-"], &file.to_string())
 }
 
-fn file(name: &str, bytes: &[u8]) -> String {
+pub(crate) fn file(name: &str, bytes: &[u8]) -> String {
     let path = format!("{}/{name}", env!("CARGO_TARGET_TMPDIR"));
     fs::write(&path, bytes).expect("it can be written");
     path

@@ -13,4 +13,5 @@ mod run;
 mod samples;
 mod search;
 mod spec;
+mod typed_input;
 mod verdict;

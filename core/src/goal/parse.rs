@@ -322,7 +322,7 @@ impl<'a> Parser<'a> {
 
     fn process(&mut self) -> Result<ProcessId, ParseError> {
         let name = self.scanner.word("a process")?;
-        let found = self.setup.named(name).ok_or_else(|| {
+        let found = self.setup.meant_by(name).ok_or_else(|| {
             let everyone = self.setup.names(self.setup.ids().collect());
             self.scanner.error(format!("there is no process `{name}`; this run has {everyone}"))
         })?;

@@ -113,6 +113,17 @@ impl Setup {
         self.ids().find(|id| self.processes[id.index()].name == name)
     }
 
+    /// Returns the process that a person means by a word: its name in any case, or a role that only it has.
+    pub(crate) fn meant_by(&self, word: &str) -> Option<ProcessId> {
+        let word = word.to_ascii_lowercase();
+        let role = word.strip_prefix("the ").unwrap_or(&word);
+        let mut meant = self.ids().filter(|id| {
+            self.name(*id).eq_ignore_ascii_case(&word)
+                || self.processes[id.index()].role.name() == role
+        });
+        meant.next().filter(|_| meant.next().is_none())
+    }
+
     /// The process of another run that has the same name, else the one at the same place in the same role.
     pub fn counterpart(&self, id: ProcessId, other: &Self) -> Option<ProcessId> {
         other.named(self.name(id)).or_else(|| {

@@ -155,7 +155,8 @@ impl TryFrom<String> for Vote {
     type Error = String;
 
     fn try_from(word: String) -> Result<Self, String> {
-        let found = Self::ALL.into_iter().find(|vote| vote.id() == word).map(Self);
+        let found =
+            Self::ALL.into_iter().find(|vote| vote.id().eq_ignore_ascii_case(&word)).map(Self);
         found.ok_or_else(|| {
             format!(
                 "`{word}` is no vote; there are {}",
@@ -270,6 +271,7 @@ pub(super) fn protocol_named(
     id: &str,
     language: Option<&Language>,
 ) -> Option<(ProtocolId, Options)> {
+    let id = &id.to_ascii_lowercase();
     if let Some(protocol) = protocol_of(id, language) {
         return Some((protocol, protocol.info().defaults()));
     }
@@ -309,7 +311,7 @@ fn options_from_file(
         let (found, chosen, known) = match (option.kind, value) {
             (OptionKind::Choice(choices), Value::Word(word)) => (
                 word.clone(),
-                choices.iter().position(|choice| choice.id == word),
+                choices.iter().position(|choice| choice.id.eq_ignore_ascii_case(word)),
                 listed(choices.iter().map(|choice| choice.id).collect()),
             ),
             (OptionKind::Choice(choices), Value::Number(number)) => {
@@ -339,7 +341,7 @@ fn intervention_from_file(
     index: usize,
     file: &Intervention<String, Vec<String>>,
 ) -> Result<Intervention, FileError> {
-    let id = |name: &String| setup.named(name).ok_or_else(|| name.clone());
+    let id = |name: &String| setup.meant_by(name).ok_or_else(|| name.clone());
     let set = |names: &Vec<String>| names.iter().map(id).collect::<Result<ProcessSet, _>>();
     let message = |message: &MessageRef<String>| message.try_map(&id);
     file.try_rename(&id, &set, &message).map_err(|found| {
@@ -365,7 +367,7 @@ fn notes_from_file(
 }
 
 fn note_from_file(setup: &Setup, index: usize, file: &Note<String>) -> Result<Note, FileError> {
-    let id = |name: &String| setup.named(name).ok_or_else(|| name.clone());
+    let id = |name: &String| setup.meant_by(name).ok_or_else(|| name.clone());
     file.try_rename(&id, &|message| message.try_map(&id)).map_err(|found| FileError::Process {
         path: format!("notes[{index}].when"),
         found,

@@ -146,10 +146,14 @@ fn matched(phrase: &str, text: &str, names: Names<'_>) -> Result<Option<Holes>, 
     let (mut phrase, mut text) = (phrase, text);
     let mut wrong = None;
     while let Some((before, hole, after)) = next_hole(phrase) {
-        let Some(rest) = text.strip_prefix(before) else { return Ok(None) };
+        let Some(rest) = without_prefix(text, before) else { return Ok(None) };
         let literal = after.split('{').next().unwrap_or_default();
         // The last, since what a message says may hold the literal too.
-        let end = if literal.is_empty() { Some(rest.len()) } else { rest.rfind(literal) };
+        let end = if literal.is_empty() {
+            Some(rest.len())
+        } else {
+            rest.to_ascii_lowercase().rfind(literal)
+        };
         let Some(end) = end else { return Ok(None) };
         if let Err(why) = put(&mut holes, hole, &rest[..end], names) {
             wrong = wrong.or(Some(why));
@@ -157,10 +161,22 @@ fn matched(phrase: &str, text: &str, names: Names<'_>) -> Result<Option<Holes>, 
         (phrase, text) = (after, &rest[end..]);
     }
     match wrong {
-        _ if phrase != text => Ok(None),
+        _ if !phrase.eq_ignore_ascii_case(text) => Ok(None),
         Some(why) => Err(why),
         None => Ok(Some(holes)),
     }
+}
+
+/// Removes a prefix, ignoring case.
+pub(super) fn without_prefix<'a>(text: &'a str, prefix: &str) -> Option<&'a str> {
+    let (start, rest) = text.split_at_checked(prefix.len())?;
+    start.eq_ignore_ascii_case(prefix).then_some(rest)
+}
+
+/// Splits a text at the last occurrence of a lower-case separator, ignoring case.
+fn around_last<'a>(text: &'a str, separator: &str) -> Option<(&'a str, &'a str)> {
+    let start = text.to_ascii_lowercase().rfind(separator)?;
+    Some((&text[..start], &text[start + separator.len()..]))
 }
 
 fn put(holes: &mut Holes, hole: &str, text: &str, names: Names<'_>) -> Result<(), String> {
@@ -182,7 +198,7 @@ fn number<N: core::str::FromStr>(text: &str) -> Result<N, String> {
 }
 
 fn process(name: &str, setup: &Setup) -> Result<ProcessId, String> {
-    setup.named(name).ok_or_else(|| {
+    setup.meant_by(name).ok_or_else(|| {
         let known: Vec<&str> = setup.ids().map(|id| setup.name(id)).collect();
         format!("there is no process `{name}`; there are {}", known.join(", "))
     })
@@ -194,7 +210,7 @@ fn group(set: ProcessSet, setup: &Setup) -> String {
 }
 
 fn read_group(text: &str, setup: &Setup) -> Result<ProcessSet, String> {
-    text.split(", ").map(|name| process(name, setup)).collect()
+    text.split(',').map(|name| process(name.trim(), setup)).collect()
 }
 
 /// A message, named as in an intervention: `the 1st message from C to p1`.
@@ -210,13 +226,13 @@ pub(crate) fn message(message: MessageRef, setup: &Setup) -> String {
 
 fn read_message(text: &str, setup: &Setup) -> Result<MessageRef, String> {
     let read = || {
-        let rest = text.strip_prefix("the ")?;
+        let rest = without_prefix(text, "the ").unwrap_or(text);
         let (copy, rest) = match rest.split_once(" copy of the ") {
             Some((copy, rest)) => (Some(copy), rest),
             None => (None, rest),
         };
-        let (rest, to) = rest.rsplit_once(" to ")?;
-        let (rest, from) = rest.rsplit_once(" from ")?;
+        let (rest, to) = around_last(rest, " to ")?;
+        let (rest, from) = around_last(rest, " from ")?;
         let (nth, what) = rest.split_once(' ')?;
         let label = if what == "message" { None } else { Some(Label::new(what)?) };
         Some((copy, nth, label, from, to))
@@ -264,7 +280,12 @@ fn suffix(nth: u16) -> &'static str {
 }
 
 fn read_ordinal(text: &str) -> Result<u16, String> {
-    let digits = text.trim_end_matches(|c: char| c.is_ascii_lowercase());
-    let nth = digits.parse().ok().filter(|nth| text[digits.len()..] == *suffix(*nth));
+    let words = "first second third fourth fifth sixth seventh eighth ninth tenth".split(' ');
+    if let Some((nth, _)) = (1..).zip(words).find(|(_, word)| word.eq_ignore_ascii_case(text)) {
+        return Ok(nth);
+    }
+    let digits = text.trim_end_matches(|c: char| c.is_ascii_alphabetic());
+    let nth =
+        digits.parse().ok().filter(|nth| text[digits.len()..].eq_ignore_ascii_case(suffix(*nth)));
     nth.ok_or_else(|| format!("`{text}` is no ordinal, as `1st` or `2nd`"))
 }

@@ -15,6 +15,11 @@
 //! sentences that are shown at a step, as in `just after C receives its 3rd vote: note All votes are in`. A line that
 //! begins with `#` is a comment, and a line `----` ends the text: golden runs have there what comes of it. The protocol
 //! `lab` has its program behind a line `program:`, indented by four spaces.
+//!
+//! Case is ignored, except in the names of messages and timers. A process may be named by a role that only it has, and an
+//! intervention may be one sentence, as in `crash the coordinator before C’s first log write`.
+
+mod intervention;
 
 use alloc::{
     format,
@@ -31,7 +36,7 @@ use thiserror::Error;
 
 use super::{
     Draft, Environment, Intervention, Invalid, Latency, MAX_INTERVENTIONS, MAX_NOTES, Note,
-    Scenario, Slow, Trigger,
+    Scenario, Slow,
     file::protocol_named,
     link_format::DEFAULT_PARTICIPANTS,
     phrases::{self, Names},
@@ -63,13 +68,13 @@ const END: &str = "----";
 /// What begins a note where an intervention has its fault.
 const NOTE: &str = "note ";
 
-/// The lines that say something, with their numbers from 1, each cut at its first `: `.
+/// The lines that say something, with their numbers from 1, each cut at its first colon.
 fn lines(text: &str) -> impl Iterator<Item = (usize, &str, Option<&str>)> {
     let said = (1..).zip(text.lines()).map(|(line, text)| (line, text.trim()));
     let said = said.take_while(|(_, text)| *text != END);
     said.filter(|(_, text)| !text.is_empty() && !text.starts_with('#')).map(|(line, text)| {
-        match text.split_once(": ") {
-            Some((left, right)) => (line, left, Some(right.trim())),
+        match text.split_once(": ").or_else(|| text.split_once(':')) {
+            Some((left, right)) => (line, left.trim_end(), Some(right.trim())),
             None => (line, text, None),
         }
     })
@@ -89,7 +94,9 @@ impl Scenario {
     fn read(text: &str, language: Option<&Language>) -> Result<Self, TextError> {
         let (text, program) = program::taken_out(text, END);
         let mut lines = lines(&text);
-        let Some((line, "protocol", Some(id))) = lines.next() else {
+        let Some((line, _, Some(id))) =
+            lines.next().filter(|it| it.1.eq_ignore_ascii_case("protocol"))
+        else {
             return Err(TextError::NoProtocol);
         };
         let (protocol, options) = protocol_named(id, language)
@@ -99,8 +106,7 @@ impl Scenario {
         let mut interventions = Vec::new();
         for (line, left, right) in lines {
             let at = |why| TextError::Line { line, why };
-            let right = right.ok_or_else(|| at(format!("`{left}` lacks a `: `")))?;
-            match choose(&mut draft, left, right) {
+            match right.and_then(|right| choose(&mut draft, &left.to_ascii_lowercase(), right)) {
                 Some(chosen) => chosen.map_err(at)?,
                 // Before room is made for any number of them.
                 None if interventions.len() == MAX_INTERVENTIONS + MAX_NOTES => {
@@ -114,12 +120,13 @@ impl Scenario {
         let choices = draft.clone();
         let names = Names { setup: &setup, info: choices.info() };
         for (line, left, right) in interventions {
-            if let Some(text) = right.strip_prefix(NOTE) {
-                let trigger = trigger(left, names).map_err(|why| TextError::Line { line, why })?;
+            if let Some(text) = right.and_then(|right| phrases::without_prefix(right, NOTE)) {
+                let trigger = intervention::trigger(left, names)
+                    .map_err(|why| TextError::Line { line, why })?;
                 draft.notes.list.push(Note { trigger, text: text.into() });
                 continue;
             }
-            let intervention = intervention(left, right, names);
+            let intervention = intervention::read(left, right, names);
             let intervention = intervention.map_err(|why| TextError::Line { line, why })?;
             draft.interventions.push(intervention);
         }
@@ -200,12 +207,14 @@ fn choose(draft: &mut Draft, left: &str, right: &str) -> Option<Result<(), Strin
         "script" => super::scripted::parse(draft.info(), right)
             .map(|script| draft.script = script)
             .map_err(|error| error.to_string()),
-        "latency" => right.parse().map(|latency| environment.latency = latency),
+        "latency" => {
+            right.to_ascii_lowercase().parse().map(|latency| environment.latency = latency)
+        }
         "force-ticks" => number(right).map(|ticks| environment.force_ticks = ticks),
         "work-ticks" => number(right).map(|ticks| environment.work_ticks = ticks),
         "timeout-ticks" => number(right).map(|ticks| environment.timeout_ticks = ticks),
         "patience-ticks" => number(right).map(|ticks| environment.patience_ticks = ticks),
-        "slow" => right.parse().map(|slow| environment.slow = Some(slow)),
+        "slow" => right.to_ascii_lowercase().parse().map(|slow| environment.slow = Some(slow)),
         "seed" => number(right).map(|seed| draft.seed = seed),
         _ => {
             let place = draft.info().option(left)?;
@@ -223,7 +232,7 @@ fn vote(word: &str) -> Result<WorkOutcome, String> {
     let word = word.trim();
     let known =
         [WorkOutcome::Done, WorkOutcome::Refused, WorkOutcome::ReadOnly, WorkOutcome::Failed];
-    known.into_iter().find(|vote| vote.id() == word).ok_or_else(|| {
+    known.into_iter().find(|vote| vote.id().eq_ignore_ascii_case(word)).ok_or_else(|| {
         format!("`{word}` is no vote; there are {}", known.map(WorkOutcome::id).join(", "))
     })
 }
@@ -277,7 +286,7 @@ impl fmt::Display for Slow {
 fn option(kind: OptionKind, word: &str) -> Result<u8, String> {
     match kind {
         OptionKind::Choice(choices) => {
-            let found = (0..).zip(choices).find(|(_, choice)| choice.id == word);
+            let found = (0..).zip(choices).find(|(_, choice)| choice.id.eq_ignore_ascii_case(word));
             found.map(|(value, _)| value).ok_or_else(|| {
                 let known: Vec<&str> = choices.iter().map(|choice| choice.id).collect();
                 format!("it cannot be `{word}`; it can be {}", known.join(", "))
@@ -285,23 +294,6 @@ fn option(kind: OptionKind, word: &str) -> Result<u8, String> {
         }
         OptionKind::Number { .. } => number(word),
     }
-}
-
-fn intervention(left: &str, right: &str, names: Names<'_>) -> Result<Intervention, String> {
-    let trigger = trigger(left, names)?;
-    let fault = phrases::read_fault(right, names)
-        .map_err(|why| why.unwrap_or_else(|| unknown("fault", right, phrases::FAULTS)))?;
-    Ok(Intervention { trigger, fault })
-}
-
-fn trigger(text: &str, names: Names<'_>) -> Result<Trigger, String> {
-    phrases::read_trigger(text, names).map_err(|why| {
-        why.unwrap_or_else(|| unknown("choice and no trigger", text, phrases::TRIGGERS))
-    })
-}
-
-fn unknown(what: &str, text: &str, known: &[&str]) -> String {
-    format!("`{text}` is no {what}; there are `{}`", known.join("`, `"))
 }
 
 impl Environment {
@@ -398,7 +390,10 @@ mod tests {
                 "protocol: 2pc\nvotes: yes, maybe",
                 "line 2: `maybe` is no vote; there are yes, no, read, fail",
             ),
-            ("protocol: 2pc\nat once", "line 2: `at once` lacks a `: `"),
+            (
+                "protocol: 2pc\nat once",
+                "line 2: cannot read `at once`; write a setting such as `seed: 2`, or a fault such as `at tick 20: crash C`",
+            ),
             ("protocol: 2pc\nparticipants: 0", "line 2: there are 1 to 64 participants, not 0"),
         ] {
             assert_eq!(message(text), Err(expected.into()));

@@ -51,7 +51,8 @@ pub fn read(file: File, done: Callback<Result<String, String>>) {
         ));
     }
     spawn_local(async move {
-        let text = JsFuture::from(file.text()).await.ok().and_then(|text| text.as_string());
+        // Unlike `File.text()`, a `FileReader` honours the byte order mark of UTF-16.
+        let text = gloo_file::futures::read_as_text(&gloo_file::File::from(file)).await.ok();
         done.emit(text.ok_or_else(|| "The browser could not read the file.".into()));
     });
 }

@@ -1,0 +1,72 @@
+//! Reads an intervention as people type it.
+
+use alloc::{format, string::String};
+
+use crate::scenario::{
+    Fault, Intervention, Trigger,
+    phrases::{self, Names},
+};
+
+/// The most words before the second half of a line without a colon. It bounds the splits that are tried.
+const MAX_WORDS: usize = 100;
+
+/// Reads `trigger: fault`, or both in either order without a colon.
+pub(super) fn read(
+    left: &str,
+    right: Option<&str>,
+    names: Names<'_>,
+) -> Result<Intervention, String> {
+    let Some(right) = right else { return sentence(left, names) };
+    let trigger = trigger(left, names)?;
+    let fault = read_fault(right, names)
+        .map_err(|why| why.unwrap_or_else(|| unknown("fault", right, phrases::FAULTS)))?;
+    Ok(Intervention { trigger, fault })
+}
+
+pub(super) fn trigger(text: &str, names: Names<'_>) -> Result<Trigger, String> {
+    read_trigger(text, names).map_err(|why| {
+        why.unwrap_or_else(|| unknown("setting or trigger", text, phrases::TRIGGERS))
+    })
+}
+
+fn sentence(text: &str, names: Names<'_>) -> Result<Intervention, String> {
+    let mut nearest = None;
+    for (space, _) in text.match_indices(' ').take(MAX_WORDS) {
+        let (first, second) = text.split_at(space);
+        for (trigger, fault) in [(first, second), (second, first)] {
+            match (read_trigger(trigger, names), read_fault(fault, names)) {
+                (Ok(trigger), Ok(fault)) => return Ok(Intervention { trigger, fault }),
+                (Ok(_), Err(why)) | (Err(why), Ok(_)) => nearest = nearest.or(why),
+                (Err(_), Err(_)) => {}
+            }
+        }
+    }
+    Err(nearest.unwrap_or_else(|| {
+        format!("cannot read `{text}`; write a setting such as `seed: 2`, or a fault such as `at tick 20: crash C`")
+    }))
+}
+
+// The text is tried unchanged first, because the name of a message may contain any character.
+fn read_trigger(text: &str, names: Names<'_>) -> Result<Trigger, Option<String>> {
+    phrases::read_trigger(text, names).or_else(|_| {
+        let text = normalised(text);
+        phrases::read_trigger(&text, names).or_else(|why| {
+            phrases::read_trigger(&format!("just {text}"), names).map_err(|other| why.or(other))
+        })
+    })
+}
+
+fn read_fault(text: &str, names: Names<'_>) -> Result<Fault, Option<String>> {
+    phrases::read_fault(text, names).or_else(|_| phrases::read_fault(&normalised(text), names))
+}
+
+/// Returns the text with single spaces and plain apostrophes, and without final punctuation.
+fn normalised(text: &str) -> String {
+    let words = text.trim_end_matches(['.', ',']).split_whitespace();
+    let characters = words.flat_map(|word| core::iter::once(' ').chain(word.chars())).skip(1);
+    characters.map(|it| if it == '’' { '\'' } else { it }).collect()
+}
+
+fn unknown(kind: &str, text: &str, known: &[&str]) -> String {
+    format!("unknown {kind} `{text}`; expected one of `{}`", known.join("`, `"))
+}
