@@ -50,11 +50,12 @@ fn main() -> ExitCode {
 fn run(words: &[&str]) -> Result<ExitCode> {
     match words {
         ["setup"] | ["setup", "--for", "test"] => setup::set_up(Purpose::Test).map(drop)?,
-        ["setup", "--for", "build" | "serve"] => setup::set_up(Purpose::Build).map(drop)?,
+        ["setup", "--for", "serve"] => setup::set_up(Purpose::Serve).map(drop)?,
+        ["setup", "--for", "build"] => setup::set_up(Purpose::Build).map(drop)?,
         ["env"] => println!("{}", Environment::find()?.exports()?),
         ["build"] => page::build(&setup::set_up(Purpose::Build)?)?,
-        ["serve"] => serve::serve(8080)?,
-        ["serve", "--port", port] => serve::serve(port.parse()?)?,
+        ["serve"] => serve::serve(8080, false)?,
+        ["serve", "--port", port] => serve::serve(port.parse()?, false)?,
         ["js"] => js::build(&setup::set_up(Purpose::Build)?)?,
         ["test", steps @ ..] => return test::test(steps),
         ["bench"] => bench::bench(Scope::All)?,

@@ -9,7 +9,7 @@ use anyhow::{Context, Result, bail};
 use crate::seal::{self, parts::IN_PARTS};
 use crate::setup::{self, Purpose};
 
-pub(crate) fn serve(port: u16) -> Result<()> {
+pub(crate) fn serve(port: u16, _release: bool) -> Result<()> {
     let address = (Ipv4Addr::LOCALHOST, port);
     TcpListener::bind(address)
         .with_context(|| format!("port {port} is taken; choose another with --port"))?;

@@ -15,7 +15,9 @@ use crate::tools::{self, Source, Tool};
 /// What the machine is to be used for.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Purpose {
-    /// To build the page, and perhaps to serve it.
+    /// To serve the site locally.
+    Serve,
+    /// To build the optimised site.
     Build,
     /// To run every check as well.
     Test,

@@ -48,6 +48,9 @@ fn pinned(purpose: Purpose, bindgen: &str) -> Vec<Tool> {
         Tool::npm("binaryen", "132.0.0", &["wasm-opt"]),
         Tool::npm("esbuild", "0.28.2", &["esbuild"]),
     ];
+    if purpose == Purpose::Serve {
+        tools.retain(|tool| tool.package == "wasm-bindgen-cli");
+    }
     if purpose == Purpose::Test {
         tools.push(Tool::cargo("wasm-pack", "0.15.1", &["wasm-pack"]));
     }
