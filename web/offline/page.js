@@ -1,60 +1,92 @@
-// The page's side of `sw.js`: starts it once the page is usable, and says when the page works offline and when there
-// is a new version.
-const SHOWN_MS = 6_000;
-// What the page itself still gets has the line first.
-const REST_MS = 3_000;
+// Registers the service worker, and shows a notice when the site is ready for offline use or has a new version.
+const WORKER_URL = new URL('sw.js', import.meta.url).href;
+const NOTICE_MS = 6_000;
+// Lets the page finish its own downloads before the worker starts to cache the site.
+const REGISTER_DELAY_MS = 3_000;
 
-/** Says something over the page; `action` is a button's words and what it does. */
-function say(words, action) {
-  const note = document.createElement('div');
-  note.className = 'offline-note';
-  note.role = 'status';
-  document.body.append(note);
-  // Only what comes into a region that is there already is read out.
-  requestAnimationFrame(() => {
-    note.append(words);
-    if (!action) return setTimeout(() => note.remove(), SHOWN_MS);
-    const button = document.createElement('button');
-    button.type = 'button';
-    button.className = 'primary';
-    button.textContent = action.words;
-    button.addEventListener('click', action.act);
-    const later = document.createElement('button');
-    later.type = 'button';
-    later.textContent = 'Later';
-    later.addEventListener('click', () => note.remove());
-    note.append(button, later);
-  });
+/** @type {ServiceWorkerRegistration | undefined} */
+let registration;
+/** @type {HTMLElement | undefined} */
+let notice;
+
+/**
+ * Shows a notice in place of the previous one, and returns it.
+ * @param {...(string | Node)} content
+ */
+function showNotice(...content) {
+  const element = Object.assign(document.createElement('div'), { className: 'offline-note', role: 'status' });
+  notice?.remove();
+  notice = element;
+  document.body.append(element);
+  // Screen readers only announce text that is added to an existing region.
+  requestAnimationFrame(() => element.append(...content));
+  return element;
 }
 
-function offer(worker) {
-  const act = () => {
-    navigator.serviceWorker.addEventListener('controllerchange', () => location.reload(), { once: true });
-    worker.postMessage('take over');
+/**
+ * @param {string} textContent
+ * @param {() => void} onclick
+ */
+const button = (textContent, onclick, className = '') =>
+  Object.assign(document.createElement('button'), { type: 'button', textContent, onclick, className });
+
+function offerUpdate() {
+  const later = button('Later', () => notice?.remove());
+  showNotice('There is a new version of this page.', button('Reload', reload, 'primary'), later);
+}
+
+/** Reloads this tab into the newest version, which another tab may have activated already. */
+function reload() {
+  const waiting = registration?.waiting;
+  if (!waiting) return location.reload();
+  waiting.addEventListener('statechange', reload, { once: true });
+  waiting.postMessage({ type: 'SKIP_WAITING' });
+}
+
+/** Offers an update that is installed now or later, and asks the worker whether this tab is already out of date. */
+async function watchForUpdates() {
+  const found = await navigator.serviceWorker.getRegistration();
+  // The registration may belong to another deployment in a parent folder.
+  if (found?.active?.scriptURL !== WORKER_URL) return;
+  registration = found;
+  const check = () => {
+    if (found.installing) found.installing.onstatechange = check;
+    else if (found.waiting) offerUpdate();
   };
-  say('There is a new version of this page.', { words: 'Reload', act });
+  found.onupdatefound = check;
+  check();
+  navigator.serviceWorker.controller?.postMessage({ type: 'CHECK_VERSION', script: import.meta.url });
 }
 
-async function keepOffline() {
-  const registration = await navigator.serviceWorker.register('sw.js', { updateViaCache: 'none' });
-  if (registration.waiting && registration.active) offer(registration.waiting);
-  const watch = () => {
-    const worker = registration.installing;
-    if (!worker) return;
-    // Set, not added: the one that is there already may be announced once more.
-    worker.onstatechange = () => {
-      if (worker.state !== 'installed') return;
-      if (registration.active) offer(worker);
-      else say('Ready to work offline.');
-    };
+/**
+ * Logs why there is no service worker, as in some private windows. The site still works online.
+ * @param {Error} error
+ */
+const logUnavailable = (error) => console.info(`Offline use is not available: ${error.message}`);
+
+async function connect() {
+  const workers = navigator.serviceWorker;
+  if (!workers) return;
+  let isFirstInstall = false;
+  workers.onmessage = ({ data }) => {
+    if (data?.type !== 'VERSION') return;
+    if (data.outdated) offerUpdate();
+    else if (isFirstInstall) {
+      const ready = showNotice('Ready to work offline.');
+      setTimeout(() => ready.remove(), NOTICE_MS);
+    }
+    isFirstInstall = false;
   };
-  watch();
-  registration.addEventListener('updatefound', watch);
+  workers.oncontrollerchange = () => watchForUpdates().catch(logUnavailable);
+  await watchForUpdates();
+  // Only the main page registers the worker: a reader of one Learn page should not have to download the whole site.
+  if (document.documentElement.dataset.mounts) return;
+  isFirstInstall = !registration;
+  await new Promise((resolve) => setTimeout(resolve, REGISTER_DELAY_MS));
+  await workers.register(WORKER_URL, { updateViaCache: 'none' });
 }
 
-// Without it, as in a private window, the page works as before.
-const start = () => keepOffline().catch((error) => console.info(`not kept for offline use: ${error.message}`));
-// Who reads one page of Learn does not ask for all of them.
-if ('serviceWorker' in navigator && !document.documentElement.dataset.mounts) {
-  addEventListener('TrunkApplicationStarted', () => setTimeout(start, REST_MS), { once: true });
+/** Enables offline use and update notices. Call it once the page is usable. It never throws. */
+export function start() {
+  connect().catch(logUnavailable);
 }

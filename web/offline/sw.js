@@ -1,31 +1,111 @@
-// Keeps every file of the page in the browser, so that it opens without a network. The build writes BUILD, which is
-// another one for other files, and FILES, above this.
-const NAME = `coordinator ${registration.scope}`;
-const KEPT = `${NAME} ${BUILD}`;
+/*! Includes Workbox, copyright Google LLC, under the MIT licence: https://opensource.org/licenses/MIT */
+// The service worker. It caches the whole site for offline use, and serves each tab the version that the tab was opened
+// with. The build bundles this file and prepends `self.__WB_MANIFEST`, the list of the site's files.
+import { PrecacheController, PrecacheRoute } from 'workbox-precaching';
+import { registerRoute, setCatchHandler } from 'workbox-routing';
+import { reloadLegacyTab } from './legacy-reload.js';
+import { cacheNameFor, deleteUnusedCaches, pin, pinLegacyCaches, pinnedCache } from './versions.js';
 
-// A file with a hash in its name may come from the browser's own cache; of any other that may hold an old one.
-const request = (file) => new Request(file, { cache: /-[0-9a-f]{15,16}[._]/.test(file) ? 'default' : 'no-cache' });
+const worker = /** @type {ServiceWorkerGlobalScope} */ (/** @type {unknown} */ (self));
+const manifest = /** @type {import('workbox-precaching').PrecacheEntry[]} */ (worker.__WB_MANIFEST);
+const cacheName = cacheNameFor(manifest);
 
-// All or nothing: a page of which a part is missing would break where nobody can mend it.
-const keep = async () => (await caches.open(KEPT)).addAll(FILES.map(request));
+// One Workbox controller downloads one file at a time. For hundreds of files on a slow connection, that would exceed
+// the five minutes that Chromium allows for an installation.
+const PARALLEL_DOWNLOADS = 12;
 
-const forgetOthers = async () => {
-  const old = (await caches.keys()).filter((name) => name.startsWith(NAME) && name !== KEPT);
-  await Promise.all(old.map((name) => caches.delete(name)));
+const precache = new PrecacheController({ cacheName });
+precache.addToCacheList(manifest);
+// Also matches `lab` to `lab.html`, and a folder to its `index.html`.
+const precacheRoute = new PrecacheRoute(precache, { ignoreURLParametersMatching: [/.*/] });
+
+/**
+ * Copies an unchanged file from another version's cache instead of downloading it. Cache keys include the revision.
+ * @type {import('workbox-core').WorkboxPlugin}
+ */
+const reuseUnchangedFiles = {
+  async cachedResponseWillBeUsed({ request, cachedResponse }) {
+    if (cachedResponse) return cachedResponse;
+    const response = await caches.match(request);
+    if (response) await (await caches.open(cacheName)).put(request, response.clone());
+    return response;
+  },
 };
 
-const answer = async (asked) => {
-  // A folder and its first page are one file.
-  const address = asked.url.replace(/[?#].*$/, '').replace(/index\.html$/, '');
-  const kept = await caches.open(KEPT).then((cache) => cache.match(address)).catch(() => undefined);
-  return kept ?? fetch(asked);
-};
+/**
+ * Caches every file. If one is missing, the installation fails, and the next attempt resumes it.
+ * @param {ExtendableEvent} event
+ */
+async function install(event) {
+  await pinLegacyCaches();
+  await pin('installing', cacheName);
+  await deleteUnusedCaches();
+  const downloads = Array.from({ length: PARALLEL_DOWNLOADS }, (_, share) => {
+    const controller = new PrecacheController({ cacheName, plugins: [reuseUnchangedFiles] });
+    controller.addToCacheList(manifest.filter((_, index) => index % PARALLEL_DOWNLOADS === share));
+    return controller.install(event);
+  });
+  await Promise.all(downloads);
+  await pin('waiting', cacheName);
+}
 
-addEventListener('install', (event) => event.waitUntil(keep()));
-addEventListener('activate', (event) => event.waitUntil(forgetOthers()));
-addEventListener('fetch', (event) => {
-  const { method, url } = event.request;
-  if (method === 'GET' && url.startsWith(registration.scope)) event.respondWith(answer(event.request));
-});
-// Until a page asks for it a new version waits, so that no page gets files of two.
-addEventListener('message', ({ data }) => data === 'take over' && skipWaiting());
+/** Takes over the open tabs, leaving each on its own version. */
+async function activate() {
+  const previous = await pinnedCache('active');
+  for (const { id } of await worker.clients.matchAll({ type: 'all' })) {
+    if (previous && !(await pinnedCache(id))) await pin(id, previous);
+  }
+  await pin('active', cacheName);
+  // The tab of the first visit needs the cache too, for the files that it loads later.
+  await worker.clients.claim();
+}
+
+/**
+ * Serves a navigation from this version, and any other request from the version of the client that sent it.
+ * @param {import('workbox-core').RouteHandlerCallbackOptions} options
+ */
+async function respond({ event, request, url }) {
+  const { clientId, resultingClientId } = /** @type {FetchEvent} */ (event);
+  const isNavigation = request.mode === 'navigate';
+  const version = isNavigation ? cacheName : ((await pinnedCache(clientId)) ?? cacheName);
+  // A web worker inherits the version of its tab. A full disk must not prevent the response.
+  if (resultingClientId) await pin(resultingClientId, version).catch(console.warn);
+  if (isNavigation) event.waitUntil(deleteUnusedCaches());
+  if (version !== cacheName) {
+    return (await caches.match(url, { cacheName: version, ignoreSearch: true, ignoreVary: true })) ?? fetch(request);
+  }
+  const params = precacheRoute.match({ event, request, url, sameOrigin: true });
+  return params ? precacheRoute.handler.handle({ event, request, url, params }) : fetch(request);
+}
+
+/**
+ * Handles a message from `page.js`. Open tabs of any earlier version send these too, so their formats are fixed.
+ * @param {ExtendableMessageEvent} event
+ */
+async function receive({ data, source }) {
+  const tab = /** @type {WindowClient} */ (source);
+  if (data?.type === 'SKIP_WAITING') {
+    await worker.skipWaiting();
+  } else if (data?.type === 'CHECK_VERSION') {
+    const version = (await pinnedCache(tab.id)) ?? cacheName;
+    // A tab that was loaded without a worker has no pin, but the hash in its script's name identifies its version.
+    tab.postMessage({ type: 'VERSION', outdated: version !== cacheName || !precache.getCacheKeyForURL(data.script) });
+  } else if (data === 'take over') {
+    await ((await pinnedCache('active')) === cacheName ? reloadLegacyTab(tab) : worker.skipWaiting());
+  }
+}
+
+// A navigation to an unknown page is left to the browser: it may belong to another site in a subfolder.
+registerRoute(
+  (options) =>
+    options.request.mode === 'navigate'
+      ? precacheRoute.match(options)
+      : options.url.href.startsWith(worker.registration.scope),
+  respond,
+);
+// If the browser's storage fails, the site still works online.
+setCatchHandler(({ request }) => fetch(request));
+
+worker.addEventListener('install', (event) => event.waitUntil(install(event)));
+worker.addEventListener('activate', (event) => event.waitUntil(activate()));
+worker.addEventListener('message', (event) => event.waitUntil(receive(event)));
