@@ -29,7 +29,6 @@ mod format;
 mod horizon;
 mod lexer;
 mod lint;
-#[path = "../../core/src/nearest.rs"] // the core knows this crate only where it carries programs
 mod nearest;
 mod parser;
 mod path;
@@ -51,6 +50,8 @@ pub use diagnostic::{Diagnostic, Fix, Position, Severity, Span};
 pub use diagram::Transition;
 pub use editor::{Class, classes, completions};
 pub use format::format;
+#[doc(hidden)] // Only for coordinator-core.
+pub use nearest::nearest;
 pub use process::{Context, Effect, Emitted, Failure, Input, Node, Note, Outbox, Reason, Work};
 pub use program::Program;
 pub use templates::{TEMPLATES, Template};
