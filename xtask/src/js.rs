@@ -3,6 +3,7 @@ use anyhow::Result;
 
 use crate::environment::Environment;
 use crate::files::{self, root};
+use crate::package::copy_licences;
 use crate::process::run;
 use crate::toolchain::WASM;
 
@@ -30,6 +31,7 @@ pub(crate) fn build(environment: &Environment) -> Result<()> {
     run(bindgen.arg(compiled))?;
     let wasm = draft.join(format!("{MODULE}_bg.wasm"));
     run(environment.command("wasm-opt")?.arg("-Oz").arg(&wasm).arg("--output").arg(&wasm))?;
+    copy_licences(&draft)?;
     files::publish(&draft, &target)?;
     environment.say(&format!("the engine for JavaScript is in {}", target.display()))
 }

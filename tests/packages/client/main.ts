@@ -1,0 +1,9 @@
+import init, { check, simulate, type Limits } from 'coordinator';
+
+await init();
+const limits: Limits = { participants: 2, crashes: 1 };
+const blocked: string[] = simulate('2pc-coordinator-crash').blocked;
+document.querySelector('output')!.textContent = `${blocked} ${check('2pc-unilateral', limits).property}`;
+
+// @ts-expect-error The declarations must reject a value of the wrong type.
+limits.crashes = 'many';

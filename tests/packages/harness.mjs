@@ -1,0 +1,29 @@
+// Helpers for using the packages outside the checkout. `cargo xtask package` runs these tests.
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+export const ROOT = fileURLToPath(new URL('../..', import.meta.url));
+export const PACKAGES = process.env.PACKAGES ?? join(ROOT, 'target/packages');
+/** Every package must have this version. */
+export const VERSION = JSON.parse(readFileSync(join(ROOT, 'js/package.json'), 'utf8')).version;
+
+/** Returns an empty temporary folder that is removed when the process exits. */
+export function scratch() {
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'coordinator-package-')));
+  process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
+  return folder;
+}
+
+/** Runs a program and returns its output. Throws if it fails. */
+export function run(cwd, program, ...args) {
+  const shell = process.platform === 'win32' && program === 'npm';
+  return execFileSync(program, args, { cwd, shell, encoding: 'utf8', stdio: 'pipe' });
+}
+
+/** Extracts a package with fresh timestamps, so that Cargo does not reuse an earlier build. */
+export function unpack(name, folder) {
+  run(PACKAGES, 'tar', '-xzmf', name, '-C', folder);
+}
