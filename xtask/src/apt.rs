@@ -1,51 +1,87 @@
-//! Debian's packages, where the machine has them and we may install them.
+//! Installs system packages with `apt-get`. This is the only module that runs `sudo`.
+use std::io::{self, BufRead, IsTerminal};
 use std::process::Command;
-use std::sync::Mutex;
+use std::sync::atomic::{AtomicBool, Ordering};
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Result, bail};
 
 use crate::files::which;
-use crate::process::{output_of, run_logged};
+use crate::process::{output_of, run};
 
-/// Two parts of the set-up may want packages at the same time.
-static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
+const UPDATE: &str = "apt-get update -qq";
+/// `--no-remove` makes a conflict an error. Without it, `-y` would uninstall the user's package.
+const INSTALL: &str = "env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq \
+    --no-install-recommends --no-remove -o DPkg::Lock::Timeout=120";
 
-/// Installs packages; the error says what to do by hand.
-pub(crate) fn install(packages: &[&str]) -> Result<()> {
-    let _guard = ONE_AT_A_TIME.lock();
-    let words = packages.join(" ");
-    let by_hand = || format!("install by hand: {words}");
+static ASSUME_YES: AtomicBool = AtomicBool::new(false);
+
+/// Allows `sudo` without confirmation for the rest of this process (`--yes`).
+pub(crate) fn assume_yes() {
+    ASSUME_YES.store(true, Ordering::Relaxed);
+}
+
+/// Returns the version of `package` that apt would install, if its package lists have one.
+pub(crate) fn candidate(package: &str) -> Option<String> {
+    let record = output_of(Command::new("apt-cache").args(["show", "--no-all-versions", package]))?;
+    Some(record.lines().find_map(|line| line.strip_prefix("Version: "))?.to_owned())
+}
+
+/// Shows the commands that install `groups`, asks once if they need `sudo`, and runs them.
+///
+/// Each group has its own command, so a package that the distribution lacks does not block the
+/// other groups. Such a failure is only printed: the caller must check that it has its programs.
+pub(crate) fn install(groups: &[Vec<&str>]) -> Result<()> {
     if which("apt-get").is_none() {
-        bail!("this machine has no apt-get; {}", by_hand());
+        bail!("system packages can only be installed automatically with apt-get");
     }
-    let become_root = become_root().with_context(by_hand)?;
-    let install = |name: &str| {
-        let mut command = apt_get(become_root);
-        command.args(["install", "--yes", "--no-install-recommends"]).args(packages);
-        run_logged(&mut command, name)
-    };
-    // The package lists of a fresh machine are empty or old.
-    if install("apt-first-try").is_err() {
-        run_logged(apt_get(become_root).arg("update"), "apt-update").with_context(by_hand)?;
-        install("apt").with_context(by_hand)?;
+    let is_root = output_of(Command::new("id").arg("-u")).as_deref() == Some("0");
+    let prefix = if is_root || which("sudo").is_none() { "" } else { "sudo " };
+    let mut commands = vec![format!("{prefix}{UPDATE}")];
+    commands.extend(groups.iter().map(|group| format!("{prefix}{INSTALL} {}", group.join(" "))));
+    println!("set-up: these commands install them:\n\n    {}\n", commands.join("\n    "));
+    if !is_root {
+        authorise()?;
+    }
+    for line in &commands {
+        let words: Vec<&str> = line.split(' ').collect();
+        if let Err(error) = run(Command::new(words[0]).args(&words[1..])) {
+            eprintln!("set-up: {error:#}");
+        }
     }
     Ok(())
 }
 
-/// The words to put before a command that needs root.
-fn become_root() -> Result<&'static [&'static str]> {
-    if output_of(Command::new("id").arg("-u")).as_deref() == Some("0") {
-        return Ok(&[]);
+fn authorise() -> Result<()> {
+    if which("sudo").is_none() {
+        bail!("sudo is not installed; run the commands above as root");
     }
-    if output_of(Command::new("sudo").args(["-n", "true"])).is_some() {
-        return Ok(&["sudo", "-n"]);
+    if !ASSUME_YES.load(Ordering::Relaxed) {
+        if !io::stdin().is_terminal() || !io::stdout().is_terminal() {
+            bail!("cannot ask about sudo without a terminal; run the commands above, or add --yes");
+        }
+        println!("Run them with sudo? [y/N]");
+        if !confirms(io::stdin().lock())? {
+            bail!("sudo was declined; you can run the commands above yourself");
+        }
     }
-    bail!("installing Debian packages needs root, and sudo asks for a password")
+    // A wrong password then fails once, not once per command. sudo reads it from /dev/tty.
+    run(Command::new("sudo").arg("true"))
 }
 
-fn apt_get(become_root: &[&str]) -> Command {
-    let words = [become_root, &["env", "DEBIAN_FRONTEND=noninteractive", "apt-get"]].concat();
-    let mut command = Command::new(words[0]);
-    command.args(&words[1..]).args(["-o", "DPkg::Lock::Timeout=120"]);
-    command
+fn confirms(mut input: impl BufRead) -> Result<bool> {
+    let mut answer = String::new();
+    input.read_line(&mut answer)?;
+    Ok(matches!(answer.trim().to_lowercase().as_str(), "y" | "yes"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_an_explicit_yes_confirms() {
+        let confirms = |answer: &str| confirms(answer.as_bytes()).unwrap();
+        assert_eq!(["y\n", " YES\r\n"].map(confirms), [true; 2]);
+        assert_eq!(["", "\n", "n\n", "yesterday\n"].map(confirms), [false; 4]);
+    }
 }

@@ -1,20 +1,18 @@
-//! Chromium, its driver, and the packages of the end-to-end tests.
-use std::fs;
+//! Finds the browsers that the tests use.
 use std::path::PathBuf;
 
-use anyhow::{Context, Result};
-
-use crate::apt;
 use crate::files::{root, which};
-use crate::process::run_logged;
-use crate::tools::npm;
 
+/// Google's packages come first: Ubuntu blocks the sandbox of an unpackaged Chromium.
 const CHROMES: [&str; 5] =
-    ["chromium", "chromium-browser", "google-chrome-stable", "google-chrome", "chrome"];
-const CHROME_ON_A_MAC: &str = "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome";
+    ["google-chrome-stable", "google-chrome", "chromium", "chromium-browser", "chrome"];
+const ON_MACOS: [&str; 2] = [
+    "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
+    "/Applications/Chromium.app/Contents/MacOS/Chromium",
+];
 
 /// The same engine without the rest of the browser: the end-to-end tests take three quarters of the processor time.
-const HEADLESS: &str = "chromium-headless-shell";
+pub(crate) const HEADLESS: &str = "chromium-headless-shell";
 
 /// The browser of the end-to-end tests: what `CHROME` names, else the headless shell if it is there, else [`chrome`].
 pub(crate) fn headless() -> Option<PathBuf> {
@@ -25,61 +23,51 @@ pub(crate) fn headless() -> Option<PathBuf> {
 /// The browser: what `CHROME` names, else what the PATH has.
 pub(crate) fn chrome() -> Option<PathBuf> {
     let named = std::env::var_os("CHROME").map(PathBuf::from);
-    let on_a_mac = Some(PathBuf::from(CHROME_ON_A_MAC)).filter(|file| file.exists());
-    chosen(named, which, on_a_mac)
+    chosen(named, which, application())
+}
+
+/// Looks in the folders of the macOS and Windows installers, which do not extend the PATH.
+fn application() -> Option<PathBuf> {
+    let on_windows = ["ProgramFiles", "ProgramFiles(x86)", "LOCALAPPDATA"]
+        .into_iter()
+        .filter_map(std::env::var_os)
+        .map(|folder| PathBuf::from(folder).join(r"Google\Chrome\Application\chrome.exe"));
+    ON_MACOS.into_iter().map(PathBuf::from).chain(on_windows).find(|file| file.exists())
 }
 
 fn chosen(
     named: Option<PathBuf>,
     which: impl Fn(&str) -> Option<PathBuf>,
-    on_a_mac: Option<PathBuf>,
+    application: Option<PathBuf>,
 ) -> Option<PathBuf> {
-    named.or_else(|| CHROMES.iter().find_map(|name| which(name))).or(on_a_mac)
+    named.or_else(|| CHROMES.iter().find_map(|name| which(name))).or(application)
 }
 
-pub(crate) fn is_there() -> bool {
-    chrome().is_some()
-        && (which("chromedriver").is_some() || std::env::var_os("CHROMEDRIVER").is_some())
+/// Returns the driver that `CHROMEDRIVER` names, or else the one on the PATH.
+pub(crate) fn chromedriver() -> Option<PathBuf> {
+    std::env::var_os("CHROMEDRIVER").map(PathBuf::from).or_else(|| which("chromedriver"))
 }
 
-pub(crate) fn set_up() -> Result<()> {
-    apt::install(&["chromium", "chromium-driver"])
-        .context("the browser tests need Chromium or Chrome, and a chromedriver of the same version on the PATH")?;
-    // Not every Debian has it, and the tests do without.
-    let _ = apt::install(&[HEADLESS]);
-    Ok(())
+/// Returns the browser that `FIREFOX` names, or else the one on the PATH.
+pub(crate) fn firefox() -> Option<PathBuf> {
+    let named = std::env::var_os("FIREFOX").map(PathBuf::from);
+    named.or_else(|| which("firefox-esr")).or_else(|| which("firefox"))
 }
 
-/// Installs the engines that other browsers have, unless they are there.
-pub(crate) fn install_other_engines() -> Result<()> {
-    if ["firefox-esr", "WebKitWebDriver", "Xvfb"].into_iter().all(|name| which(name).is_some()) {
-        return Ok(());
-    }
-    apt::install(&["firefox-esr", "webkit2gtk-driver", "xvfb"])
+/// Returns the Debian packages of the programs that the `engines` step still lacks.
+pub(crate) fn missing_engine_packages() -> Vec<&'static str> {
+    let programs = [
+        (firefox(), "firefox-esr"),
+        (which("WebKitWebDriver"), "webkit2gtk-driver"),
+        (which("Xvfb"), "xvfb"),
+    ];
+    programs.into_iter().filter(|(found, _)| found.is_none()).map(|(_, package)| package).collect()
 }
 
 /// Where the end-to-end tests live.
 pub(crate) fn tests_folder() -> PathBuf {
     root().join("tests/e2e")
 }
-
-/// Whether the packages are those of the lock file: a copy of it is written when all are installed.
-pub(crate) fn has_packages() -> bool {
-    let lock = fs::read(tests_folder().join("package-lock.json"));
-    let installed = fs::read(tests_folder().join(INSTALLED));
-    matches!((lock, installed), (Ok(lock), Ok(installed)) if lock == installed)
-}
-
-pub(crate) fn set_up_packages() -> Result<()> {
-    let folder = tests_folder();
-    let mut command = npm()?;
-    command.args(["ci", "--ignore-scripts", "--no-audit", "--no-fund"]).current_dir(&folder);
-    run_logged(&mut command, "packages")?;
-    fs::copy(folder.join("package-lock.json"), folder.join(INSTALLED))?;
-    Ok(())
-}
-
-const INSTALLED: &str = "node_modules/installed-from.json";
 
 #[cfg(test)]
 mod tests {
@@ -92,7 +80,7 @@ mod tests {
             |name: &str| ["google-chrome", "chromium"].contains(&name).then(|| name.into());
         let has_none = |_: &str| None;
         assert_eq!(chosen(path("mine"), has_two, path("mac")), path("mine"));
-        assert_eq!(chosen(None, has_two, path("mac")), path("chromium"), "the tests' own first");
+        assert_eq!(chosen(None, has_two, path("mac")), path("google-chrome"));
         assert_eq!(chosen(None, has_none, path("mac")), path("mac"));
         assert_eq!(chosen(None, has_none, None), None);
     }

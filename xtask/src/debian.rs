@@ -9,12 +9,12 @@ use std::process::Command;
 
 use anyhow::{Context, Result, bail};
 
-use crate::apt;
 use crate::files::{self, cache};
 use crate::process::{output_of, run_logged};
 use crate::toolchain::WASM;
 
-const PACKAGES: [&str; 5] = ["rustc-web", "cargo-web", "rust-web-src", "rust-web-clippy", "lld-22"];
+pub(crate) const PACKAGES: [&str; 5] =
+    ["rustc-web", "cargo-web", "rust-web-src", "rust-web-clippy", "lld-22"];
 const RUSTC: &str = "/usr/bin/rustc";
 const CARGO: &str = "/usr/bin/cargo";
 const CLIPPY: &str = "/usr/bin/cargo-clippy";
@@ -26,17 +26,17 @@ const LINKER: &str = "/usr/bin/lld-22";
 /// The folder with our `cargo` and `rustc`, if the library was built for the compiler that is installed.
 pub(crate) fn find() -> Option<PathBuf> {
     let programs = kit().ok()?.join("bin");
-    let source = format!("{RUSTLIB}/src/rust");
-    let borrowed = [CARGO, CLIPPY, LINKER, &source];
-    (programs.is_dir() && borrowed.iter().all(|file| Path::new(file).exists())).then_some(programs)
+    (programs.is_dir() && has_packages()).then_some(programs)
 }
 
-/// Installs the compiler and builds the library.
+/// Returns whether [`PACKAGES`] are installed.
+pub(crate) fn has_packages() -> bool {
+    let source = format!("{RUSTLIB}/src/rust");
+    [RUSTC, CARGO, CLIPPY, LINKER, &source].iter().all(|file| Path::new(file).exists())
+}
+
+/// Builds the library. [`PACKAGES`] must be installed.
 pub(crate) fn set_up() -> Result<()> {
-    if find().is_some() {
-        return Ok(());
-    }
-    apt::install(&PACKAGES)?;
     let kit = kit()?;
     if kit.is_dir() {
         return Ok(());

@@ -7,10 +7,16 @@ use std::process::Command;
 
 use anyhow::{Context, Result};
 
-use crate::files::which;
-use crate::setup::Purpose;
+use crate::files::{found_in, which};
 use crate::toolchain::Toolchain;
 use crate::tools;
+
+/// The syntax that `cargo xtask env` prints.
+#[derive(Clone, Copy)]
+pub(crate) enum Syntax {
+    Posix,
+    PowerShell,
+}
 
 /// Folders that go before the user's own PATH. On an ordinary machine with the tools installed: none.
 pub(crate) struct Environment {
@@ -28,7 +34,7 @@ impl Environment {
         if let Some(Toolchain::Debian(programs)) = Toolchain::find() {
             folders.push(programs);
         }
-        for tool in tools::needed(Purpose::Test)? {
+        for tool in tools::ALL {
             folders.extend(tool.programs_folder()?);
         }
         Ok(Self { folders, log: None, gives_way: false })
@@ -50,13 +56,16 @@ impl Environment {
 
     /// The same, whose programs leave the processor to others that want it, where there is `nice`.
     pub(crate) fn giving_way(self) -> Self {
-        Self { gives_way: which("nice").is_some(), ..self }
+        Self { gives_way: cfg!(unix) && which("nice").is_some(), ..self }
     }
 
     /// A program, run at the root of the workspace.
     pub(crate) fn command(&self, program: impl AsRef<OsStr>) -> Result<Command> {
-        let mut command = self.own(program)?;
-        command.env("PATH", self.path()?);
+        let (program, path) = (program.as_ref(), self.path()?);
+        // On Windows, `Command` finds only `.exe` files, but npm and its tools are `.cmd` files.
+        let found = program.to_str().filter(|_| cfg!(windows)).and_then(|it| found_in(&path, it));
+        let mut command = self.own(found.as_deref().map_or(program, Path::as_os_str))?;
+        command.env("PATH", path);
         Ok(command)
     }
 
@@ -85,15 +94,19 @@ impl Environment {
         Ok(())
     }
 
-    /// The same for a shell.
-    pub(crate) fn exports(&self) -> Result<String> {
+    /// Returns a shell command that adds the tools to the PATH.
+    pub(crate) fn exports(&self, syntax: Syntax) -> Result<String> {
         let folders = std::env::join_paths(&self.folders)?;
         let folders = folders.into_string().ok().context("a folder's name is not text")?;
-        let quoted = folders.replace('\'', r"'\''");
-        Ok(if folders.is_empty() {
-            String::new()
-        } else {
-            format!("export PATH='{quoted}':\"$PATH\"")
+        Ok(match syntax {
+            // A comment, because `Invoke-Expression` rejects an empty string.
+            Syntax::PowerShell if folders.is_empty() => "# The PATH needs no change.".to_owned(),
+            Syntax::Posix if folders.is_empty() => String::new(),
+            Syntax::Posix => format!("export PATH='{}':\"$PATH\"", folders.replace('\'', r"'\''")),
+            Syntax::PowerShell => {
+                let quoted = folders.replace('\'', "''");
+                format!("$env:PATH = '{quoted}' + [IO.Path]::PathSeparator + $env:PATH")
+            }
         })
     }
 
@@ -115,10 +128,16 @@ mod tests {
 
     #[test]
     fn a_shell_gets_the_folders_before_its_own_whatever_is_in_their_names() {
-        let exported = of(&["/tools/bin", "/it's here"]).exports().unwrap();
+        let exported = of(&["/tools/bin", "/it's here"]).exports(Syntax::Posix).unwrap();
         assert_eq!(exported, r#"export PATH='/tools/bin:/it'\''s here':"$PATH""#);
-        assert_eq!(of(&[]).exports().unwrap(), "", "nothing to change");
-        assert!(of(&["/a:b"]).exports().is_err(), "no folder of a PATH has a colon");
+        assert_eq!(of(&[]).exports(Syntax::Posix).unwrap(), "", "nothing to change");
+        assert!(of(&["/a:b"]).exports(Syntax::Posix).is_err(), "no folder of a PATH has a colon");
+    }
+
+    #[test]
+    fn powershell_doubles_quotes() {
+        let exported = of(&["/it's"]).exports(Syntax::PowerShell).unwrap();
+        assert_eq!(exported, "$env:PATH = '/it''s' + [IO.Path]::PathSeparator + $env:PATH");
     }
 
     #[test]

@@ -17,7 +17,8 @@ pub(crate) fn built() -> PathBuf {
 
 /// The folder that all clones of the project share on this machine.
 pub(crate) fn cache() -> Result<PathBuf> {
-    let named = std::env::var_os("XDG_CACHE_HOME").map(PathBuf::from);
+    let on_windows = std::env::var_os("LOCALAPPDATA").filter(|_| cfg!(windows));
+    let named = std::env::var_os("XDG_CACHE_HOME").or(on_windows).map(PathBuf::from);
     cache_below(named, std::env::home_dir())
         .context("no home folder: set XDG_CACHE_HOME to a folder for the tools")
 }
@@ -33,8 +34,16 @@ pub(crate) fn which(name: &str) -> Option<PathBuf> {
     found_in(&std::env::var_os("PATH")?, name)
 }
 
-fn found_in(path: &OsStr, name: &str) -> Option<PathBuf> {
-    std::env::split_paths(path).map(|folder| folder.join(name)).find(|file| is_executable(file))
+/// Returns the first program called `name` in the folders of `path`.
+pub(crate) fn found_in(path: &OsStr, name: &str) -> Option<PathBuf> {
+    std::env::split_paths(path).find_map(|folder| program_in(&folder, name))
+}
+
+/// Returns the program called `name` in `folder`.
+pub(crate) fn program_in(folder: &Path, name: &str) -> Option<PathBuf> {
+    // Beside `npm.cmd` is a shell script called `npm`, which Windows cannot run.
+    let suffixes: &[&str] = if cfg!(windows) { &[".exe", ".cmd", ".bat"] } else { &[""] };
+    suffixes.iter().map(|it| folder.join(format!("{name}{it}"))).find(|file| is_executable(file))
 }
 
 #[cfg(unix)]

@@ -1,12 +1,15 @@
 //! Everything around compiling: `cargo xtask setup | env | build | serve | js | test | bench | screens`, and
 //! `seal`, which Trunk calls.
 mod apt;
+mod args;
 mod bench;
 mod browser;
 mod debian;
 mod environment;
 mod files;
 mod js;
+mod npm;
+mod package;
 mod page;
 mod process;
 mod seal;
@@ -25,15 +28,20 @@ use environment::Environment;
 use setup::Purpose;
 
 const USAGE: &str = "\
-cargo xtask setup [--for build|test]   install what is missing (default: for test)
-cargo xtask env                        print shell exports: eval \"$(cargo xtask env)\"
+cargo xtask setup [--for PURPOSE]      install the tools for serve, build or test (default: all, and Trunk)
+cargo xtask env [--shell SHELL]        print the sh or powershell command that adds the tools to the PATH
 cargo xtask build                      build the page for a static host: dist
-cargo xtask serve [--port 8080]        build the page and serve it on this machine
+cargo xtask serve [--port 8080] [--release]
+                                       build the site and serve it locally; --release optimises it as `build` does
 cargo xtask js                         build the engine for JavaScript: js/pkg
+cargo xtask package [--no-build]       build and test the crates, the npm tarball and an archive of the site:
+                                       target/packages; --no-build reuses dist and js/pkg
 cargo xtask test [STEP...]             run every check, or only the named steps
 cargo xtask bench [page|checker]       measure the core and the page, or only the page that is built, or
                                        the checker, beside stateright
-cargo xtask screens                    take pictures of the page that is built";
+cargo xtask screens                    take pictures of the page that is built
+
+Every command accepts --yes (-y): install system packages with sudo without asking.";
 
 fn main() -> ExitCode {
     let words: Vec<String> = std::env::args().skip(1).collect();
@@ -48,22 +56,33 @@ fn main() -> ExitCode {
 }
 
 fn run(words: &[&str]) -> Result<ExitCode> {
-    match words {
-        ["setup"] | ["setup", "--for", "test"] => setup::set_up(Purpose::Test).map(drop)?,
-        ["setup", "--for", "serve"] => setup::set_up(Purpose::Serve).map(drop)?,
-        ["setup", "--for", "build"] => setup::set_up(Purpose::Build).map(drop)?,
-        ["env"] => println!("{}", Environment::find()?.exports()?),
+    let mut words = words.to_vec();
+    if args::take_flag(&mut words, &["--yes", "-y"]) {
+        apt::assume_yes();
+    }
+    if args::take_flag(&mut words, &["--help", "-h"]) {
+        words.clear();
+    }
+    match words.as_slice() {
+        ["setup", options @ ..] => setup::set_up_all(args::purposes(options)?).map(drop)?,
+        ["env", options @ ..] => {
+            println!("{}", Environment::find()?.exports(args::shell(options)?)?);
+        }
         ["build"] => page::build(&setup::set_up(Purpose::Build)?)?,
-        ["serve"] => serve::serve(8080, false)?,
-        ["serve", "--port", port] => serve::serve(port.parse()?, false)?,
+        ["serve", options @ ..] => {
+            let (port, release) = args::serve(options)?;
+            serve::serve(port, release)?;
+        }
         ["js"] => js::build(&setup::set_up(Purpose::Build)?)?,
+        ["package"] => package::build_and_package(&setup::set_up(Purpose::Test)?)?,
+        ["package", "--no-build"] => package::package(&setup::set_up(Purpose::Test)?)?,
         ["test", steps @ ..] => return test::test(steps),
         ["bench"] => bench::bench(Scope::All)?,
         ["bench", "page"] => bench::bench(Scope::Page)?,
         ["bench", "checker"] => bench::checker::bench()?,
         ["screens"] => bench::screens()?,
         ["seal"] => seal::seal()?,
-        [] | ["help" | "--help" | "-h"] => println!("{USAGE}"),
+        [] | ["help"] => println!("{USAGE}"),
         _ => bail!("`cargo xtask {}` is not a command\n\n{USAGE}", words.join(" ")),
     }
     Ok(ExitCode::SUCCESS)

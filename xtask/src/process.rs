@@ -2,13 +2,17 @@
 use std::fs::File;
 use std::path::Path;
 use std::process::{Command, Stdio};
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::thread;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail};
 
-use crate::files;
+use crate::{files, setup};
 
 /// How much of a failed program's output is repeated.
 const LINES_SHOWN: usize = 30;
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(15);
 
 /// What a program prints, or nothing if it is absent or fails.
 pub(crate) fn output_of(command: &mut Command) -> Option<String> {
@@ -27,7 +31,7 @@ pub(crate) fn run(command: &mut Command) -> Result<()> {
     Ok(())
 }
 
-/// Runs a program whose output only matters if it fails; it goes to a file of that name in the cache.
+/// Runs an installer with its output in the log `name`, and prints its latest line periodically.
 pub(crate) fn run_logged(command: &mut Command, name: &str) -> Result<()> {
     let shown = shown(command);
     let folder = files::cache()?.join("log");
@@ -35,11 +39,28 @@ pub(crate) fn run_logged(command: &mut Command, name: &str) -> Result<()> {
     let path = folder.join(format!("{name}.txt"));
     let log = File::create(&path).with_context(|| format!("cannot write {}", path.display()))?;
     command.stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log);
-    let status = command.status().with_context(|| format!("cannot run `{shown}`"))?;
+    let status = with_progress(name, &path, || command.status())
+        .with_context(|| format!("cannot run `{shown}`"))?;
     if !status.success() {
-        bail!("`{shown}` failed ({status}):\n{}\n(all of it: {})", tail(&path), path.display());
+        bail!("`{shown}` failed ({status}):\n{}\n(full log: {})", tail(&path), path.display());
     }
     Ok(())
+}
+
+fn with_progress<T>(name: &str, log: &Path, work: impl FnOnce() -> T) -> T {
+    let start = Instant::now();
+    thread::scope(|scope| {
+        // Dropping the sender at the end of this closure stops the thread.
+        let (_running, finished) = mpsc::channel::<()>();
+        scope.spawn(move || {
+            while finished.recv_timeout(PROGRESS_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+                let tail = tail(log);
+                let line = tail.trim().lines().last().unwrap_or("running").trim();
+                println!("set-up:   {name}, {}: {line:.70}", setup::shown(start.elapsed()));
+            }
+        });
+        work()
+    })
 }
 
 fn tail(path: &Path) -> String {

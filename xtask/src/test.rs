@@ -33,6 +33,18 @@ enum Needs {
     Cargo,
     /// The tools, the browser, the compiler for it.
     SetUp,
+    /// Only the tools of this purpose.
+    Only(Purpose),
+}
+
+impl Needs {
+    fn purpose(self) -> Option<Purpose> {
+        match self {
+            Self::Cargo => None,
+            Self::SetUp => Some(Purpose::Test),
+            Self::Only(purpose) => Some(purpose),
+        }
+    }
 }
 
 /// Steps of one lane run one after the other, lanes side by side. Those of one lane compile into the same
@@ -79,8 +91,9 @@ struct Done {
 pub(crate) fn test(names: &[&str]) -> Result<ExitCode> {
     let steps = chosen(names)?;
     let start = Instant::now();
-    let needs_set_up = steps.iter().any(|step| step.needs == Needs::SetUp);
-    let (environment, failed) = match needs_set_up.then(|| setup::set_up(Purpose::Test)) {
+    let purposes: Vec<_> = steps.iter().filter_map(|step| step.needs.purpose()).collect();
+    let needs_set_up = !purposes.is_empty();
+    let (environment, failed) = match needs_set_up.then(|| setup::set_up_all(&purposes)) {
         None => (Environment::plain(), &[][..]),
         Some(Ok(environment)) => (environment, &[][..]),
         Some(Err(error)) => {
@@ -138,7 +151,7 @@ fn run_lane(steps: &[Step], failed: &[&'static str], run: impl Fn(&Step) -> Outc
 impl Step {
     /// Without which it need not be tried.
     fn rests_on(&self) -> impl Iterator<Item = &'static str> {
-        let set_up = (self.needs == Needs::SetUp).then_some(SET_UP);
+        let set_up = (self.needs != Needs::Cargo).then_some(SET_UP);
         set_up.into_iter().chain(self.after.iter().copied())
     }
 }
@@ -177,8 +190,13 @@ fn run_logged(step: &Step, environment: &Environment) -> Outcome {
 fn ended(result: Result<Verdict>) -> Result<Outcome> {
     Ok(match result? {
         Verdict::Passed => Outcome::Passed,
+        Verdict::Skipped(why) if is_ci() => bail!("a step cannot be skipped when CI is set: {why}"),
         Verdict::Skipped(why) => Outcome::Skipped(why),
     })
+}
+
+fn is_ci() -> bool {
+    std::env::var("CI").is_ok_and(|value| !matches!(value.as_str(), "" | "0" | "false"))
 }
 
 impl Outcome {

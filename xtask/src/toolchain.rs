@@ -2,7 +2,7 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use anyhow::{Context, Result};
+use anyhow::Result;
 
 use crate::debian;
 use crate::files::which;
@@ -26,14 +26,6 @@ impl Toolchain {
     pub(crate) fn find() -> Option<Self> {
         if own_has(WASM) { Some(Self::Own) } else { debian::find().map(Self::Debian) }
     }
-
-    /// Makes sure that there is one.
-    pub(crate) fn set_up() -> Result<()> {
-        if Self::find().is_some() || rustup_adds(WASM) {
-            return Ok(());
-        }
-        debian::set_up().with_context(|| format!("Rust for {WASM}: try `rustup target add {WASM}`"))
-    }
 }
 
 /// How to compile for [`BARE_METAL`].
@@ -48,14 +40,6 @@ impl BareMetal {
     pub(crate) fn find() -> Option<Self> {
         if own_has(BARE_METAL) { Some(Self::Own) } else { debian::find().map(Self::Debian) }
     }
-
-    pub(crate) fn set_up() -> Result<()> {
-        if Self::find().is_some() || rustup_adds(BARE_METAL) {
-            return Ok(());
-        }
-        debian::set_up()
-            .with_context(|| format!("Rust for {BARE_METAL}: try `rustup target add {BARE_METAL}`"))
-    }
 }
 
 fn own_has(target: &str) -> bool {
@@ -65,8 +49,9 @@ fn own_has(target: &str) -> bool {
     })
 }
 
-fn rustup_adds(target: &str) -> bool {
-    which("rustup").is_some()
-        && run_logged(Command::new("rustup").args(["target", "add", target]), "rustup").is_ok()
-        && own_has(target)
+/// Adds `target` to the user's toolchain. Does nothing without rustup.
+pub(crate) fn add_target(target: &str) -> Result<()> {
+    let Some(rustup) = which("rustup") else { return Ok(()) };
+    println!("set-up: rustup target add {target}");
+    run_logged(Command::new(rustup).args(["target", "add", target]), "rustup")
 }

@@ -1,158 +1,149 @@
-//! The pinned programs that build and test the page, each in a folder of the cache named after its version.
+//! The external programs that build and test the site, and their pinned versions.
+mod install;
+
 use std::fs;
-use std::path::PathBuf;
-use std::process::Command;
 
 use anyhow::{Context, Result};
 
-use crate::apt;
-use crate::files::{self, cache, root, which};
-use crate::process::{output_of, run_logged};
-use crate::setup::Purpose;
+use crate::files::root;
 
-/// A pinned program.
+/// An external program and the ways to obtain it.
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Tool {
-    /// The package that it comes in.
+    /// The package name, in `source` and in conda-forge.
     pub(crate) package: &'static str,
-    pub(crate) version: String,
-    /// Its programs; the first one answers to `--version`.
+    /// The programs that are used. The first one is run to check the version.
     programs: &'static [&'static str],
-    source: Source,
-    /// What of a cargo package is compiled beside what it always has.
-    features: &'static str,
+    pub(crate) source: Source,
+    /// The version to install from `source`.
+    version: Version,
+    /// The oldest usable version, or `None` if only `version` works.
+    pub(crate) minimum: Option<&'static str>,
+    /// The version to download from conda-forge.
+    prebuilt: Option<&'static str>,
+}
+
+/// The fallback for a tool that is neither installed nor available prebuilt.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Source {
+    Cargo {
+        features: &'static str,
+    },
+    Npm,
+    /// The system's package manager.
+    System,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Source {
-    Cargo,
-    Npm,
+enum Version {
+    Pinned(&'static str),
+    /// The version of this crate in `Cargo.lock`.
+    OfCrate(&'static str),
 }
 
-/// The programs that are needed for `purpose`.
-pub(crate) fn needed(purpose: Purpose) -> Result<Vec<Tool>> {
-    let lock = fs::read_to_string(root().join("Cargo.lock")).context("cannot read Cargo.lock")?;
-    // wasm-bindgen's program and its crate must be of the same version.
-    let bindgen =
-        locked_version(&lock, "wasm-bindgen").context("wasm-bindgen is not in Cargo.lock")?;
-    Ok(pinned(purpose, bindgen))
+pub(crate) const WASM_BINDGEN: Tool = Tool {
+    package: "wasm-bindgen-cli",
+    programs: &["wasm-bindgen", "wasm-bindgen-test-runner"],
+    source: Source::Cargo { features: "" },
+    version: Version::OfCrate("wasm-bindgen"),
+    minimum: None,
+    prebuilt: None,
+};
+pub(crate) const WASM_SPLIT: Tool = Tool {
+    package: "wasm_split_cli_support",
+    programs: &["wasm-split-cli"],
+    source: Source::Cargo { features: "build-binary" },
+    version: Version::Pinned("0.2.3"),
+    minimum: None,
+    prebuilt: None,
+};
+pub(crate) const WASM_OPT: Tool = Tool {
+    package: "binaryen",
+    programs: &["wasm-opt"],
+    source: Source::Npm,
+    version: Version::Pinned("132.0.0"),
+    minimum: Some("121"),
+    prebuilt: Some("121"),
+};
+pub(crate) const ESBUILD: Tool = Tool {
+    package: "esbuild",
+    programs: &["esbuild"],
+    source: Source::Npm,
+    version: Version::Pinned("0.28.2"),
+    minimum: Some("0.28"),
+    prebuilt: None,
+};
+pub(crate) const WASM_PACK: Tool = Tool {
+    package: "wasm-pack",
+    programs: &["wasm-pack"],
+    source: Source::Cargo { features: "" },
+    version: Version::Pinned("0.15.1"),
+    minimum: Some("0.14"),
+    prebuilt: Some("0.14.0"),
+};
+pub(crate) const CARGO_DENY: Tool = Tool {
+    package: "cargo-deny",
+    programs: &["cargo-deny"],
+    source: Source::Cargo { features: "" },
+    version: Version::Pinned("0.19.0"),
+    minimum: Some("0.19"),
+    prebuilt: Some("0.19.0"),
+};
+pub(crate) const TRUNK: Tool = Tool {
+    package: "trunk",
+    programs: &["trunk"],
+    source: Source::Cargo { features: "" },
+    version: Version::Pinned("0.21.14"),
+    minimum: Some("0.21.14"),
+    prebuilt: Some("0.21.14"),
+};
+pub(crate) const NODE: Tool = Tool {
+    package: "nodejs",
+    programs: &["node", "npm"],
+    source: Source::System,
+    version: Version::Pinned("22.22.3"),
+    minimum: Some("20.19"),
+    prebuilt: Some("22.22.3"),
+};
+
+/// Every tool, in the order of their folders on the PATH.
+pub(crate) const ALL: [Tool; 8] =
+    [WASM_BINDGEN, WASM_SPLIT, WASM_OPT, ESBUILD, WASM_PACK, CARGO_DENY, TRUNK, NODE];
+
+impl Tool {
+    fn version(&self) -> Result<String> {
+        match self.version {
+            Version::Pinned(version) => Ok(version.to_owned()),
+            Version::OfCrate(name) => {
+                let lock = fs::read_to_string(root().join("Cargo.lock"))
+                    .context("cannot read Cargo.lock")?;
+                let version = locked_version(&lock, name).map(str::to_owned);
+                version.with_context(|| format!("{name} is not in Cargo.lock"))
+            }
+        }
+    }
+
+    /// Returns whether the output of `--version` names a usable version.
+    pub(crate) fn accepts(&self, printed: &str) -> bool {
+        let found = version_in(printed);
+        match self.minimum {
+            Some(minimum) => found >= version_in(minimum),
+            None => self.version().is_ok_and(|exact| found == version_in(&exact)),
+        }
+    }
 }
 
-fn pinned(purpose: Purpose, bindgen: &str) -> Vec<Tool> {
-    let mut tools = vec![
-        Tool::cargo("trunk", "0.21.14", &["trunk"]),
-        Tool::cargo("wasm-bindgen-cli", bindgen, &["wasm-bindgen", "wasm-bindgen-test-runner"]),
-        Tool {
-            features: "build-binary",
-            ..Tool::cargo("wasm_split_cli_support", "0.2.3", &["wasm-split-cli"])
-        },
-        Tool::npm("binaryen", "132.0.0", &["wasm-opt"]),
-        Tool::npm("esbuild", "0.28.2", &["esbuild"]),
-    ];
-    if purpose == Purpose::Serve {
-        tools.retain(|tool| tool.package == "wasm-bindgen-cli");
-    }
-    if purpose == Purpose::Test {
-        tools.push(Tool::cargo("wasm-pack", "0.15.1", &["wasm-pack"]));
-    }
-    tools
+/// Returns the components of the first version number in `text`.
+fn version_in(text: &str) -> Option<Vec<u32>> {
+    text.split([' ', '\n', '\r', '+', '-']).find_map(|word| {
+        word.trim_start_matches('v').split('.').map(|number| number.parse().ok()).collect()
+    })
 }
 
 /// The version of a package that a lock file names.
 fn locked_version<'a>(lock: &'a str, package: &str) -> Option<&'a str> {
     let mut lines = lock.lines().skip_while(|line| *line != format!("name = \"{package}\""));
     lines.nth(1)?.strip_prefix("version = \"")?.strip_suffix('"')
-}
-
-impl Tool {
-    fn cargo(package: &'static str, version: &str, programs: &'static [&'static str]) -> Self {
-        Self { package, version: version.to_owned(), programs, source: Source::Cargo, features: "" }
-    }
-
-    fn npm(package: &'static str, version: &str, programs: &'static [&'static str]) -> Self {
-        Self { source: Source::Npm, ..Self::cargo(package, version, programs) }
-    }
-
-    pub(crate) fn comes_from(&self, source: Source) -> bool {
-        self.source == source
-    }
-
-    /// Whether nothing needs to be installed.
-    pub(crate) fn is_there(&self) -> Result<bool> {
-        Ok(self.folder()?.is_dir() || self.user_has_it())
-    }
-
-    /// The folder to put on the PATH, unless the user's own PATH has this very version.
-    pub(crate) fn programs_folder(&self) -> Result<Option<PathBuf>> {
-        let folder = self.folder()?;
-        let inside = match self.source {
-            Source::Cargo => "bin",
-            Source::Npm => "node_modules/.bin",
-        };
-        Ok(folder.is_dir().then(|| folder.join(inside)))
-    }
-
-    pub(crate) fn install(&self) -> Result<()> {
-        let folder = self.folder()?;
-        let draft = files::draft_of(&folder)?;
-        let package = format!("{}@{}", self.package, self.version);
-        let mut command = match self.source {
-            Source::Cargo => cargo_install()?,
-            Source::Npm => npm_install()?,
-        };
-        match self.source {
-            Source::Cargo => command.args(["--features", self.features, "--root"]).arg(&draft),
-            Source::Npm => command.arg("--prefix").arg(&draft),
-        };
-        run_logged(command.arg(package), self.package)?;
-        files::publish(&draft, &folder)
-    }
-
-    fn folder(&self) -> Result<PathBuf> {
-        Ok(cache()?.join(format!("{}-{}", self.package, self.version)))
-    }
-
-    fn user_has_it(&self) -> bool {
-        let found = self.programs.iter().all(|program| which(program).is_some());
-        let printed =
-            found.then(|| output_of(Command::new(self.programs[0]).arg("--version"))).flatten();
-        printed.is_some_and(|text| self.is_version(&text))
-    }
-
-    /// Whether what a program says of its version means the pinned one.
-    fn is_version(&self, printed: &str) -> bool {
-        // npm's 132.0.0 calls itself 132.
-        let short = self.version.strip_suffix(".0.0").unwrap_or(&self.version);
-        printed.split_whitespace().any(|word| word == self.version || word == short)
-    }
-}
-
-/// Compiles quickly rather than well: the programs run for seconds.
-fn cargo_install() -> Result<Command> {
-    let mut command = Command::new("cargo");
-    command
-        .args(["install", "--locked", "--no-default-features"])
-        .current_dir(cache()?)
-        .env("CARGO_TARGET_DIR", cache()?.join("build/tools"))
-        .env("CARGO_PROFILE_RELEASE_LTO", "off")
-        .env("CARGO_PROFILE_RELEASE_OPT_LEVEL", "0")
-        .env("CARGO_PROFILE_RELEASE_CODEGEN_UNITS", "16")
-        .env("CARGO_PROFILE_RELEASE_DEBUG", "0")
-        .env("CARGO_PROFILE_RELEASE_STRIP", "true");
-    Ok(command)
-}
-
-fn npm_install() -> Result<Command> {
-    let mut command = npm()?;
-    command.args(["install", "--ignore-scripts", "--no-audit", "--no-fund"]);
-    Ok(command)
-}
-
-/// The program `npm`, which is installed where it is missing and may be.
-pub(crate) fn npm() -> Result<Command> {
-    if which("npm").is_none() || which("node").is_none() {
-        apt::install(&["nodejs", "npm"]).context("Node.js 20 or newer, with npm, is missing")?;
-    }
-    Ok(Command::new("npm"))
 }
 
 #[cfg(test)]
@@ -175,9 +166,6 @@ source = \"registry\"
         assert_eq!(locked_version(LOCK, "wasm-bindgen"), Some("0.2.126"));
         assert_eq!(locked_version(LOCK, "wasm"), None);
         assert_eq!(locked_version("name = \"wasm-bindgen\"", "wasm-bindgen"), None);
-        let tools = pinned(Purpose::Build, "0.2.126");
-        let bindgen = tools.iter().find(|tool| tool.package == "wasm-bindgen-cli").unwrap();
-        assert_eq!(bindgen.version, "0.2.126");
     }
 
     #[test]
@@ -192,28 +180,21 @@ source = \"registry\"
     }
 
     #[test]
-    fn the_tests_need_what_the_page_needs_and_more() {
-        let names = |purpose| {
-            let tools = pinned(purpose, "0.2.126");
-            tools.iter().map(|tool| tool.package).collect::<Vec<_>>()
-        };
-        assert_eq!(
-            names(Purpose::Build),
-            ["trunk", "wasm-bindgen-cli", "wasm_split_cli_support", "binaryen", "esbuild"]
-        );
-        assert_eq!(names(Purpose::Test)[..5], names(Purpose::Build));
-        assert_eq!(names(Purpose::Test)[5..], ["wasm-pack"]);
+    fn installed_versions_are_compared_numerically() {
+        assert!(TRUNK.accepts("trunk 0.21.14") && TRUNK.accepts("trunk 0.22.0"));
+        assert!(!TRUNK.accepts("trunk 0.21.9") && !TRUNK.accepts("trunk"));
+        assert!(WASM_OPT.accepts("wasm-opt version 132 (version_132)"));
+        assert!(!WASM_OPT.accepts("wasm-opt version 108"));
+        assert!(NODE.accepts("v20.19.0") && NODE.accepts("20.19.2+dfsg-1"));
+        assert!(!NODE.accepts("v20.9.0") && !NODE.accepts("18.20.4+dfsg-1~deb12u2"));
+        assert!(!WASM_BINDGEN.accepts("wasm-bindgen 0.2.999"), "it must match the crate");
     }
 
     #[test]
-    fn a_program_of_the_user_serves_if_it_is_of_the_pinned_version() {
-        let trunk = Tool::cargo("trunk", "0.21.14", &["trunk"]);
-        assert!(trunk.is_version("trunk 0.21.14"));
-        assert!(!trunk.is_version("trunk 0.21.1"));
-        assert!(!trunk.is_version("trunk 0.21.140"));
-        let binaryen = Tool::npm("binaryen", "132.0.0", &["wasm-opt"]);
-        assert!(binaryen.is_version("wasm-opt version 132 (version_132)"));
-        assert!(binaryen.is_version("132.0.0"));
-        assert!(!binaryen.is_version("wasm-opt version 108"));
+    fn every_pinned_version_is_accepted() {
+        for tool in ALL {
+            assert!(tool.accepts(&tool.version().unwrap()), "{}", tool.package);
+            assert!(tool.prebuilt.is_none_or(|version| tool.accepts(version)), "{}", tool.package);
+        }
     }
 }

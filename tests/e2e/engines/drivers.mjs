@@ -81,7 +81,7 @@ async function startFirefox() {
   const words = ['--headless', '--no-remote', '--profile', profile, ...size, '--remote-debugging-port=0'];
   // Firefox refuses a home that belongs to somebody else.
   const env = { ...process.env, HOME: profile };
-  const browser = start('firefox-esr', words, { env, stdio: ['ignore', 'ignore', 'pipe'] });
+  const browser = start(process.env.FIREFOX ?? 'firefox-esr', words, { env, stdio: ['ignore', 'ignore', 'pipe'] });
   const address = await said(browser.stderr, /listening on (ws:\S+)/);
   const socket = new WebSocket(`${address}/session`);
   await new Promise((resolve, reject) => socket.once('open', resolve).once('error', reject));

@@ -32,6 +32,7 @@ for (const { name, start } of ENGINES) {
       await server?.close();
     });
     const screen = (title, address, act) => test(title, async (context) => {
+      if (missing && process.env.REQUIRE_ENGINES) assert.fail(missing);
       if (missing) return context.skip(missing);
       const visited = async () => {
         await visit.open(server.url + address);

@@ -4,19 +4,25 @@ use std::process::Command;
 
 use anyhow::{Context, Result, bail};
 
-use super::{Lane, Needs, Step, Verdict};
+use super::{Lane, Needs, Step, Verdict, is_ci};
 use crate::browser;
 use crate::environment::Environment;
-use crate::files::which;
 use crate::js;
 use crate::page;
 use crate::process::{output_of, run};
+use crate::setup::Purpose;
 use crate::toolchain::{BARE_METAL, BareMetal};
 
 /// The cheapest first, in each lane.
-pub(super) const STEPS: [Step; 13] = [
+pub(super) const STEPS: [Step; 14] = [
     step("fmt", "the sources are formatted", Needs::Cargo, Lane::Native, fmt),
-    step("deny", "licences and sources of the dependencies", Needs::Cargo, Lane::Native, deny),
+    step(
+        "deny",
+        "licences and sources of the dependencies",
+        Needs::Only(Purpose::Licences),
+        Lane::Native,
+        deny,
+    ),
     step("tidy", "the house rules", Needs::Cargo, Lane::Native, tidy),
     step("clippy", "no lint speaks up", Needs::Cargo, Lane::Native, clippy),
     step(
@@ -45,6 +51,16 @@ pub(super) const STEPS: [Step; 13] = [
     ),
     step("js", "the engine for JavaScript builds", Needs::SetUp, Lane::Page, javascript),
     Step {
+        after: &["js"],
+        ..step(
+            "scripts",
+            "JavaScript passes ESLint and the type check",
+            Needs::Only(Purpose::Lint),
+            Lane::Page,
+            scripts,
+        )
+    },
+    Step {
         after: &["page", "js"],
         ..step(
             "e2e",
@@ -59,7 +75,7 @@ pub(super) const STEPS: [Step; 13] = [
         ..step(
             "engines",
             "a short visit with Firefox and with WebKit",
-            Needs::SetUp,
+            Needs::Only(Purpose::OtherEngines),
             Lane::Page,
             other_engines,
         )
@@ -83,10 +99,22 @@ fn fmt(environment: &Environment) -> Result<Verdict> {
 }
 
 fn deny(environment: &Environment) -> Result<Verdict> {
-    if which("cargo-deny").is_none() {
-        return Ok(Verdict::Skipped("cargo-deny is not installed: `cargo install cargo-deny`"));
+    run(environment.command("cargo-deny")?.args([
+        "--workspace",
+        "check",
+        "licenses",
+        "bans",
+        "sources",
+    ]))?;
+    Ok(Verdict::Passed)
+}
+
+fn scripts(environment: &Environment) -> Result<Verdict> {
+    if !js::is_built() {
+        bail!("the type check needs the declarations in js/pkg: run the step `js` first");
     }
-    cargo(environment, &["deny", "check", "licenses", "bans", "sources"])
+    run(environment.command("npm")?.args(["--prefix", "tests/lint", "test"]))?;
+    Ok(Verdict::Passed)
 }
 
 // Which features a dependency is compiled with depends on the packages that are asked for. These four ask
@@ -147,7 +175,9 @@ fn no_std(environment: &Environment) -> Result<Verdict> {
 
 fn in_browser(environment: &Environment) -> Result<Verdict> {
     let mut command = environment.command("wasm-pack")?;
-    command.args(["test", "--headless", "--chrome", "tests/browser"]);
+    command.args(["test", "--headless", "--chrome", "--chromedriver"]);
+    command.arg(browser::chromedriver().context("chromedriver is not installed")?);
+    command.arg("tests/browser");
     // What runs here are single runs: to optimise what plays them takes longer than it saves.
     for package in ["core", "lab", "tests"] {
         command
@@ -191,10 +221,15 @@ fn end_to_end(environment: &Environment) -> Result<Verdict> {
 }
 
 fn other_engines(environment: &Environment) -> Result<Verdict> {
-    if browser::install_other_engines().is_err() {
-        return Ok(Verdict::Skipped("Debian's Firefox and WebKitGTK cannot be installed here"));
+    if !browser::missing_engine_packages().is_empty() {
+        return Ok(Verdict::Skipped("Firefox, WebKitGTK or Xvfb is missing; see docs/install.md"));
     }
-    run(node_tests(environment)?.arg("engines/visit.test.mjs"))?;
+    let mut command = node_tests(environment)?;
+    command.env("FIREFOX", browser::firefox().context("Firefox is not installed")?);
+    if is_ci() {
+        command.env("REQUIRE_ENGINES", "1");
+    }
+    run(command.arg("engines/visit.test.mjs"))?;
     Ok(Verdict::Passed)
 }
 

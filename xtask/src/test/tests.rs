@@ -37,7 +37,7 @@ fn without_the_set_up_what_needs_none_runs_all_the_same() {
     for (step, done) in STEPS.iter().zip(outcomes) {
         let expected = match step.needs {
             Needs::Cargo => Outcome::Passed,
-            Needs::SetUp => Outcome::NotRun(SET_UP),
+            Needs::SetUp | Needs::Only(_) => Outcome::NotRun(SET_UP),
         };
         assert_eq!(done.outcome, expected, "{}", step.name);
     }

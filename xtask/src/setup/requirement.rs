@@ -1,0 +1,201 @@
+//! The requirements of each command, and the ways to meet them.
+use std::fmt;
+
+use anyhow::{Result, bail};
+
+use crate::files::which;
+use crate::toolchain::{self, BARE_METAL, BareMetal, Toolchain, WASM};
+use crate::tools::{self, Source, Tool};
+use crate::{apt, browser, debian, npm};
+
+/// A task that needs more than Cargo.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Purpose {
+    /// Serving the site locally. It does not need Node.js.
+    Serve,
+    /// Building the optimised site and the JavaScript package.
+    Build,
+    /// Building the site and testing it in Chromium.
+    Test,
+    /// Testing the built site in Firefox and `WebKitGTK`.
+    OtherEngines,
+    /// Checking the licences of dependencies.
+    Licences,
+    /// Linting and type-checking JavaScript.
+    Lint,
+    /// Running `trunk serve`.
+    Trunk,
+}
+
+/// One item that the set-up can install.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Requirement {
+    /// The Rust standard library for a target.
+    Target(&'static str),
+    Tool(&'static Tool),
+    /// The locked npm packages of a folder.
+    Packages(&'static str),
+    Chromium,
+    /// The only optional requirement: the `engines` step is skipped without it.
+    OtherEngines,
+}
+
+const NODE: Requirement = Requirement::Tool(&tools::NODE);
+
+/// Returns the requirements of `purposes`, without duplicates.
+pub(super) fn of(purposes: &[Purpose]) -> Vec<Requirement> {
+    let mut all = Vec::new();
+    for requirement in purposes.iter().flat_map(|purpose| purpose.requirements()) {
+        if !all.contains(&requirement) {
+            all.push(requirement);
+        }
+    }
+    all
+}
+
+impl Purpose {
+    fn requirements(self) -> Vec<Requirement> {
+        use Requirement::{Chromium, OtherEngines, Packages, Target, Tool};
+        let extend = |base: Self, more: &[Requirement]| [&base.requirements(), more].concat();
+        match self {
+            Self::Serve => vec![Target(WASM), Tool(&tools::WASM_BINDGEN)],
+            Self::Build => extend(
+                Self::Serve,
+                &[
+                    NODE,
+                    Tool(&tools::WASM_SPLIT),
+                    Tool(&tools::WASM_OPT),
+                    Tool(&tools::ESBUILD),
+                    Packages("web/offline"),
+                ],
+            ),
+            Self::Test => extend(
+                Self::Build,
+                &[Target(BARE_METAL), Tool(&tools::WASM_PACK), Chromium, Packages("tests/e2e")],
+            ),
+            Self::OtherEngines => vec![NODE, OtherEngines, Packages("tests/e2e")],
+            Self::Licences => vec![Tool(&tools::CARGO_DENY)],
+            // The type check reads Workbox's declarations.
+            Self::Lint => vec![NODE, Packages("tests/lint"), Packages("web/offline")],
+            Self::Trunk => extend(Self::Serve, &[Tool(&tools::TRUNK)]),
+        }
+    }
+}
+
+impl Requirement {
+    pub(super) fn is_met(&self) -> Result<bool> {
+        Ok(match self {
+            Self::Target(WASM) => Toolchain::find().is_some(),
+            Self::Target(_) => BareMetal::find().is_some(),
+            Self::Tool(tool) => tool.is_installed()?,
+            Self::Packages(folder) => npm::is_installed(folder),
+            Self::Chromium => browser::chrome().is_some() && browser::chromedriver().is_some(),
+            Self::OtherEngines => browser::missing_engine_packages().is_empty(),
+        })
+    }
+
+    /// Downloads a prebuilt copy, if there is one that needs no root access.
+    pub(super) fn download(&self) -> Result<()> {
+        match self {
+            Self::Target(target) => toolchain::add_target(target),
+            Self::Tool(tool) => tool.download(),
+            Self::Packages(_) | Self::Chromium | Self::OtherEngines => Ok(()),
+        }
+    }
+
+    /// Returns the Debian packages to install, grouped as for [`apt::install`].
+    pub(super) fn system_packages(&self) -> Vec<Vec<&'static str>> {
+        match *self {
+            Self::Target(_) if !debian::has_packages() => vec![debian::PACKAGES.to_vec()],
+            NODE if apt_can_provide_node() => vec![vec!["nodejs", "npm"]],
+            // Not every release has the headless shell, which only makes the tests faster.
+            Self::Chromium => vec![vec!["chromium", "chromium-driver"], vec![browser::HEADLESS]],
+            Self::OtherEngines => vec![browser::missing_engine_packages()],
+            Self::Target(_) | Self::Tool(_) | Self::Packages(_) => Vec::new(),
+        }
+    }
+
+    /// Returns instructions for the user if this unmet requirement blocks the set-up.
+    pub(super) fn manual_step(&self) -> Option<String> {
+        match *self {
+            Self::Target(target) if !debian::has_packages() => {
+                Some(format!("run `rustup target add {target}`"))
+            }
+            NODE => Some(format!("install Node.js {} or newer, with npm", tools::NODE.minimum?)),
+            Self::Chromium => Some(
+                "install Chrome or Chromium and its chromedriver, or set CHROME and CHROMEDRIVER"
+                    .to_owned(),
+            ),
+            Self::Target(_) | Self::Tool(_) | Self::Packages(_) | Self::OtherEngines => None,
+        }
+    }
+
+    pub(super) fn is_compiled(&self) -> bool {
+        matches!(self, Self::Tool(Tool { source: Source::Cargo { .. }, .. }))
+    }
+
+    /// Installs into the cache or the checkout. The system packages must be present.
+    pub(super) fn install(&self) -> Result<()> {
+        match self {
+            Self::Target(_) => debian::set_up(),
+            Self::Tool(tool) => tool.install(),
+            Self::Packages(folder) => npm::install(folder),
+            Self::Chromium | Self::OtherEngines => bail!("browsers come from system packages"),
+        }
+    }
+}
+
+/// Debian 12 packages Node.js 18, and an old installation on the PATH would hide a new package.
+fn apt_can_provide_node() -> bool {
+    (which("node").is_none() || which("npm").is_none())
+        && apt::candidate("nodejs").is_none_or(|version| tools::NODE.accepts(&version))
+}
+
+impl fmt::Display for Requirement {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Target(target) => write!(f, "Rust for {target}"),
+            Self::Tool(tool) => f.write_str(tool.package),
+            Self::Packages(folder) => write!(f, "the npm packages of {folder}"),
+            Self::Chromium => f.write_str("Chromium and chromedriver"),
+            Self::OtherEngines => f.write_str("the Firefox and WebKit tests (optional)"),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn names(purposes: &[Purpose]) -> Vec<String> {
+        of(purposes).iter().map(Requirement::to_string).collect()
+    }
+
+    #[test]
+    fn serving_needs_only_rust_tools() {
+        assert_eq!(
+            names(&[Purpose::Serve]),
+            ["Rust for wasm32-unknown-unknown", "wasm-bindgen-cli"]
+        );
+    }
+
+    #[test]
+    fn testing_includes_building_but_not_trunk() {
+        let test = names(&[Purpose::Test]);
+        assert_eq!(names(&[Purpose::Serve, Purpose::Build, Purpose::Test]), test);
+        assert!(!test.contains(&"trunk".to_owned()));
+    }
+
+    #[test]
+    fn lock_files_do_not_name_a_registry() {
+        for requirement in of(&[Purpose::Test, Purpose::Lint]) {
+            if let Requirement::Packages(folder) = requirement {
+                let lock = crate::files::root().join(folder).join("package-lock.json");
+                assert!(
+                    !std::fs::read_to_string(lock).unwrap().contains("\"resolved\""),
+                    "run `npm install --omit-lockfile-registry-resolved` in {folder}"
+                );
+            }
+        }
+    }
+}
