@@ -8,12 +8,15 @@ use std::rc::Rc;
 
 use anyhow::{Context as _, Result, ensure};
 use coordinator_web::{
-    diagram::{Rect, Size, nodes::StageLayout},
-    hooks::use_theme::Theme,
-    model::at_cursor::AtCursor,
-    store::{Dispatch, State},
-    views::{play::Play, stage::Stage},
-    worker::WorkerHandle,
+    pages::play::Play,
+    platform::worker::WorkerHandle,
+    routes::theme::Theme,
+    run::{
+        diagram::{Rect, Size, nodes::StageLayout},
+        model::at_cursor::AtCursor,
+        store::{Dispatch, State},
+    },
+    widgets::stage::Stage,
 };
 use tokio::{runtime::Builder, task::LocalSet};
 use yew::{BaseComponent, LocalServerRenderer, prelude::*};

@@ -8,7 +8,7 @@ use coordinator_core::{
     protocol::{ProcessId, ProcessSet, WorkOutcome},
     scenario::{Fault, Intervention, Label, MessageRef, Trigger},
 };
-use coordinator_web::store::Selection;
+use coordinator_web::run::store::Selection;
 use gloo_timers::future::TimeoutFuture;
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen_test::wasm_bindgen_test;

@@ -1,11 +1,15 @@
 //! A page under test: mounted at an address, found by roles, moved by keys, taken down at the end.
 
 use coordinator_web::{
-    app::{App, AppProps},
-    dom::media::reduced_motion,
-    later::{Arrival, Source},
-    opening::{Opening, open},
-    store::State,
+    app::{
+        App, AppProps,
+        later::{Arrival, Source},
+    },
+    platform::media::reduced_motion,
+    run::{
+        opening::{Opening, open},
+        store::State,
+    },
 };
 use gloo_timers::future::TimeoutFuture;
 use wasm_bindgen::JsCast;

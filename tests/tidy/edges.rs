@@ -2,6 +2,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::Complaint;
+use crate::paths::paths;
 use crate::sources::{Source, code_of};
 
 /// Where the table of edges stands, and under which heading.
@@ -124,53 +125,10 @@ fn module_of(source: &Source) -> Option<String> {
 
 /// The first names of all `crate::…` paths, with their lines. Tests may know more than what they test.
 fn known_modules(source: &Source) -> Vec<(usize, String)> {
-    let mut known = Vec::new();
-    let mut group: Option<usize> = None; // how deep in the braces of `crate::{`
-    for (number, line) in source.lines_without_tests() {
-        let mut rest = code_of(line);
-        if group.is_none()
-            && let Some(place) = rest.find("crate::{")
-        {
-            group = Some(0);
-            rest = &rest[place + "crate::".len()..];
-        }
-        if let Some(depth) = group {
-            let (names, depth) = names_in_group(rest, depth);
-            known.extend(names.into_iter().map(|name| (number, name)));
-            group = depth;
-        } else {
-            known.extend(rest.split("crate::").skip(1).map(|path| (number, first_name(path))));
-        }
-    }
+    let own = paths(source).into_iter().filter(|(_, path)| path[0] == "crate");
+    let mut known: Vec<_> = own.map(|(line, path)| (line, path[1].to_owned())).collect();
+    known.dedup();
     known
-}
-
-/// The names at the outermost level of a braced group, and how deep it still is at the end of the line.
-fn names_in_group(line: &str, mut depth: usize) -> (Vec<String>, Option<usize>) {
-    let mut names = Vec::new();
-    let mut at_start = true; // of a path in the group
-    for (place, char) in line.char_indices() {
-        match char {
-            '{' => depth += 1,
-            '}' => {
-                depth = depth.saturating_sub(1);
-                if depth == 0 {
-                    return (names, None);
-                }
-            }
-            ',' => at_start = true,
-            char if char.is_whitespace() => {}
-            _ if at_start && depth == 1 => {
-                names.push(first_name(&line[place..]));
-                at_start = false;
-            }
-            _ => {}
-        }
-        if depth == 1 && char == '{' {
-            at_start = true;
-        }
-    }
-    (names, Some(depth))
 }
 
 fn first_name(path: &str) -> String {

@@ -3,7 +3,9 @@
 
 mod docs;
 mod edges;
+mod layers;
 mod numbers;
+mod paths;
 mod shape;
 mod sources;
 mod words;
@@ -40,6 +42,16 @@ fn modules_are_named_by_their_file() {
 #[test]
 fn the_boundaries_of_the_core_are_those_of_the_architecture() {
     show(&edges::broken_boundaries(&sources::all()));
+}
+
+#[test]
+fn web_imports_follow_the_layers() {
+    check(layers::forbidden_imports);
+}
+
+#[test]
+fn url_formats_are_in_routes() {
+    check(layers::stray_urls);
 }
 
 #[test]

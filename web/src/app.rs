@@ -1,21 +1,27 @@
 //! The root component: the state, the hooks that tie it to the browser, and the screen.
 
+pub mod later;
+pub mod unseen;
+
 use std::rc::Rc;
 
 use yew::prelude::*;
 
 use crate::{
-    hooks::use_worker::use_worker,
+    app::later::{Arrival, Source, use_later},
     hooks::{
         use_auto_dismiss::use_auto_dismiss, use_fault_matrix::use_fault_matrix,
         use_focus_on_navigation::use_focus_on_navigation, use_keys::use_keys,
         use_playback::use_playback, use_search::use_search, use_theme::use_theme,
-        use_title::use_title,
+        use_title::use_title, use_worker::use_worker,
     },
-    later::{Arrival, Source, later, quietly_later, use_later},
-    router::Screen,
-    store::{Action, Dispatch, State},
-    views::{check::CheckProps, play::Play, present::PresentProps},
+    pages::{
+        check::CheckProps, compare::frame::Frame, embed::EmbedPage, play::Play,
+        present::PresentProps,
+    },
+    routes::Screen,
+    run::store::{Action, Dispatch, State},
+    widgets::lazy::{LOADING, Renderer, placeholder},
 };
 
 /// The properties of the [`App`].
@@ -65,18 +71,32 @@ pub fn App(props: &AppProps) -> Html {
         check,
         table,
     };
-    let unseen = (whole.clone(), props.opened_by.clone());
-    let screen = match state.screen {
-        Screen::Play => html! { <Play {state} {theme} {on_theme} {worker} /> },
-        Screen::Present => {
-            later(move |later| (later.present)(PresentProps { state: state.clone() }))
-        }
-        Screen::Check | Screen::Table => later(move |later| (later.check)(whole.clone())),
+    let views = match arrival {
+        Arrival::Here(views) => Ok(views),
+        Arrival::Coming => Err(LOADING),
+        Arrival::Missing => Err("This part of the page failed to load. Reload the page."),
+    };
+    let renderer = use_memo(arrival, |_| views.map(|views| Callback::from(views.widget)));
+    let screen = match (state.screen, views) {
+        (Screen::Play, _) => html! { <Play {state} {theme} {on_theme} {worker} /> },
+        (Screen::Present, Ok(views)) => (views.present)(PresentProps { state }),
+        (Screen::Check | Screen::Table, Ok(views)) => (views.check)(whole.clone()),
+        (_, Err(status)) => placeholder(status),
     };
     html! {
-        <ContextProvider<Arrival> context={arrival}>
+        <ContextProvider<Renderer> context={(*renderer).clone()}>
             { screen }
-            { quietly_later(move |later| (later.unseen)(unseen.0.clone(), unseen.1.clone())) }
-        </ContextProvider<Arrival>>
+            if let Ok(views) = views {
+                { (views.unseen)(whole, props.opened_by.clone()) }
+            }
+        </ContextProvider<Renderer>>
     }
+}
+
+/// The root component of `embed.html`, which shows a run or a comparison.
+#[component]
+pub fn Embed() -> Html {
+    let comparison =
+        |address: String| html! { <Frame key={address.clone()} address={address.clone()} /> };
+    html! { <EmbedPage {comparison} /> }
 }

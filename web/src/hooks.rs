@@ -2,6 +2,7 @@
 //!
 //! Each watches a few fields of the state and dispatches actions; none decides anything about a run.
 
+pub mod target;
 pub mod use_address;
 pub mod use_auto_dismiss;
 pub mod use_directory;

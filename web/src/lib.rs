@@ -1,21 +1,17 @@
-//! The Coordinator page, over `coordinator-core`.
+//! The Coordinator web application, built on `coordinator-core`.
 //!
-//! Data flows one way: a [`store::Action`] makes a new [`store::State`], from which everything on the
-//! page is derived. `router`, `model`, `diagram` and `store` are pure and tested without a browser. The
-//! browser is touched in `dom`, `hooks` and `worker` only, and by a view for its own elements: where they
-//! are scrolled to, how large they are.
+//! Data flows one way: a [`run::store::Action`] produces a new [`run::store::State`], from which the page is rendered.
+//!
+//! The layers, from the top, are [`app`], [`pages`], [`widgets`], [`hooks`], [`run`], [`platform`] and [`routes`].
+//! No layer imports a higher one, which `tests/tidy` checks.
 pub mod app;
-pub mod compare;
-pub mod diagram;
-pub mod dom;
-pub mod embed;
 pub mod hooks;
-pub mod lab;
-pub mod later;
-pub mod learn;
-pub mod model;
-pub mod opening;
-pub mod router;
-pub mod store;
-pub mod views;
-pub mod worker;
+pub mod pages;
+pub mod platform;
+pub mod routes;
+pub mod run;
+pub mod widgets;
+
+mod compat;
+#[doc(hidden)]
+pub use compat::*;

@@ -7,9 +7,11 @@ use coordinator_core::{
     scenario::{Draft, Intervention, Link},
 };
 use coordinator_web::{
-    model::at_cursor::AtCursor,
-    store::{Dispatch, State},
-    views::{menu::ActionMenu, space_time::SpaceTime, stage::Stage},
+    run::{
+        model::at_cursor::AtCursor,
+        store::{Dispatch, State},
+    },
+    widgets::{menu::ActionMenu, space_time::SpaceTime, stage::Stage},
 };
 use wasm_bindgen::JsCast as _;
 use web_sys::{

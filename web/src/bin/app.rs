@@ -3,16 +3,18 @@
 use std::rc::Rc;
 
 use coordinator_web::{
-    app::{App, AppProps},
-    compare::Compare,
-    dom::{media::reduced_motion, page, panic_banner, pending_effects},
+    app::{
+        App, AppProps,
+        later::{Arrival, Later, Source},
+    },
     hooks::{use_address, use_theme},
-    lab::Lab,
-    later::{Arrival, Later, Source},
-    learn,
-    opening::{Opening, open},
-    router::Screen,
-    store::State,
+    pages::{compare::Compare, lab::Lab, learn},
+    platform::{media::reduced_motion, page, panic_banner, pending_effects},
+    routes::Screen,
+    run::{
+        opening::{Opening, open},
+        store::State,
+    },
 };
 use wasm_bindgen_futures::spawn_local;
 

@@ -9,7 +9,11 @@ use web_sys::{Event, EventTarget};
 use yew::prelude::*;
 
 use super::use_listener::use_listener;
-use crate::{dom::page, model::run::Run, opening, router::Screen, store::State};
+use crate::{
+    platform::page,
+    routes::{self, Screen},
+    run::{model::run::Run, opening, store::State},
+};
 
 /// How long the address rests after a step was written, so that a scrubbed run does not flood the browser's history:
 /// browsers refuse more than a hundred entries in ten seconds or so.
@@ -163,10 +167,7 @@ fn write(state: &State, opened: bool) {
 /// What stands behind the `#`, decoded; empty if there is nothing.
 pub fn received() -> String {
     let text = page::decoded_fragment();
-    if matches!(text.as_str(), "#" | "#/") {
-        return String::new();
-    }
-    text
+    if routes::is_blank(&text) { String::new() } else { text }
 }
 
 /// The page's own address, without the fragment.

@@ -3,7 +3,7 @@
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
-use crate::store::{Action, Dispatch, Notice};
+use crate::run::store::{Action, Dispatch, Notice};
 
 /// Long enough to read a sentence twice.
 const READ_MS: u32 = 8_000;

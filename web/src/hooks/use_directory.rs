@@ -6,7 +6,7 @@ use coordinator_learn::directory::Directory;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
-use crate::dom::{files, page};
+use crate::platform::{files, page};
 
 /// Its file, from the folder of the playground on.
 const FILE: &str = "learn/directory.txt";

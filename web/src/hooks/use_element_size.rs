@@ -4,7 +4,7 @@ use wasm_bindgen::{JsCast as _, closure::Closure};
 use web_sys::{Element, ResizeObserver};
 use yew::prelude::*;
 
-use crate::diagram::Size;
+use crate::run::diagram::Size;
 
 /// The size of an element, followed as it changes; `at_first` until it is known.
 #[hook]

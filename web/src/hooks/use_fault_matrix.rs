@@ -6,8 +6,8 @@ use coordinator_worker::messages::Request;
 use yew::prelude::*;
 
 use crate::{
-    model::fault_matrix::{FaultMatrix, Filled, News},
-    worker::pool::{PoolHandle, PoolNews},
+    platform::worker::pool::{PoolHandle, PoolNews},
+    run::model::fault_matrix::{FaultMatrix, Filled, News},
 };
 
 /// How much memory each search may take, in MiB.

@@ -3,7 +3,7 @@
 use web_sys::Element;
 use yew::prelude::*;
 
-use crate::dom::focus;
+use crate::platform::focus;
 
 /// Gives the focus to an element after a change by which it was lost: a button that is gone, or can no longer be
 /// pressed, cannot have it. A focus that is anywhere else stays there, and so it does at first.

@@ -7,8 +7,9 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use crate::{
-    dom::{focus, target},
-    store::{Action, Dispatch, MenuRequest, Selection},
+    hooks::target,
+    platform::focus,
+    run::store::{Action, Dispatch, MenuRequest, Selection},
 };
 
 /// How long a finger must rest.
@@ -109,7 +110,7 @@ fn rest(event: &PointerEvent, dispatch: &Dispatch, press: &Rc<RefCell<Press>>) {
 /// A menu beside an element: for keys, which have no place.
 pub fn at_element(hit: Selection, element: &Element) -> MenuRequest {
     let bounds = element.get_bounding_client_rect();
-    let pixels = crate::diagram::round;
+    let pixels = crate::run::diagram::round;
     MenuRequest {
         target: hit,
         x: pixels(bounds.left() + bounds.width() / 2.0),

@@ -4,7 +4,7 @@ use coordinator_core::explore::{Goal, SearchSettings};
 use coordinator_worker::messages::{Reply, Request, Unread};
 use yew::prelude::*;
 
-use crate::worker::{Answer, WorkerHandle};
+use crate::platform::worker::{Answer, WorkerHandle};
 
 /// The sentence of an expression, or why it cannot be searched for, as a sentence too.
 pub type GoalWords = Result<AttrValue, AttrValue>;

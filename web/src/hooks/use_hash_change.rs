@@ -4,7 +4,7 @@ use web_sys::{Event, EventTarget};
 use yew::prelude::*;
 
 use super::use_listener::use_listener;
-use crate::dom::page;
+use crate::platform::page;
 
 /// Calls back with the new fragment at every change since the first render. Only that render's `changed` is used.
 ///

@@ -10,8 +10,8 @@ use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
 use crate::{
-    model::job::{Job, News},
-    worker::{Answer, WorkerHandle},
+    platform::worker::{Answer, WorkerHandle},
+    run::model::job::{Job, News},
 };
 
 type Line = RefCell<Option<(WorkerHandle, Ticket)>>;

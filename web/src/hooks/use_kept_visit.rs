@@ -5,12 +5,14 @@ use yew::prelude::*;
 
 use super::use_fault_matrix::FaultMatrixHandle;
 use crate::{
-    dom::{page, storage},
-    model::{
-        fault_matrix::News,
-        packed::{pack, unpack},
+    platform::{page, storage},
+    run::{
+        model::{
+            fault_matrix::News,
+            packed::{pack, unpack},
+        },
+        store::{Action, State},
     },
-    store::{Action, State},
 };
 
 /// The last figure is the version of what stands there.

@@ -6,9 +6,9 @@ use yew::prelude::*;
 
 use super::use_listener::use_listener;
 use crate::{
-    dom::dialog,
-    router::Screen,
-    store::{Action, Dispatch},
+    platform::dialog,
+    routes::Screen,
+    run::store::{Action, Dispatch},
 };
 
 /// The id of the dialog that lists the keys.

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
-use crate::{
+use crate::run::{
     model::run::Run,
     store::{Action, Dispatch, State},
 };

@@ -6,8 +6,8 @@ use coordinator_core::scenario::Link;
 use yew::prelude::*;
 
 use crate::{
-    dom::storage,
-    model::{
+    platform::storage,
+    run::model::{
         recent_runs::{RecentRun, RecentRuns},
         run::Run,
     },

@@ -4,7 +4,7 @@ use web_sys::{Event, EventTarget};
 use yew::prelude::*;
 
 use super::use_listener::use_listener;
-use crate::dom::media::{motion_query, reduced_motion};
+use crate::platform::media::{motion_query, reduced_motion};
 
 /// The same, followed as it changes.
 #[hook]

@@ -5,7 +5,7 @@ use coordinator_worker::messages::{Request, SmallerCase};
 use yew::prelude::*;
 
 use super::use_job::LongJob;
-use crate::model::search_state::{News, SearchState};
+use crate::run::model::search_state::{News, SearchState};
 
 /// The search of the page, and the ways to begin and to end it.
 #[derive(Clone, PartialEq)]

@@ -5,8 +5,8 @@ use coordinator_worker::messages::{Reply, Request, SmallerCase};
 use yew::prelude::*;
 
 use crate::{
-    model::search_state::SearchState,
-    worker::{Answer, WorkerHandle},
+    platform::worker::{Answer, WorkerHandle},
+    run::model::search_state::SearchState,
 };
 
 /// The smaller case of a search that is too large; absent for another search, if there is none, and until the worker has

@@ -2,56 +2,16 @@
 
 use yew::prelude::*;
 
-use crate::dom::storage;
+use crate::platform::storage;
+pub use crate::routes::theme::Theme;
 
 const KEY: &str = "coordinator-theme";
-
-/// What the reader chose.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Theme {
-    /// As the system says.
-    System,
-    /// Light.
-    Light,
-    /// Dark.
-    Dark,
-}
-
-impl Theme {
-    /// Every choice.
-    pub const ALL: [Self; 3] = [Self::System, Self::Light, Self::Dark];
-
-    /// The choice in a word.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::System => "system",
-            Self::Light => "light",
-            Self::Dark => "dark",
-        }
-    }
-
-    /// The choice that the button makes next.
-    #[must_use]
-    pub const fn next(self) -> Self {
-        match self {
-            Self::System => Self::Light,
-            Self::Light => Self::Dark,
-            Self::Dark => Self::System,
-        }
-    }
-
-    fn stored() -> Self {
-        let name = storage::read(KEY);
-        let named = |theme: &Self| name.as_deref() == Some(theme.name());
-        Self::ALL.into_iter().find(named).unwrap_or(Self::System)
-    }
-}
 
 /// The theme, and a callback that goes to the next one. It is kept between visits if the browser
 /// lets it.
 #[hook]
 pub fn use_theme() -> (Theme, Callback<()>) {
-    let theme = use_state_eq(Theme::stored);
+    let theme = use_state_eq(stored);
     use_effect_with(*theme, |theme| {
         apply(*theme);
         storage::keep(KEY, theme.name());
@@ -65,7 +25,7 @@ pub fn use_theme() -> (Theme, Callback<()>) {
 
 /// Shows a page in the colours that the reader chose before.
 pub fn apply_stored() {
-    apply(Theme::stored());
+    apply(stored());
 }
 
 /// Shows the page in these colours.
@@ -75,4 +35,10 @@ pub fn apply(theme: Theme) {
         // It cannot fail in a way that matters: the page is then as the system says.
         let _ = root.set_attribute("data-theme", theme.name());
     }
+}
+
+fn stored() -> Theme {
+    let name = storage::read(KEY);
+    let named = |theme: &Theme| name.as_deref() == Some(theme.name());
+    Theme::ALL.into_iter().find(named).unwrap_or(Theme::System)
 }

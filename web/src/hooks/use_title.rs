@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use yew::prelude::*;
 
-use crate::{model::run::Run, router::Screen};
+use crate::{routes::Screen, run::model::run::Run};
 
 /// Keeps the title of the window.
 #[hook]
@@ -15,4 +15,16 @@ pub fn use_title(run: &Rc<Run>, screen: Screen) {
             document.set_title(&title);
         }
     });
+}
+
+impl Screen {
+    /// The title of the window: for tabs, bookmarks and the browser's history.
+    pub fn title(self, run: &Run) -> String {
+        let about = match self {
+            Self::Play | Self::Present => format!("{} · {}", run.title(), run.protocol()),
+            Self::Check => format!("Check {}", run.protocol()),
+            Self::Table => self.name().into(),
+        };
+        format!("{about} · Coordinator")
+    }
 }

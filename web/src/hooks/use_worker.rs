@@ -2,7 +2,7 @@
 
 use yew::prelude::*;
 
-use crate::worker::WorkerHandle;
+use crate::platform::worker::WorkerHandle;
 
 /// The worker of the page, for as long as the component lives.
 #[hook]

@@ -1,0 +1,130 @@
+//! Loads the views that the first run does not need, after the first render.
+//!
+//! Code that only [`Later::views`] reaches goes into a separate chunk. Calling one of these views directly from Play
+//! moves it into the first load.
+
+use std::{
+    future::{Future, ready},
+    pin::Pin,
+};
+
+use wasm_bindgen_futures::spawn_local;
+use yew::prelude::*;
+
+use crate::{
+    app::unseen::Unseen,
+    pages::{
+        check::{Check, CheckProps},
+        present::{Present, PresentProps},
+    },
+    run::store::Dialog,
+    widgets::{
+        controls::{
+            branches::Branches,
+            embed_dialog::EmbedDialog,
+            files_menu::FilesMenu,
+            library::Library,
+            notices::{invitation, problem_panel},
+            qr_dialog::QrDialog,
+            step_preview::StepPreview,
+        },
+        lazy::Lazy,
+        menu::ActionMenu,
+        panels::{event_terms::event_terms, inspector::panel},
+    },
+};
+
+/// The entry points of the chunk.
+pub struct Later {
+    /// Renders the Check page.
+    pub check: fn(CheckProps) -> Html,
+    /// Renders the Present page.
+    pub present: fn(PresentProps) -> Html,
+    /// Mounts the background work: updating the URL, saving runs and importing files.
+    pub unseen: fn(CheckProps, AttrValue) -> Html,
+    pub(super) widget: fn(Lazy) -> Html,
+}
+
+impl Later {
+    /// Returns the entry points.
+    pub fn views() -> &'static Self {
+        static VIEWS: Later = Later {
+            check: |props| html! { <Check ..props /> },
+            present: |props| html! { <Present ..props /> },
+            unseen: |page, opened_by| html! { <Unseen {page} {opened_by} /> },
+            widget,
+        };
+        &VIEWS
+    }
+}
+
+fn widget(widget: Lazy) -> Html {
+    match widget {
+        Lazy::Panel(state, at, dispatch, worker) => panel(&state, &at, &dispatch, &worker),
+        Lazy::Terms(at) => event_terms(&at),
+        Lazy::Menu(props) => html! { <ActionMenu ..props /> },
+        Lazy::Library(props) => html! { <Library ..props /> },
+        Lazy::Branches(props) => html! { <Branches ..props /> },
+        Lazy::Files(props) => html! { <FilesMenu ..props /> },
+        Lazy::StepPreview(props) => html! { <StepPreview ..props /> },
+        Lazy::Problem(problem, dispatch) => problem_panel(&problem, &dispatch),
+        Lazy::Invitation(dispatch) => invitation(&dispatch),
+        Lazy::Dialog(Dialog::Embed, props) => html! { <EmbedDialog ..props /> },
+        Lazy::Dialog(Dialog::QrCode, props) => html! { <QrDialog ..props /> },
+    }
+}
+
+/// The views once they have come, or nothing if the browser cannot get them.
+pub type Coming = Pin<Box<dyn Future<Output = Option<&'static Later>>>>;
+
+/// Where the views come from.
+#[derive(Clone, Copy)]
+pub struct Source(pub fn() -> Coming);
+
+impl Source {
+    /// The program itself, where it is whole, as in tests.
+    pub const HERE: Self = Self(|| Box::pin(ready(Some(Later::views()))));
+
+    /// Waits until the views are here, or cannot be got.
+    pub async fn arrival(self) -> Arrival {
+        (self.0)().await.map_or(Arrival::Missing, Arrival::Here)
+    }
+}
+
+/// There is one for a page.
+impl PartialEq for Source {
+    fn eq(&self, _: &Self) -> bool {
+        true
+    }
+}
+
+/// How far the views have come.
+#[derive(Clone, Copy, Default)]
+pub enum Arrival {
+    /// They are on their way.
+    #[default]
+    Coming,
+    /// They are here.
+    Here(&'static Later),
+    /// The browser cannot get them.
+    Missing,
+}
+
+impl PartialEq for Arrival {
+    fn eq(&self, other: &Self) -> bool {
+        core::mem::discriminant(self) == core::mem::discriminant(other)
+    }
+}
+
+/// Gets the views, after the page has drawn itself, unless they were here before.
+#[hook]
+pub fn use_later(source: Source, before: Arrival) -> Arrival {
+    let arrival = use_state_eq(|| before);
+    let setter = arrival.setter();
+    use_effect_with((), move |()| {
+        if before == Arrival::Coming {
+            spawn_local(async move { setter.set(source.arrival().await) });
+        }
+    });
+    *arrival
+}

@@ -1,0 +1,61 @@
+//! What the page does without being asked: it keeps its address, keeps the runs that a reader makes, and opens those that
+//! are dropped on it or pasted.
+
+use yew::prelude::*;
+
+use crate::{
+    hooks::{
+        use_address::use_address,
+        use_kept_visit::{use_kept_history, use_kept_matrix},
+        use_recent_runs::use_recent_runs,
+    },
+    pages::check::CheckProps,
+    routes::Screen,
+    run::{
+        model::search_state::Stage,
+        store::{Action, Acts, Dispatch},
+    },
+    widgets::controls::import::DropTarget,
+};
+
+/// A dot at the way to Check, in the bar at the top and where that is a menu.
+const DOT: &str = r#".screens a[data-screen="Check"], .screens-button { position: relative; }
+.screens a[data-screen="Check"]::after, .screens-button::after {
+  content: "" / "a search goes on"; position: absolute; inset: 5px 4px auto auto; width: 7px; height: 7px;
+  border-radius: 50%; background: var(--accent);
+}"#;
+
+/// The properties of [`Unseen`].
+#[derive(Clone, PartialEq, Properties)]
+pub struct UnseenProps {
+    /// What Check is given, so that the first load has one kind of properties for both.
+    pub page: CheckProps,
+    /// The address that the page was opened by, from the `#` on.
+    pub opened_by: AttrValue,
+}
+
+/// Shows nothing unless something is dragged over the page, or a search goes on behind another screen.
+#[component]
+pub fn Unseen(props: &UnseenProps) -> Html {
+    let CheckProps { state, check, table, worker, .. } = &props.page;
+    let dispatch = Dispatch::from(state.dispatcher());
+    {
+        // Before the address is looked at, which may ask for another run by now.
+        let dispatch = dispatch.clone();
+        use_effect_with((), move |()| dispatch.dispatch(Action::Enable(Acts::ALL)));
+    }
+    use_address(state, &props.opened_by);
+    let is_taken_up = use_kept_history(state);
+    let line = (state.opened, state.history.current());
+    use_recent_runs(&state.run, is_taken_up.then_some(line));
+    use_kept_matrix(table);
+    let searches = matches!(check.state.stage, Stage::Running(_)) || table.table.running;
+    html! {
+        <>
+            if searches && state.screen.section() != Screen::Check {
+                <style>{ DOT }</style>
+            }
+            <DropTarget {dispatch} worker={worker.clone()} />
+        </>
+    }
+}

@@ -1,0 +1,176 @@
+//! The result of a search: a sentence, the run that was found, and what was covered.
+
+use coordinator_worker::messages::{Checked, SmallerCase};
+use yew::prelude::*;
+
+use super::{
+    figures::{figures, rounded},
+    witness::{play, witness},
+};
+use crate::{
+    hooks::{use_address, use_search::SearchHandle},
+    run::{
+        model::{
+            labels,
+            search_state::{SearchState, Stage, differences},
+        },
+        store::Dispatch,
+    },
+    widgets::{
+        controls::{
+            icon::{Icon, icon},
+            term::term,
+        },
+        verdict_table::{Counterexamples, UNSETTLED, headline_style, verdict_table},
+    },
+};
+
+/// What came of a search, or how far it has come. `is_current` tells whether the form still asks the
+/// same; `smaller` is what to search instead, if it takes too long.
+pub(crate) fn outcome(
+    search: &SearchHandle,
+    is_current: bool,
+    smaller: Option<&SmallerCase>,
+    dispatch: &Dispatch,
+) -> Html {
+    match &search.state.stage {
+        Stage::Idle => idle(),
+        Stage::Running(so_far) => html! {
+            <>
+                if let Some((_, settings)) = &search.state.asked {
+                    <p class="about">{ format!("Goal: {}.", settings.goal.name()) }</p>
+                }
+                if !is_current {
+                    <p class="about">
+                        { "The form has changed since: stop this search and start again to search for that." }
+                    </p>
+                }
+                <h2 class="answer">
+                    { match so_far {
+                        Some(figures) if figures.backwards => {
+                            "Backward pass: which blocked processes can still be freed…"
+                        }
+                        _ => "Searching every schedule…",
+                    } }
+                </h2>
+                { scope(&search.state) }
+                { smaller.map(|case| offer(search, case)) }
+                { figures(&so_far.unwrap_or_default()) }
+            </>
+        },
+        Stage::Failed(why) => html! {
+            <>
+                { answer("wrong", Icon::Warning, "This cannot be searched") }
+                <p role="alert">{ labels::sentence(why) }</p>
+            </>
+        },
+        Stage::Done(checked) => html! {
+            <>
+                { done(search, checked, is_current, smaller, dispatch) }
+                { figures(&checked.figures) }
+            </>
+        },
+    }
+}
+
+/// The same for the live region.
+pub(crate) fn said(search: &SearchState) -> String {
+    match &search.stage {
+        Stage::Idle => String::new(),
+        Stage::Running(None) => "Searching.".into(),
+        Stage::Running(Some(figures)) => {
+            let states = labels::grouped(rounded(figures.states).into());
+            format!("Searching, more than {states} states.")
+        }
+        Stage::Failed(why) => labels::sentence(why),
+        Stage::Done(checked) => {
+            let result = search.result().unwrap_or_default();
+            let more = if search.is_too_large() { " A smaller case can be searched." } else { "" };
+            format!("{result} {}{more}", checked.report.covered)
+        }
+    }
+}
+
+fn idle() -> Html {
+    html! {
+        <>
+            <h2 class="answer">{ "Every schedule, not just one" }</h2>
+            <p>
+                { "A run shows one order of events. Here " }{ term("schedule", "all of them") }
+                { " are tried: whatever may be delivered, written or time out next, and every fault \
+                   within the budget, at every step." }
+            </p>
+            <p>
+                { "What is found is a run, as short as the search can tell, and opens in Play. If nothing \
+                   is found, that holds for exactly what is stated to have been searched." }
+            </p>
+        </>
+    }
+}
+
+fn answer(class: &'static str, shape: Icon, sentence: &str) -> Html {
+    html! {
+        <h2 class={classes!("answer", class)}>
+            <span class="answer-mark">{ icon(shape) }</span>
+            { sentence.to_owned() }
+        </h2>
+    }
+}
+
+fn done(
+    search: &SearchHandle,
+    checked: &Checked,
+    is_current: bool,
+    smaller: Option<&SmallerCase>,
+    dispatch: &Dispatch,
+) -> Html {
+    let report = &checked.report;
+    let skips = search.state.searched.as_ref().is_some_and(|(_, settings)| settings.skip > 0);
+    let is_partial = search.state.holds_for_less() || (skips && report.link.is_none());
+    let (class, shape) = if is_current && !is_partial { headline_style(report) } else { UNSETTLED };
+    let runs = Counterexamples { url: use_address::of_link, play: play(dispatch) };
+    let table = verdict_table(checked, &runs);
+    html! {
+        <>
+            { answer(class, shape, &report.sentence) }
+            if !is_current {
+                <p class="scope">{ "The form has changed since this check. Press Start to check again." }</p>
+            }
+            { scope(&search.state) }
+            { smaller.map(|case| offer(search, case)) }
+            if let Some(link) = &report.link {
+                { witness(search, checked, link, table, dispatch) }
+            } else {
+                { table }
+            }
+            <p class="covered about">{ &report.covered }</p>
+        </>
+    }
+}
+
+/// By what the case differs that is searched, where it is a smaller one than what was asked about.
+fn scope(search: &SearchState) -> Html {
+    if search.changes.is_empty() {
+        return html! {};
+    }
+    let words = match &search.stage {
+        Stage::Done(_) if search.holds_for_less() => "This holds for a smaller case",
+        Stage::Done(_) => "A smaller case was searched",
+        _ => "A smaller case is searched",
+    };
+    html! { <p class="scope">{ format!("{words}, with {}.", search.differences()) }</p> }
+}
+
+/// The way to an answer where there is none yet.
+fn offer(search: &SearchHandle, case: &SmallerCase) -> Html {
+    let onclick = {
+        let (search, case) = (search.clone(), case.clone());
+        Callback::from(move |_: MouseEvent| search.reduce(case.clone()))
+    };
+    html! {
+        <div class="smaller-case">
+            <button type="button" {onclick}>{ "Search a smaller case" }</button>
+            <p class="about">{ format!("It has fewer states, with {}.", differences(&case.changes)) }</p>
+        </div>
+    }
+}

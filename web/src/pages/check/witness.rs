@@ -1,0 +1,178 @@
+//! The run that a search found, to be read where it is found: in words, and event by event.
+
+use std::rc::Rc;
+
+use coordinator_core::{
+    fault::Nature,
+    num::bounded,
+    scenario::{Link, Scenario},
+};
+use coordinator_worker::messages::Checked;
+use yew::prelude::*;
+
+use crate::{
+    hooks::{use_address, use_search::SearchHandle},
+    platform::{clipboard, media::reduced_motion},
+    routes::Screen,
+    run::{
+        model::run::Run,
+        opening,
+        store::{Action, Dispatch},
+    },
+    widgets::{
+        controls::ordering::ordering, panels::event_list::EventList, verdict_table::explanation,
+    },
+};
+
+/// The run that was found: what it shows, its faults, and its events. The verdict `table` precedes the events,
+/// which would otherwise push it off a small screen.
+pub(super) fn witness(
+    search: &SearchHandle,
+    checked: &Checked,
+    link: &str,
+    table: Html,
+    dispatch: &Dispatch,
+) -> Html {
+    let found = &checked.report;
+    let another = {
+        let search = search.clone();
+        Callback::from(move |_: MouseEvent| search.another())
+    };
+    let (order, faults): (Vec<&String>, Vec<&String>) =
+        found.faults.iter().partition(|it| found.ordering.contains(it));
+    let listed = |these: &[&String], name: &'static str| {
+        html! {
+            <ol class="found-faults" aria-label={name}>
+                { for these.iter().map(|it| html! { <li>{ *it }</li> }) }
+            </ol>
+        }
+    };
+    html! {
+        <div class="found-run">
+            <div class="found-words">
+                if let Some(why) = explanation(checked) {
+                    <p>{ why }</p>
+                }
+                if faults.is_empty() {
+                    <p class="about">{ "Happens without any fault." }</p>
+                } else {
+                    { listed(&faults, "Faults") }
+                }
+                { ordering(order.len(), listed(&order, "Order of events")) }
+                <div class="actions">
+                    <button type="button" class="primary" onclick={open_in_play(link, dispatch)}>
+                        { "Open in Play" }
+                    </button>
+                    if !found.faults.is_empty() {
+                        <button type="button" onclick={another}
+                            title="Looks for a run whose last fault falls elsewhere">
+                            { "Another" }
+                        </button>
+                    }
+                    <button type="button" onclick={copy_link(link, dispatch)}>{ "Copy link" }</button>
+                </div>
+                { table }
+            </div>
+            <FoundEvents link={AttrValue::from(link.to_owned())} dispatch={dispatch.clone()} />
+        </div>
+    }
+}
+
+#[derive(Clone, PartialEq, Properties)]
+struct FoundEventsProps {
+    link: AttrValue,
+    dispatch: Dispatch,
+}
+
+/// The events of the run of a link. A click on one opens the run there, and so does Enter.
+#[component]
+fn FoundEvents(props: &FoundEventsProps) -> Html {
+    let found = use_memo(props.link.clone(), |link| {
+        let link = Link::parse_without_program(link).ok()?;
+        Some((Rc::new(Run::of(&link.scenario)), link.cursor))
+    });
+    let cursor = use_state_eq(|| None::<u32>);
+    {
+        // In another run the same number is another event.
+        let cursor = cursor.setter();
+        use_effect_with(props.link.clone(), move |_| cursor.set(None));
+    }
+    let Some((run, shown)) = &*found else {
+        return html! {};
+    };
+    let at = cursor.unwrap_or_else(|| shown.unwrap_or_else(|| after_last_fault(run)));
+    let open = {
+        let (scenario, dispatch) = (run.scenario().clone(), props.dispatch.clone());
+        Callback::from(move |cursor| open_at(&scenario, cursor, &dispatch))
+    };
+    let act = {
+        let (open, cursor, end) = (open.clone(), cursor.setter(), run.end());
+        Callback::from(move |action| match action {
+            Action::Seek(cursor) => open.emit(cursor),
+            Action::StepBack => cursor.set(Some(at.saturating_sub(1).max(1))),
+            Action::StepOn => cursor.set(Some((at + 1).min(end))),
+            _ => {}
+        })
+    };
+    let onkeydown = Callback::from(move |event: KeyboardEvent| {
+        if event.key() == "Enter" {
+            event.prevent_default();
+            open.emit(at);
+        }
+    });
+    html! {
+        <section class="found-events" {onkeydown}>
+            <h3>{ "Events of this run" }</h3>
+            <p class="about">{ "Choose one to open the run there." }</p>
+            <EventList run={run.clone()} cursor={at} dispatch={Dispatch::Pane(act)} />
+        </section>
+    }
+}
+
+/// Where a run is worth reading first: after its last fault, else at its end.
+fn after_last_fault(run: &Run) -> u32 {
+    let is_fault = |place: u16| {
+        let kind = run.scenario().interventions[usize::from(place)].fault.kind();
+        kind.info().nature != Nature::Order
+    };
+    let last = run.trace.steps.iter().rposition(|step| step.intervention.is_some_and(is_fault));
+    last.map_or_else(|| run.end(), |step| bounded::<u32>(step) + 1)
+}
+
+fn open_at(scenario: &Scenario, cursor: u32, dispatch: &Dispatch) {
+    let link = Link { cursor: Some(cursor), ..Link::new(scenario.clone()) };
+    dispatch.dispatch(Action::Go(Screen::Play));
+    dispatch.dispatch(Action::Open { link: Box::new(link), play: false });
+}
+
+/// Puts the link to a run that was found on the clipboard, and says so.
+fn copy_link(link: &str, dispatch: &Dispatch) -> Callback<MouseEvent> {
+    let (address, dispatch) = (use_address::of_link(link), dispatch.clone());
+    Callback::from(move |_| {
+        let dispatch = dispatch.clone();
+        let told = Callback::from(move |copied| {
+            let words = if copied {
+                "A link to the run that was found is on the clipboard."
+            } else {
+                "The browser does not let the page copy: open the run in Play, and the address bar holds its link."
+            };
+            dispatch.dispatch(Action::Say(words.into()));
+        });
+        clipboard::copy(&address, told);
+    })
+}
+
+/// Opens a run that was found, and plays it.
+pub(crate) fn open_in_play(link: &str, dispatch: &Dispatch) -> Callback<MouseEvent> {
+    let link = link.to_owned();
+    play(dispatch).reform(move |_| link.clone())
+}
+
+/// Returns a callback that opens a link in Play and starts the run.
+pub(super) fn play(dispatch: &Dispatch) -> Callback<String> {
+    let dispatch = dispatch.clone();
+    Callback::from(move |link: String| {
+        dispatch.dispatch(Action::Go(Screen::Play));
+        dispatch.dispatch(opening::action(&link, !reduced_motion()));
+    })
+}

@@ -1,0 +1,114 @@
+//! The page that compares runs under one list of faults. It is a part of the page's program that only this page fetches;
+//! the drawings of a run and the menus are the playground's.
+
+pub mod action;
+pub mod batch;
+mod controls;
+pub mod frame;
+mod hooks;
+mod live_line;
+mod pane;
+mod showing;
+mod shown;
+pub mod state;
+mod table;
+mod walk;
+
+use yew::prelude::*;
+
+use crate::{
+    hooks::{
+        use_auto_dismiss::use_auto_dismiss, use_focus_on_navigation::use_focus_on_screen,
+        use_keys::use_run_keys, use_theme::use_theme,
+    },
+    routes::compare::settings::Settings,
+    run::store::Dispatch,
+    widgets::{controls::notices::notice, parting},
+};
+use batch::ManyRuns;
+use controls::{choices, presets, top_bar, transport};
+use hooks::{first_state, use_address, use_playback};
+use live_line::live_line;
+use pane::PaneView;
+use state::{Action, State};
+use table::table;
+
+/// The styles of this page alone: they come with its program, and weigh nothing elsewhere.
+const STYLE: &str = include_str!("compare/compare.css");
+
+/// The whole page.
+#[component]
+pub fn Compare() -> Html {
+    let state: UseReducerHandle<State> = use_reducer(first_state);
+    let (theme, on_theme) = use_theme();
+    use_address(&state);
+    use_focus_on_screen(state.is_presented(), ());
+    let dispatch = state.dispatcher();
+    let in_all = use_callback(dispatch.clone(), |action, dispatch| {
+        dispatch.dispatch(Action::All(action));
+    });
+    let in_all = Dispatch::Pane(in_all);
+    // Before an audience the keys mean something else.
+    use_run_keys(!state.is_presented(), &in_all);
+    use_playback(&state, &in_all);
+    use_auto_dismiss(state.notice.as_ref(), &in_all);
+    if state.is_presented() {
+        return html! { <>{ shown::presentation(&state, &in_all) }{ live_line(&state) }</> };
+    }
+    let pane = |(place, pane): (usize, &state::Pane)| {
+        let parting = state.parted.as_ref().and_then(|parted| parted.get(place).cloned());
+        html! {
+            <PaneView key={place} {place} pane={pane.clone()} {parting} diagram={state.diagram}
+                in_front={place == state.front} removable={state.lineup.can_shrink()}
+                leads={place == state.lineup.source()}
+                dispatch={dispatch.clone()} />
+        }
+    };
+    let like: Vec<_> = state.panes.iter().map(|it| it.under.clone()).collect();
+    let settings = state.batch.unwrap_or_else(|| Settings::of(state.lineup.faults_of()));
+    html! {
+        <div class="app compare">
+            <style>{ STYLE }{ parting::STYLE }</style>
+            { top_bar(&state, theme, &on_theme, &in_all) }
+            <main class="comparison" tabindex="-1">
+                if let Some(said) = &state.notice {
+                    <div role="alert">{ notice(&said.words, &in_all) }</div>
+                }
+                if !state.lineup.title().is_empty() {
+                    <h2 class="comparison-title">{ state.lineup.title() }</h2>
+                }
+                if state.panes.len() > 1 {
+                    { tabs(&state) }
+                }
+                <div class="panes" style={format!("--runs:{}", state.panes.len())}>
+                    { for state.panes.iter().enumerate().map(pane) }
+                </div>
+                { table(&state) }
+                <ManyRuns {like} {settings} asked={state.batch.is_some()} dispatch={dispatch.clone()} />
+                { presets() }
+            </main>
+            { transport(&state, &in_all, choices(&state)) }
+            { live_line(&state) }
+        </div>
+    }
+}
+
+/// What a run is called: by its variant.
+fn name_of(pane: &state::Pane) -> &'static str {
+    pane.state.run.protocol()
+}
+
+/// Which run is in front, where there is room for one.
+fn tabs(state: &UseReducerHandle<State>) -> Html {
+    let tab = |(place, pane): (usize, &state::Pane)| {
+        let dispatch = state.dispatcher();
+        let onclick = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Front(place)));
+        let pressed = (place == state.front).to_string();
+        html! { <button key={place} type="button" aria-pressed={pressed} {onclick}>{ name_of(pane) }</button> }
+    };
+    html! {
+        <div class="front" role="group" aria-label="The run in front">
+            { for state.panes.iter().enumerate().map(tab) }
+        </div>
+    }
+}

@@ -1,0 +1,112 @@
+//! Many runs of what is compared: each protocol is played with the same seeds under chance faults, and counted.
+
+mod form;
+pub mod histogram;
+mod hooks;
+mod results;
+mod search;
+pub mod state;
+
+use std::rc::Rc;
+
+use coordinator_core::compare::Under;
+use yew::prelude::*;
+
+use super::state::{Action, State};
+use crate::{platform::focus, routes::compare::settings::Settings, run::model::labels::grouped};
+use form::form;
+use hooks::use_batch;
+use results::results;
+use state::Counts;
+
+/// The properties of [`ManyRuns`].
+#[derive(Clone, PartialEq, Properties)]
+pub(super) struct ManyRunsProps {
+    /// The runs that are compared.
+    pub(super) like: Vec<Rc<Under>>,
+    /// What the many have in common.
+    pub(super) settings: Settings,
+    /// Whether the address asks for them.
+    pub(super) asked: bool,
+    pub(super) dispatch: UseReducerDispatcher<State>,
+}
+
+/// What is to be played, and what came of it.
+#[component]
+pub(super) fn ManyRuns(props: &ManyRunsProps) -> Html {
+    let ManyRunsProps { like, settings, asked, dispatch } = props.clone();
+    let batch = use_batch();
+    let wrong = use_state_eq(|| None);
+    use_effect_with((), move |()| {
+        if asked {
+            focus::give_first("#many-runs");
+        }
+    });
+    let counts = &*batch.counts;
+    let is_current = counts.settings == Some(settings)
+        && counts.protocols.iter().map(|it| &it.like).eq(like.iter().map(|it| &it.scenario));
+    let note = (!is_current && counts.settings.is_some())
+        .then_some("The comparison has changed since these runs were played: play them again.");
+    let (words, onclick) = if counts.running {
+        let batch = batch.clone();
+        ("Stop".into(), Callback::from(move |_: MouseEvent| batch.stop()))
+    } else {
+        let (batch, like, dispatch) = (batch.clone(), like.clone(), dispatch.clone());
+        let start = Callback::from(move |_: MouseEvent| {
+            dispatch.dispatch(Action::Batch(settings));
+            batch.start(settings, &like);
+        });
+        (format!("Play {} runs of each", grouped(settings.runs.into())), start)
+    };
+    html! {
+        <section class="batch" aria-labelledby="many-runs">
+            <h2 id="many-runs" tabindex="-1">{ "Many runs" }</h2>
+            <p class="about">
+                { "Each run has its own seed, and with it other latencies and faults by chance. All protocols get the \
+                   same seeds, and the faults of the runs above." }
+            </p>
+            { form(&like[0].scenario, settings, &wrong, &dispatch) }
+            <div class="batch-run">
+                <button type="button" class="primary" {onclick}>{ words }</button>
+                { progress(counts) }
+            </div>
+            <p class="visually-hidden" role="status">{ said(counts) }</p>
+            if let Some(note) = note {
+                <p class="about">{ note }</p>
+            }
+            if counts.done() > 0 {
+                { results(counts) }
+            }
+            for failed in counts.protocols.iter().filter_map(|it| it.failed.as_ref()) {
+                <p class="error" role="alert">{ failed }</p>
+            }
+        </section>
+    }
+}
+
+fn progress(counts: &Counts) -> Html {
+    if counts.settings.is_none() {
+        return html! {};
+    }
+    let (done, all) = (counts.done(), counts.all());
+    html! {
+        <>
+            if counts.running {
+                <progress aria-label="Runs played" value={done.to_string()} max={all.to_string()} />
+            }
+            <span class="about">
+                { format!("{} of {} runs, {} a second", grouped(done.into()), grouped(all.into()), grouped(counts.per_second())) }
+            </span>
+        </>
+    }
+}
+
+/// For screen readers, once there is no more to come.
+fn said(counts: &Counts) -> String {
+    match counts.settings {
+        Some(_) if !counts.running => {
+            format!("{} runs were played.", grouped(counts.done().into()))
+        }
+        _ => String::new(),
+    }
+}

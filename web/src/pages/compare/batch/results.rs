@@ -1,0 +1,204 @@
+//! What came of many runs: how often they ended how, and how their costs are distributed.
+
+use std::{borrow::Cow, collections::BTreeSet};
+
+use coordinator_core::{
+    batch::{Distribution, Ending, Group, Quantity, Tally},
+    protocol::ProtocolFamily,
+};
+use wasm_bindgen::JsCast;
+use web_sys::Element;
+use yew::prelude::*;
+
+use super::{
+    histogram::Histograms,
+    search::EverySchedule,
+    state::{Counted, Counts, Runs},
+};
+use crate::{platform::focus, run::model::labels::grouped};
+
+/// A table with a column for each protocol.
+pub(super) fn results(counts: &Counts) -> Html {
+    let protocols = &counts.protocols;
+    let rates = counts.settings.map(|it| it.rates).unwrap_or_default();
+    let costs: BTreeSet<&Quantity> =
+        protocols.iter().flat_map(|it| it.tally.costs.keys()).collect();
+    html! {
+        <div class="measures-scroll" tabindex="0" role="group" aria-label="What came of the runs">
+            <table>
+                <caption>{ "What came of the runs" }</caption>
+                <thead>
+                    <tr>
+                        <td></td>
+                        { for protocols.iter().map(|it| html! { <th scope="col">{ it.name() }</th> }) }
+                    </tr>
+                </thead>
+                <tbody>
+                    { for shares(protocols) }
+                    if !counts.running {
+                        <tr>
+                            <th scope="row">{ "every schedule, searched" }</th>
+                            for (place, it) in protocols.iter().enumerate() {
+                                <td key={place}><EverySchedule link={it.link.clone()} {rates} /></td>
+                            }
+                        </tr>
+                    }
+                </tbody>
+                <tbody>{ for costs.into_iter().filter_map(|it| cost(it, protocols)) }</tbody>
+            </table>
+        </div>
+    }
+}
+
+/// The rows that say how many of the runs there are of a kind.
+fn shares(protocols: &[Counted]) -> Vec<Html> {
+    let row = |name: String, group: &dyn Fn(&Tally) -> Option<Group>| {
+        html! {
+            <tr key={name.clone()}>
+                <th scope="row">{ name }</th>
+                { for protocols.iter().map(|it| share(it, group(&it.tally))) }
+            </tr>
+        }
+    };
+    // A saga that has completed has come to the same as a transaction that has committed.
+    let families: Vec<ProtocolFamily> = protocols.iter().map(|it| it.like.info().family).collect();
+    let alike = families.iter().all(|it| *it == families[0]);
+    let ended = if alike { families[0] } else { ProtocolFamily::AtomicCommit }.info().ended;
+    let ending = |it: Ending| row(it.name(ended).into(), &|tally| tally.endings.get(&it).copied());
+    let mut rows: Vec<Html> = Ending::ALL.into_iter().map(ending).collect();
+    rows.push(row("blocked at the end".into(), &|tally| tally.blocked));
+    let violated: BTreeSet<&Cow<'static, str>> =
+        protocols.iter().flat_map(|it| it.tally.violated.keys()).collect();
+    if violated.is_empty() {
+        rows.push(row("a property violated".into(), &|_| None));
+    }
+    rows.extend(
+        violated
+            .into_iter()
+            .map(|id| row(format!("{id} violated"), &|tally| tally.violated.get(id).copied())),
+    );
+    rows
+}
+
+/// How many of the runs, with a link to the first of them.
+fn share(protocol: &Counted, group: Option<Group>) -> Html {
+    let Some(Group { runs, seed }) = group else {
+        return html! { <td>{ "0" }</td> };
+    };
+    let thousandths = thousandths(runs, protocol.tally.runs);
+    html! {
+        <td>
+            { run(&protocol.runs, seed, percent(thousandths), &format!("{} runs", grouped(runs.into()))) }
+            <span class="share-bar" style={format!("--share:{thousandths}")}></span>
+        </td>
+    }
+}
+
+/// A link to the run of a seed; `about` says which it is.
+fn run(runs: &Runs, seed: u32, words: impl Into<AttrValue>, about: &str) -> Html {
+    let title = format!("{about}; opens the one of seed {seed}");
+    html! { <a href={runs.address(seed)} {title}>{ words.into() }</a> }
+}
+
+/// A share that is neither none nor all is not rounded to it.
+fn thousandths(part: u32, all: u32) -> u64 {
+    let (part, all) = (u64::from(part), u64::from(all).max(1));
+    let rounded = (part * 1_000 + all / 2) / all;
+    if part == all { 1_000 } else { rounded.clamp(u64::from(part > 0), 999) }
+}
+
+fn percent(thousandths: u64) -> String {
+    format!("{}.{}%", thousandths / 10, thousandths % 10)
+}
+
+/// The row of a cost; none if it is 0 in all runs.
+fn cost(quantity: &Quantity, protocols: &[Counted]) -> Option<Html> {
+    let all: Vec<_> = protocols.iter().map(|it| it.tally.costs.get(quantity)).collect();
+    if all.iter().flatten().all(|it| it.greatest.0 == 0) {
+        return None;
+    }
+    let histograms = Histograms::of(&all)?;
+    let cells = protocols.iter().zip(&all).zip(&histograms.bars);
+    let cells = cells.map(|((protocol, distribution), bars)| match distribution {
+        None => html! { <td>{ "none known" }</td> },
+        Some(distribution) => html! {
+            <td>
+                { histogram(protocol, &histograms, bars) }
+                { extremes(protocol, distribution) }
+            </td>
+        },
+    });
+    Some(html! {
+        <tr key={quantity.id.to_string()}>
+            <th scope="row">{ quantity.name.to_string() }</th>
+            { for cells }
+        </tr>
+    })
+}
+
+/// The bars, each a link to its first run. They are one stop for the Tab key; arrow keys go from bar to bar.
+fn histogram(protocol: &Counted, histograms: &Histograms, bars: &[Option<Group>]) -> Html {
+    let first = bars.iter().position(Option::is_some);
+    let most = histograms.most_runs();
+    let bar = |(place, group): (usize, &Option<Group>)| {
+        let Some(Group { runs, seed }) = *group else { return html! { <span key={place}></span> } };
+        let words = format!("{}: {} runs", histograms.values(place), grouped(runs.into()));
+        html! {
+            <a key={place} href={protocol.runs.address(seed)}
+                style={format!("--share:{}", thousandths(runs, most))}
+                tabindex={if first == Some(place) { "0" } else { "-1" }}
+                title={format!("{words}; opens the one of seed {seed}")} aria-label={words}></a>
+        }
+    };
+    html! {
+        <div class="histogram" role="group" aria-label="Runs by value" onkeydown={Callback::from(|event| walk(&event))}>
+            { for bars.iter().enumerate().map(bar) }
+        </div>
+    }
+}
+
+/// Goes to the next or the previous bar.
+fn walk(event: &KeyboardEvent) {
+    let step: fn(&Element) -> Option<Element> = match event.key().as_str() {
+        "ArrowLeft" => Element::previous_element_sibling,
+        "ArrowRight" => Element::next_element_sibling,
+        _ => return,
+    };
+    event.prevent_default();
+    let mut bar = event.target().and_then(|it| it.dyn_into::<Element>().ok());
+    while let Some(next) = bar.as_ref().and_then(step) {
+        if next.has_attribute("href") {
+            focus::give(&next);
+            return;
+        }
+        bar = Some(next);
+    }
+}
+
+fn extremes(protocol: &Counted, distribution: &Distribution) -> Html {
+    let (least, greatest) = (distribution.least, distribution.greatest);
+    let extreme =
+        |(value, seed): (u32, u32), about| run(&protocol.runs, seed, grouped(value.into()), about);
+    html! {
+        <dl class="extremes">
+            <div><dt>{ "least" }</dt><dd>{ extreme(least, "The least") }</dd></div>
+            <div><dt>{ "median" }</dt><dd>{ grouped(distribution.quantile(500).into()) }</dd></div>
+            <div><dt>{ "greatest" }</dt><dd>{ extreme(greatest, "The greatest") }</dd></div>
+        </dl>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_share_is_none_or_all_only_if_it_is() {
+        let percent = |part, all| percent(thousandths(part, all));
+        assert_eq!(percent(0, 1_000), "0.0%");
+        assert_eq!(percent(1, 100_000), "0.1%");
+        assert_eq!(percent(99_999, 100_000), "99.9%");
+        assert_eq!(percent(7, 7), "100.0%");
+        assert_eq!(percent(1, 3), "33.3%");
+    }
+}

@@ -1,0 +1,74 @@
+//! What a search of every schedule says, beside what runs by chance have shown.
+
+use coordinator_core::{
+    batch::FaultRates,
+    explore::{Goal, SearchSettings, Timing},
+};
+use yew::prelude::*;
+
+use crate::{
+    hooks::{use_focus_rescued::use_focus_rescued, use_search::use_search},
+    routes,
+    run::model::{labels, search_state::Stage},
+};
+
+/// The properties of [`EverySchedule`].
+#[derive(Clone, PartialEq, Properties)]
+pub(super) struct EveryScheduleProps {
+    /// The code of the run whose protocol, options and votes count.
+    pub(super) link: String,
+    /// A fault of each kind that happens by chance may happen once.
+    pub(super) rates: FaultRates,
+}
+
+/// Searches every schedule for a violation, if asked to, and says what came of it.
+#[component]
+pub(super) fn EverySchedule(props: &EveryScheduleProps) -> Html {
+    let search = use_search();
+    let answer = use_node_ref();
+    use_focus_rescued(&answer, core::mem::discriminant(&search.state.stage));
+    let begin = {
+        let (search, EveryScheduleProps { link, rates }) = (search.clone(), props.clone());
+        Callback::from(move |_: MouseEvent| {
+            let settings = SearchSettings {
+                budget: rates.budget(),
+                timing: Timing::Asynchronous,
+                goal: Goal::Violated,
+                ..SearchSettings::default()
+            };
+            search.start(link.clone(), settings);
+        })
+    };
+    let stop = {
+        let search = search.clone();
+        Callback::from(move |_: MouseEvent| search.stop())
+    };
+    html! {
+        <div ref={answer} class="every-schedule" tabindex="-1">{ match &search.state.stage {
+            Stage::Idle => html! {
+                <button type="button" onclick={begin}>{ "Search for a violation" }</button>
+            },
+            Stage::Running(so_far) => html! {
+                <>
+                    <span>{ format!("{} states ", labels::grouped(so_far.unwrap_or_default().states.into())) }</span>
+                    <button type="button" onclick={stop}>{ "Stop" }</button>
+                </>
+            },
+            Stage::Failed(why) => html! { <p role="alert">{ labels::sentence(why) }</p> },
+            Stage::Done(checked) => html! {
+                <>
+                    <p role="status">
+                        { &checked.report.sentence }
+                        if let Some(link) = &checked.report.link {
+                            { " " }<a href={link.clone()}>{ "Open the run" }</a>
+                        }
+                    </p>
+                    <small class="about">{ &checked.report.covered }</small>
+                    if let Some((code, settings)) = &search.state.asked {
+                        <p><a href={routes::check(routes::PLAY_PAGE, code, &settings.query())}>{ "Check each property" }</a></p>
+                    }
+                </>
+            },
+        } }</div>
+    }
+}

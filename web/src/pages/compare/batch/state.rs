@@ -1,0 +1,206 @@
+//! Many runs of the protocols that are compared, as far as they are counted.
+
+use std::{cell::RefCell, collections::BTreeMap, rc::Rc};
+
+use coordinator_core::{
+    batch::{Batch, Tally},
+    scenario::{Link, Scenario},
+};
+use coordinator_worker::messages::{CONVENTION, Reply, Unread};
+use yew::{AttrValue, Reducible};
+
+use crate::{platform::worker::Answer, routes::compare::settings::Settings};
+
+/// What is known of the runs that were asked for last.
+#[derive(Clone, Debug, Default)]
+pub struct Counts {
+    /// What they have in common; absent if none were asked for.
+    pub settings: Option<Settings>,
+    /// The protocols, in the order in which they are compared.
+    pub protocols: Vec<Counted>,
+    /// Whether workers are at it.
+    pub running: bool,
+    /// When they began and when they were last heard, in milliseconds.
+    begun: f64,
+    heard: f64,
+}
+
+/// The runs of one protocol.
+#[derive(Clone, Debug)]
+pub struct Counted {
+    /// The run that they are like, as it is compared.
+    pub like: Scenario,
+    /// The same with the latency of these runs, as a code.
+    pub link: String,
+    /// Plays each of them.
+    pub runs: Rc<Runs>,
+    /// What came of them.
+    pub tally: Tally,
+    /// Why some of them could not be played, as a sentence.
+    pub failed: Option<String>,
+}
+
+/// Runs by their seeds.
+#[derive(Debug)]
+pub struct Runs {
+    batch: Batch,
+    /// Those that were asked for; a seed stands for many runs, so that there are few.
+    addresses: RefCell<BTreeMap<u32, AttrValue>>,
+}
+
+/// What happens to [`Counts`]; times are in milliseconds.
+#[derive(Clone, Debug)]
+#[allow(
+    clippy::large_enum_variant,
+    reason = "heard once and kept nowhere; large with 64-bit pointers only"
+)]
+pub enum News {
+    /// Runs like these are asked for.
+    Asked(Settings, Vec<Counted>, f64),
+    /// A worker says something about the runs of the protocol at a place.
+    Heard(usize, Answer, f64),
+    /// All workers have ended.
+    Ended,
+}
+
+impl Counted {
+    /// None yet of runs like this one.
+    ///
+    /// # Panics
+    ///
+    /// If there are no such runs. Form and address have no such settings.
+    pub fn new(settings: &Settings, like: Scenario) -> Self {
+        let run = settings.apply(&like).expect("form and address keep the latency possible");
+        let batch = Batch::new(&run, settings.rates, CONVENTION);
+        let batch = batch.expect("form and address keep the rates within their bounds");
+        let runs = Rc::new(Runs { batch, addresses: RefCell::default() });
+        let link = Link::new(run).code();
+        Self { like, link, runs, tally: Tally::default(), failed: None }
+    }
+
+    /// What the protocol is called: by its variant.
+    pub fn name(&self) -> &'static str {
+        self.like.info().variant_of(&self.like.options).name
+    }
+}
+
+impl Runs {
+    /// Opens the run of a seed in Play.
+    pub fn address(&self, seed: u32) -> AttrValue {
+        let mut known = self.addresses.borrow_mut();
+        let address = known.entry(seed).or_insert_with(|| {
+            let trace = self.batch.run(seed);
+            let check = Some(trace.digest());
+            Link { check, ..Link::new(trace.scenario) }.address().into()
+        });
+        address.clone()
+    }
+}
+
+impl Counts {
+    /// How many runs are counted, of all protocols.
+    pub fn done(&self) -> u32 {
+        self.protocols.iter().map(|it| it.tally.runs).sum()
+    }
+
+    /// How many runs were asked for, of all protocols.
+    pub fn all(&self) -> u32 {
+        let each = self.settings.map_or(0, |it| it.runs);
+        self.protocols.iter().map(|_| each).sum()
+    }
+
+    /// How many runs a second were played.
+    pub fn per_second(&self) -> u64 {
+        #[expect(
+            clippy::cast_possible_truncation,
+            clippy::cast_sign_loss,
+            reason = "time goes forward"
+        )]
+        let passed = (self.heard - self.begun).max(1.0) as u64;
+        u64::from(self.done()) * 1_000 / passed
+    }
+}
+
+impl Reducible for Counts {
+    type Action = News;
+
+    fn reduce(self: Rc<Self>, news: News) -> Rc<Self> {
+        let mut next = Rc::unwrap_or_clone(self);
+        match news {
+            News::Asked(settings, protocols, now) => {
+                let settings = Some(settings);
+                next = Self { settings, protocols, running: true, begun: now, heard: now };
+            }
+            News::Heard(place, answer, now) => {
+                next.heard = now;
+                let protocol = &mut next.protocols[place];
+                match answer {
+                    Ok(Reply::Tallied { tally, .. }) => protocol.tally.merge(tally),
+                    Ok(Reply::Failed(why)) | Err(why) => protocol.failed = Some(why),
+                    Ok(_) => protocol.failed = Some(Unread::Garbled.to_string()),
+                }
+            }
+            News::Ended => next.running = false,
+        }
+        next.into()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use coordinator_core::scenario::entry;
+
+    use super::*;
+    use coordinator_worker::{JobQueue, messages::Request};
+
+    fn asked() -> (Rc<Counts>, Settings) {
+        let run = entry("2pc-commit").expect("it is in the library").scenario();
+        let settings = Settings::of(&run);
+        let protocols = [run.clone(), run].map(|run| Counted::new(&settings, run)).into();
+        (Rc::<Counts>::default().reduce(News::Asked(settings, protocols, 0.0)), settings)
+    }
+
+    /// All replies of a worker that plays the runs of some seeds.
+    fn replies(counts: &Counts, settings: &Settings, seeds: (u32, u32)) -> Vec<Reply> {
+        let link = counts.protocols[0].link.clone();
+        let mut queue = JobQueue::default();
+        assert_eq!(queue.hear(1, Request::Batch { link, rates: settings.rates, seeds }, 0.0), None);
+        let time = std::cell::Cell::new(0.0);
+        let now = || {
+            time.set(time.get() + 10.0);
+            time.get()
+        };
+        let mut heard = vec![];
+        while !queue.is_idle() {
+            heard.extend(queue.work(now).map(|(_, reply)| reply));
+        }
+        heard
+    }
+
+    #[test]
+    fn what_workers_count_by_parts_is_what_one_counts() {
+        let (mut counts, settings) = asked();
+        let all = counts.protocols[0].runs.batch.tally(0..90);
+        for seeds in [(50, 90), (0, 50)] {
+            let replies = replies(&counts, &settings, seeds);
+            assert!(replies.len() > 1, "it tells how far it has come");
+            assert_eq!(replies.iter().filter(|it| it.is_last()).count(), 1);
+            for reply in replies {
+                counts = counts.reduce(News::Heard(1, Ok(reply), 45.0));
+            }
+        }
+        assert_eq!(counts.protocols[1].tally, all);
+        assert_eq!((counts.done(), counts.all(), counts.per_second()), (90, 2_000, 2_000));
+    }
+
+    #[test]
+    fn a_counted_run_opens_as_it_was() {
+        let (counts, _) = asked();
+        let runs = &counts.protocols[0].runs;
+        let blocked = runs.batch.tally(0..500).blocked.expect("crashes block some");
+        let link = Link::parse(&runs.address(blocked.seed)).expect("it opens");
+        let trace = coordinator_core::simulate::simulate(&link.scenario);
+        assert_eq!(link.check, Some(trace.digest()));
+        assert!(!trace.blocked_at(trace.len()).is_empty());
+    }
+}

@@ -1,0 +1,196 @@
+//! The bars of the page, and comparisons to begin with.
+
+use coordinator_core::{compare::Lock, scenario::Link};
+use wasm_bindgen::JsCast;
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+use super::{
+    hooks::whole_address,
+    showing::Showing,
+    state::{Action, State},
+};
+use crate::{
+    platform::{clipboard, focus},
+    routes::{comparison, theme::Theme},
+    run::store::{Action as RunAction, Dispatch},
+    widgets::controls::{
+        brand::brand,
+        field::SelectField,
+        icon::{Icon, IconButton, icon},
+        screens::screens,
+    },
+};
+
+/// The bar at the top.
+pub(super) fn top_bar(
+    state: &UseReducerHandle<State>,
+    theme: Theme,
+    on_theme: &Callback<()>,
+    in_all: &Dispatch,
+) -> Html {
+    let dispatch = state.dispatcher();
+    let act = |action: Action| {
+        let dispatch = dispatch.clone();
+        Callback::from(move |_: MouseEvent| dispatch.dispatch(action.clone()))
+    };
+    let share = {
+        let (address, in_all) = (whole_address(state), in_all.clone());
+        Callback::from(move |_: MouseEvent| {
+            let in_all = in_all.clone();
+            let told = Callback::from(move |copied: bool| {
+                in_all.dispatch(if copied {
+                    RunAction::Say("A link to this comparison is on the clipboard.".into())
+                } else {
+                    RunAction::Complain(
+                        "The browser does not let the page copy: the address bar holds the same link."
+                            .into(),
+                    )
+                });
+            });
+            clipboard::copy(&address, told);
+        })
+    };
+    let first = state.lineup.faults_of();
+    let code = Link::new(first.clone()).code();
+    html! {
+        <header class="top-bar">
+            { brand() }
+            { screens(("Compare", &state.address().url()), &code) }
+            <nav class="tools" aria-label="Tools">
+                <IconButton icon={Icon::Undo} name="Undo" hint="Ctrl+Z" disabled={!state.can_undo()}
+                    onclick={act(Action::All(RunAction::Undo))} />
+                <button type="button" class="share" onclick={share} title="Copy a link to this comparison">
+                    { icon(Icon::Link) }<span>{ "Share" }</span>
+                </button>
+                <Showing state={state.clone()} dispatch={in_all.clone()} {theme} on_theme={on_theme.clone()} />
+                <IconButton icon={Icon::Theme} name={format!("Colours: {}", theme.name())} class="wide-only"
+                    onclick={on_theme.reform(|_| ())} />
+            </nav>
+        </header>
+    }
+}
+
+/// The bar at the bottom: one for all runs. `more` stands at its end.
+pub(super) fn transport(state: &State, in_all: &Dispatch, more: Html) -> Html {
+    let act = |action: RunAction| {
+        let in_all = in_all.clone();
+        Callback::from(move |_: MouseEvent| in_all.dispatch(action.clone()))
+    };
+    let (at_start, at_end) = (state.row == 0, state.row == state.end());
+    let (shape, name) = if state.playing { (Icon::Pause, "Pause") } else { (Icon::Play, "Play") };
+    html! {
+        <footer class="transport" aria-label="Transport">
+            <div class="transport-row">
+                <div class="buttons">
+                    <IconButton icon={Icon::Previous} name="Previous key event" hint="Shift+←"
+                        disabled={at_start} onclick={act(RunAction::PrevMarker)} />
+                    <IconButton icon={Icon::Back} name="One step back" hint="←"
+                        disabled={at_start} onclick={act(RunAction::StepBack)} />
+                    <button type="button" class="play-button" title={format!("{name} (Space)")}
+                        aria-label={name} onclick={act(RunAction::TogglePlay)}>{ icon(shape) }</button>
+                    <IconButton icon={Icon::On} name="One step on" hint="→"
+                        disabled={at_end} onclick={act(RunAction::StepOn)} />
+                    <IconButton icon={Icon::Next} name="Next key event" hint="Shift+→"
+                        disabled={at_end} onclick={act(RunAction::NextMarker)} />
+                </div>
+                { slider(state, in_all) }
+                <span class="now-place">{ format!("tick {}", state.at().0) }</span>
+                { more }
+            </div>
+        </footer>
+    }
+}
+
+/// The position in all runs, and where they part.
+fn slider(state: &State, in_all: &Dispatch) -> Html {
+    let in_all = in_all.clone();
+    let oninput = Callback::from(move |event: InputEvent| {
+        let input = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
+        if let Some(row) = input.and_then(|it| it.value().parse().ok()) {
+            in_all.dispatch(RunAction::Seek(row));
+        }
+    });
+    let parting = state.parting_row().map(|row| {
+        let thousandths = row * 1_000 / state.end().max(1);
+        format!("{}.{}%", thousandths / 10, thousandths % 10)
+    });
+    html! {
+        <div class="scrubber">
+            if let Some(x) = parting {
+                <svg class="marks" aria-hidden="true" width="100%" height="100%">
+                    <svg {x} y="0" overflow="visible">
+                        <path class="mark mark-parting" d="M0 15V8M0 8L-5 2M0 8L5 2" />
+                    </svg>
+                </svg>
+            }
+            <input type="range" min="0" max={state.end().to_string()} step="1"
+                value={state.row.to_string()} aria-label="Position in all runs"
+                aria-valuetext={format!("tick {}", state.at().0)} {oninput} />
+        </div>
+    }
+}
+
+/// What the cursors have in common, and what is drawn.
+pub(super) fn choices(state: &UseReducerHandle<State>) -> Html {
+    let locks = ["same time", "same phase", "same fault"].map(AttrValue::from).to_vec();
+    let chosen = Lock::ALL.iter().position(|it| *it == state.lock).unwrap_or(0);
+    let dispatch = state.dispatcher();
+    let onlock = {
+        let dispatch = dispatch.clone();
+        Callback::from(move |place: usize| {
+            dispatch.dispatch(Action::Lock(Lock::ALL.get(place).copied().unwrap_or_default()));
+        })
+    };
+    let drawings = ["stages", "diagrams"].map(AttrValue::from).to_vec();
+    let ondrawing = {
+        let dispatch = dispatch.clone();
+        Callback::from(move |place: usize| dispatch.dispatch(Action::Diagram(place == 1)))
+    };
+    let add = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Add));
+    html! {
+        <div class="choices">
+            <label class="visually-hidden" for="lock">{ "Keep the runs at the" }</label>
+            <SelectField id="lock" choices={locks} {chosen} onchange={onlock} />
+            <label class="visually-hidden" for="drawing">{ "Show" }</label>
+            <SelectField id="drawing" choices={drawings} chosen={usize::from(state.diagram)} onchange={ondrawing} />
+            <button type="button" disabled={!state.lineup.can_grow()} onclick={add}>{ "Add a run" }</button>
+        </div>
+    }
+}
+
+/// Comparisons to begin with.
+pub(super) fn presets() -> Html {
+    let all: [(&str, &str); 4] = [
+        (
+            "2PC, 3PC and Paxos Commit: the coordinator crashes after the votes",
+            "2pc-coordinator-crash,3pc,paxos-commit",
+        ),
+        ("Presumed abort beside presumed nothing: one participant votes NO", "2pc-abort,2pc-pa"),
+        (
+            "A saga with an orchestrator and without: the last step is refused",
+            "saga-refused-late,saga-choreographed",
+        ),
+        (
+            "Checkout over two-phase commit and as a saga: the payment is down",
+            "checkout-2pc-payment-down,checkout",
+        ),
+    ];
+    // The runs stand above, and the focus goes with them.
+    let to_top = Callback::from(|_: MouseEvent| {
+        focus::give_first(".comparison");
+        focus::show_first(".panes");
+    });
+    html! {
+        <nav class="presets" aria-label="Comparisons to begin with">
+            <h2>{ "Comparisons to begin with" }</h2>
+            <ul>
+                for (title, runs) in all {
+                    <li key={title}>
+                        <a href={comparison(runs)} onclick={to_top.clone()}>{ title }</a>
+                    </li>
+                }
+            </ul>
+        </nav>
+    }
+}

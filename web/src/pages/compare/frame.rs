@@ -1,0 +1,135 @@
+//! A comparison in a frame of somebody else's page: it can be played and not be changed, and leads back to its own page.
+
+use std::rc::Rc;
+
+use yew::prelude::*;
+
+use super::{
+    controls::transport,
+    hooks::use_playback,
+    live_line::live_line,
+    shown,
+    state::{Action, State},
+};
+use crate::{
+    hooks::{use_keys::use_run_keys, use_theme},
+    routes::{Screen, compare::theme_of},
+    run::store::{Action as RunAction, Dispatch, MenuRequest},
+    widgets::presentation,
+};
+
+/// The runs, which can be gone through and not be changed.
+#[derive(Clone, PartialEq)]
+struct Played(State);
+
+impl Played {
+    /// What an address holds. That of a presentation is shown like any other.
+    fn of(address: &str) -> Self {
+        let mut state = State::of(address);
+        state.walk(&RunAction::Go(Screen::Play));
+        Self(state)
+    }
+}
+
+impl Reducible for Played {
+    type Action = Action;
+
+    fn reduce(self: Rc<Self>, action: Action) -> Rc<Self> {
+        let mut next = self.0.clone();
+        // What could not be read stays missing, and so it stays told.
+        let notice = next.notice.take();
+        match action {
+            Action::All(RunAction::Dismiss) => next.walk(&RunAction::Dismiss),
+            Action::All(action) => next.play(&action),
+            // What can be done to a process is not on offer; which one it is can be seen.
+            Action::In(
+                place,
+                RunAction::OpenMenu(MenuRequest { target, .. }) | RunAction::Select(target),
+            ) => {
+                next.act(place, RunAction::Select(target));
+            }
+            _ => {}
+        }
+        next.notice = notice;
+        Rc::new(Self(next))
+    }
+}
+
+/// The properties of a [`Frame`].
+#[derive(Clone, PartialEq, Properties)]
+pub struct FrameProps {
+    /// That of the comparison.
+    pub address: String,
+}
+
+/// The comparison.
+#[component]
+pub fn Frame(props: &FrameProps) -> Html {
+    let played = use_reducer(|| Played::of(&props.address));
+    let state = &played.0;
+    let in_all = use_callback(played.dispatcher(), |action, played| {
+        played.dispatch(Action::All(action));
+    });
+    let in_all = Dispatch::Pane(in_all);
+    let on_run = use_callback(played.dispatcher(), |(place, action), played| {
+        played.dispatch(Action::In(place, action));
+    });
+    use_playback(state, &in_all);
+    use_effect_with(theme_of(&props.address), |theme| use_theme::apply(*theme));
+    use_run_keys(true, &in_all);
+    html! {
+        <>
+            <style>{ presentation::STYLE }{ shown::STYLE }</style>
+            <header class="embed-head">
+                <h1>{ state.title() }</h1>
+                <a href={format!("./{}", state.address().url())} target="_blank" rel="noopener">
+                    { "Open in Coordinator" }
+                </a>
+            </header>
+            { shown::told(state) }
+            { shown::runs(state, Some(&on_run)) }
+            { transport(state, &in_all, html! {}) }
+            { live_line(state) }
+        </>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use coordinator_core::{protocol::ProcessId, scenario::Fault};
+
+    use super::*;
+    use crate::run::store::Selection;
+
+    #[test]
+    fn what_cannot_be_read_stays_told() {
+        let mut frame = Rc::new(Played::of("#/compare/rubbish,3pc"));
+        for action in [RunAction::StepOn, RunAction::Play, RunAction::Tick(2), RunAction::Dismiss] {
+            frame = frame.reduce(Action::All(action));
+            let notice = frame.0.notice.as_ref().expect("it is told");
+            assert!(notice.words.starts_with("“rubbish” is left out"), "{}", notice.words);
+        }
+    }
+
+    #[test]
+    fn a_process_is_picked_out_and_not_changed() {
+        let frame = Rc::new(Played::of("#/compare/2pc-abort,3pc"));
+        let target = Selection::Process(ProcessId(1));
+        let request = MenuRequest { target, x: 0, y: 0 };
+        let shown = frame.clone().reduce(Action::In(1, RunAction::OpenMenu(request)));
+        let run = &shown.0.panes[1].state;
+        assert_eq!((run.selection, run.menu), (target, None));
+        let dismissed = shown.reduce(Action::All(RunAction::Dismiss));
+        assert_eq!(dismissed.0.panes[1].state.selection, Selection::None);
+        let crash = RunAction::Intervene(Fault::Crash(ProcessId(0)));
+        assert!(frame.clone().reduce(Action::In(0, crash)).0 == frame.0);
+    }
+
+    #[test]
+    fn the_address_of_a_presentation_is_that_of_the_comparison() {
+        let plain = Played::of("#/compare/2pc-abort,3pc?at=3");
+        let presented = Played::of("#/compare/2pc-abort,3pc?at=3&screen=present");
+        assert_eq!(presented.0.address(), plain.0.address());
+        assert_eq!(presented.0.next_ms(), plain.0.next_ms());
+    }
+}

@@ -1,0 +1,90 @@
+//! What ties the state to the browser: address, keys, time.
+
+use gloo_timers::callback::Timeout;
+use wasm_bindgen::JsValue;
+use web_sys::History;
+use yew::prelude::*;
+
+use super::state::{Action, State};
+use crate::{
+    hooks::{use_address::of_link, use_hash_change::use_hash_change},
+    platform::page,
+    routes::compare::Address,
+    run::store::{Action as RunAction, Dispatch},
+};
+
+/// How long the address rests, so that a scrubbed run does not flood the browser's history.
+const REST_MS: u32 = 250;
+/// Rows that would be shown faster than this are shown together.
+const FRAME_MS: u32 = 16;
+
+/// What the address holds.
+pub(super) fn first_state() -> State {
+    State::of(&page::fragment())
+}
+
+/// The comparison behind the address of this page, whole.
+pub(super) fn whole_address(state: &State) -> String {
+    of_link(&state.address().to_string())
+}
+
+/// Keeps address and title, and opens what is put into the address bar.
+#[hook]
+pub(super) fn use_address(state: &UseReducerHandle<State>) {
+    let dispatcher = state.dispatcher();
+    use_hash_change(move |fragment| dispatcher.dispatch(Action::Open(fragment)));
+    use_way_back(state);
+    // What could not be read stays in the address bar until something else is done.
+    let settled = !state.playing && state.notice.is_none();
+    let address = settled.then(|| whole_address(state));
+    use_effect_with(address, |address| {
+        let timer = address.clone().map(|address| {
+            Timeout::new(REST_MS, move || write(History::replace_state_with_url, &address))
+        });
+        move || drop(timer)
+    });
+    let title = match state.lineup.title() {
+        "" => format!("Compare {}", state.names()),
+        title => title.into(),
+    };
+    use_effect_with(title, |title| {
+        if let Some(document) = web_sys::window().and_then(|window| window.document()) {
+            document.set_title(&format!("{title} · Coordinator"));
+        }
+    });
+}
+
+/// Makes a presentation a place of its own: the browser's way back leads out of it, to the page where it began.
+#[hook]
+fn use_way_back(state: &UseReducerHandle<State>) {
+    let shown = state.clone();
+    // The first state came from an address, so it already has a history entry.
+    let is_first = use_mut_ref(|| true);
+    use_effect_with(state.is_presented(), move |is_presented| {
+        let is_first = is_first.replace(false);
+        if *is_presented && !is_first && !Address::parse(&page::fragment()).0.presented {
+            write(History::push_state_with_url, &whole_address(&shown));
+        }
+    });
+}
+
+/// Writes an address, as a new place or instead of the last one.
+fn write(how: fn(&History, &JsValue, &str, Option<&str>) -> Result<(), JsValue>, address: &str) {
+    let history = web_sys::window().and_then(|window| window.history().ok());
+    // A browser that refuses keeps its old address; nothing else depends on it.
+    let _ = history.map(|history| how(&history, &JsValue::NULL, "", Some(address)));
+}
+
+/// Takes the next row when its time has come.
+#[hook]
+pub(super) fn use_playback(state: &State, in_all: &Dispatch) {
+    let in_all = in_all.clone();
+    let wait = state.playing.then(|| (state.row, state.next_ms()));
+    use_effect_with(wait, move |wait| {
+        let timer = wait.map(|(_, wait)| {
+            let rows = (FRAME_MS / wait.max(1)).max(1);
+            Timeout::new(wait.max(FRAME_MS), move || in_all.dispatch(RunAction::Tick(rows)))
+        });
+        move || drop(timer)
+    });
+}

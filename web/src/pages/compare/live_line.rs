@@ -1,0 +1,59 @@
+//! What screen readers hear of the runs.
+
+use coordinator_core::analysis::narrate;
+use yew::prelude::*;
+
+use super::{name_of, state::State};
+
+/// The polite live line.
+pub(super) fn live_line(state: &State) -> Html {
+    html! { <p class="visually-hidden" role="status" aria-live="polite">{ spoken(state) }</p> }
+}
+
+/// What the last step was in each run that took one, what its author says of it, and what each run does where they
+/// part. Nothing while they play: a step would be cut short by the next.
+fn spoken(state: &State) -> String {
+    if state.playing {
+        return String::new();
+    }
+    let before = state.row.checked_sub(1).and_then(|row| state.rows.get(row));
+    let of_run = |(place, pane): (usize, &super::state::Pane)| {
+        let before = before.map(|cursors| cursors[place]);
+        let moved = before != Some(pane.state.cursor);
+        let step = before.filter(|_| moved);
+        let step = step.map(|step| narrate::step(&pane.state.run.trace, step));
+        let note = Some(state.note_of(place)).filter(|note| moved && !note.is_empty());
+        let parted = state.parted.as_ref().map(|parted| &parted[place]);
+        let parted = parted.filter(|it| state.row_of(place, it.cursor) == state.row);
+        let parted = parted.map(|it| format!("First difference: {}", it.sentence));
+        let words: Vec<String> = [step, note, parted].into_iter().flatten().collect();
+        (!words.is_empty()).then(|| format!("{}: {}", name_of(pane), words.join(" ")))
+    };
+    let nothing = before.is_none().then(|| "Nothing has happened yet.".to_owned());
+    let said = state.panes.iter().enumerate().filter_map(of_run);
+    nothing.into_iter().chain(said).collect::<Vec<_>>().join(" ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::pages::compare::state::tests::noted;
+
+    #[test]
+    fn notes_and_the_first_difference_are_heard_once_where_they_are_seen() {
+        let mut state = State::of(&format!("#/compare/{},3pc", noted("2pc-coordinator-crash", 4)));
+        let heard = (0..=state.end()).map(|row| {
+            state.stand(row);
+            spoken(&state)
+        });
+        let heard: Vec<String> = heard.collect();
+        assert!(heard[0].starts_with("Nothing has happened yet."));
+        let rows = |words: &str| -> Vec<usize> {
+            (0..heard.len()).filter(|row| heard[*row].contains(words)).collect()
+        };
+        assert_eq!(rows(" Look."), [state.row_of(0, 4)]);
+        assert_eq!(rows("First difference: ").first().copied(), state.parting_row());
+        let told: usize = heard.iter().map(|it| it.matches("First difference: ").count()).sum();
+        assert_eq!(told, state.panes.len());
+    }
+}

@@ -1,0 +1,217 @@
+//! One of the runs that are compared: its stage or its diagram, and what is different in it.
+
+use coordinator_core::{
+    compare::{FaultFate, ListedFault, Parting},
+    fault::Nature,
+    protocol::Variant,
+    protocols::ProtocolId,
+};
+use yew::prelude::*;
+
+use super::{
+    name_of,
+    state::{Action, Pane, State},
+};
+use crate::{
+    run::{
+        model::at_cursor::AtCursor,
+        store::{Action as RunAction, Dispatch},
+    },
+    widgets::{
+        causal_past::{self, PastOf},
+        controls::{
+            field::SelectField,
+            icon::{Icon, IconButton, icon},
+            ordering::ordering,
+        },
+        menu::ActionMenu,
+        outcome_line::outcome,
+        parting,
+        space_time::SpaceTime,
+        stage::Stage,
+    },
+};
+
+/// How many faults are told of a run.
+const MOST_FAULTS: usize = 12;
+
+/// The properties of a [`PaneView`].
+#[derive(Clone, PartialEq, Properties)]
+#[expect(clippy::struct_excessive_bools, reason = "none of them follows from another")]
+pub(super) struct PaneProps {
+    /// Its place among the runs.
+    pub(super) place: usize,
+    pub(super) pane: Pane,
+    /// What it does where the runs part.
+    pub(super) parting: Option<Parting>,
+    /// Whether its diagram is shown, not its stage.
+    pub(super) diagram: bool,
+    /// Whether it is shown where there is room for one.
+    pub(super) in_front: bool,
+    pub(super) removable: bool,
+    /// Whether it is the run whose faults all have, which its author's title and notes are about.
+    pub(super) leads: bool,
+    pub(super) dispatch: UseReducerDispatcher<State>,
+}
+
+/// A run.
+#[component]
+pub(super) fn PaneView(props: &PaneProps) -> Html {
+    let PaneProps { place, pane, dispatch, .. } = props.clone();
+    let state = &pane.state;
+    let (run, cursor) = (&state.run, state.cursor);
+    let at = use_memo((run.clone(), cursor), |(run, cursor)| AtCursor::new(run, *cursor));
+    let on_run = {
+        let dispatch = dispatch.clone();
+        use_callback(place, move |action: RunAction, place| {
+            dispatch.dispatch(Action::In(*place, action));
+        })
+    };
+    let on_run = Dispatch::Pane(on_run);
+    let past = PastOf::shown(state);
+    let name = name_of(&pane);
+    html! {
+        <section class={classes!("pane", props.in_front.then_some("in-front"))} aria-label={name}>
+            { head(props) }
+            <div class="pane-outcome">{ outcome(&at) }</div>
+            <div class="pane-drawing">
+                if props.diagram {
+                    <SpaceTime run={run.clone()} {cursor} selection={state.selection}
+                        over={past.as_ref().map(causal_past::over)} dispatch={on_run.clone()} />
+                } else {
+                    <Stage at={at.clone()} playing={state.playing}
+                        speed_percent={state.speed.percent()} selection={state.selection}
+                        dispatch={on_run.clone()} />
+                }
+            </div>
+            if let Some(past) = &past {
+                { causal_past::words(past, &on_run) }
+            }
+            <p class="pane-now">
+                <span>{ at.sentence() }</span>
+                <small>{ format!("step {cursor} of {}", run.end()) }</small>
+            </p>
+            { said(props) }
+            { parted(props) }
+            { faults(props) }
+            if let Some(request) = state.menu {
+                <ActionMenu run={run.clone()} {cursor} {request} past_of={state.past_of} dispatch={on_run} />
+            }
+        </section>
+    }
+}
+
+/// Which protocol it is, and the ways out.
+fn head(props: &PaneProps) -> Html {
+    let PaneProps { place, pane, dispatch, .. } = props.clone();
+    let scenario = pane.state.run.scenario();
+    let variants: Vec<&'static Variant> =
+        ProtocolId::all().flat_map(|protocol| protocol.info().variants).collect();
+    let variant = scenario.info().variant_of(&scenario.options);
+    let chosen = variants.iter().position(|it| it.id == variant.id).unwrap_or(0);
+    let choices: Vec<AttrValue> = variants.iter().map(|it| it.name.into()).collect();
+    let onchange = {
+        let dispatch = dispatch.clone();
+        Callback::from(move |chosen: usize| {
+            if let Some(variant) = variants.get(chosen) {
+                dispatch.dispatch(Action::Choose(place, variant.id));
+            }
+        })
+    };
+    let remove = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Remove(place)));
+    let id = AttrValue::from(format!("protocol-{}", place + 1));
+    let name = format!("Protocol of run {}", place + 1);
+    html! {
+        <header class="pane-head">
+            <label class="visually-hidden" for={id.clone()}>{ name }</label>
+            <SelectField {id} {choices} {chosen} {onchange} />
+            <a href={pane.state.address()} title="Open this run in Play">{ "Play" }</a>
+            if props.removable {
+                <IconButton icon={Icon::Cross} name={format!("Leave out {}", variant.name)} onclick={remove} />
+            }
+        </header>
+    }
+}
+
+/// What happens here where the runs part, and the way there.
+fn parted(props: &PaneProps) -> Html {
+    let Some(Parting { cursor, sentence }) = props.parting.clone() else { return html! {} };
+    let seen = props.pane.state.cursor >= cursor;
+    let onclick = {
+        let (dispatch, place) = (props.dispatch.clone(), props.place);
+        Callback::from(move |_: MouseEvent| {
+            dispatch.dispatch(Action::In(place, RunAction::Seek(cursor)));
+        })
+    };
+    let what = format!("Step {cursor}: {sentence}");
+    parting::button(html! { what }, " The first difference".into(), seen, onclick)
+}
+
+/// What the author of the run says of it, and at this step.
+fn said(props: &PaneProps) -> Html {
+    let PaneProps { pane, leads, .. } = props;
+    let run = &pane.state.run;
+    let (title, here) = (&run.scenario().notes.title, run.note_at(pane.state.cursor));
+    html! {
+        if *leads && !(title.is_empty() && run.notes.is_empty()) {
+            <p class="pane-said"><strong>{ title }</strong>{ " " }{ here }</p>
+        }
+    }
+}
+
+/// When each fault happens here, and the way there; or why it does not.
+fn faults(props: &PaneProps) -> Html {
+    let PaneProps { place, pane, dispatch, .. } = props;
+    let trace = &pane.state.run.trace;
+    let fault = |(fault, fate): (&ListedFault, &FaultFate)| match fate {
+        FaultFate::Absent(why) => html! {
+            <span><strong>{ "Does not happen here: " }</strong>{ format!("{} ({why}).", fault.words) }</span>
+        },
+        FaultFate::Happens(step) => {
+            let (cursor, place, dispatch) = (step + 1, *place, dispatch.clone());
+            let seek = Callback::from(move |_: MouseEvent| {
+                dispatch.dispatch(Action::In(place, RunAction::Seek(cursor)));
+            });
+            html! {
+                <span>
+                    { &fault.words }{ " " }
+                    <button type="button" class="plain" onclick={seek}>
+                        { format!("step {cursor}, tick {}", trace.at(cursor).0) }
+                    </button>
+                </span>
+            }
+        }
+    };
+    let (order, faults): (Vec<_>, Vec<_>) =
+        pane.under.faults.iter().zip(&*pane.fates).partition(|(it, _)| it.nature == Nature::Order);
+    let glyph = |it: &(&ListedFault, &FaultFate)| match it {
+        (_, FaultFate::Absent(_)) => Icon::Warning,
+        (it, _) if it.nature == Nature::Order => Icon::On,
+        _ => Icon::Bolt,
+    };
+    let listed = |these: &[(&ListedFault, &FaultFate)]| {
+        html! {
+            <ul>
+                for (nth, it) in these.iter().take(MOST_FAULTS).enumerate() {
+                    <li key={nth} class={classes!(matches!(it.1, FaultFate::Absent(_)).then_some("is-absent"))}>
+                        { icon(glyph(it)) }
+                        { fault(*it) }
+                    </li>
+                }
+                if let Some(more @ 1..) = these.len().checked_sub(MOST_FAULTS) {
+                    <li>{ format!("and {more} more") }</li>
+                }
+            </ul>
+        }
+    };
+    html! {
+        if !pane.fates.is_empty() {
+            <div class="faults">
+                if !faults.is_empty() {
+                    { listed(&faults) }
+                }
+                { ordering(order.len(), listed(&order)) }
+            </div>
+        }
+    }
+}

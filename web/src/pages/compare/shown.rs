@@ -1,0 +1,121 @@
+//! The runs for an audience or a picture: their names and stages, large, and what has happened in each.
+
+use std::rc::Rc;
+
+use coordinator_core::{compare::Parting, num::bounded};
+use yew::prelude::*;
+
+use super::state::State;
+use crate::{
+    run::{
+        model::at_cursor::AtCursor,
+        store::{Action as RunAction, Dispatch, State as RunState},
+    },
+    widgets::{
+        controls::{
+            icon::{Icon, icon},
+            notices::quoting,
+        },
+        presentation::{Presentation, Progress},
+        stage::Stage,
+    },
+};
+
+/// They come with this page, and a picture needs them as well.
+pub(super) const STYLE: &str = include_str!("shown.css");
+/// A caption with more characters has smaller ones.
+const LONG_CAPTION: usize = 70;
+/// With more processes the stage has small cards.
+const FEW: usize = 5;
+
+/// The screen for an audience.
+pub(super) fn presentation(state: &State, dispatch: &Dispatch) -> Html {
+    let progress = Progress {
+        cursor: bounded(state.row),
+        end: bounded(state.end()),
+        playing: state.playing,
+        speed: state.panes[0].state.speed,
+        has_notes: state.notes().next().is_some(),
+    };
+    html! {
+        <Presentation title={state.title()} {progress} dispatch={dispatch.clone()}>
+            <style>{ STYLE }</style>
+            { told(state) }
+            { runs(state, None) }
+        </Presentation>
+    }
+}
+
+/// What is to be told, such as what could not be read of the address.
+pub(super) fn told(state: &State) -> Html {
+    html! {
+        if let Some(notice) = &state.notice {
+            <p class="shown-notice" role="alert">{ quoting(&notice.words) }</p>
+        }
+    }
+}
+
+/// Acts on the run at a place.
+pub(super) type OnRun = Callback<(usize, RunAction)>;
+
+/// The runs beside each other. Without `on_run` nothing can be picked out in them.
+pub(super) fn runs(state: &State, on_run: Option<&OnRun>) -> Html {
+    let run = |(place, pane): (usize, &super::state::Pane)| {
+        let parting = state.parted.as_ref().and_then(|parted| parted.get(place).cloned());
+        html! { <ShownRun key={place} {place} run={pane.state.clone()} note={state.note_of(place)} {parting} on_run={on_run.cloned()} /> }
+    };
+    html! {
+        <div class={format!("shown of-{}", state.panes.len())}>
+            { for state.panes.iter().enumerate().map(run) }
+        </div>
+    }
+}
+
+#[derive(Clone, PartialEq, Properties)]
+struct ShownRunProps {
+    place: usize,
+    run: Rc<RunState>,
+    /// What an author says of it here; else the last step is told.
+    note: String,
+    /// What it does where the runs part.
+    parting: Option<Parting>,
+    on_run: Option<OnRun>,
+}
+
+/// A run: from the first difference on, that stays in sight.
+#[component]
+fn ShownRun(props: &ShownRunProps) -> Html {
+    let ShownRunProps { run: state, note, parting, .. } = props;
+    let (run, cursor) = (&state.run, state.cursor);
+    let at = use_memo((run.clone(), cursor), |(run, cursor)| AtCursor::new(run, *cursor));
+    let tools = (props.place, props.on_run.clone());
+    let dispatch = use_callback(tools, |action: RunAction, (place, on_run)| {
+        if let Some(on_run) = on_run {
+            on_run.emit((*place, action));
+        }
+    });
+    let parted = parting.as_ref().filter(|it| it.cursor <= cursor);
+    let caption = if note.is_empty() { at.sentence() } else { note };
+    let crowded = (run.trace.setup.processes.len() > FEW).then_some("is-crowded");
+    let long = (caption.chars().count() > LONG_CAPTION).then_some("is-long");
+    html! {
+        <section class={classes!("shown-run", crowded)} aria-label={run.protocol()}>
+            <h2>{ run.protocol() }</h2>
+            <div class="present-stage">
+                <div>
+                    <Stage at={at.clone()} playing={state.playing} speed_percent={state.speed_percent()}
+                        selection={state.selection} whole=true dispatch={Dispatch::Pane(dispatch)} />
+                </div>
+            </div>
+            <div class="shown-words">
+                <p class={classes!("shown-caption", long)}>{ caption }</p>
+                if let Some(Parting { sentence, .. }) = parted {
+                    <p class="shown-parting">
+                        { icon(Icon::Branch) }
+                        <span><small>{ "First difference" }</small>{ sentence }</span>
+                    </p>
+                }
+            </div>
+        </section>
+    }
+}

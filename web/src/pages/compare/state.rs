@@ -1,0 +1,378 @@
+//! Everything that the page shows, and what each action does to it.
+
+use std::rc::Rc;
+
+use coordinator_core::{
+    compare::{
+        Cursors, FaultFate, Lock, Measure, Parting, Side, Under, aligned, divergence, measures,
+    },
+    scenario::Link,
+    trace::{Tick, Trace},
+};
+use coordinator_worker::messages::CONVENTION;
+use yew::Reducible;
+
+pub use super::action::Action;
+use super::name_of;
+use crate::{
+    routes::{
+        Screen,
+        compare::{Address, lineup::Lineup, settings::Settings},
+    },
+    run::{
+        model::labels,
+        store::{Action as RunAction, Notice, State as RunState},
+    },
+};
+
+/// Everything that the page shows.
+#[derive(Clone, Debug, PartialEq)]
+pub struct State {
+    /// What is compared.
+    pub lineup: Rc<Lineup>,
+    /// The runs, in order.
+    pub panes: Vec<Pane>,
+    /// What they came to and what they cost.
+    pub measures: Rc<Vec<Measure>>,
+    /// What each does where they part.
+    pub parted: Option<Rc<Vec<Parting>>>,
+    /// The cursors that belong together, from the beginning to the end.
+    pub rows: Rc<Vec<Cursors>>,
+    /// Which of them are shown.
+    pub row: usize,
+    /// What they have in common.
+    pub lock: Lock,
+    /// Whether the runs play.
+    pub playing: bool,
+    /// Whether the space-time diagrams are shown, not the stages.
+    pub diagram: bool,
+    /// What many runs of each have in common, if they were asked for.
+    pub batch: Option<Settings>,
+    /// The run that was last acted on: the one in front, where there is room for one.
+    pub front: usize,
+    /// What is to be told.
+    pub notice: Option<Notice>,
+    past: Vec<Rc<Lineup>>,
+    future: Vec<Rc<Lineup>>,
+}
+
+/// A run of the comparison.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Pane {
+    /// The run, its cursor, and what is picked out in it.
+    pub state: Rc<RunState>,
+    /// The run with its faults from the list.
+    pub under: Rc<Under>,
+    /// What becomes of each fault here.
+    pub fates: Rc<[FaultFate]>,
+}
+
+/// How many actions can be undone.
+const MOST_UNDONE: usize = 100;
+
+impl State {
+    /// What an address holds, and what is wrong with it.
+    pub fn of(address: &str) -> Self {
+        let (address, complaints) = Address::parse(address);
+        let Address { lineup, row, lock, diagram, presented, batch } = address;
+        let mut state = Self {
+            lineup: Rc::new(lineup),
+            panes: vec![],
+            measures: Rc::default(),
+            parted: None,
+            rows: Rc::default(),
+            row,
+            lock,
+            playing: false,
+            diagram,
+            batch,
+            front: 0,
+            notice: (!complaints.is_empty()).then(|| Notice::that_stays(complaints.join(" "))),
+            past: vec![],
+            future: vec![],
+        };
+        state.play_lineup();
+        state.stand(row);
+        if presented {
+            state.walk(&RunAction::Go(Screen::Present));
+        }
+        state
+    }
+
+    /// All of it as an address.
+    pub fn address(&self) -> Address {
+        let lineup = (*self.lineup).clone();
+        let Self { row, lock, diagram, batch, .. } = *self;
+        Address { lineup, row, lock, diagram, presented: self.is_presented(), batch }
+    }
+
+    /// The names of the protocols.
+    pub fn names(&self) -> String {
+        self.panes.iter().map(name_of).collect::<Vec<_>>().join(" · ")
+    }
+
+    /// What it is called: by its author, else by the fault that all runs have in common, if it is one and happens.
+    pub fn title(&self) -> String {
+        let title = self.lineup.title();
+        if !title.is_empty() {
+            return title.into();
+        }
+        let leading = &self.panes[self.lineup.source()];
+        match (&leading.under.faults[..], &leading.fates[..]) {
+            ([only], [FaultFate::Happens(_)]) => labels::capitalized(&only.words),
+            _ => self.names(),
+        }
+    }
+
+    /// Whether it is shown to an audience: every run is.
+    pub fn is_presented(&self) -> bool {
+        self.panes.iter().all(|pane| pane.state.screen == Screen::Present)
+    }
+
+    /// The last row.
+    pub fn end(&self) -> usize {
+        self.rows.len().saturating_sub(1)
+    }
+
+    /// Whether something can be undone.
+    pub const fn can_undo(&self) -> bool {
+        !self.past.is_empty()
+    }
+
+    /// The time that has passed in the run that is furthest.
+    pub fn at(&self) -> Tick {
+        self.time_of(self.row)
+    }
+
+    /// How long the next row is waited for, in milliseconds.
+    pub fn next_ms(&self) -> u32 {
+        let (Some(now), Some(next)) = (self.rows.get(self.row), self.rows.get(self.row + 1)) else {
+            return 0;
+        };
+        let moving =
+            self.panes.iter().zip(now.iter().zip(next)).filter(|(_, (now, next))| now < next);
+        let waits = moving.map(|(pane, (now, _))| {
+            pane.state.run.timeline.step_ms(*now, pane.state.speed_percent())
+        });
+        waits.max().unwrap_or(0)
+    }
+
+    /// The first row at which the runs have parted.
+    pub fn parting_row(&self) -> Option<usize> {
+        let parted = self.parted.as_ref()?;
+        let rows = parted.iter().enumerate().map(|(run, it)| self.row_of(run, it.cursor));
+        rows.min()
+    }
+
+    /// The first row at which a run stands at a cursor.
+    pub fn row_of(&self, run: usize, cursor: u32) -> usize {
+        self.rows.partition_point(|cursors| cursors[run] < cursor).min(self.end())
+    }
+
+    fn time_of(&self, row: usize) -> Tick {
+        let Some(cursors) = self.rows.get(row) else { return Tick::default() };
+        let times =
+            self.panes.iter().zip(cursors).map(|(it, cursor)| it.state.run.trace.at(*cursor));
+        times.max().unwrap_or_default()
+    }
+
+    /// Plays what is compared. A run that stays the same is kept.
+    fn play_lineup(&mut self) {
+        let runs = (0..self.lineup.runs().len()).map(|place| {
+            let under = self.lineup.under(place);
+            let same = self.panes.iter().find(|it| *it.state.run.scenario() == under.scenario);
+            let state = same.map_or_else(
+                || Rc::new(RunState::new(&Link::new(under.scenario.clone()))),
+                |same| same.state.clone(),
+            );
+            let fates = Side { trace: &state.run.trace, faults: &under.faults }.fates().into();
+            Pane { state, under: Rc::new(under), fates }
+        });
+        let (panes, past) = (runs.collect(), self.past());
+        self.panes = panes;
+        self.show_past(past.as_ref());
+        let traces: Vec<&Trace> = self.panes.iter().map(|it| &it.state.run.trace).collect();
+        self.measures = Rc::new(measures(&traces, CONVENTION));
+        self.parted = divergence(&traces).map(Rc::new);
+        self.front = self.front.min(self.panes.len() - 1);
+        self.align();
+    }
+
+    fn align(&mut self) {
+        let sides: Vec<Side<'_>> = self
+            .panes
+            .iter()
+            .map(|it| Side { trace: &it.state.run.trace, faults: &it.under.faults })
+            .collect();
+        self.rows = Rc::new(aligned(&sides, self.lock));
+    }
+
+    /// Shows a row, or the last one.
+    pub(super) fn stand(&mut self, row: usize) {
+        self.row = row.min(self.end());
+        let cursors = self.rows.get(self.row).copied().unwrap_or_default();
+        for (pane, cursor) in self.panes.iter_mut().zip(cursors) {
+            let playing = self.playing && cursor < pane.state.run.end();
+            if (pane.state.cursor, pane.state.playing) != (cursor, playing) {
+                let run = Rc::make_mut(&mut pane.state);
+                (run.cursor, run.playing) = (cursor, playing);
+                run.furthest = run.furthest.max(cursor);
+                run.menu = None;
+            }
+        }
+    }
+
+    /// Stops at a row.
+    pub(super) fn go(&mut self, row: usize) {
+        self.playing = false;
+        self.notice = None;
+        self.stand(row);
+    }
+
+    /// Shows the last row up to a time.
+    fn stand_at(&mut self, time: Tick) {
+        let after = (0..=self.end()).find(|row| self.time_of(*row) > time);
+        self.go(after.map_or_else(|| self.end(), |after| after.saturating_sub(1)));
+    }
+
+    /// Compares something else, so that it can be undone.
+    fn change(&mut self, change: impl FnOnce(&mut Lineup) -> Vec<String>) {
+        let mut next = (*self.lineup).clone();
+        let lost = change(&mut next);
+        if next == *self.lineup {
+            return;
+        }
+        let before = core::mem::replace(&mut self.lineup, Rc::new(next));
+        if self.past.len() == MOST_UNDONE {
+            self.past.remove(0);
+        }
+        self.past.push(before.clone());
+        self.future.clear();
+        self.replay(&before);
+        if !lost.is_empty() {
+            let words = format!(
+                "Left out of all runs, for this one has no place for it: {}. Undo brings it back.",
+                lost.join("; ")
+            );
+            self.notice = Some(Notice::that_stays(words));
+        }
+    }
+
+    /// Plays what is compared instead of what was before.
+    fn replay(&mut self, before: &Lineup) {
+        if self.lineup.plays_as(before) {
+            return;
+        }
+        let (time, at_end) = (self.at(), self.row == self.end() && self.row > 0);
+        self.play_lineup();
+        if at_end { self.go(self.end()) } else { self.stand_at(time) }
+    }
+
+    /// Does something in one run.
+    pub(super) fn act(&mut self, place: usize, action: RunAction) {
+        let Some(pane) = self.panes.get(place) else { return };
+        if let RunAction::ShowPast(process) = action {
+            let of = process.map(|process| (pane.state.run.clone(), process));
+            self.diagram |= of.is_some();
+            return self.show_past(of.as_ref());
+        }
+        if matches!(action, RunAction::Select(_) | RunAction::OpenMenu(_) | RunAction::Seek(_)) {
+            self.front = place;
+        }
+        let (before, under) = (pane.state.clone(), pane.under.clone());
+        let mut after = before.clone().reduce(action);
+        // It is told once, for all.
+        let notice = after.notice.clone();
+        if notice.is_some() {
+            Rc::make_mut(&mut after).notice = None;
+        }
+        if after.run.scenario() != before.run.scenario() {
+            self.change(|lineup| lineup.act(place, &under, after.run.scenario()));
+            let lost = self.notice.take();
+            self.go(self.row_of(place, after.cursor));
+            self.notice = lost.or(notice);
+            return;
+        }
+        if after.cursor != before.cursor {
+            Rc::make_mut(&mut self.panes[place].state).selection = after.selection;
+            return self.go(self.row_of(place, after.cursor));
+        }
+        if after.menu.is_some() {
+            self.playing = false;
+            self.stand(self.row);
+        }
+        self.panes[place].state = after;
+        self.notice = notice.or_else(|| self.notice.take());
+    }
+
+    /// Compares again what was compared before the last change, or after it.
+    pub(super) fn turn_back(&mut self, undo: bool) {
+        let from = if undo { &mut self.past } else { &mut self.future };
+        let Some(lineup) = from.pop() else { return };
+        let before = core::mem::replace(&mut self.lineup, lineup);
+        let to = if undo { &mut self.future } else { &mut self.past };
+        to.push(before.clone());
+        self.replay(&before);
+    }
+}
+
+impl Reducible for State {
+    type Action = Action;
+
+    fn reduce(self: Rc<Self>, action: Action) -> Rc<Self> {
+        let mut next = (*self).clone();
+        match action {
+            Action::In(place, action) => next.act(place, action),
+            Action::All(action) => next.walk(&action),
+            Action::Open(address) => {
+                let opened = Self::of(&address);
+                // The way back leads to what was compared before.
+                let (past, before) = (core::mem::take(&mut next.past), next.lineup.clone());
+                next = opened;
+                next.past = past;
+                if before != next.lineup {
+                    next.past.push(before);
+                }
+            }
+            Action::Choose(place, variant) => {
+                let mut refused = None;
+                next.change(|lineup| {
+                    lineup.choose(place, variant).unwrap_or_else(|why| {
+                        let words = format!("That cannot be compared: {why}.");
+                        refused = Some(Notice::that_stays(words));
+                        vec![]
+                    })
+                });
+                next.notice = refused.or(next.notice);
+            }
+            Action::Add => next.change(|lineup| {
+                lineup.add();
+                vec![]
+            }),
+            Action::Remove(place) => next.change(|lineup| lineup.remove(place)),
+            Action::Lock(lock) => {
+                let time = next.at();
+                next.lock = lock;
+                next.align();
+                next.stand_at(time);
+            }
+            Action::Diagram(diagram) => next.diagram = diagram,
+            Action::Batch(settings) => next.batch = Some(settings),
+            Action::Front(place) => next.front = place.min(next.panes.len() - 1),
+            Action::Title(title) => {
+                let mut refused = None;
+                next.change(|lineup| {
+                    refused = lineup.set_title(&title).err();
+                    vec![]
+                });
+                let refused =
+                    refused.map(|why| Notice::that_stays(labels::sentence(&why.to_string())));
+                next.notice = refused.or(next.notice);
+            }
+        }
+        Rc::new(next)
+    }
+}
+
+#[cfg(test)]
+pub(super) mod tests;

@@ -1,0 +1,201 @@
+use coordinator_core::{
+    protocol::ProcessId,
+    scenario::{Draft, Fault, Intervention, Trigger, entry},
+};
+
+use super::*;
+use crate::run::{
+    model::{notes::with_text_at, run::Run},
+    store::Selection,
+};
+
+fn open(address: &str) -> Rc<State> {
+    Rc::new(State::of(address))
+}
+
+fn outcomes(state: &State) -> Vec<String> {
+    let row = state.measures.iter().find(|it| it.id == "outcome").expect("it is measured");
+    row.values.iter().map(coordinator_core::compare::Value::text).collect()
+}
+
+/// The code of a run of the library whose author says “Look.” at a cursor.
+pub(in crate::pages::compare) fn noted(id: &str, cursor: u32) -> String {
+    let run = Run::of(&entry(id).expect("it is in the library").scenario());
+    let notes = with_text_at(&run, cursor, "Look.");
+    let draft = Draft { notes, ..run.scenario().draft() };
+    Link::new(draft.build().expect("it is valid")).code()
+}
+
+const CRASH: Fault = Fault::Crash(ProcessId(0));
+
+#[test]
+fn what_is_done_in_one_run_is_done_in_all() {
+    for place in 0..3 {
+        let state = open("#/compare/2pc-commit,3pc,2pc-pa");
+        assert_eq!(outcomes(&state), ["committed"; 3]);
+        let voted = Trigger::AfterVote { process: ProcessId(0), nth: 3 };
+        let acted = state.reduce(Action::In(place, RunAction::Plan(voted, CRASH)));
+        assert_eq!(outcomes(&acted), ["undecided", "aborted", "undecided"], "in {place}");
+        let undone = acted.reduce(Action::All(RunAction::Undo));
+        assert_eq!(outcomes(&undone), ["committed"; 3]);
+        let again = undone.reduce(Action::All(RunAction::Redo));
+        assert_eq!(outcomes(&again)[0], "undecided");
+    }
+}
+
+#[test]
+fn the_coordinator_crashes_at_the_same_moment_in_the_first_comparison() {
+    let state = open("");
+    assert!(state.panes.iter().all(|it| matches!(it.fates[..], [FaultFate::Happens(_)])));
+    assert_eq!(outcomes(&state), ["undecided", "aborted", "committed"]);
+}
+
+#[test]
+fn a_causal_past_is_shown_of_the_same_process_in_all_runs_and_closed_in_all() {
+    let shown = |state: &State| -> Vec<Option<String>> {
+        let panes = state.panes.iter().map(|it| &it.state);
+        panes.map(|it| Some(it.run.trace.setup.name(it.past_of?).into())).collect()
+    };
+    let state = open("#/compare/2pc-commit,paxos-commit,saga-choreographed");
+    let c = Selection::Process(ProcessId(0));
+    let state = state.reduce(Action::In(0, RunAction::Select(c)));
+    let state = state.reduce(Action::All(RunAction::TogglePast));
+    assert_eq!(shown(&state), [Some("C".into()), Some("L".into()), None]);
+    assert!(state.diagram, "it is drawn over the diagrams");
+    let acted = state.clone().reduce(Action::In(1, RunAction::Intervene(CRASH)));
+    assert_eq!(shown(&acted), shown(&state), "it stays when the runs change");
+    for close in [RunAction::Dismiss, RunAction::TogglePast] {
+        assert_eq!(shown(&acted.clone().reduce(Action::All(close))), [None, None, None]);
+    }
+    let p2 = RunAction::ShowPast(Some(ProcessId(2)));
+    assert_eq!(shown(&acted.reduce(Action::In(0, p2)))[1], Some("p2".into()));
+}
+
+#[test]
+fn the_keys_of_phases_and_messages_work_in_all_runs() {
+    let press = |state: Rc<State>, action| state.reduce(Action::All(action));
+    let state = press(open("#/compare/2pc-commit,3pc"), RunAction::NextPhase);
+    let first = state.row;
+    let followed = press(state.clone(), RunAction::Follow);
+    assert!(followed.row > first, "where the message arrives");
+    assert_ne!(followed.panes[0].state.selection, Selection::None, "the message stays picked out");
+    let second = press(state, RunAction::NextPhase);
+    assert!(0 < first && first < second.row && second.row < second.end());
+    assert_eq!(press(second, RunAction::PrevPhase).row, first);
+}
+
+#[test]
+fn a_process_that_only_one_run_has_can_crash_there() {
+    let state = open("#/compare/2pc-commit,paxos-commit");
+    let setup = &state.panes[1].state.run.trace.setup;
+    let acceptor = setup.named("a1").expect("there is one");
+    let acted = state.reduce(Action::In(1, RunAction::Intervene(Fault::Crash(acceptor))));
+    assert!(matches!(acted.panes[1].fates[..], [FaultFate::Happens(_)]));
+    assert!(matches!(&acted.panes[0].fates[..], [FaultFate::Absent(why)] if why.contains("a1")));
+}
+
+#[test]
+fn a_vote_is_the_same_in_all() {
+    let state = open("#/compare/2pc-commit,3pc");
+    let no = RunAction::SetVote(ProcessId(2), coordinator_core::protocol::WorkOutcome::Refused);
+    assert_eq!(outcomes(&state.reduce(Action::In(1, no))), ["aborted"; 2]);
+}
+
+#[test]
+fn cursors_stay_together() {
+    let mut state = open("#/compare/2pc-coordinator-crash,3pc,paxos-commit");
+    let together = |state: &State| {
+        let cursors: Vec<u32> = state.panes.iter().map(|it| it.state.cursor).collect();
+        assert_eq!(cursors, state.rows[state.row][..cursors.len()]);
+    };
+    for action in [RunAction::StepOn, RunAction::NextMarker, RunAction::End, RunAction::PrevMarker]
+    {
+        state = state.reduce(Action::All(action));
+        together(&state);
+    }
+    let before = state.at();
+    for lock in [Lock::Phase, Lock::Fault, Lock::Time] {
+        state = state.reduce(Action::Lock(lock));
+        together(&state);
+    }
+    assert!(state.at() <= before);
+    state = state.reduce(Action::In(2, RunAction::Seek(9)));
+    together(&state);
+    assert_eq!(state.panes[2].state.cursor, 9);
+    assert_eq!(state.front, 2, "the keys go on where one has clicked");
+}
+
+#[test]
+fn runs_come_and_go_and_the_faults_stay() {
+    let state = open("#/compare/2pc-coordinator-crash,3pc");
+    let state = state.reduce(Action::Add);
+    assert_eq!(state.panes.len(), 3);
+    let state = state.reduce(Action::Remove(0));
+    assert_eq!(state.panes.len(), 2);
+    assert_eq!(state.lineup.faults_of().interventions.len(), 1, "3PC has them now");
+    let state = state.reduce(Action::Choose(1, "2pc"));
+    assert_eq!(outcomes(&state), ["aborted", "undecided"]);
+    assert_eq!(state.reduce(Action::Remove(0)).panes.len(), 2, "two are the least");
+}
+
+#[test]
+fn a_title_is_undone_and_moves_nothing() {
+    let state = open("#/compare/2pc-coordinator-crash,3pc?at=23");
+    assert_eq!(state.title(), "Just before C's 1st log write: crash C");
+    let titled = state.clone().reduce(Action::Title(" Who\nwaits? ".into()));
+    assert_eq!((titled.title().as_str(), titled.row), ("Who waits?", 23));
+    assert_eq!(open(&titled.address().to_string()).title(), "Who waits?");
+    let undone = titled.clone().reduce(Action::All(RunAction::Undo));
+    assert_eq!((undone.title(), undone.row), (state.title(), 23));
+    let long = titled.reduce(Action::Title("x".repeat(121)));
+    assert_eq!(long.title(), "Who waits?");
+    assert!(long.notice.as_ref().is_some_and(|it| it.words.contains("at most 120")));
+}
+
+#[test]
+fn without_an_author_it_is_called_by_its_one_fault_that_happens_else_by_its_protocols() {
+    let names = "2PC · 3PC, elected termination";
+    let of_code = |code: &str| open(&format!("#/compare/{code},3pc"));
+    assert_eq!(of_code("2pc-commit").title(), names);
+    let crashed = entry("2pc-coordinator-crash").expect("it is in the library").scenario();
+    assert_eq!(of_code("2pc-coordinator-crash").title(), "Just before C's 1st log write: crash C");
+    // C receives three votes, never a 99th.
+    let never = Trigger::AfterVote { process: ProcessId(0), nth: 99 };
+    let refused = Intervention { trigger: never, fault: CRASH };
+    for interventions in [vec![refused.clone()], [&crashed.interventions[..], &[refused]].concat()]
+    {
+        let draft = Draft { interventions, ..crashed.draft() };
+        let state = of_code(&Link::new(draft.build().expect("it is valid")).code());
+        assert!(matches!(state.panes[0].fates.last(), Some(FaultFate::Absent(_))));
+        assert_eq!(state.title(), names);
+    }
+}
+
+#[test]
+fn a_note_is_only_told_under_the_run_that_it_is_about() {
+    let code = noted("2pc-commit", 4);
+    for (address, said) in [
+        (format!("{code},{code}"), ["Look.", ""]),
+        (format!("{code},{code}?faults=2"), ["", "Look."]),
+    ] {
+        let state = open(&format!("#/compare/{address}"));
+        let state = state.reduce(Action::In(0, RunAction::Seek(4)));
+        assert_eq!([0, 1].map(|place| state.note_of(place)), said);
+    }
+}
+
+#[test]
+fn before_an_audience_all_runs_play_slower_and_stop_at_a_note() {
+    let press = |state: Rc<State>, action| state.reduce(Action::All(action));
+
+    let state = open(&format!("#/compare/{},3pc", noted("2pc-commit", 4)));
+    let shown = press(state.clone(), RunAction::Go(Screen::Present));
+    assert!(shown.is_presented() && shown.next_ms() > state.next_ms());
+    assert!(open(&shown.address().to_string()).is_presented());
+    let played = press(press(shown, RunAction::Play), RunAction::Tick(1_000));
+    assert_eq!((played.panes[0].state.cursor, played.playing), (4, false));
+    let end = press(played.clone(), RunAction::NextNote);
+    assert_eq!(end.row, end.end());
+    assert_eq!(press(end, RunAction::PrevNote).row, played.row);
+    assert!(!press(played, RunAction::Go(Screen::Play)).is_presented());
+}

@@ -1,0 +1,113 @@
+//! What the runs came to and what they cost: differences in sight, the rest folded away.
+
+use coordinator_core::{
+    compare::{FaultFate, Measure, Value},
+    fault::Nature,
+};
+use coordinator_worker::messages::CONVENTION;
+use yew::prelude::*;
+
+use super::{
+    name_of,
+    state::{Pane, State},
+};
+use crate::routes;
+
+/// The table, and the list of what is the same.
+pub(super) fn table(state: &State) -> Html {
+    let (differ, same): (Vec<_>, Vec<_>) = state.measures.iter().partition(|it| it.differs);
+    let alone = state.panes.len() == 1;
+    html! {
+        <section class="measures" aria-label="Outcome and costs of the whole runs">
+            if !alone {
+                { differences(state, &differ) }
+            }
+            { counting(state) }
+            if !same.is_empty() {
+                <details>
+                    <summary>
+                        { if alone { "Whole run".into() } else { format!("The same in all: {}", same.len()) } }
+                    </summary>
+                    <dl>
+                        for measure in same {
+                            <div key={measure.id}>
+                                <dt>{ measure.name }</dt>
+                                <dd>{ measure.values.first().map(Value::text) }</dd>
+                            </div>
+                        }
+                    </dl>
+                </details>
+            }
+        </section>
+    }
+}
+
+/// Names the counting convention, and warns where it favours one of the protocols.
+fn counting(state: &State) -> Html {
+    let is_paxos = |pane: &Pane| pane.state.run.scenario().info().id == "paxos-commit";
+    html! {
+        <p class="about">
+            { format!("All runs are counted by the {} convention: {}.", CONVENTION.name(), CONVENTION.about()) }
+            if state.panes.iter().any(is_paxos) && !state.panes.iter().all(is_paxos) {
+                { " This favours Paxos Commit, which is modelled without final ACKs or forced commit records. " }
+                <a href={routes::learn::page("reference", "comparison")}>{ "Counted without them" }</a>
+                { ", 2PC is cheaper." }
+            }
+        </p>
+    }
+}
+
+/// Which run it is. The figures of one that went without a fault of the others are not to be held against theirs.
+fn head(pane: &Pane) -> Html {
+    let faults = pane.under.faults.iter().zip(&*pane.fates);
+    let faults: Vec<_> = faults.filter(|(it, _)| it.nature == Nature::Fault).collect();
+    let absent = faults.iter().filter(|(_, fate)| matches!(fate, FaultFate::Absent(_))).count();
+    html! {
+        <th scope="col">
+            { name_of(pane) }
+            if absent > 0 {
+                <small>{ format!("without {absent} of {} faults", faults.len()) }</small>
+            }
+        </th>
+    }
+}
+
+fn differences(state: &State, differ: &[&Measure]) -> Html {
+    let unended = differ.iter().any(|it| it.values.iter().any(|value| value.text().ends_with('+')));
+    let row = |measure: &Measure| {
+        html! {
+            <tr key={measure.id}>
+                <th scope="row">{ measure.name }</th>
+                { for measure.values.iter().map(|value| {
+                    let number = value.number().map(|_| "number");
+                    html! { <td class={classes!(number)}>{ value.text() }</td> }
+                }) }
+            </tr>
+        }
+    };
+    html! {
+        <>
+            <div class="measures-scroll" tabindex="0" role="group" aria-label="What differs">
+                <table>
+                    <caption>{ "Whole runs: what differs" }</caption>
+                    <thead>
+                        <tr>
+                            <td></td>
+                            { for state.panes.iter().map(head) }
+                        </tr>
+                    </thead>
+                    <tbody>{ for differ.iter().copied().map(row) }</tbody>
+                </table>
+            </div>
+            if differ.is_empty() {
+                <p class="about">{ "Nothing: the runs come to the same and cost the same." }</p>
+            }
+            if unended {
+                <p class="about">{ "+ means that the time goes on where the run is cut off." }</p>
+            }
+            if state.parted.is_none() {
+                <p class="about">{ "The same becomes of all processes." }</p>
+            }
+        </>
+    }
+}

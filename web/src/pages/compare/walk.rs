@@ -1,0 +1,160 @@
+//! What the keys do in all runs at once.
+
+use std::rc::Rc;
+
+use coordinator_core::{num::bounded, protocol::ProcessId};
+use yew::Reducible;
+
+use super::state::State;
+use crate::run::{
+    model::run::Run,
+    store::{Action as RunAction, Notice},
+};
+
+/// A process, and the run that it is of.
+type ProcessOfRun = (Rc<Run>, ProcessId);
+
+impl State {
+    /// Does in all runs what an action does in one.
+    pub(super) fn walk(&mut self, action: &RunAction) {
+        match action {
+            RunAction::Follow => self.act(self.front, RunAction::Follow),
+            RunAction::TogglePast => self.toggle_past(),
+            RunAction::Undo => self.turn_back(true),
+            RunAction::Redo => self.turn_back(false),
+            RunAction::Dismiss => self.dismiss(),
+            RunAction::Say(words) => self.notice = Some(Notice::that_goes(words.clone())),
+            RunAction::Complain(words) => self.notice = Some(Notice::that_stays(words.clone())),
+            RunAction::Forget(sentence) => {
+                self.notice.take_if(|notice| notice.goes_with(sentence));
+            }
+            moving => self.play(moving),
+        }
+    }
+
+    /// Carries out an action that goes through the runs or changes how they play; others do nothing.
+    pub(super) fn play(&mut self, action: &RunAction) {
+        match action {
+            RunAction::Seek(row) => self.go(bounded(*row)),
+            RunAction::StepBack => self.go(self.row.saturating_sub(1)),
+            RunAction::StepOn => self.go(self.row + 1),
+            RunAction::Home | RunAction::Restart => self.go(0),
+            RunAction::End => self.go(self.end()),
+            RunAction::NextMarker => self.go(self.next(marked)),
+            RunAction::PrevMarker => self.go(self.previous(marked)),
+            RunAction::NextNote => self.go(self.next_note().unwrap_or_else(|| self.end())),
+            RunAction::PrevNote => {
+                self.go(self.notes().filter(|row| *row < self.row).max().unwrap_or(0));
+            }
+            RunAction::NextPhase => self.go(self.next(phases)),
+            RunAction::PrevPhase => self.go(self.previous(phases)),
+            RunAction::TogglePlay if self.playing => self.go(self.row),
+            RunAction::Play | RunAction::TogglePlay => {
+                self.playing = true;
+                self.stand(if self.row == self.end() { 0 } else { self.row });
+            }
+            RunAction::Tick(rows) if self.playing => {
+                // A note is there to be read: whoever has read it plays on.
+                let stop = self.next_note().unwrap_or_else(|| self.end());
+                self.stand((self.row + bounded::<usize>(*rows)).min(stop));
+                if self.row == stop {
+                    self.playing = false;
+                    self.stand(self.row);
+                }
+            }
+            RunAction::Go(_) | RunAction::Faster | RunAction::Slower | RunAction::SetSpeed(_) => {
+                self.in_each(action);
+            }
+            _ => {}
+        }
+    }
+
+    /// The rows at which the author of the run whose faults all have says something.
+    pub(super) fn notes(&self) -> impl Iterator<Item = usize> {
+        let leads = self.lineup.source();
+        let notes = &self.panes[leads].state.run.notes;
+        notes.iter().map(move |(cursor, _)| self.row_of(leads, *cursor))
+    }
+
+    /// What that author says at this row under a run: under the others nothing, for it is not about them.
+    pub(super) fn note_of(&self, place: usize) -> String {
+        let run = &self.panes[place].state;
+        let leads = place == self.lineup.source();
+        if leads { run.run.note_at(run.cursor) } else { String::new() }
+    }
+
+    /// The first of them after this one.
+    fn next_note(&self) -> Option<usize> {
+        self.notes().filter(|row| *row > self.row).min()
+    }
+
+    fn in_each(&mut self, action: &RunAction) {
+        for pane in &mut self.panes {
+            pane.state = pane.state.clone().reduce(action.clone());
+        }
+    }
+
+    /// The first row after this one at which a run has taken one of its steps, else the last row.
+    fn next(&self, steps: fn(&Run) -> Vec<u32>) -> usize {
+        self.rows_of(steps).filter(|row| *row > self.row).min().unwrap_or_else(|| self.end())
+    }
+
+    /// The last row before this one at which a run has taken one of its steps, else the first row.
+    fn previous(&self, steps: fn(&Run) -> Vec<u32>) -> usize {
+        self.rows_of(steps).filter(|row| *row < self.row).max().unwrap_or(0)
+    }
+
+    fn rows_of(&self, steps: fn(&Run) -> Vec<u32>) -> impl Iterator<Item = usize> {
+        self.panes.iter().enumerate().flat_map(move |(run, pane)| {
+            steps(&pane.state.run).into_iter().map(move |step| self.row_of(run, step + 1))
+        })
+    }
+
+    /// Closes one thing: the one on top.
+    fn dismiss(&mut self) {
+        if let Some(pane) = self.panes.iter_mut().find(|pane| pane.state.menu.is_some()) {
+            pane.state = pane.state.clone().reduce(RunAction::Dismiss);
+        } else if self.notice.take().is_some() {
+        } else if self.past().is_some() {
+            self.show_past(None);
+        } else {
+            self.in_each(&RunAction::Dismiss);
+        }
+    }
+
+    /// The process whose causal past is shown, in the first run that has it.
+    pub(super) fn past(&self) -> Option<ProcessOfRun> {
+        let mut shown = self.panes.iter().map(|pane| &pane.state);
+        shown.find_map(|it| Some((it.run.clone(), it.past_of?)))
+    }
+
+    /// Shows the causal past of a process, and in the other runs of the one that corresponds to it; or no more.
+    pub(super) fn show_past(&mut self, of: Option<&ProcessOfRun>) {
+        for pane in &mut self.panes {
+            let here = &pane.state.run.trace.setup;
+            let past_of = of.and_then(|(run, id)| run.trace.setup.counterpart(*id, here));
+            if pane.state.past_of != past_of {
+                Rc::make_mut(&mut pane.state).past_of = past_of;
+            }
+        }
+    }
+
+    /// The same for the process that is selected in the run that was last acted on, else for who acted last there.
+    fn toggle_past(&mut self) {
+        let of = self.past().is_none().then(|| {
+            let there = self.panes[self.front].state.clone().reduce(RunAction::TogglePast);
+            Some((there.run.clone(), there.past_of?))
+        });
+        let of = of.flatten();
+        self.diagram |= of.is_some();
+        self.show_past(of.as_ref());
+    }
+}
+
+fn marked(run: &Run) -> Vec<u32> {
+    run.markers.iter().map(|marker| marker.step).collect()
+}
+
+fn phases(run: &Run) -> Vec<u32> {
+    run.phases.clone()
+}

@@ -1,0 +1,131 @@
+//! A run in a frame of somebody else's page: it can be played and not be changed, keeps nothing, and leads back to the
+//! playground. It is a program of its own, without worker, storage and menus.
+
+pub mod state;
+
+use coordinator_core::scenario::query::decoded;
+use js_sys::{Object, Reflect};
+use wasm_bindgen::JsValue;
+use yew::prelude::*;
+
+use crate::{
+    hooks::{
+        use_element_size::use_element_size, use_hash_change::use_hash_change,
+        use_keys::use_run_keys, use_playback::use_playback, use_theme,
+    },
+    platform::page,
+    routes::{
+        self,
+        embed::{Embedding, HEIGHT_MESSAGE, Show},
+    },
+    run::{
+        diagram::Size,
+        model::{at_cursor::AtCursor, labels},
+        store::{Action, Dispatch},
+    },
+    widgets::{
+        controls::{live_line::live_line, transport::transport},
+        scene::{Place, scene},
+        space_time::SpaceTime,
+    },
+};
+use state::ReadOnly;
+
+/// The styles of this page alone: they come with its program, and weigh nothing elsewhere.
+const STYLE: &str = include_str!("embed/embed.css");
+
+#[derive(PartialEq, Properties)]
+pub(crate) struct EmbedPageProps {
+    /// Renders the comparison in a URL fragment.
+    pub(crate) comparison: Callback<String, Html>,
+}
+
+/// The whole page.
+#[component]
+pub(crate) fn EmbedPage(props: &EmbedPageProps) -> Html {
+    // Another address is another page: nothing here is worth keeping.
+    let address = use_state_eq(page::fragment);
+    let setter = address.setter();
+    use_hash_change(move |fragment| setter.set(fragment));
+    let root = use_node_ref();
+    let size = use_element_size(&root, || Size { width: 0, height: 0 });
+    use_effect_with(size.height, |height| tell_height(*height));
+    let body = if routes::compare::matches(&address) {
+        props.comparison.emit((*address).clone())
+    } else {
+        run_in_frame(&address)
+    };
+    html! {
+        <main ref={root} class="embed">
+            <style>{ STYLE }</style>
+            { body }
+        </main>
+    }
+}
+
+/// The run of an address, or why there is none.
+fn run_in_frame(address: &str) -> Html {
+    match Embedding::parse(&decoded(address)) {
+        Ok(embedding) => html! { <RunInFrame key={address.to_owned()} {embedding} /> },
+        Err(why) => html! {
+            <section class="embed-problem" role="alert">
+                <h1>{ "This run cannot be shown" }</h1>
+                <p>{ labels::sentence(&why) }</p>
+                <p><a href="./" target="_blank" rel="noopener">{ "Open Coordinator" }</a></p>
+            </section>
+        },
+    }
+}
+
+#[derive(Clone, PartialEq, Properties)]
+struct RunInFrameProps {
+    embedding: Embedding,
+}
+
+/// The run.
+#[component]
+fn RunInFrame(props: &RunInFrameProps) -> Html {
+    let Embedding { show, theme, .. } = props.embedding;
+    let shown = use_reducer(|| ReadOnly::of(&props.embedding));
+    let dispatcher = shown.dispatcher();
+    let act = use_callback((), move |action: Action, ()| dispatcher.dispatch(action));
+    let dispatch = Dispatch::Pane(act);
+    let state = &*shown.state;
+    let (run, cursor) = (&state.run, state.cursor);
+    use_playback(state, &dispatch);
+    use_effect_with(theme, |theme| use_theme::apply(*theme));
+    use_run_keys(true, &dispatch);
+    let at = use_memo((run.clone(), cursor), |(run, cursor)| AtCursor::new(run, *cursor));
+    html! {
+        <>
+            <header class="embed-head">
+                <h1>{ run.title() }</h1>
+                <a href={format!("./{}", state.address())} target="_blank" rel="noopener">
+                    { "Open in Coordinator" }
+                </a>
+            </header>
+            if show != Show::Diagram {
+                { scene(state, &at, &dispatch, Place::Page) }
+            }
+            if show != Show::Stage {
+                <section class="diagram-zone" aria-label="Space-time diagram">
+                    <SpaceTime run={run.clone()} {cursor} selection={state.selection} dispatch={dispatch.clone()} />
+                </section>
+            }
+            { transport(state, &at, shown.track, &dispatch) }
+            { live_line(&at, state.playing, None) }
+        </>
+    }
+}
+
+/// Tells the page around the frame how high this one is. Nobody hears it where there is no frame.
+fn tell_height(height: i32) {
+    let message = Object::new();
+    for (name, value) in [("type", HEIGHT_MESSAGE.into()), ("height", JsValue::from(height))] {
+        // A plain object takes every property.
+        let _ = Reflect::set(&message, &name.into(), &value);
+    }
+    let around = web_sys::window().and_then(|window| window.parent().ok().flatten());
+    // It is no secret: any page may know. One that does not listen has its own height.
+    let _ = around.map(|around| around.post_message(&message, "*"));
+}

@@ -1,0 +1,123 @@
+//! A run that can be looked at and not be changed, from one of its steps to another.
+
+use std::rc::Rc;
+
+use yew::Reducible;
+
+use crate::{
+    routes::embed::Embedding,
+    run::store::{Action, State},
+};
+
+/// The run, and the cursors that can be gone to.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ReadOnly {
+    /// The run and the cursor.
+    pub state: Rc<State>,
+    /// The first and the last cursor.
+    pub track: (u32, u32),
+}
+
+impl ReadOnly {
+    /// As an address wants it. A step beyond the end of the run is its end.
+    pub fn of(embedding: &Embedding) -> Self {
+        let mut state = State::new(&embedding.link);
+        let end = state.run.end();
+        let last = embedding.to.unwrap_or(end).min(end);
+        let first = embedding.from.min(last);
+        state.cursor = state.cursor.clamp(first, last);
+        Self { state: state.into(), track: (first, last) }
+    }
+
+    /// What an action does here: one that would change the run does nothing.
+    fn allowed(&self, action: Action) -> Vec<Action> {
+        let (first, last) = self.track;
+        let plays_again = self.state.cursor >= last && !self.state.playing;
+        match action {
+            Action::Play | Action::TogglePlay if plays_again => {
+                vec![Action::Seek(first), Action::Play]
+            }
+            // What can be done to a process is not on offer; which one it is can be seen.
+            Action::OpenMenu(request) => vec![Action::Select(request.target)],
+            Action::Restart => vec![Action::Seek(first)],
+            Action::Seek(_)
+            | Action::StepBack
+            | Action::StepOn
+            | Action::NextMarker
+            | Action::PrevMarker
+            | Action::Follow
+            | Action::Home
+            | Action::End
+            | Action::Play
+            | Action::Pause
+            | Action::TogglePlay
+            | Action::Tick(_)
+            | Action::Faster
+            | Action::Slower
+            | Action::SetSpeed(_)
+            | Action::Select(_)
+            | Action::Dismiss => vec![action],
+            _ => vec![],
+        }
+    }
+}
+
+impl Reducible for ReadOnly {
+    type Action = Action;
+
+    fn reduce(self: Rc<Self>, action: Action) -> Rc<Self> {
+        let allowed = self.allowed(action);
+        let mut state = allowed.into_iter().fold(self.state.clone(), Reducible::reduce);
+        let (first, last) = self.track;
+        let within = state.cursor.clamp(first, last);
+        if within != state.cursor || (state.playing && within == last) {
+            state = state.reduce(Action::Seek(within));
+        }
+        if Rc::ptr_eq(&state, &self.state) { self } else { Rc::new(Self { state, ..*self }) }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use coordinator_core::{protocol::ProcessId, scenario::Fault};
+
+    use super::*;
+    use crate::run::store::{MenuRequest, Selection};
+
+    fn opened(address: &str) -> Rc<ReadOnly> {
+        ReadOnly::of(&Embedding::parse(address).expect("it is an address")).into()
+    }
+
+    fn after(run: Rc<ReadOnly>, actions: impl IntoIterator<Item = Action>) -> Rc<ReadOnly> {
+        actions.into_iter().fold(run, Reducible::reduce)
+    }
+
+    #[test]
+    fn nobody_leaves_the_chosen_steps() {
+        let run = opened("#/embed/2pc-commit?from=3&to=9");
+        assert_eq!(run.state.cursor, 3);
+        let cursor = |actions: &[Action]| after(run.clone(), actions.to_vec()).state.cursor;
+        assert_eq!(cursor(&[Action::StepBack]), 3);
+        assert_eq!(cursor(&[Action::Home]), 3);
+        assert_eq!(cursor(&[Action::End]), 9);
+        assert_eq!(cursor(&[Action::Seek(7), Action::Restart]), 3);
+        let played = after(run.clone(), [Action::Play, Action::Tick(4), Action::Tick(4)]);
+        assert_eq!((played.state.cursor, played.state.playing), (9, false));
+        let again = after(played, [Action::TogglePlay]);
+        assert_eq!((again.state.cursor, again.state.playing), (3, true));
+        let beyond = opened("#/embed/2pc-commit?from=900&to=901");
+        assert_eq!(beyond.track, (beyond.state.run.end(), beyond.state.run.end()));
+    }
+
+    #[test]
+    fn nothing_changes_the_run() {
+        let run = opened("#/embed/2pc-commit@5");
+        let target = Selection::Process(ProcessId(1));
+        let request = MenuRequest { target, x: 0, y: 0 };
+        let same =
+            after(run.clone(), [Action::Intervene(Fault::Crash(ProcessId(1))), Action::Undo]);
+        assert!(Rc::ptr_eq(&run, &same));
+        let shown = after(run, [Action::OpenMenu(request)]);
+        assert_eq!((shown.state.menu, shown.state.selection), (None, target));
+    }
+}

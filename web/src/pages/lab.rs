@@ -1,0 +1,269 @@
+//! The page on which people write a protocol of their own, play it and have every schedule of it searched: a part of the
+//! page's program that only this page fetches. The drawings of a run are the playground's.
+#![allow(
+    clippy::similar_names,
+    reason = "a stage of Learn and the state of the page are called so"
+)]
+
+mod beside;
+mod check;
+pub mod completion;
+mod controls;
+pub mod document;
+mod editor;
+mod hooks;
+pub mod layer;
+pub mod model_run;
+mod problems;
+pub mod requests;
+mod stage_panel;
+pub mod state;
+pub mod state_diagram;
+mod storage;
+pub mod typing;
+mod verdict;
+pub mod versions;
+mod writes;
+
+use std::rc::Rc;
+
+use coordinator_core::lab::TEMPLATES;
+use coordinator_worker::messages::Remark;
+use gloo_timers::callback::Timeout;
+use yew::prelude::*;
+
+use crate::{
+    hooks::{
+        use_auto_dismiss::use_auto_dismiss, use_job::use_job, use_keys::use_keys,
+        use_playback::use_playback, use_theme::use_theme,
+    },
+    routes::{self, Screen},
+    run::{
+        model::at_cursor::AtCursor,
+        store::{Action as RunAction, Dispatch},
+    },
+    widgets::{
+        controls::{help::Help, live_line::live_line, transport::transport},
+        menu::ActionMenu,
+        parting,
+        scene::{Place, scene},
+    },
+};
+use check::check;
+use controls::{from_link, text_bar, top_bar};
+use editor::Editor;
+use hooks::{first_state, use_address, use_found, use_replay, use_saving, use_stage};
+use problems::problems;
+use requests::Requests;
+use stage_panel::StagePanel;
+use state::{Action, Drawing, Part, State};
+use writes::writes;
+
+/// The first stage of Learn: a page in `docs/stages`.
+const FIRST_STAGE: &str = "collect-votes";
+
+/// The styles of this page alone: they come with its program, and weigh nothing elsewhere.
+const STYLE: &str = include_str!("lab/lab.css");
+
+/// The whole page.
+#[component]
+pub fn Lab() -> Html {
+    let state: UseReducerHandle<State> = use_reducer(first_state);
+    let (theme, on_theme) = use_theme();
+    let (checking, judging, weighing) = (use_job(), use_job(), use_job());
+    let is_kept = use_saving(&state);
+    use_address(&state);
+    use_stage(&state);
+    use_replay(&state);
+    use_found(&state, checking.job.found());
+    use_found(&state, judging.job.found());
+    let requests = use_memo(
+        (
+            state.document.program.clone(),
+            state.run.run.clone(),
+            state.settings.clone(),
+            state.stage.clone(),
+            checking.job.asked.clone(),
+        ),
+        |_| Requests::of(&state, checking.job.asked.as_ref()),
+    );
+    let remarks: Rc<[Remark]> = requests.remarks(&checking.job, &judging.job, &weighing.job).into();
+    let on_run = {
+        let dispatch = state.dispatcher();
+        use_callback((), move |action: RunAction, ()| dispatch.dispatch(Action::Run(action)))
+    };
+    let dispatch = Dispatch::Pane(on_run);
+    use_playback(&state.run, &dispatch);
+    use_auto_dismiss(state.run.notice.as_ref(), &dispatch);
+    use_keys(Screen::Play, &dispatch);
+    let (run, cursor) = (&state.run.run, state.run.cursor);
+    let at = use_memo((run.clone(), cursor), |(run, cursor)| AtCursor::new(run, *cursor));
+    let on_type = {
+        let dispatch = state.dispatcher();
+        use_callback((), move |text: String, ()| {
+            dispatch.dispatch(Action::Type(text, js_sys::Date::now()));
+        })
+    };
+    html! {
+        <div class="app lab">
+            <style>{ STYLE }{ parting::STYLE }</style>
+            { top_bar(&state, theme, &on_theme) }
+            <main class={classes!("lab-parts", front_class(state.front))} tabindex="-1">
+                { notice(&state) }
+                { parts(&state) }
+                <section class="lab-editor" aria-label="Editor">
+                    { text_bar(&state, is_kept) }
+                    if state.document.is_read_only() {
+                        { from_link(&state) }
+                    } else if state.stage.is_none() && *state.document.text == *TEMPLATES[0].source {
+                        { welcome() }
+                    }
+                    <Editor document={state.document.clone()} run={state.run.run.digest} acting={state.acting_line()}
+                        remarks={remarks.clone()} {on_type} />
+                    { problems(&state.document, &remarks) }
+                    { about() }
+                </section>
+                <section class="lab-check" aria-label="Check">
+                    if let Some(open) = state.stage.clone().filter(|_| !state.document.is_read_only()) {
+                        <StagePanel state={state.clone()} {open} request={requests.stage.clone()} job={judging} />
+                    } else {
+                        { check(&state, &requests, &checking) }
+                    }
+                    { writes(requests.writes.as_ref(), &weighing) }
+                </section>
+                <div class="lab-run">
+                    if state.document.program.is_none() {
+                        <p class="told">{ earlier(&state) }</p>
+                    }
+                    if let Drawing::WithModel(both) = &state.drawing {
+                        { beside::own(&state, both, &dispatch) }
+                    } else {
+                        { scene(&state.run, &at, &dispatch, Place::Page) }
+                    }
+                    { drawings(&state) }
+                    { match &state.drawing {
+                        Drawing::Messages => beside::diagram(&state.run, None, &dispatch),
+                        Drawing::States => state_diagrams(&state, &at),
+                        Drawing::WithModel(_) => beside::model(&state),
+                    } }
+                </div>
+            </main>
+            { transport(&state.run, &at, (0, run.end()), &dispatch) }
+            { live_line(&at, state.run.playing, state.run.notice.as_ref().map(|it| &*it.words)) }
+            if let Some(request) = state.run.menu {
+                <ActionMenu run={run.clone()} {cursor} {request} past_of={state.run.past_of} {dispatch} />
+            }
+            <Help />
+        </div>
+    }
+}
+
+/// The way in for who has written nothing yet.
+fn welcome() -> Html {
+    html! {
+        <p class="welcome">
+            { "New here? " }
+            <a href={routes::lab::of_stage(FIRST_STAGE)}>{ "Begin with stage 1" }</a>
+            { ", and write a protocol step by step. Below stands a finished one." }
+        </p>
+    }
+}
+
+/// What a text can do, and where the language is explained.
+fn about() -> Html {
+    html! {
+        <p class="about">
+            { "A text can do nothing but play a protocol: it has no endless loop, no clock, no network and no files. " }
+            <a href={routes::learn::page("reference", "first-protocol")}>{ "Ten-minute tutorial" }</a>{ " · " }
+            <a href={routes::learn::page("reference", "lab")}>{ "The language" }</a>{ " · " }
+            <a href={routes::learn::page("stages", "index")}>{ "Stages" }</a>
+        </p>
+    }
+}
+
+fn state_diagrams(state: &UseReducerHandle<State>, at: &AtCursor) -> Html {
+    html! {
+        <section class="diagram-zone" aria-label="State diagrams">
+            { state_diagram::view(at, on_line(state).as_ref()) }
+        </section>
+    }
+}
+
+/// Which diagram is drawn.
+fn drawings(state: &UseReducerHandle<State>) -> Html {
+    let choice = |name: String, action: Action, is_drawn: bool| {
+        let dispatch = state.dispatcher();
+        let onclick = Callback::from(move |_: MouseEvent| dispatch.dispatch(action.clone()));
+        let pressed = is_drawn.to_string();
+        html! { <button type="button" aria-pressed={pressed} {onclick}>{ name }</button> }
+    };
+    let drawing = &state.drawing;
+    let has_model = matches!(drawing, Drawing::WithModel(_));
+    html! {
+        <div class="lab-drawings" role="group" aria-label="Diagram">
+            { choice("Messages".into(), Action::Draw(Drawing::Messages), *drawing == Drawing::Messages) }
+            { choice("States".into(), Action::Draw(Drawing::States), *drawing == Drawing::States) }
+            if let Some(name) = beside::control_name(state) {
+                { choice(name, Action::DrawModel, has_model) }
+            }
+        </div>
+    }
+}
+
+/// Goes to a line of the text, if the run is that of the text.
+fn on_line(state: &UseReducerHandle<State>) -> Option<Callback<u32>> {
+    let (text, dispatch) = (state.document.text.clone(), state.dispatcher());
+    state.is_followed().then(|| {
+        Callback::from(move |line: u32| {
+            dispatch.dispatch(Action::Front(Part::Editor));
+            let text = text.clone();
+            // Once the editor is there to take the focus.
+            Timeout::new(0, move || editor::show_line(&text, line)).forget();
+        })
+    })
+}
+
+const fn front_class(front: Part) -> &'static str {
+    match front {
+        Part::Editor => "shows-editor",
+        Part::Run => "shows-run",
+        Part::Check => "shows-check",
+    }
+}
+
+/// What is played while the text has errors.
+fn earlier(state: &State) -> String {
+    let program = state.run.run.scenario().program.as_ref();
+    let name = program.map_or("", |program| program.checked().name());
+    format!("The text has errors. This is a run of “{name}” as it was without them.")
+}
+
+/// A sentence about the last action.
+fn notice(state: &UseReducerHandle<State>) -> Html {
+    let Some(words) = &state.notice else { return html! {} };
+    let dispatch = state.dispatcher();
+    let close = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Hush));
+    html! {
+        <div class="told lab-notice" role="alert">
+            <p>{ &**words }</p>
+            <button type="button" onclick={close}>{ "Close" }</button>
+        </div>
+    }
+}
+
+/// Which part is in front, where there is room for one.
+fn parts(state: &UseReducerHandle<State>) -> Html {
+    let part = |part: Part| {
+        let dispatch = state.dispatcher();
+        let onclick = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Front(part)));
+        let pressed = (part == state.front).to_string();
+        html! {
+            <button key={part.name()} type="button" aria-pressed={pressed} {onclick}>{ part.name() }</button>
+        }
+    };
+    html! {
+        <div class="lab-front" role="group" aria-label="The part in front">
+            { for Part::ALL.into_iter().map(part) }
+        </div>
+    }
+}

@@ -1,0 +1,125 @@
+//! The run of the text above that of a model answer, each with the first thing that the other does not do.
+
+use coordinator_core::{compare::Parting, fault::Nature};
+use yew::prelude::*;
+
+use super::{
+    model_run::ModelRun,
+    state::{Action, Drawing, State},
+};
+use crate::{
+    run::{
+        model::labels,
+        store::{Action as RunAction, Dispatch, Selection, State as RunState},
+    },
+    widgets::{
+        causal_past::{self, PastOf},
+        controls::icon::{Icon, icon},
+        parting,
+        space_time::{Sheet, SpaceTime, just_now},
+    },
+};
+
+/// What the control is called that draws the model's run; absent if there is none to draw. A run that goes well without any
+/// fault has nothing to be compared for.
+pub(super) fn control_name(state: &State) -> Option<String> {
+    let run = &state.run.run;
+    let has_faults =
+        run.scenario().interventions.iter().any(|it| it.fault.nature() != Nature::Order);
+    let name = match &state.drawing {
+        Drawing::WithModel(both) => both.name,
+        _ => state.model().filter(|_| has_faults || run.goes_wrong())?.name,
+    };
+    let same = if has_faults { "faults" } else { "votes" };
+    Some(format!("Same {same} on {name}"))
+}
+
+/// The space-time diagram of a run, with what belongs above it and what lies over it.
+pub(super) fn diagram(
+    state: &RunState,
+    extra: Option<(Html, Callback<Sheet, Html>)>,
+    dispatch: &Dispatch,
+) -> Html {
+    let past = PastOf::shown(state);
+    let (head, over) = extra.unzip();
+    html! {
+        <section class="diagram-zone" aria-label="Space-time diagram">
+            { head }
+            if let Some(past) = &past {
+                { causal_past::words(past, dispatch) }
+            }
+            <SpaceTime run={state.run.clone()} cursor={state.cursor} selection={state.selection}
+                over={past.as_ref().map(causal_past::over).or(over)} dispatch={dispatch.clone()} />
+        </section>
+    }
+}
+
+/// The run of the text.
+pub(super) fn own(state: &UseReducerHandle<State>, both: &ModelRun, dispatch: &Dispatch) -> Html {
+    diagram(&state.run, Some((parted(state, "yours", both, 0), over(both, 0))), dispatch)
+}
+
+/// The run of the model. Nothing can be done in it but look.
+pub(super) fn model(state: &UseReducerHandle<State>) -> Html {
+    let Drawing::WithModel(both) = &state.drawing else { return html! {} };
+    let dispatch = {
+        let dispatch = state.dispatcher();
+        Dispatch::Pane(Callback::from(move |action: RunAction| {
+            if let RunAction::Seek(cursor) = action {
+                dispatch.dispatch(Action::SeekModel(cursor));
+            }
+        }))
+    };
+    let label = format!("The same run of {}", both.name);
+    html! {
+        <section class="diagram-zone" aria-label={label}>
+            { parted(state, both.name, both, 1) }
+            for (nth, (fault, why)) in both.absent.iter().enumerate() {
+                <p class="absent" key={nth}>
+                    { icon(Icon::Warning) }
+                    <span>{ format!("Does not happen with {}: {fault} ({why}).", both.name) }</span>
+                </p>
+            }
+            <SpaceTime run={both.run.clone()} cursor={both.cursors[1]} selection={Selection::None}
+                over={over(both, 1)} {dispatch} />
+        </section>
+    }
+}
+
+/// What one of the two does where they part, and what comes of it.
+fn parted(state: &UseReducerHandle<State>, name: &str, both: &ModelRun, place: usize) -> Html {
+    let name = html! { <strong>{ labels::capitalized(name) }{ ": " }</strong> };
+    let Some(parted) = &both.parted else {
+        return html! { <p class="parting">{ name }{ "Every process does the same in both runs." }</p> };
+    };
+    let Parting { cursor, sentence } = &parted[place];
+    let later = both.came_to.as_ref().map(|came_to| {
+        let Parting { cursor: then, sentence } = &came_to[place];
+        format!("{}: {sentence}", if then > cursor { "Later" } else { "By then" })
+    });
+    let dispatch = state.dispatcher();
+    let onclick = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::ShowParting));
+    let is_seen = both.cursors[place] >= *cursor;
+    parting::button(
+        html! { <>{ name }{ sentence }</> },
+        later.unwrap_or_default(),
+        is_seen,
+        onclick,
+    )
+}
+
+/// Marks the first difference in a diagram.
+fn over(both: &ModelRun, place: usize) -> Callback<Sheet, Html> {
+    let cursor = both.cursors[place];
+    let parted = both.parted.as_ref().map(|parted| parted[place].cursor);
+    Callback::from(move |Sheet { picture, .. }: Sheet| {
+        html! {
+            <>
+                if let Some(parted) = parted {
+                    <div class="st-parting" style={format!("transform:translateX({}px)", picture.columns.x(parted))}></div>
+                }
+                { just_now(&picture, cursor) }
+            </>
+        }
+    })
+}

@@ -1,0 +1,195 @@
+//! The search of every schedule of the text: what is asked, and what came of it.
+
+use coordinator_core::{
+    explore::{Budget, Condition, Goal, SearchSettings, Timing},
+    fault::{BUDGETED, BudgetInfo},
+    num::bounded,
+};
+use coordinator_worker::messages::Request;
+use yew::prelude::*;
+
+use super::{
+    requests::Requests,
+    state::{Action, Part, State},
+    verdict::verdict,
+};
+use crate::{
+    hooks::use_job::JobHandle,
+    run::model::{job::Progress, labels},
+    widgets::controls::field::SelectField,
+};
+
+/// How many kinds of faults are seen at first: those that every protocol has to survive.
+const FIRST: usize = 4;
+/// The most of each.
+const MOST: u8 = 3;
+/// The timing models and their labels.
+const TIMINGS: [(Timing, &str); 2] =
+    [(Timing::Synchronous, "synchronous"), (Timing::Asynchronous, "asynchronous")];
+
+/// What is asked, and what came of it.
+pub(super) fn check(state: &UseReducerHandle<State>, requests: &Requests, job: &JobHandle) -> Html {
+    let request = requests.check.as_ref();
+    let timing_name = TIMINGS[timing_place(state)].1;
+    let (first, more) = BUDGETED.split_at(FIRST);
+    html! {
+        <>
+            <form onsubmit={on_submit(request, job)}>
+                { goal(state) }
+                { for first.iter().map(|info| faults(state, info)) }
+                { start_button(request, job) }
+                <details class="more">
+                    <summary>{ labels::more_faults(&state.settings.budget, more) }{ format!(" · Timing: {timing_name}") }</summary>
+                    <div>{ timing(state) }{ for more.iter().map(|info| faults(state, info)) }{ for SWITCHES.map(|it| switch(state, it)) }</div>
+                </details>
+            </form>
+            { verdict(state, requests, job) }
+        </>
+    }
+}
+
+/// Begins what a form asks for, or stops it.
+pub(super) fn on_submit(request: Option<&Request>, job: &JobHandle) -> Callback<SubmitEvent> {
+    let (request, job) = (request.cloned(), job.clone());
+    Callback::from(move |event: SubmitEvent| {
+        event.prevent_default();
+        match &request {
+            _ if job.job.is_running() => job.stop(),
+            Some(request) => job.start(request),
+            None => {}
+        }
+    })
+}
+
+/// The button of such a form.
+pub(super) fn start_button(request: Option<&Request>, job: &JobHandle) -> Html {
+    let is_running = job.job.is_running();
+    html! {
+        <button type="submit" class={(!is_running).then_some("primary")} disabled={!is_running && request.is_none()}>
+            { if is_running { "Stop" } else { "Check" } }
+        </button>
+    }
+}
+
+/// What is looked for.
+fn goal(state: &UseReducerHandle<State>) -> Html {
+    let has_name = |goal: &Goal| !matches!(goal, Goal::Reached(Condition::State(_)));
+    let goals: Vec<Goal> = Goal::of(state.run.run.scenario().info()).filter(has_name).collect();
+    let chosen = goals.iter().position(|goal| *goal == state.settings.goal).unwrap_or(0);
+    let choices: Vec<AttrValue> = goals.iter().map(|goal| goal.name().into()).collect();
+    let onchange = ask(state, move |settings, place: usize| {
+        settings.goal = goals.get(place).cloned().unwrap_or(Goal::Violated);
+    });
+    html! {
+        <div class="asked goal">
+            <label for="lab-goal">{ "Look for" }</label>
+            <SelectField id="lab-goal" {choices} {chosen} {onchange} />
+        </div>
+    }
+}
+
+fn timing_place(state: &State) -> usize {
+    TIMINGS.iter().position(|(timing, _)| *timing == state.settings.timing).unwrap_or(0)
+}
+
+/// Chooses when timers may fire.
+fn timing(state: &UseReducerHandle<State>) -> Html {
+    let choices: Vec<AttrValue> = TIMINGS.iter().map(|(_, name)| (*name).into()).collect();
+    let onchange = ask(state, |settings, place: usize| {
+        settings.timing = TIMINGS.get(place).map_or(Timing::Synchronous, |(timing, _)| *timing);
+    });
+    html! {
+        <div class="asked timing" title="With asynchronous timing, a timer may fire while the other process is merely slow">
+            <label for="lab-timing">{ "Timing" }</label>
+            <SelectField id="lab-timing" {choices} chosen={timing_place(state)} {onchange} />
+        </div>
+    }
+}
+
+/// A yes-or-no setting of the fault budget: its id, its label, an explanation and its field.
+type Switch = (&'static str, &'static str, &'static str, fn(&mut Budget) -> &mut bool);
+
+const SWITCHES: [Switch; 2] = [
+    ("lab-partial-cuts", "Partial cuts", "Partitions may be one-way, and may overlap", |it| {
+        &mut it.partial_cuts
+    }),
+    ("lab-total-failure", "Total failure", "Every process may crash", |it| &mut it.total_failure),
+];
+
+fn switch(state: &UseReducerHandle<State>, (id, label, title, field): Switch) -> Html {
+    let choices = vec![AttrValue::from("no"), AttrValue::from("yes")];
+    let mut budget = state.settings.budget;
+    let chosen = usize::from(*field(&mut budget));
+    let onchange =
+        ask(state, move |settings, place: usize| *field(&mut settings.budget) = place == 1);
+    html! {
+        <div class="asked" {title}>
+            <label for={id}>{ label }</label>
+            <SelectField {id} {choices} {chosen} {onchange} />
+        </div>
+    }
+}
+
+/// How many faults of a kind there may be.
+fn faults(state: &UseReducerHandle<State>, info: &'static BudgetInfo) -> Html {
+    let id = AttrValue::from(format!("lab-{}", info.id));
+    let choices: Vec<AttrValue> = (0..=MOST).map(|count| count.to_string().into()).collect();
+    let chosen = usize::from(state.settings.budget.count(info.kind));
+    let onchange = ask(state, move |settings, count: usize| {
+        if let Some(allowed) = settings.budget.count_mut(info.kind) {
+            *allowed = bounded(count);
+        }
+    });
+    html! {
+        <div class="asked" key={info.id} title={info.about}>
+            <label for={id.clone()}>{ labels::capitalized(info.many) }</label>
+            <SelectField {id} {choices} {chosen} {onchange} />
+        </div>
+    }
+}
+
+fn ask<T: 'static>(
+    state: &UseReducerHandle<State>,
+    change: impl Fn(&mut SearchSettings, T) + 'static,
+) -> Callback<T> {
+    let (settings, dispatch) = (state.settings.clone(), state.dispatcher());
+    Callback::from(move |value| {
+        let mut settings = settings.clone();
+        change(&mut settings, value);
+        dispatch.dispatch(Action::Ask(settings));
+    })
+}
+
+/// What is said while there is no answer about the text as it stands, though one was asked for.
+pub(super) fn unanswered(
+    state: &State,
+    request: Option<&Request>,
+    job: &JobHandle,
+) -> Option<Html> {
+    Some(match &job.job.progress {
+        _ if state.document.program.is_none() => {
+            html! { <p class="about">{ "A text with errors cannot be checked." }</p> }
+        }
+        Progress::Running(figures) => {
+            let states = labels::grouped(figures.states.into());
+            html! { <p>{ format!("Searching every schedule: {states} states…") }</p> }
+        }
+        Progress::Failed(why) => html! { <p class="error">{ labels::sentence(why) }</p> },
+        Progress::Done(_) if job.job.answer(request).is_none() => html! {
+            <p class="about">{ "Something has changed since the last search: check again." }</p>
+        },
+        Progress::Done(_) | Progress::Idle => return None,
+    })
+}
+
+/// Plays a run that was found, once more.
+pub(super) fn show(state: &UseReducerHandle<State>, link: Option<&String>) -> Option<Html> {
+    link.cloned().map(|link| {
+        let dispatch = state.dispatcher();
+        let onclick = Callback::from(move |_: MouseEvent| {
+            dispatch.dispatch(Action::ShowFound(link.clone()));
+            dispatch.dispatch(Action::Front(Part::Run));
+        });
+        html! { <button type="button" class="plain" {onclick}>{ "Show this run" }</button> }
+    })
+}

@@ -1,0 +1,314 @@
+//! The field in which a protocol is written. The browser's own field takes the text; under it lies the same text in
+//! colours.
+
+use core::ops::Range;
+use std::rc::Rc;
+
+use coordinator_core::lab::{Class, Severity};
+use coordinator_worker::messages::Remark;
+use wasm_bindgen::JsCast;
+use web_sys::HtmlTextAreaElement;
+use yew::prelude::*;
+
+use super::{
+    completion::{Answer, Completion},
+    document::Document,
+    layer::{self, Piece},
+    typing::{self, Change, in_bytes, in_units},
+};
+use crate::{
+    hooks::use_keys,
+    platform::{focus, text_area},
+};
+
+/// The id of the field.
+pub(super) const FIELD: &str = "program";
+/// The id of what says how to leave it.
+const HINT: &str = "program-keys";
+/// The id of the list of words that are offered.
+const OFFER: &str = "program-words";
+
+/// The properties of an [`Editor`].
+#[derive(Clone, PartialEq, Properties)]
+pub(super) struct EditorProps {
+    pub(super) document: Document,
+    /// The line that acted last in the run, counted from 1.
+    pub(super) acting: Option<u32>,
+    /// The digest of that run.
+    pub(super) run: u32,
+    /// What searches say of places in the text.
+    pub(super) remarks: Rc<[Remark]>,
+    /// Takes the text at every change.
+    pub(super) on_type: Callback<String>,
+}
+
+/// The editor.
+#[component]
+pub(super) fn Editor(props: &EditorProps) -> Html {
+    let Document { text, problems, .. } = &props.document;
+    let read_only = props.document.is_read_only();
+    let lines =
+        use_memo((text.clone(), problems.clone()), |(text, problems)| layer::lines(text, problems));
+    use_acting_line_in_sight(props.run, props.acting);
+    // After Escape the next Tab goes on to the next control.
+    let leaves = use_state_eq(|| false);
+    // The words that are offered, and the place of the one that is chosen.
+    let offer = use_state_eq(|| None::<(Completion, Option<usize>)>);
+    use_cursor_in_sight(text, offer.as_ref().map(|(completion, _)| completion.start));
+    let onkeydown = {
+        let (leaves, offer) = (leaves.clone(), offer.clone());
+        Callback::from(move |event: KeyboardEvent| {
+            if let Some((completion, chosen)) = &*offer
+                && let Some(answer) = completion.on_key(&event.key(), *chosen)
+            {
+                event.prevent_default();
+                offer.set(match answer {
+                    Answer::Choose(place) => Some((completion.clone(), Some(place))),
+                    Answer::Close => None,
+                    Answer::Write(word) => {
+                        complete(completion, &word);
+                        None
+                    }
+                });
+                return;
+            }
+            if event.key() != "Shift" {
+                offer.set(None);
+            }
+            let leaving = *leaves && event.key() == "Tab";
+            leaves.set(event.key() == "Escape" || (*leaves && event.key() == "Shift"));
+            if !leaving && !read_only {
+                on_key(&event);
+            }
+        })
+    };
+    let oninput = {
+        let (on_type, offer) = (props.on_type.clone(), offer.clone());
+        Callback::from(move |event: InputEvent| {
+            let field = event.target().and_then(|it| it.dyn_into::<HtmlTextAreaElement>().ok());
+            let Some(field) = field else { return };
+            let text = field.value();
+            // What is pasted or taken out is no word that has begun.
+            let types =
+                event.input_type() == "insertText" && event.data().is_some_and(|it| it.len() == 1);
+            let end = in_bytes(&text, text_area::selected(&field).end);
+            offer.set(Completion::at(&text, end).filter(|_| types).map(|found| (found, None)));
+            on_type.emit(text);
+        })
+    };
+    let onblur = {
+        let (leaves, offer) = (leaves.clone(), offer.clone());
+        Callback::from(move |_: FocusEvent| {
+            leaves.set(false);
+            offer.set(None);
+        })
+    };
+    let onpointerdown = {
+        let offer = offer.clone();
+        Callback::from(move |_: PointerEvent| offer.set(None))
+    };
+    let hint = hint(read_only, *leaves, offer.as_ref());
+    let chosen = offer.as_ref().and_then(|(_, chosen)| *chosen).map(option_id);
+    html! {
+        <div class="editor">
+            <div class="paper" style={format!("--digits:{}", lines.len().to_string().len())}>
+                <div class="layer" aria-hidden="true">
+                    for (number, pieces) in (1_u32..).zip(lines.iter()) {
+                        <LayerLine key={number} {number} pieces={pieces.clone()}
+                            acts={props.acting == Some(number)}
+                            has_remark={props.remarks.iter().any(|remark| remark.line == number)} />
+                    }
+                </div>
+                <textarea id={FIELD} aria-label="Protocol" aria-describedby={HINT} readonly={read_only}
+                    value={text.to_string()} wrap="off" spellcheck="false" autocapitalize="off"
+                    autocomplete="off" aria-autocomplete="list" aria-controls={offer.as_ref().map(|_| OFFER)}
+                    aria-activedescendant={chosen} {oninput} {onkeydown} {onblur} {onpointerdown} />
+                if let Some((completion, chosen)) = &*offer {
+                    { offered(completion, *chosen) }
+                }
+            </div>
+            <p id={HINT} class="visually-hidden" role="status">{ hint }</p>
+        </div>
+    }
+}
+
+/// What Tab does now.
+fn hint(read_only: bool, leaves: bool, offer: Option<&(Completion, Option<usize>)>) -> String {
+    match offer {
+        _ if read_only => "This text can only be read.".into(),
+        Some((completion, chosen)) => {
+            format!("Tab writes {}.", completion.words[chosen.unwrap_or(0)])
+        }
+        None if leaves => "Tab now goes on to the next control.".into(),
+        None => "Tab indents. Escape, then Tab, goes on to the next control.".into(),
+    }
+}
+
+/// The id of a word that is offered.
+fn option_id(place: usize) -> String {
+    format!("{OFFER}-{place}")
+}
+
+/// The words that are offered, under the one that has begun.
+fn offered(completion: &Completion, chosen: Option<usize>) -> Html {
+    let word = |(place, word): (usize, &String)| {
+        let onpointerdown = {
+            let (completion, word) = (completion.clone(), word.clone());
+            Callback::from(move |event: PointerEvent| {
+                // The field keeps the focus.
+                event.prevent_default();
+                complete(&completion, &word);
+            })
+        };
+        let selected = (chosen == Some(place)).to_string();
+        html! { <li key={place} id={option_id(place)} role="option" aria-selected={selected} {onpointerdown}>{ word }</li> }
+    };
+    let style = format!("--line:{};--column:{}", completion.line, completion.column);
+    html! {
+        <ul id={OFFER} class="offered" role="listbox" aria-label="Words" {style}>
+            { for completion.words.iter().enumerate().map(word) }
+        </ul>
+    }
+}
+
+/// Writes a word in the place of the one that has begun.
+fn complete(completion: &Completion, word: &str) {
+    if let Some(field) = field() {
+        let text = field.value();
+        write_over(&text, completion.start..completion.end, word);
+    }
+}
+
+/// The properties of a [`LayerLine`].
+#[derive(Clone, PartialEq, Properties)]
+struct LayerLineProps {
+    number: u32,
+    pieces: Rc<[Piece]>,
+    /// Whether it acted last in the run.
+    acts: bool,
+    /// Whether a search says something of it.
+    has_remark: bool,
+}
+
+/// A line in colours. One that is the same as before is not drawn again.
+#[component]
+fn LayerLine(props: &LayerLineProps) -> Html {
+    let worst = props.pieces.iter().filter_map(|piece| piece.mark).min_by_key(|mark| match mark {
+        Severity::Error => 0,
+        Severity::Warning => 1,
+    });
+    let class = classes!(
+        "line",
+        props.acts.then_some("acts"),
+        props.has_remark.then_some("has-remark"),
+        worst.map(mark_class)
+    );
+    html! {
+        <div {class} data-number={props.number.to_string()}>
+            for piece in props.pieces.iter() {
+                <span class={classes!(piece.class.map(class_of), piece.mark.map(mark_class))}>{ &piece.text }</span>
+            }
+        </div>
+    }
+}
+
+const fn class_of(class: Class) -> &'static str {
+    match class {
+        Class::Keyword => "is-keyword",
+        Class::Message => "is-message",
+        Class::State => "is-state",
+        Class::Name => "is-name",
+        Class::Literal => "is-literal",
+        Class::Comment => "is-comment",
+        Class::Symbol => "is-symbol",
+    }
+}
+
+/// The class of what has an error or a warning.
+pub(super) const fn mark_class(severity: Severity) -> &'static str {
+    match severity {
+        Severity::Error => "has-error",
+        Severity::Warning => "has-warning",
+    }
+}
+
+/// Shows the line that acts when one goes on in a run. A run that has just come, as from a check, leaves the text where it
+/// is: who has checked an edit wants to see that.
+#[hook]
+fn use_acting_line_in_sight(run: u32, acting: Option<u32>) {
+    let seen = use_mut_ref(|| run);
+    use_effect_with((run, acting), move |(run, acting)| {
+        let has_come = seen.replace(*run) != *run;
+        let writes = focus::active().is_some_and(|element| element.id() == FIELD);
+        if acting.is_some() && !writes && !has_come {
+            focus::show_first(".layer .acts");
+        }
+    });
+}
+
+/// Shows the whole line that one writes in, and the words that are offered under it: a browser is content with a part of the
+/// line.
+#[hook]
+fn use_cursor_in_sight(text: &Rc<str>, offered: Option<usize>) {
+    use_effect_with((text.clone(), offered), |(text, offered)| {
+        let Some(field) = field().filter(|_| focus::active().is_some_and(|it| it.id() == FIELD))
+        else {
+            return;
+        };
+        let before = in_bytes(text, text_area::selected(&field).end);
+        let line = text[..before].matches('\n').count() + 1;
+        focus::show_first(&format!(".layer .line:nth-child({line})"));
+        if offered.is_some() {
+            focus::show_first(".offered");
+        }
+    });
+}
+
+/// Does what a key does in an editor, where the browser's field would do something else.
+fn on_key(event: &KeyboardEvent) {
+    let field = event.target().and_then(|it| it.dyn_into::<HtmlTextAreaElement>().ok());
+    let Some(field) = field.filter(|_| !use_keys::is_command(event) && !event.is_composing())
+    else {
+        return;
+    };
+    let (text, selected) = (field.value(), text_area::selected(&field));
+    let selected = in_bytes(&text, selected.start)..in_bytes(&text, selected.end);
+    if let Some(Change { range, text: with }) =
+        typing::of_key(&event.key(), event.shift_key(), &text, selected)
+    {
+        event.prevent_default();
+        let start = in_units(&text, range.start);
+        text_area::write(&field, start..in_units(&text, range.end), &with);
+        if event.key() == "Tab" && with.contains('\n') {
+            text_area::select(&field, start..start + in_units(&with, with.len()));
+        }
+    }
+}
+
+/// Writes over a part of the text, in bytes, so that the browser can undo it.
+pub(super) fn write_over(text: &str, part: Range<usize>, with: &str) {
+    if let Some(field) = field() {
+        text_area::write(&field, in_units(text, part.start)..in_units(text, part.end), with);
+    }
+}
+
+/// Selects a part of the text, in bytes, and shows its line, counted from 1.
+pub(super) fn show(text: &str, part: Range<usize>, line: u32) {
+    if let Some(field) = field() {
+        text_area::select(&field, in_units(text, part.start)..in_units(text, part.end));
+        focus::show_first(&format!(".layer .line:nth-child({line})"));
+    }
+}
+
+/// Shows a line, counted from 1.
+pub(super) fn show_line(text: &str, line: u32) {
+    let before = text.split_inclusive('\n').take(line.saturating_sub(1) as usize);
+    let start = before.map(str::len).sum::<usize>();
+    let length = text[start..].lines().next().map_or(0, str::len);
+    show(text, start..start + length, line);
+}
+
+fn field() -> Option<HtmlTextAreaElement> {
+    let document = web_sys::window()?.document()?;
+    document.get_element_by_id(FIELD)?.dyn_into().ok()
+}

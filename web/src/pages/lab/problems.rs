@@ -1,0 +1,106 @@
+//! What is wrong with the text, as a list that leads to each place.
+
+use core::ops::Range;
+
+use coordinator_core::lab::{Diagnostic, Severity};
+use coordinator_worker::messages::Remark;
+use yew::prelude::*;
+
+use super::{
+    document::Document,
+    editor::{self, mark_class},
+};
+use crate::{
+    run::model::labels,
+    widgets::controls::{
+        icon::{Icon, icon},
+        notices::quoting,
+        term::term,
+    },
+};
+
+/// The errors or the warnings of a text, or that it has none; and what searches say of places in it.
+pub(super) fn problems(document: &Document, remarks: &[Remark]) -> Html {
+    let problems = &document.problems;
+    let is_wrong = document.program.is_none();
+    let count = match (problems.len(), is_wrong) {
+        (0, _) => "No errors".into(),
+        (count, true) => labels::count(count, "error", "errors"),
+        (count, false) => labels::count(count, "warning", "warnings"),
+    };
+    let about = match (problems.is_empty(), is_wrong) {
+        (true, _) => "",
+        (false, true) => "It runs once all is mended.",
+        (false, false) => "It runs all the same: play it, or check it, to see what happens.",
+    };
+    html! {
+        <section class="problems" aria-label="Errors and warnings">
+            <p class="problems-head" role="status">
+                { icon(if problems.is_empty() { Icon::Check } else { Icon::Warning }) }
+                <strong>{ count }</strong>
+                <span class="about">{ about }</span>
+            </p>
+            if !problems.is_empty() || !remarks.is_empty() {
+                <ol>
+                    { for problems.iter().enumerate().map(|it| item(document, it)) }
+                    { for remarks.iter().map(|it| remark(document, it)) }
+                </ol>
+            }
+        </section>
+    }
+}
+
+/// What a search says of a place.
+fn remark(document: &Document, Remark { line, start, end, words }: &Remark) -> Html {
+    let part = *start as usize..*end as usize;
+    let code = document.text.get(part.clone()).and_then(|code| code.lines().next());
+    let code = code.unwrap_or_default().trim_end_matches([' ', '{']);
+    html! {
+        <li key={format!("{start}{words}")} class="has-remark">
+            { place(document, "Remark", (*line, part), &format!("`{code}` {words}")) }
+        </li>
+    }
+}
+
+/// Leads to a place of the text, and says what is to be said of it.
+fn place(document: &Document, kind: &str, (line, part): (u32, Range<usize>), words: &str) -> Html {
+    let text = document.text.clone();
+    let onclick = Callback::from(move |_: MouseEvent| editor::show(&text, part.clone(), line));
+    html! {
+        <button type="button" class="place" {onclick}>
+            <span class="visually-hidden">{ kind }{ ", line " }</span>
+            <span class="at">{ line }</span>
+            <span>{ quoting(words) }</span>
+        </button>
+    }
+}
+
+fn item(document: &Document, (nth, problem): (usize, &Diagnostic)) -> Html {
+    let Diagnostic { severity, span, message, fix, concept } = problem;
+    let text = document.text.clone();
+    let part = span.start as usize..span.end as usize;
+    let mend = fix.clone().filter(|_| !document.is_read_only()).map(|fix| {
+        let name = if fix.text.is_empty() {
+            "Take it out".into()
+        } else {
+            format!("Write {}", fix.text.trim())
+        };
+        let onclick = Callback::from(move |_: MouseEvent| {
+            editor::write_over(&text, fix.span.start as usize..fix.span.end as usize, &fix.text);
+        });
+        html! { <button type="button" class="plain" {onclick}>{ name }</button> }
+    });
+    let kind = match severity {
+        Severity::Error => "Error",
+        Severity::Warning => "Warning",
+    };
+    html! {
+        <li key={nth} class={mark_class(*severity)}>
+            { place(document, kind, (span.at.line, part), message) }
+            { mend }
+            if let Some(concept) = concept {
+                <small>{ term(concept, "Why") }</small>
+            }
+        </li>
+    }
+}

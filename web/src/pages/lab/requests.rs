@@ -1,0 +1,88 @@
+//! What can be asked of a worker about the text as it stands, and what the answers say of places in it.
+
+use coordinator_core::{
+    explore::{Budget, SearchSettings},
+    protocol::Program,
+    scenario::{Draft, Link},
+};
+use coordinator_learn::stage::PARTICIPANTS;
+use coordinator_worker::messages::{Remark, Reply, Request};
+
+use super::state::State;
+use crate::run::model::{job::Job, search_state::is_same_search};
+
+/// One request for each thing that can be asked. A text with errors has none.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Requests {
+    /// A search of every schedule, as the visitor has set it up.
+    pub check: Option<Request>,
+    /// The last check, if the text, size and settings are unchanged. The run may have other faults and votes by now.
+    pub checked: Option<Request>,
+    /// Whether the text passes the stage that is open.
+    pub stage: Option<Request>,
+    /// Which log writes are needed.
+    pub writes: Option<Request>,
+}
+
+impl Requests {
+    /// What can be asked of a state.
+    pub fn of(state: &State, last_check: Option<&Request>) -> Self {
+        let Some(program) = state.document.program.as_ref().filter(|_| state.is_followed()) else {
+            return Self::default();
+        };
+        let stage = state.open_stage();
+        let link = Link::new(state.run.run.scenario().clone()).code();
+        Self {
+            check: Some(Request::Check { link, settings: state.settings.clone() }),
+            checked: last_check.filter(|request| still_applies(request, state)).cloned(),
+            stage: stage.map(|stage| Request::Judge {
+                text: program.text().into(),
+                checks: stage.checks.clone(),
+                mistakes: stage.mistakes.clone(),
+            }),
+            writes: writes(program, state),
+        }
+    }
+
+    /// What the last answers say of places in the text, if they are about this text.
+    pub fn remarks(&self, check: &Job, stage: &Job, writes: &Job) -> Vec<Remark> {
+        let answers = [
+            check.answer(self.checked.as_ref()),
+            stage.answer(self.stage.as_ref()),
+            writes.answer(self.writes.as_ref()),
+        ];
+        let of = |reply: &Reply| match reply {
+            Reply::Checked(checked) => checked.remarks.clone(),
+            Reply::Judged(judged) => judged.remarks.clone(),
+            Reply::Weighed(weighed) => weighed.remarks.clone(),
+            _ => vec![],
+        };
+        let mut remarks: Vec<Remark> = answers.into_iter().flatten().flat_map(of).collect();
+        remarks.sort_by_key(|remark| remark.start);
+        remarks
+    }
+}
+
+fn still_applies(request: &Request, state: &State) -> bool {
+    let Request::Check { link, settings } = request else { return false };
+    *settings == state.settings
+        && Link::parse(link)
+            .is_ok_and(|link| is_same_search(&link.scenario, state.run.run.scenario(), settings))
+}
+
+/// Writes are judged for the faults of the stage, or of the form; and for a crash and a recovery if there are none.
+/// Work failures do not count: alone they never make a process read its log.
+fn writes(program: &Program, state: &State) -> Option<Request> {
+    let check = state.open_stage().and_then(|stage| stage.checks.last());
+    let settings = match check {
+        Some(check) => SearchSettings::of_query(&check.query),
+        None => state.settings.clone(),
+    };
+    let budget = match (Budget { all_votes: true, ..settings.budget }) {
+        budget if (Budget { work_failures: 0, ..budget }).can_fail() => budget,
+        budget => Budget { crashes: 1, recoveries: 1, ..budget },
+    };
+    let run = Draft::of_program(program, PARTICIPANTS).build().ok()?;
+    let link = Link::new(run).code();
+    Some(Request::Writes { link, settings: SearchSettings { budget, ..settings } })
+}

@@ -1,0 +1,257 @@
+//! The stage of Learn that the text is written for: what it asks, whether the text passes, and help.
+
+use std::rc::Rc;
+
+use coordinator_core::analysis::verdict::Verdict;
+use coordinator_learn::{
+    blocks::Hint,
+    stage::{Failure, Stage},
+};
+use coordinator_worker::messages::{Judged, Reply, Request};
+use yew::prelude::*;
+
+use super::{
+    check::{on_submit, show, start_button, unanswered},
+    controls::replace,
+    state::{Action, OpenStage, State},
+    versions::summary,
+};
+use crate::{
+    hooks::use_job::JobHandle,
+    platform::progress,
+    routes,
+    run::model::job::Progress,
+    widgets::{
+        controls::icon::{Icon, IconButton, icon},
+        rich_text::rich,
+    },
+};
+
+/// The properties of a [`StagePanel`].
+#[derive(Clone, PartialEq, Properties)]
+pub(super) struct StagePanelProps {
+    pub(super) state: UseReducerHandle<State>,
+    pub(super) open: OpenStage,
+    /// Asks whether the text passes.
+    pub(super) request: Option<Request>,
+    pub(super) job: JobHandle,
+}
+
+/// The stage.
+#[component]
+pub(super) fn StagePanel(props: &StagePanelProps) -> Html {
+    let StagePanelProps { state, open, request, job } = props;
+    let judged = match job.job.answer(request.as_ref()) {
+        Some(Reply::Judged(judged)) => Some(judged),
+        _ => None,
+    };
+    let passes = judged.is_some_and(|judged| judged.failure.is_none());
+    use_effect_with((open.name.clone(), passes), |(name, passes)| {
+        if *passes {
+            progress::note(&format!("stages/{name}#write-1"));
+        }
+    });
+    {
+        // What came of another stage says nothing of this one.
+        let job = job.clone();
+        use_effect_with(open.name.clone(), move |_| job.forget());
+    }
+    // What the hints are for that were asked for, and how many.
+    let seen: Seen = use_state_eq(|| (None, 0));
+    let Some(stage) = &open.stage else {
+        return html! { <p role="status">{ "The stage is on its way…" }</p> };
+    };
+    let leave = {
+        let dispatch = state.dispatcher();
+        Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::LeaveStage))
+    };
+    html! {
+        <>
+            <header class="stage-head">
+                <h2>{ &stage.title }</h2>
+                <a href={routes::learn::page("stages", &open.name)}>{ "Its page" }</a>
+                <IconButton icon={Icon::Cross} name="Leave this stage" onclick={leave} />
+            </header>
+            if let Some(text) = state.text_before_stage() {
+                { resume(state, text) }
+            }
+            <details open={job.job.progress == Progress::Idle} key={&*open.name}>
+                <summary>{ "What it is about" }</summary>
+                <div class="purpose">{ rich(&stage.purpose) }</div>
+            </details>
+            <ol class="stage-checks" aria-label="Judged in every schedule">
+                { for stage.checks.iter().enumerate().map(|(place, check)| item(place, &check.say, judged)) }
+            </ol>
+            <form onsubmit={on_submit(request.as_ref(), job)}>
+                { start_button(request.as_ref(), job) }
+                if let Some(failure) = judged.and_then(|judged| judged.failure.as_ref()) {
+                    { next_hint(stage, failure, &seen) }
+                }
+            </form>
+            <div class="verdict" role="status">
+                { match (unanswered(state, request.as_ref(), job), judged) {
+                    (Some(words), _) => words,
+                    (None, Some(judged)) => answer(state, stage, judged),
+                    (None, None) => html! {
+                        <p class="about">
+                            { format!("Each check tries every schedule and every vote, with {}.", sizes(stage)) }
+                        </p>
+                    },
+                } }
+            </div>
+            if let Some(failure) = judged.and_then(|judged| judged.failure.as_ref()) {
+                <ol class="hints" aria-live="polite">
+                    { for hints(stage, failure).take(seen_of(&seen, failure)).map(|hint| html! { <li>{ rich(hint) }</li> }) }
+                </ol>
+            }
+            if job.job.progress != Progress::Idle {
+                { texts(state, stage) }
+            }
+        </>
+    }
+}
+
+/// What fails, and whose crash shows it.
+type Topic = (String, Option<String>);
+/// The hints that were asked for: about what, and how many.
+type Seen = UseStateHandle<(Option<Topic>, usize)>;
+
+fn topic(failure: &Failure) -> Topic {
+    (failure.because.clone(), failure.crashed.clone())
+}
+
+/// Offers the text whose place that of the stage took.
+fn resume(state: &UseReducerHandle<State>, text: &str) -> Html {
+    let dispatch = state.dispatcher();
+    let onclick =
+        Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Resume(js_sys::Date::now())));
+    html! {
+        <p class="welcome">
+            { format!("The stage has put its text in the place of “{}”, which stays under Texts. ", summary(text)) }
+            <button type="button" class="plain" {onclick}>{ "Continue with my text" }</button>
+        </p>
+    }
+}
+
+/// Returns the sizes that a stage checks, in words.
+fn sizes(stage: &Stage) -> &'static str {
+    match stage.checks.iter().filter(|check| check.sizes().len() > 1).count() {
+        0 => "two participants",
+        both if both == stage.checks.len() => "two and three participants",
+        _ => "two and three participants, except where noted",
+    }
+}
+
+/// A check, and whether it holds.
+fn item(place: usize, say: &str, judged: Option<&Judged>) -> Html {
+    let failing = judged.map(|judged| judged.failure.as_ref().map(|failure| failure.check));
+    let (class, shape, word) = match failing {
+        None => ("open", Icon::Open, ""),
+        Some(Some(failing)) if failing == place => ("fails", Icon::Cross, "Does not hold: "),
+        Some(Some(failing)) if failing < place => ("open", Icon::Open, "Not checked yet: "),
+        Some(_) => ("holds", Icon::Check, "Holds: "),
+    };
+    html! {
+        <li key={place} {class}>
+            { icon(shape) }<span class="visually-hidden">{ word }</span>{ rich(say) }
+        </li>
+    }
+}
+
+/// What came of the last check.
+fn answer(state: &UseReducerHandle<State>, stage: &Stage, judged: &Judged) -> Html {
+    let Some(failure) = &judged.failure else { return passed(state, stage) };
+    let mistake = judged.mistake.and_then(|place| stage.mistakes.get(place));
+    html! {
+        <>
+            <p class="answer found">
+                { icon(Icon::Warning) }<strong>{ "One check does not hold." }</strong>
+                { show(state, failure.run.as_ref()) }
+            </p>
+            <p>{ &failure.why }</p>
+            if let Some(mistake) = mistake {
+                <p><strong>{ "Why: " }</strong>{ rich(&mistake.why) }</p>
+            }
+        </>
+    }
+}
+
+/// The stage is solved.
+fn passed(state: &UseReducerHandle<State>, stage: &Stage) -> Html {
+    let go_on = {
+        let dispatch = state.dispatcher();
+        Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::GoOn))
+    };
+    let violated = still_violated(state);
+    html! {
+        <>
+            <p class={classes!("answer", if violated.is_some() { "limit" } else { "none" })}>
+                { icon(Icon::Check) }<strong>{ format!("Solved: every check holds, with {}.", sizes(stage)) }</strong>
+            </p>
+            if let Some(words) = violated {
+                <p class="told">{ words }</p>
+            }
+            if let Some(after) = &stage.after {
+                <p>{ rich(after) }</p>
+            }
+            if let Some(next) = &stage.next {
+                <p><button type="button" class="primary" onclick={go_on}>{ format!("Next: {}", next.title) }</button></p>
+            } else {
+                <p><a href={routes::LEARN_PAGE}>{ "On with Learn" }</a></p>
+            }
+        </>
+    }
+}
+
+/// What the run in sight violates although the stage is solved: more than its checks ask for.
+fn still_violated(state: &State) -> Option<String> {
+    let trace = &state.run.run.trace;
+    let verdict = Verdict::at(trace, trace.len());
+    let property = verdict.violated().filter(|_| state.is_followed())?;
+    Some(format!(
+        "Your run still violates “{}” ({}): {} That is outside the sizes, faults or properties that this stage checks.",
+        property.name, property.id, property.why
+    ))
+}
+
+/// The hints for what fails, the vaguest first.
+fn hints<'a>(stage: &'a Stage, failure: &'a Failure) -> impl Iterator<Item = &'a str> {
+    let fitting = stage.hints.iter().filter(|hint| failure.fits(hint));
+    fitting.flat_map(Hint::rungs)
+}
+
+/// How many hints were asked for since this fails.
+fn seen_of(seen: &Seen, failure: &Failure) -> usize {
+    if seen.0.as_ref() == Some(&topic(failure)) { seen.1 } else { 0 }
+}
+
+/// Asks for a hint, or for one more.
+fn next_hint(stage: &Stage, failure: &Failure, seen: &Seen) -> Option<Html> {
+    let count = seen_of(seen, failure);
+    (count < hints(stage, failure).count()).then(|| {
+        let (seen, topic) = (seen.clone(), topic(failure));
+        let onclick =
+            Callback::from(move |_: MouseEvent| seen.set((Some(topic.clone()), count + 1)));
+        let name = if count == 0 { "A hint" } else { "Another hint" };
+        html! { <button type="button" {onclick}>{ name }</button> }
+    })
+}
+
+/// The texts of the stage. To see one takes two clicks, so that nobody does by accident.
+fn texts(state: &UseReducerHandle<State>, stage: &Rc<Stage>) -> Html {
+    let write = |source: fn(&Stage) -> &str| {
+        let (stage, text, dispatch) =
+            (stage.clone(), state.document.text.clone(), state.dispatcher());
+        Callback::from(move |_: MouseEvent| replace(&dispatch, &text, source(&stage)))
+    };
+    html! {
+        <details>
+            <summary>{ "Start over, or see an answer" }</summary>
+            <p class="about">{ "Either takes the place of your text, which stays under Texts." }</p>
+            <div class="actions">
+                <button type="button" onclick={write(|stage| &stage.start)}>{ "Start over" }</button>
+                <button type="button" onclick={write(|stage| &stage.answer)}>{ "Show an answer" }</button>
+            </div>
+        </details>
+    }
+}

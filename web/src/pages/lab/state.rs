@@ -1,0 +1,393 @@
+//! Everything that the page shows, and what each action does to it.
+
+use std::rc::Rc;
+
+use coordinator_core::{
+    analysis::narrate,
+    explore::{Goal, SearchSettings},
+    fault::Budget,
+    lab::TEMPLATES,
+    protocol::{Program, ProtocolFamily},
+    scenario::{Draft, Invalid, Link, Scenario},
+    simulate::{Edited, edited},
+};
+use coordinator_learn::stage::Stage;
+use yew::Reducible;
+
+use super::{document::Document, model_run::ModelRun};
+use crate::{
+    routes::lab::{self, Opened},
+    run::{
+        model::{markers::MarkerKind, run::Run},
+        store::{Action as RunAction, State as RunState},
+    },
+};
+
+/// Everything that the page shows.
+#[derive(Clone, Debug, PartialEq)]
+pub struct State {
+    /// The text, and what it was before.
+    pub document: Document,
+    /// The run of the last text without errors, and a cursor in it.
+    pub run: Rc<RunState>,
+    /// What is asked of every schedule.
+    pub settings: SearchSettings,
+    /// The stage of Learn that the visitor's own text is written for.
+    pub stage: Option<OpenStage>,
+    /// The part in front, where there is room for one.
+    pub front: Part,
+    /// What is drawn of the run.
+    pub drawing: Drawing,
+    /// A sentence about the last action.
+    pub notice: Option<Rc<str>>,
+}
+
+/// A stage of Learn that is open.
+#[derive(Clone, Debug, PartialEq)]
+pub struct OpenStage {
+    /// The file name of its page.
+    pub name: Rc<str>,
+    /// What it brings, once that has come.
+    pub stage: Option<Rc<Stage>>,
+    /// Whether its text is still to take the place of the visitor's.
+    pub begins: bool,
+    /// The visitor's text whose place it took.
+    pub before: Option<Rc<str>>,
+}
+
+/// What is drawn of the run.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub enum Drawing {
+    /// The messages between processes.
+    #[default]
+    Messages,
+    /// The states of each role.
+    States,
+    /// The messages, and those of the same run of a model answer.
+    WithModel(Box<ModelRun>),
+}
+
+/// A part of the page.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Part {
+    /// The text.
+    #[default]
+    Editor,
+    /// The run.
+    Run,
+    /// The search of every schedule.
+    Check,
+}
+
+impl Part {
+    /// All, in their order.
+    pub const ALL: [Self; 3] = [Self::Editor, Self::Run, Self::Check];
+
+    /// Its name.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Editor => "Editor",
+            Self::Run => "Run",
+            Self::Check => "Check",
+        }
+    }
+}
+
+/// What can be done. A time is in milliseconds since 1970.
+#[derive(Clone, Debug)]
+pub enum Action {
+    /// Takes the text as it was typed at a time.
+    Type(String, f64),
+    /// Keeps a text as a version at a time: what is to be replaced, or what another window wrote.
+    Keep(Rc<str>, f64),
+    /// Opens what an address holds.
+    Open(Opened),
+    /// Makes the text that came by a link the visitor's own, at a time.
+    Adopt(f64),
+    /// Goes back from it to the visitor's own.
+    PutAway,
+    /// Takes what the stage of this name brings, or why it does not come, at a time.
+    Begin(Rc<str>, Result<Rc<Stage>, String>, f64),
+    /// Goes on with the text whose place the stage's took, at a time.
+    Resume(f64),
+    /// Goes on to the next stage.
+    GoOn,
+    /// Goes on without the stage. The text stays.
+    LeaveStage,
+    /// Plays the text, if it has no errors.
+    Replay,
+    /// Does something in the run.
+    Run(RunAction),
+    /// Asks something else of every schedule.
+    Ask(SearchSettings),
+    /// Shows the run that a search has found, by its link.
+    ShowFound(String),
+    /// Brings a part to the front.
+    Front(Part),
+    /// Draws something else of the run.
+    Draw(Drawing),
+    /// Draws the same run of the model beside it.
+    DrawModel,
+    /// Shows where the two part.
+    ShowParting,
+    /// Goes to a cursor of the model's run.
+    SeekModel(u32),
+    /// Says a sentence.
+    Say(Rc<str>),
+    /// Stops saying it.
+    Hush,
+}
+
+/// How many take part in a run at first: enough that two can disagree about a third.
+const PARTICIPANTS: u8 = 3;
+
+impl State {
+    /// The page with a text. While that has errors, what is played is a version without, or the first template.
+    pub fn new(document: Document) -> Self {
+        let mut versions = document.versions.all().iter();
+        let program = document
+            .program
+            .clone()
+            .or_else(|| versions.find_map(|version| Program::parse(&version.text).ok()))
+            .unwrap_or_else(first_program);
+        let run = Rc::new(RunState::new(&Link::new(first_run(&program))));
+        let budget = Budget { crashes: 1, recoveries: 1, all_votes: true, ..Budget::NONE };
+        let mut settings = SearchSettings { budget, ..SearchSettings::default() };
+        reset_for(program.info().family, &mut settings);
+        Self {
+            document,
+            run,
+            settings,
+            stage: None,
+            front: Part::default(),
+            drawing: Drawing::default(),
+            notice: None,
+        }
+    }
+
+    /// Whether the run is that of the text as it stands.
+    pub fn is_followed(&self) -> bool {
+        let played = &self.run.run.scenario().program;
+        self.document.program.is_some() && *played == self.document.program
+    }
+
+    /// What the stage brings that the text in the editor is written for.
+    pub fn open_stage(&self) -> Option<&Rc<Stage>> {
+        let open = self.stage.as_ref().filter(|_| !self.document.is_read_only());
+        open.and_then(|open| open.stage.as_ref())
+    }
+
+    /// The line of the text that acted last before the cursor, counted from 1.
+    pub fn acting_line(&self) -> Option<u32> {
+        let steps = self.run.run.trace.steps.iter().take(self.run.cursor as usize);
+        steps.rev().find_map(|step| step.line).filter(|_| self.is_followed())
+    }
+
+    /// The address of the text and its run, from the folder of the playground; or why there is none.
+    ///
+    /// # Errors
+    /// If the text has errors, or is too long.
+    pub fn address(&self) -> Result<String, &'static str> {
+        if self.document.program.is_none() {
+            return Err("A text with errors has no link: mend it, or save it as a file.");
+        }
+        let mut now = self.clone();
+        now.replay();
+        lab::of(&now.run.link()).ok_or("This text is too long for a link: save it as a file.")
+    }
+
+    /// Plays the text as it stands, if it has no errors. Votes, faults and the cursor stay as far as they can.
+    fn replay(&mut self) {
+        let Some(program) = self.document.program.clone().filter(|_| !self.is_followed()) else {
+            return;
+        };
+        let before = &self.run;
+        let (scenario, lost) = with_program(before.run.scenario(), &program)
+            .unwrap_or_else(|_| (first_run(&program), None));
+        let mut run = RunState::new(&Link::new(scenario));
+        run.speed = before.speed;
+        let at_end = before.cursor == before.run.end();
+        run.cursor = if at_end { run.run.end() } else { before.cursor.min(run.run.end()) };
+        run.furthest = run.cursor;
+        self.run = Rc::new(run);
+        self.notice = lost.map(Into::into).or_else(|| self.notice.take());
+    }
+
+    fn act(&mut self, action: RunAction) {
+        self.run = self.run.clone().reduce(action);
+    }
+
+    fn open(&mut self, opened: Opened) {
+        match opened {
+            Opened::Nothing => self.document.put_away(),
+            Opened::Text(text) => self.document.read(&text),
+            Opened::Run(link) => {
+                if let Some(program) = &link.scenario.program {
+                    self.document.read(program.text());
+                    self.run = Rc::new(RunState::new(&link));
+                }
+            }
+            Opened::Stage(name) => {
+                self.document.put_away();
+                // Who comes back to a stage goes on with it.
+                if self.stage.as_ref().is_none_or(|open| open.name != name) {
+                    self.stage = Some(OpenStage { name, stage: None, begins: true, before: None });
+                }
+            }
+            Opened::Unreadable(why) => self.notice = Some(why.into()),
+        }
+        self.replay();
+    }
+
+    /// Takes what a stage brings. The visitor's text before it stays as a version.
+    fn begin(&mut self, name: &str, came: Result<Rc<Stage>, String>, now: f64) {
+        let Some(open) = self.stage.as_mut().filter(|open| *open.name == *name) else { return };
+        match came {
+            Ok(stage) => {
+                if core::mem::take(&mut open.begins) {
+                    let before = &self.document.text;
+                    let is_own = !TEMPLATES.iter().any(|template| *template.source == **before);
+                    open.before = (is_own && **before != *stage.start).then(|| before.clone());
+                    self.document.read(&stage.start);
+                    self.document.adopt(now);
+                    self.front = Part::Check;
+                }
+                open.stage = Some(stage);
+                self.replay();
+            }
+            Err(why) => {
+                self.stage = None;
+                self.notice = Some(why.into());
+            }
+        }
+    }
+
+    /// The visitor's text whose place the stage's took, until that is changed.
+    pub fn text_before_stage(&self) -> Option<&Rc<str>> {
+        let is_new = self.open_stage().is_some_and(|stage| *stage.start == *self.document.text);
+        self.stage.as_ref().filter(|_| is_new)?.before.as_ref()
+    }
+
+    /// Goes on with that text.
+    fn resume(&mut self, now: f64) {
+        if let Some(text) = self.text_before_stage().cloned() {
+            self.document.type_in(&text, now);
+            self.replay();
+        }
+    }
+
+    /// Goes on to the next stage, with the same text if that is what it begins with.
+    fn go_on(&mut self) {
+        let stage = self.stage.as_ref().and_then(|open| open.stage.as_ref());
+        if let Some(next) = stage.and_then(|stage| stage.next.as_ref()) {
+            let (name, begins) = (next.name.as_str().into(), !next.goes_on);
+            self.stage = Some(OpenStage { name, stage: None, begins, before: None });
+        }
+    }
+
+    /// Shows a run that was found where it shows what was looked for.
+    fn show_found(&mut self, link: &str) {
+        let Ok(link) = Link::parse(link) else { return };
+        if self.document.program.is_none() || link.scenario.program != self.document.program {
+            self.notice =
+                Some("The text has changed since this run was found: check it again.".into());
+            return;
+        }
+        let cursor = link.cursor;
+        self.act(RunAction::Open { link: Box::new(link), play: false });
+        let cursor = cursor.unwrap_or_else(|| shown_at(&self.run.run));
+        self.act(RunAction::Seek(cursor));
+    }
+}
+
+/// The cursor at which a run shows what is wrong with it: where a property is first violated, or at its end.
+fn shown_at(run: &Run) -> u32 {
+    let violated = run.markers.iter().find(|marker| marker.kind == MarkerKind::Violated);
+    violated.map_or_else(|| run.end(), |marker| marker.step + 1)
+}
+
+/// Resets the settings that depend on the kind of protocol. Sagas exist to handle failed steps, so one may fail.
+fn reset_for(family: ProtocolFamily, settings: &mut SearchSettings) {
+    settings.goal = Goal::Violated;
+    settings.budget.work_failures = u8::from(family == ProtocolFamily::Saga);
+}
+
+fn first_program() -> Program {
+    Program::parse(TEMPLATES[0].source).expect("a template has no errors")
+}
+
+/// A run of a program without faults.
+fn first_run(program: &Program) -> Scenario {
+    let run = Draft::of_program(program, PARTICIPANTS).build();
+    run.expect("every program takes three participants that vote YES")
+}
+
+/// The same run of another program, and what was left out of it in a sentence.
+fn with_program(run: &Scenario, program: &Program) -> Result<(Scenario, Option<String>), Invalid> {
+    let Edited { draft, left_out } = edited(run, |draft| with_votes_of(draft, program));
+    let after = draft.build()?;
+    let lost = narrate::left_out(run, &after, &left_out);
+    Ok((after, lost))
+}
+
+/// Gives a run another program. A vote that this does not know becomes its first one.
+pub(super) fn with_votes_of(draft: &mut Draft, program: &Program) {
+    let outcomes = program.info().outcomes;
+    draft.program = Some(program.clone());
+    for vote in &mut draft.votes {
+        if !outcomes.iter().any(|known| known.outcome == *vote) {
+            *vote = outcomes[0].outcome;
+        }
+    }
+}
+
+impl Reducible for State {
+    type Action = Action;
+
+    fn reduce(self: Rc<Self>, action: Action) -> Rc<Self> {
+        let mut next = (*self).clone();
+        match action {
+            Action::Type(text, now) if !next.document.is_read_only() => {
+                next.document.type_in(&text, now);
+            }
+            Action::Type(..) => {}
+            Action::Keep(text, now) => next.document.keep(&text, now),
+            Action::Open(opened) => next.open(opened),
+            Action::Adopt(now) => next.document.adopt(now),
+            Action::PutAway => next.open(Opened::Nothing),
+            Action::Begin(name, came, now) => next.begin(&name, came, now),
+            Action::Resume(now) => next.resume(now),
+            Action::GoOn => next.go_on(),
+            Action::LeaveStage => {
+                next.stage = None;
+                if matches!(next.drawing, Drawing::WithModel(_)) {
+                    next.drawing = Drawing::Messages;
+                }
+            }
+            Action::Replay => next.replay(),
+            Action::Run(action) => next.act(action),
+            Action::Ask(settings) => next.settings = settings,
+            Action::ShowFound(link) => next.show_found(&link),
+            Action::Front(part) => next.front = part,
+            Action::Draw(drawing) => next.drawing = drawing,
+            Action::DrawModel => {
+                next.draw_model();
+                next.in_both(ModelRun::go_to_parting);
+            }
+            Action::ShowParting => next.in_both(ModelRun::go_to_parting),
+            Action::SeekModel(cursor) => next.in_both(|both| both.follow(1, cursor)),
+            Action::Say(words) => next.notice = Some(words),
+            Action::Hush => next.notice = None,
+        }
+        let family = next.run.run.scenario().info().family;
+        if family != self.run.run.scenario().info().family {
+            reset_for(family, &mut next.settings);
+        }
+        next.keep_beside();
+        if next == *self { self } else { Rc::new(next) }
+    }
+}
+
+mod beside;
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,48 @@
+//! The run of a model answer, as long as it is drawn beside that of the text.
+
+use coordinator_core::lab::TEMPLATES;
+
+use super::{Drawing, State};
+use crate::{
+    pages::lab::model_run::{Model, ModelRun},
+    run::store::Action as RunAction,
+};
+
+impl State {
+    /// What does right what the text is meant to do: the answer of the stage, or else the template that it was made from.
+    pub fn model(&self) -> Option<Model<'_>> {
+        let model = if let Some(stage) = self.open_stage() {
+            Model { name: "the model answer", text: &stage.answer }
+        } else {
+            let name = self.document.program.as_ref()?.checked().name();
+            let template = TEMPLATES.iter().find(|template| template.name == name)?;
+            Model { name: "the template", text: template.source }
+        };
+        (*model.text != *self.document.text).then_some(model)
+    }
+
+    /// Draws the same run of the model beside that of the text.
+    pub(super) fn draw_model(&mut self) {
+        let beside = self.model().and_then(|model| ModelRun::new(&self.run.run, model));
+        self.drawing = beside.map_or(Drawing::Messages, |it| Drawing::WithModel(Box::new(it)));
+    }
+
+    /// Moves the cursors of both runs together.
+    pub(super) fn in_both(&mut self, walk: impl FnOnce(&mut ModelRun)) {
+        if let Drawing::WithModel(both) = &mut self.drawing {
+            walk(both);
+            let cursor = both.cursors[0];
+            self.act(RunAction::Seek(cursor));
+        }
+    }
+
+    /// Lets the run of the model go along with that of the text.
+    pub(super) fn keep_beside(&mut self) {
+        if matches!(&self.drawing, Drawing::WithModel(both) if !both.is_beside(&self.run.run)) {
+            self.draw_model();
+        }
+        if let Drawing::WithModel(both) = &mut self.drawing {
+            both.follow(0, self.run.cursor);
+        }
+    }
+}

@@ -1,0 +1,211 @@
+//! The state diagram of each role, drawn from the handlers: a state is a column, a transition an arrow in a row of its
+//! own. So nothing crosses a label, however many there are.
+
+use coordinator_core::{
+    lab,
+    protocol::{ProcessId, Role},
+    snapshot::Snapshot,
+};
+use yew::prelude::*;
+
+use crate::run::model::at_cursor::AtCursor;
+
+/// The state diagram of a role at a cursor.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct StateDiagram {
+    /// What the role is called.
+    pub role: &'static str,
+    /// Its states, the first one first.
+    pub states: Vec<StateColumn>,
+    /// The transitions between them, in the order of the text.
+    pub transitions: Vec<Arrow>,
+}
+
+/// A state.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct StateColumn {
+    /// The name in the text.
+    pub name: String,
+    /// The names of the processes that are in it; those that are down are in none.
+    pub processes: Vec<String>,
+}
+
+/// A transition, from one state to another.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Arrow {
+    /// The place of the state that is left; absent for a restart.
+    pub from: Option<usize>,
+    /// The place of the state that is entered.
+    pub to: usize,
+    /// The inputs that lead there.
+    pub inputs: Vec<String>,
+    /// The line of the first handler, counted from 1.
+    pub line: u32,
+    /// Whether a process has taken it in the last step.
+    pub is_taken: bool,
+}
+
+/// The state diagrams of the program that a run carries, in the order of the text; none for a protocol of the registry.
+pub fn state_diagrams(at: &AtCursor) -> Vec<StateDiagram> {
+    let Some(program) = &at.run.scenario().program else { return vec![] };
+    let program = program.checked();
+    let before = at.cursor.checked_sub(1).map(|step| at.run.trace.snapshot(step));
+    let setup = &at.run.trace.setup;
+    let diagram = |(place, info): (usize, &lab::RoleInfo)| {
+        let role = role_of(info.role);
+        let members: Vec<ProcessId> =
+            setup.ids().filter(|id| setup.processes[id.index()].role == role).collect();
+        let state_of = |snapshot: &Snapshot, id: ProcessId| {
+            let view = &snapshot.processes[id.index()];
+            let place = info.states.iter().position(|state| *state.name == *view.status.state);
+            // Before the transaction begins it is in none of its own, and will begin in the first.
+            Some(place.unwrap_or(0)).filter(|_| view.up)
+        };
+        let states = info.states.iter().enumerate().map(|(place, state)| StateColumn {
+            name: state.name.clone(),
+            processes: members
+                .iter()
+                .filter(|id| state_of(&at.snapshot, **id) == Some(place))
+                .map(|id| setup.name(*id).to_owned())
+                .collect(),
+        });
+        let is_taken = |from: Option<usize>, to: usize| {
+            before.as_ref().is_some_and(|before| {
+                members.iter().any(|id| {
+                    let now = state_of(&at.snapshot, *id);
+                    now == Some(to) && state_of(before, *id) == from
+                })
+            }) && from != Some(to)
+        };
+        let mut transitions: Vec<Arrow> = vec![];
+        for lab::Transition { from, to, inputs, at } in program.transitions(place) {
+            let known = transitions.iter_mut().find(|known| (known.from, known.to) == (from, to));
+            if let Some(known) = known {
+                let new: Vec<String> =
+                    inputs.into_iter().filter(|input| !known.inputs.contains(input)).collect();
+                known.inputs.extend(new);
+            } else {
+                let is_taken = is_taken(from, to);
+                transitions.push(Arrow { from, to, inputs, line: at.line, is_taken });
+            }
+        }
+        StateDiagram { role: role.name(), states: states.collect(), transitions }
+    };
+    program.roles().iter().enumerate().map(diagram).collect()
+}
+
+const fn role_of(role: lab::Role) -> Role {
+    match role {
+        lab::Role::Coordinator => Role::Coordinator,
+        lab::Role::Participant => Role::Participant,
+        lab::Role::Acceptor => Role::Acceptor,
+        lab::Role::Orchestrator => Role::Orchestrator,
+        lab::Role::Service => Role::Service,
+    }
+}
+
+/// The diagrams. An arrow leads to its handler: `on_line` takes the line, if the run is that of the text.
+pub(super) fn view(at: &AtCursor, on_line: Option<&Callback<u32>>) -> Html {
+    html! {
+        <div class="state-diagrams">
+            { for state_diagrams(at).iter().map(|diagram| one(diagram, on_line)) }
+        </div>
+    }
+}
+
+fn one(diagram: &StateDiagram, on_line: Option<&Callback<u32>>) -> Html {
+    // The first column is for those that restart.
+    let style = format!("--columns:{}", diagram.states.len() + 1);
+    let column = |place: usize| place + 2;
+    let state = |(place, state): (usize, &StateColumn)| {
+        let is_current = !state.processes.is_empty();
+        html! {
+            <li key={place} class={classes!("role-state", is_current.then_some("is-current"))}
+                style={format!("grid-column:{}", column(place))}>
+                <strong>{ &state.name }</strong>
+                <small>{ state.processes.join(" ") }</small>
+            </li>
+        }
+    };
+    let arrow = |(row, arrow): (usize, &Arrow)| {
+        let Arrow { from, to, inputs, line, is_taken } = arrow;
+        let start = from.map_or(1, column);
+        let end = column(*to);
+        let direction = if start < end { "is-forward" } else { "is-backward" };
+        let (first, last) = (start.min(end), start.max(end));
+        let place = format!("grid-column:{first}/{};--span:{}", last + 1, last + 1 - first);
+        let from = from.map_or("Restart", |from| &diagram.states[from].name);
+        let inputs = inputs.join(", ");
+        let name = format!("{from} to {} on {inputs}, line {line}", diagram.states[*to].name);
+        let line = *line;
+        let onclick = on_line.map(|on_line| on_line.reform(move |_: MouseEvent| line));
+        html! {
+            <li key={row} style={place} class={classes!("transition", direction, is_taken.then_some("is-taken"))}>
+                <button type="button" aria-label={name.clone()} title={name} disabled={onclick.is_none()} {onclick}>{ inputs }</button>
+            </li>
+        }
+    };
+    html! {
+        <section class="state-diagram" aria-label={format!("States of a {}", diagram.role)} {style}>
+            <h2>{ diagram.role }</h2>
+            <ul class="states"><li class="role-state"><small>{ "restart" }</small></li>{ for diagram.states.iter().enumerate().map(state) }</ul>
+            <ul class="transitions">{ for diagram.transitions.iter().enumerate().map(arrow) }</ul>
+        </section>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::rc::Rc;
+
+    use coordinator_core::{lab::TEMPLATES, protocol::Program, scenario::Draft};
+
+    use super::*;
+    use crate::run::model::run::Run;
+
+    fn run() -> Rc<Run> {
+        let program = Program::parse(TEMPLATES[0].source).expect("a template has no errors");
+        Rc::new(Run::of(&Draft::of_program(&program, 3).build().unwrap()))
+    }
+
+    fn whereabouts(diagram: &StateDiagram) -> Vec<(&str, String)> {
+        let states = diagram.states.iter().filter(|state| !state.processes.is_empty());
+        states.map(|state| (&*state.name, state.processes.join(" "))).collect()
+    }
+
+    #[test]
+    fn each_process_is_in_its_state() {
+        let run = run();
+        let end = state_diagrams(&AtCursor::new(&run, run.end()));
+        assert_eq!(end.len(), 2);
+        assert_eq!(whereabouts(&end[0]), [("END", "C".into())]);
+        assert_eq!(whereabouts(&end[1]), [("COMMITTED", "p1 p2 p3".into())]);
+    }
+
+    #[test]
+    fn a_transition_is_lit_in_the_step_that_takes_it() {
+        let (run, mut taken) = (run(), vec![]);
+        for cursor in 1..=run.end() {
+            let coordinator = &state_diagrams(&AtCursor::new(&run, cursor))[0];
+            for arrow in coordinator.transitions.iter().filter(|arrow| arrow.is_taken) {
+                let from = arrow.from.map(|from| &*coordinator.states[from].name);
+                taken.push((from.map(str::to_owned), coordinator.states[arrow.to].name.clone()));
+            }
+        }
+        taken.dedup();
+        let ways = [("INITIAL", "WAIT"), ("WAIT", "COMMIT"), ("COMMIT", "END")];
+        assert_eq!(taken, ways.map(|(from, to)| (Some(from.into()), to.into())));
+    }
+
+    #[test]
+    fn two_handlers_between_the_same_states_are_one_arrow() {
+        for diagram in state_diagrams(&AtCursor::new(&run(), 0)) {
+            let mut pairs: Vec<_> = diagram.transitions.iter().map(|it| (it.from, it.to)).collect();
+            let all = pairs.len();
+            pairs.sort_unstable();
+            pairs.dedup();
+            assert_eq!(pairs.len(), all, "{}", diagram.role);
+            assert!(diagram.transitions.iter().all(|it| !it.inputs.is_empty()));
+        }
+    }
+}

@@ -1,0 +1,119 @@
+//! The verdict of the Lab's check, and how it relates to the run on screen.
+
+use coordinator_core::{analysis::verdict::Verdict, report::PropertyResult};
+use coordinator_worker::messages::{Checked, Reply};
+use yew::prelude::*;
+
+use super::{
+    check::{show, unanswered},
+    requests::Requests,
+    state::{Action, Part, State},
+};
+use crate::{
+    hooks::use_job::JobHandle,
+    platform::media::reduced_motion,
+    routes::lab,
+    run::store::Action as RunAction,
+    widgets::{
+        controls::icon::icon,
+        verdict_table::{
+            Counterexamples, PASSED, UNSETTLED, explanation, headline_style, verdict_table,
+        },
+    },
+};
+
+/// Renders the result of the last check, or why there is none.
+pub(super) fn verdict(
+    state: &UseReducerHandle<State>,
+    requests: &Requests,
+    job: &JobHandle,
+) -> Html {
+    let request = requests.checked.as_ref();
+    let checked = match job.job.answer(request) {
+        Some(Reply::Checked(checked)) => Some(checked),
+        _ => None,
+    };
+    let is_same_run = requests.checked == requests.check;
+    html! {
+        <>
+            <div class="verdict" role="status">
+                if let Some(words) = unanswered(state, request, job) {
+                    { words }
+                } else if let Some(checked) = checked {
+                    <Headline state={state.clone()} checked={checked.clone()} {is_same_run} />
+                } else {
+                    <p class="about">
+                        { "Tries every order of events, every vote, and these faults at every step. What it finds is played \
+                           here." }
+                    </p>
+                }
+            </div>
+            // Outside the live region, which would read out every cell.
+            if let Some(checked) = checked {
+                { verdict_table(checked, &Counterexamples { url: lab::of_play_link, play: play(state) }) }
+            }
+        </>
+    }
+}
+
+#[derive(PartialEq, Properties)]
+struct HeadlineProps {
+    state: UseReducerHandle<State>,
+    checked: Checked,
+    /// Whether the run on screen is the one that was sent with the check.
+    is_same_run: bool,
+}
+
+/// The headline. It is never green while the run on screen violates a property.
+#[component]
+fn Headline(props: &HeadlineProps) -> Html {
+    let HeadlineProps { state, checked, is_same_run } = props;
+    let of_run = use_memo(state.run.run.clone(), |run| Verdict::at(&run.trace, run.end()));
+    let style = headline_style(&checked.report);
+    let violated = of_run.violated().filter(|_| style == PASSED);
+    let (class, shape) = if violated.is_some() { UNSETTLED } else { style };
+    html! {
+        <>
+            <p class={classes!("answer", class)}>
+                { icon(shape) }<strong>{ &checked.report.sentence }</strong>{ show(state, checked.report.link.as_ref()) }
+            </p>
+            if let Some(property) = violated {
+                <p class="told">
+                    { format!("The current run violates “{}” ({}). {}", property.name, property.id,
+                        why_unreported(checked, property.id, *is_same_run)) }
+                </p>
+            }
+            if let Some(why) = explanation(checked) {
+                <p>{ why }</p>
+            }
+        </>
+    }
+}
+
+/// Explains why a check did not report a property that the run on screen violates.
+fn why_unreported(checked: &Checked, id: &str, is_same_run: bool) -> &'static str {
+    let holds =
+        checked.properties.iter().any(|it| it.id == id && it.result == PropertyResult::Holds);
+    match (holds, is_same_run) {
+        (false, _) => {
+            "This check does not cover that property. Look for “a violated property” to check it."
+        }
+        (true, false) => "The run has changed since this check. Allow its faults and check again.",
+        (true, true) => {
+            "The run is outside the bounds of this check. Allow its faults, or asynchronous timing, and check again."
+        }
+    }
+}
+
+/// Plays a counterexample from its start. With reduced motion it stays at the violation.
+fn play(state: &UseReducerHandle<State>) -> Callback<String> {
+    let dispatch = state.dispatcher();
+    Callback::from(move |link| {
+        dispatch.dispatch(Action::ShowFound(link));
+        dispatch.dispatch(Action::Front(Part::Run));
+        if !reduced_motion() {
+            dispatch.dispatch(Action::Run(RunAction::Seek(0)));
+            dispatch.dispatch(Action::Run(RunAction::Play));
+        }
+    })
+}

@@ -1,0 +1,148 @@
+//! Makes a page of Learn live: a page is complete as it comes, and each of its blocks is replaced by one that
+//! answers. It is a part of the page's program that only these pages fetch.
+
+pub(crate) mod block_view;
+mod break_it;
+mod compare;
+mod drill;
+mod figure;
+mod fix;
+mod goal_card;
+mod hunt;
+mod player;
+mod predict;
+mod progress_bar;
+mod prove;
+mod search;
+mod task_page;
+
+use coordinator_learn::blocks::Block;
+use gloo_events::EventListener;
+use js_sys::Array;
+use wasm_bindgen::{JsCast as _, closure::Closure};
+use web_sys::{
+    Document, Element, IntersectionObserver, IntersectionObserverEntry, IntersectionObserverInit,
+};
+use yew::AppHandle;
+
+use crate::platform::{focus, progress};
+use block_view::{BlockView, BlockViewProps};
+use drill::Drill;
+use progress_bar::{ProgressBar, ProgressBarProps};
+use search::Search;
+use task_page::{TaskBuilder, TaskPage};
+
+/// The attribute of a block: what it asks, as JSON.
+const ATTRIBUTE: &str = "data-block";
+
+/// The attribute of a page and of a block that are live, and of the parts that are empty until the page is.
+const LIVE: &str = "data-live";
+
+/// Makes the page live: its blocks, and what only a live page has.
+pub fn mount() {
+    let Some(window) = web_sys::window() else { return };
+    let Some(document) = window.document() else { return };
+    progress::mark_links(&document);
+    // A page that one comes back to stands as it was left.
+    let shown = document.clone();
+    let again = EventListener::new(&window, "pageshow", move |_| progress::mark_links(&shown));
+    again.forget();
+    mount_parts(&document);
+    if let Some(root) = document.document_element() {
+        mount_near(&blocks(&root), root);
+    }
+}
+
+/// How far from the window a block is made live, so that it is when it comes into view.
+const NEAR: &str = "60% 0px";
+
+/// Makes each block live once it is near the window: a page has many, and one reads the first of them first.
+fn mount_near(blocks: &[Element], root: Element) {
+    // What waits for a live page, such as a test, looks for this.
+    let is_live = move || {
+        let _ = root.set_attribute(LIVE, "");
+    };
+    if blocks.is_empty() {
+        return is_live();
+    }
+    let seen = Closure::<dyn Fn(Array, IntersectionObserver)>::new(
+        move |entries: Array, observer: IntersectionObserver| {
+            let entries = entries.iter().filter_map(|it| it.dyn_into().ok());
+            for entry in entries.filter(IntersectionObserverEntry::is_intersecting) {
+                observer.unobserve(&entry.target());
+                mount_block(entry.target());
+            }
+            is_live();
+        },
+    );
+    let options = IntersectionObserverInit::new();
+    options.set_root_margin(NEAR);
+    let observer = IntersectionObserver::new_with_options(seen.as_ref().unchecked_ref(), &options);
+    // Without one the blocks stay as they came.
+    if let Ok(observer) = observer {
+        for block in blocks {
+            observer.observe(block);
+        }
+        seen.forget();
+    }
+}
+
+/// Makes every block below an element live.
+fn mount_blocks(root: &Element) -> Vec<AppHandle<BlockView>> {
+    blocks(root).into_iter().filter_map(mount_block).collect()
+}
+
+fn blocks(root: &Element) -> Vec<Element> {
+    let found = root.query_selector_all(&format!("[{ATTRIBUTE}]"));
+    found.as_ref().map(focus::elements).unwrap_or_default()
+}
+
+/// Makes a block live. One that cannot be read stays as it came.
+fn mount_block(element: Element) -> Option<AppHandle<BlockView>> {
+    let props = props_of(&element)?;
+    if focus::active().is_some_and(|active| element.contains(Some(&active))) {
+        // What has the focus is about to go: the next stop is then the first in the block.
+        let _ = element.set_attribute("tabindex", "-1");
+        focus::give(&element);
+    }
+    element.set_inner_html("");
+    let _ = element.set_attribute(LIVE, "");
+    Some(yew::Renderer::<BlockView>::with_root_and_props(element, props).render())
+}
+
+/// Makes the parts of a page that are empty without a script.
+fn mount_parts(document: &Document) {
+    let part = |name: &str| document.query_selector(&format!("[{LIVE}={name}]")).ok().flatten();
+    if let Some(place) = part("progress") {
+        let exercises = place.get_attribute("data-exercises").and_then(|all| all.parse().ok());
+        let props = ProgressBarProps { exercises: exercises.unwrap_or_default() };
+        yew::Renderer::<ProgressBar>::with_root_and_props(place, props).render();
+    }
+    if let Some(element) = by_attribute(document, "data-task") {
+        yew::Renderer::<TaskPage>::with_root(element).render();
+    }
+    if let Some(element) = by_attribute(document, "data-task-builder") {
+        yew::Renderer::<TaskBuilder>::with_root(element).render();
+    }
+    if let Some(place) = part("search") {
+        yew::Renderer::<Search>::with_root(place).render();
+    }
+    if let Some(place) = part("drill") {
+        yew::Renderer::<Drill>::with_root(place).render();
+    }
+}
+
+fn by_attribute(document: &Document, name: &str) -> Option<Element> {
+    let element = document.query_selector(&format!("[{name}]")).ok().flatten()?;
+    element.set_inner_html("");
+    Some(element)
+}
+
+fn props_of(element: &Element) -> Option<BlockViewProps> {
+    let block: Block = serde_json::from_str(&element.get_attribute(ATTRIBUTE)?).ok()?;
+    Some(BlockViewProps {
+        block: block.into(),
+        id: element.id().into(),
+        as_it_came: element.inner_html().into(),
+    })
+}

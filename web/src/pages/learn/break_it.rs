@@ -1,0 +1,199 @@
+//! A goal to reach by acting on a run, with hints that look at the run.
+
+use coordinator_core::{
+    analysis::formulas,
+    protocol::{Convention, Formula},
+    scenario::Scenario,
+    simulate::simulate,
+};
+use coordinator_learn::{
+    blocks::Break,
+    judge::{Judged, Score},
+    run,
+};
+use yew::prelude::*;
+
+use crate::{
+    hooks::use_focus_rescued::use_focus_rescued,
+    platform::{page, progress},
+    routes,
+    widgets::rich_text::rich,
+};
+
+use super::{
+    block_view::broken,
+    goal_card::goal_card,
+    player::{Place, Player},
+};
+
+/// The properties of [`BreakIt`].
+#[derive(Clone, PartialEq, Properties)]
+pub(super) struct BreakItProps {
+    pub(super) task: Break,
+    pub(super) id: AttrValue,
+    /// A run that is shown at first, at its end: what somebody made of the one to begin with.
+    #[prop_or_default]
+    pub(super) answer: Option<Scenario>,
+    /// The address of the task, if it came by a link. An answer's code stands behind it.
+    #[prop_or_default]
+    pub(super) address: Option<AttrValue>,
+}
+
+/// A goal to reach.
+#[component]
+pub(super) fn BreakIt(props: &BreakItProps) -> Html {
+    let BreakItProps { task, id, answer, address } = props;
+    let place = use_state_eq(|| None::<Place>);
+    // Hints that were asked for stay in sight.
+    let seen = use_state_eq(Vec::<String>::new);
+    let hints_home = use_node_ref();
+    use_focus_rescued(&hints_home, seen.len());
+    let on_place = {
+        let place = place.clone();
+        Callback::from(move |at: Place| place.set(Some(at)))
+    };
+    let start = match run::read(&task.start) {
+        Ok(start) => start,
+        Err(error) => return broken(&error.to_string()),
+    };
+    let judged = match &*place {
+        Some(Place { run, cursor }) => task.judge_at(&run.trace, *cursor),
+        None => task.judge_at(&simulate(&start), 0),
+    };
+    let judged = match judged {
+        Ok(judged) => judged,
+        Err(error) => return broken(&error.to_string()),
+    };
+    let solved = judged.is_solved();
+    if solved {
+        progress::solved(id);
+    }
+    html! {
+        <>
+            { goal_card(&judged) }
+            if let Some(offers) = task.offers() {
+                <p class="may">{ offers }</p>
+            }
+            if let Some(answer) = answer {
+                <Player scenario={answer.clone()} may={task.may.clone()} {on_place} at={Some(u32::MAX)} />
+            } else {
+                <Player scenario={start} at={Some(0)} may={task.may.clone()} {on_place} />
+            }
+            if judged.at_end && !solved {
+                { unmet(&judged) }
+            }
+            if !solved {
+                <div ref={hints_home} class="hints-live" tabindex="-1">{ hints(task, place.as_ref(), &seen) }</div>
+            }
+            if solved {
+                <div class="solved">
+                    <p><strong>{ "The goal is reached." }</strong></p>
+                    if let Some(after) = &task.after {
+                        <p>{ rich(after) }</p>
+                    }
+                    { scores(task, place.as_ref()) }
+                    { own(place.as_ref(), address.as_ref()) }
+                </div>
+            }
+            if let Some(reference) = &task.solution {
+                <details>
+                    <summary>{ "Show a solution (it does not count as solved)" }</summary>
+                    { solution(reference) }
+                </details>
+            }
+        </>
+    }
+}
+
+/// What the run that has ended does not fulfil, where one looks then: the goal itself is above the run.
+fn unmet(judged: &Judged) -> Html {
+    let open = judged.parts.iter().filter(|part| !part.holds);
+    let open = open.map(|part| format!("It is not so that {}.", part.words));
+    let why: Vec<String> = judged.against_the_rules.iter().cloned().chain(open).collect();
+    html! { <p class="unmet"><strong>{ "The goal is not reached. " }</strong>{ why.join(" ") }</p> }
+}
+
+/// The hints that were asked for, and the way to the next.
+fn hints(task: &Break, place: Option<&Place>, seen: &UseStateHandle<Vec<String>>) -> Html {
+    let hint = match place {
+        Some(Place { run, cursor }) => task.hint(&run.trace, *cursor).ok().flatten(),
+        None => None,
+    };
+    let next = hint.and_then(|hint| hint.rungs().find(|rung| !seen.iter().any(|it| it == rung)));
+    let more = next.map(|rung| {
+        let (seen, rung) = (seen.clone(), rung.to_owned());
+        Callback::from(move |_: MouseEvent| {
+            let mut all = (*seen).clone();
+            all.push(rung.clone());
+            seen.set(all);
+        })
+    });
+    html! {
+        <>
+            <ol aria-live="polite">
+                for rung in seen.iter() {
+                    <li key={rung.clone()}>{ rich(rung) }</li>
+                }
+            </ol>
+            if let Some(onclick) = more {
+                <button type="button" {onclick}>
+                    { if seen.is_empty() { "A hint" } else { "Another hint" } }
+                </button>
+            }
+        </>
+    }
+}
+
+/// What the learner's run took, beside the solution that is known.
+fn scores(task: &Break, place: Option<&Place>) -> Html {
+    let solution = task.solution.as_deref().and_then(|reference| run::read(reference).ok());
+    let (Some(place), Some(solution)) = (place, solution) else { return html! {} };
+    let (own, known) = (Score::of(&place.run.trace), Score::of(&simulate(&solution)));
+    // What is published holds for runs in which nothing fails, such as the one to begin with.
+    let start = run::read(&task.start).ok().map(|start| simulate(&start));
+    let published = start.map(|start| formulas::expected(&start, Convention::RStar));
+    let published = published.unwrap_or_default();
+    let row = |name: &'static str, own: u32, known: u32, formula: Option<&Formula>| {
+        let formula = formula.map(|it| format!("{} = {}", it.expression, it.value));
+        html! {
+            <tr key={name}>
+                <th scope="row">{ name }</th><td>{ own }</td><td>{ known }</td>
+                <td>{ formula.unwrap_or_default() }</td>
+            </tr>
+        }
+    };
+    html! {
+        <table class="scores">
+            <thead><tr><td></td><th scope="col">{ "your run" }</th><th scope="col">{ "the model" }</th><th scope="col">{ "published, without faults" }</th></tr></thead>
+            <tbody>
+                { row("Faults", own.faults, known.faults, None) }
+                { row("Messages", own.messages, known.messages, published.messages.as_ref()) }
+                { row("Forced writes", own.forced_writes, known.forced_writes, published.forced_writes.as_ref()) }
+            </tbody>
+        </table>
+    }
+}
+
+/// The learner's run as a link, to be sent to whoever set the task.
+fn own(place: Option<&Place>, task: Option<&AttrValue>) -> Html {
+    let Some(Place { run: solved, .. }) = place else { return html! {} };
+    if let Some(task) = task {
+        let href = routes::learn::with_answer(task, solved.scenario());
+        return html! {
+            <p><a class="to-run" {href} target="_blank" rel="noopener">{ "Your answer as a link, to send to whoever set the task: it opens the task with your run, judged" }</a></p>
+        };
+    }
+    let href = format!("{}{}", page::root(), run::address(solved.scenario(), solved.digest));
+    html! { <p><a class="to-run" {href}>{ "Your run in Play, as a link to copy or to send" }</a></p> }
+}
+
+fn solution(reference: &str) -> Html {
+    match run::read(reference) {
+        Ok(scenario) => {
+            let digest = simulate(&scenario).digest();
+            let href = format!("{}{}", page::root(), run::address(&scenario, digest));
+            html! { <p><a class="to-run" {href}>{ "The solution in Play" }</a></p> }
+        }
+        Err(error) => broken(&error.to_string()),
+    }
+}

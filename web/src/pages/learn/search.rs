@@ -1,0 +1,121 @@
+//! Finds texts and runs by a question.
+
+use coordinator_learn::directory::Entry;
+use wasm_bindgen::{JsCast as _, JsValue};
+use web_sys::{HtmlElement, HtmlInputElement};
+use yew::prelude::*;
+
+use crate::{
+    hooks::use_directory::use_directory,
+    platform::{focus, page},
+    routes::learn::QUERY,
+};
+
+/// So many answers are shown at first.
+const FIRST: usize = 8;
+
+/// What people ask, to begin with.
+const EXAMPLES: [&str; 4] =
+    ["why does 2PC block", "saga vs 2pc", "crash after commit before send", "in doubt"];
+
+/// A field, and what answers to it.
+#[component]
+pub(super) fn Search() -> Html {
+    let query = use_state_eq(of_address);
+    let all = use_state_eq(|| false);
+    let is_asked = !query.trim().is_empty();
+    let directory = use_directory(is_asked);
+    let ask = {
+        let (query, all) = (query.clone(), all.clone());
+        Callback::from(move |words: String| {
+            into_address(&words);
+            all.set(false);
+            query.set(words);
+        })
+    };
+    let oninput =
+        ask.reform(|event: InputEvent| event.target_unchecked_into::<HtmlInputElement>().value());
+    let onkeydown = Callback::from(|event: KeyboardEvent| {
+        let first = focus::stops(".found a").into_iter().next();
+        let first = first.and_then(|it| it.dyn_into::<HtmlElement>().ok());
+        if let Some(link) = first.filter(|_| event.key() == "Enter") {
+            link.click();
+        }
+    });
+    let example = |words: &'static str| {
+        let onclick = ask.reform(move |_: MouseEvent| words.to_owned());
+        html! { <button key={words} type="button" class="plain" {onclick}>{ words }</button> }
+    };
+    html! {
+        <section class="search" role="search">
+            <input type="search" aria-label="Ask a question" value={(*query).clone()} {oninput} {onkeydown}
+                placeholder="Ask a question, or name a symptom" />
+            if !is_asked {
+                <p class="examples">{ "For example: " }{ for EXAMPLES.into_iter().map(example) }</p>
+            }
+            if is_asked {
+                { match &directory {
+                    None => html! { <p role="status">{ "Searching…" }</p> },
+                    Some(Err(why)) => html! { <p role="alert">{ why }</p> },
+                    Some(Ok(directory)) => {
+                        let found = directory.find(&query);
+                        let shown = if *all { found.entries.len() } else { FIRST };
+                        let more = found.entries.len().saturating_sub(shown);
+                        let show_all = Callback::from(move |_: MouseEvent| all.set(true));
+                        html! {
+                            <>
+                                <p role="status" class="said">
+                                    { found.missing.unwrap_or_else(|| counted(found.entries.len())) }
+                                </p>
+                                <ul class="pages found">{ for found.entries.iter().take(shown).map(|it| item(it)) }</ul>
+                                if more > 0 {
+                                    <button type="button" onclick={show_all}>{ format!("Show {more} more") }</button>
+                                }
+                            </>
+                        }
+                    }
+                } }
+            }
+        </section>
+    }
+}
+
+fn counted(found: usize) -> String {
+    match found {
+        0 => "Nothing answers to that: try other words.".into(),
+        1 => "1 answer.".into(),
+        _ => format!("{found} answers, best first."),
+    }
+}
+
+fn item(entry: &Entry) -> Html {
+    let href = format!("{}{}", page::root(), entry.address);
+    html! {
+        <li key={entry.address.clone()}>
+            <a {href}>{ &entry.title }</a><span class="count">{ &entry.kind }</span>
+            <p>{ &entry.about }</p>
+        </li>
+    }
+}
+
+/// The query that the address brings.
+fn of_address() -> String {
+    let fragment = page::fragment();
+    let text = fragment.strip_prefix(QUERY);
+    let decoded = text.and_then(|text| js_sys::decode_uri_component(text).ok());
+    decoded.map(String::from).unwrap_or_default()
+}
+
+/// Keeps the query in the address, so that whoever comes back finds the same answers.
+fn into_address(query: &str) {
+    let Some(window) = web_sys::window() else { return };
+    let path = window.location().pathname().unwrap_or_default();
+    let address = match query.trim() {
+        "" => path,
+        query => format!("{path}{QUERY}{}", String::from(js_sys::encode_uri_component(query))),
+    };
+    if let Ok(history) = window.history() {
+        // Without it the answers are there all the same.
+        let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&address));
+    }
+}

@@ -1,0 +1,79 @@
+//! The screen on which a run is played, looked at and broken.
+
+use yew::prelude::*;
+
+use crate::{
+    platform::worker::WorkerHandle,
+    routes::theme::Theme,
+    run::{
+        model::{at_cursor::AtCursor, panel::Panel},
+        store::{Dispatch, State},
+    },
+    widgets::{
+        causal_past::{self, PastOf},
+        controls::{
+            embed_dialog::DialogProps, help::Help, live_line::live_line, top_bar::top_bar,
+            transport::transport,
+        },
+        lazy::{Lazy, lazy},
+        menu::ActionMenuProps,
+        panels::inspector::inspector,
+        scene::{Place, scene},
+        space_time::SpaceTime,
+    },
+};
+
+/// The properties of [`Play`].
+#[derive(Clone, PartialEq, Properties)]
+pub struct PlayProps {
+    /// The page.
+    pub state: UseReducerHandle<State>,
+    /// Light or dark.
+    pub theme: Theme,
+    /// Goes to the next theme.
+    pub on_theme: Callback<()>,
+    /// Reads and writes files.
+    pub worker: WorkerHandle,
+}
+
+/// The screen.
+#[component]
+pub fn Play(props: &PlayProps) -> Html {
+    let PlayProps { state, theme, on_theme, worker } = props;
+    let dispatch = Dispatch::from(state.dispatcher());
+    let (run, cursor) = (&state.run, state.cursor);
+    let at = use_memo((run.clone(), cursor), |(run, cursor)| AtCursor::new(run, *cursor));
+    let past = PastOf::shown(state);
+    let over =
+        past.clone().map(|past| Callback::from(move |sheet| causal_past::layer(&past, &sheet)));
+    html! {
+        <div class="app" data-panel={Panel::numbered(state.view.panel, run.scenario().info().family).id()}>
+            { top_bar(state, *theme, on_theme, worker) }
+            <main class="play" tabindex="-1">
+                { scene(state, &at, &dispatch, Place::Page) }
+                <section class="diagram-zone" aria-label="Space-time diagram">
+                    if let Some(past) = &past {
+                        { causal_past::words(past, &dispatch) }
+                    }
+                    <SpaceTime
+                        run={run.clone()}
+                        {cursor}
+                        selection={state.selection}
+                        {over}
+                        dispatch={dispatch.clone()}
+                    />
+                </section>
+                { inspector(state, &at, &dispatch, worker) }
+            </main>
+            { transport(state, &at, (0, run.end()), &dispatch) }
+            { live_line(&at, state.playing, state.notice.as_ref().map(|it| &*it.words)) }
+            if let Some(request) = state.menu {
+                { lazy(Lazy::Menu(ActionMenuProps { run: run.clone(), cursor, request, may: None, past_of: state.past_of, dispatch })) }
+            }
+            <Help />
+            if let Some(open) = state.dialog {
+                { lazy(Lazy::Dialog(open, DialogProps { state: state.clone() })) }
+            }
+        </div>
+    }
+}

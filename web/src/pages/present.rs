@@ -1,0 +1,45 @@
+//! A run for an audience: its stage, large, and what happens or what its author says of it.
+
+use yew::prelude::*;
+
+use crate::{
+    run::{
+        model::at_cursor::AtCursor,
+        store::{Dispatch, State},
+    },
+    widgets::{
+        presentation::{Presentation, Progress},
+        stage::Stage,
+    },
+};
+
+/// A caption with more characters has smaller ones.
+const LONG_CAPTION: usize = 130;
+
+/// The properties of [`Present`].
+#[derive(Clone, PartialEq, Properties)]
+pub struct PresentProps {
+    /// The page.
+    pub state: UseReducerHandle<State>,
+}
+
+/// The screen.
+#[component]
+pub fn Present(props: &PresentProps) -> Html {
+    let state = &props.state;
+    let (run, cursor) = (&state.run, state.cursor);
+    let at = use_memo((run.clone(), cursor), |(run, cursor)| AtCursor::new(run, *cursor));
+    let caption = at.caption();
+    let long = (caption.chars().count() > LONG_CAPTION).then_some("is-long");
+    html! {
+        <Presentation title={run.title()} progress={Progress::of(state)} dispatch={Dispatch::from(state.dispatcher())}>
+            <div class="present-stage">
+                <div>
+                    <Stage at={at.clone()} playing={state.playing} speed_percent={state.speed_percent()}
+                        selection={state.selection} whole=true dispatch={Dispatch::Pane(Callback::noop())} />
+                </div>
+            </div>
+            <p class={classes!("present-caption", long)} role="status">{ caption }</p>
+        </Presentation>
+    }
+}

@@ -1,0 +1,16 @@
+//! Browser APIs that Yew does not cover: focus, dialogs, clipboard, files, storage and workers.
+
+pub mod clipboard;
+pub mod dialog;
+pub mod files;
+pub mod focus;
+pub mod fullscreen;
+pub mod media;
+pub mod one_file;
+pub mod page;
+pub mod panic_banner;
+pub mod pending_effects;
+pub(crate) mod progress;
+pub mod storage;
+pub mod text_area;
+pub mod worker;

@@ -1,0 +1,313 @@
+//! Parses and builds every URL of the application. Each other page has a submodule.
+//!
+//! A playground URL is `#/<screen>/<run>?<query>`. The run is whatever [`Link::parse`] reads: a code, or a name of
+//! the library. Nothing here touches the browser.
+
+pub mod compare;
+pub mod embed;
+pub mod lab;
+pub(crate) mod learn;
+pub mod theme;
+
+use std::fmt::{self, Display, Formatter};
+
+use coordinator_core::{
+    explore::SearchSettings,
+    scenario::{FIRST, Link, LinkError},
+};
+
+/// The playground.
+pub(crate) const PLAY_PAGE: &str = "index.html";
+/// The page that compares runs, from the folder of the playground.
+pub const COMPARE_PAGE: &str = "compare.html";
+/// What the address of a comparison begins with.
+pub const COMPARE_ROUTE: &str = "#/compare/";
+/// The first page of the texts.
+pub const LEARN_PAGE: &str = "learn/index.html";
+/// The page on which people write protocols of their own.
+pub const LAB_PAGE: &str = "lab.html";
+/// What the address of such a protocol begins with.
+pub const LAB_ROUTE: &str = "#/lab/";
+/// What the address of a stage of Learn begins with, in which one writes a protocol there.
+pub const STAGE_ROUTE: &str = "#/stage/";
+
+/// The page that shows a run in a frame of another page, from the folder of the playground.
+pub const EMBED_PAGE: &str = "embed.html";
+/// What its address begins with.
+pub const EMBED_ROUTE: &str = "#/embed/";
+
+/// The query of a new check, which searches every combination of votes.
+const ALL_VOTES: &str = "votes=all";
+
+/// Leads from a run, by its code, to its comparison with another protocol.
+pub fn comparison(code: &str) -> String {
+    format!("{COMPARE_PAGE}{COMPARE_ROUTE}{code}")
+}
+
+/// Returns the URL that checks a run with the settings in `query`. `base` is the playground's URL.
+pub(crate) fn check(base: &str, code: &str, query: &str) -> String {
+    format!("{base}{}{code}?{query}", Screen::Check.route())
+}
+
+/// Returns the fragment of the first run. Unlike [`Link::address`], this does not link in the library.
+pub(crate) fn first_run(screen: Screen, cursor: u32) -> String {
+    let run = format!("{}{}", screen.route(), FIRST.id);
+    if cursor == 0 { run } else { format!("{run}@{cursor}") }
+}
+
+/// Returns the name or code in a `#/play/` fragment.
+pub(crate) fn played_run(fragment: &str) -> Option<&str> {
+    fragment.strip_prefix(Screen::Play.route())
+}
+
+/// Returns the ID of the fault matrix cell that a fragment selects, such as `2pc.F1`.
+pub(crate) fn table_cell(fragment: &str) -> Option<&str> {
+    Some(fragment.split_once("cell=")?.1)
+}
+
+/// Returns whether pasted text looks like a link to this application.
+pub(crate) fn is_link(text: &str) -> bool {
+    text.contains("#/") && !text.contains(char::is_whitespace)
+}
+
+/// Returns whether a fragment selects nothing.
+pub(crate) fn is_blank(fragment: &str) -> bool {
+    matches!(fragment, "" | "#" | "#/")
+}
+
+/// A screen of the page.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Screen {
+    /// A run is played, looked at and broken.
+    #[default]
+    Play,
+    /// Every schedule of a protocol is searched.
+    Check,
+    /// The fault matrix: every protocol is searched under every class of faults.
+    Table,
+    /// A run is shown to an audience.
+    Present,
+}
+
+impl Screen {
+    /// All screens, in the order in which the page leads to them.
+    pub const ALL: [Self; 4] = [Self::Play, Self::Check, Self::Table, Self::Present];
+
+    /// What an address begins with.
+    pub const fn route(self) -> &'static str {
+        match self {
+            Self::Play => "#/play/",
+            Self::Check => "#/check/",
+            Self::Table => "#/table/",
+            Self::Present => "#/present/",
+        }
+    }
+
+    /// Returns the URL fragment that opens a run, given by name or code, on this screen. On Check that is a new check.
+    pub fn url(self, run: &str) -> String {
+        let url = format!("{}{run}", self.route());
+        if self.has_query() { format!("{url}?{ALL_VOTES}") } else { url }
+    }
+
+    /// The text of a link to it.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Play => "Play",
+            Self::Check => "Check",
+            Self::Table => "Protocols × fault models",
+            Self::Present => "Present",
+        }
+    }
+
+    /// What a copied link to it shows.
+    pub const fn subject(self) -> &'static str {
+        match self {
+            Self::Play | Self::Present => "this run and step",
+            Self::Check => "this query",
+            Self::Table => "the table",
+        }
+    }
+
+    /// The screen that leads to it in the bar at the top: itself, if it has a place there.
+    #[must_use]
+    pub const fn section(self) -> Self {
+        match self {
+            Self::Play | Self::Present => Self::Play,
+            Self::Check | Self::Table => Self::Check,
+        }
+    }
+
+    /// Whether a run plays on it.
+    pub const fn plays(self) -> bool {
+        matches!(self.section(), Self::Play)
+    }
+
+    /// Whether its address has a query, with the settings of a search.
+    pub const fn has_query(self) -> bool {
+        matches!(self.section(), Self::Check)
+    }
+}
+
+/// A parsed address.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Route {
+    /// The screen.
+    pub screen: Screen,
+    /// The run, as [`Link::parse`] reads it.
+    pub run: String,
+    /// The text behind the `?`; empty where a run plays.
+    pub query: String,
+}
+
+impl Route {
+    /// Reads an address, alone or behind that of the page. What names no other screen is a run to play.
+    pub fn parse(address: &str) -> Self {
+        Screen::ALL.into_iter().find_map(|screen| Self::of(screen, address)).unwrap_or_else(|| {
+            Self { screen: Screen::Play, run: address.into(), query: String::new() }
+        })
+    }
+
+    /// The settings that the query holds; `None` on a screen without a query.
+    pub fn settings(&self) -> Option<SearchSettings> {
+        self.screen.has_query().then(|| SearchSettings::of_query(&self.query))
+    }
+
+    /// Returns the same route with a query that searches every combination of votes.
+    #[must_use]
+    pub fn with_all_votes(self) -> Self {
+        let separator = if self.query.is_empty() { "" } else { "&" };
+        Self { query: format!("{ALL_VOTES}{separator}{}", self.query), ..self }
+    }
+
+    /// The route to a screen other than [`Screen::Play`]. Without a run it has the [first one](FIRST).
+    fn of(screen: Screen, address: &str) -> Option<Self> {
+        if screen == Screen::Play {
+            return None;
+        }
+        let (_, rest) = address.split_once(screen.route().trim_end_matches('/'))?;
+        let (code, query) = rest.split_once('?').unwrap_or((rest, ""));
+        let has_run = !matches!(code, "" | "/");
+        let code = if has_run { code.strip_prefix('/')? } else { FIRST.id };
+        let run = format!("{}{code}", Screen::Play.route());
+        let route = Self { screen, run, query: query.into() };
+        Some(if has_run || !screen.has_query() { route } else { route.with_all_votes() })
+    }
+}
+
+impl Display for Route {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        match self.screen {
+            Screen::Play => f.write_str(&self.run),
+            screen => {
+                let mark = if self.query.is_empty() { "" } else { "?" };
+                let code = self.run.trim_start_matches(Screen::Play.route());
+                write!(f, "{}{code}{mark}{}", screen.route(), self.query)
+            }
+        }
+    }
+}
+
+/// Another page that an address means: that of a task that somebody made, `#/task/` and its code, of a comparison,
+/// `#/compare/` and its runs, of a run in a frame, `#/embed/`, or of a protocol that is written as a text. They are
+/// pages of their own.
+pub fn other_page(address: &str) -> Option<String> {
+    let behind = |route: &str| address.split_once(route).map(|(_, rest)| rest);
+    let pages = [(COMPARE_PAGE, COMPARE_ROUTE), (EMBED_PAGE, EMBED_ROUTE), (LAB_PAGE, LAB_ROUTE)];
+    behind("#/task/")
+        .map(|code| format!("learn/{}", learn::task(code)))
+        .or_else(|| {
+            let mut pages = pages.into_iter();
+            pages.find_map(|(page, route)| behind(route).map(|rest| format!("{page}{route}{rest}")))
+        })
+        .or_else(|| {
+            let run = Route::parse(address).run;
+            let code = run.trim_start_matches(Screen::Play.route());
+            has_program(&run).then(|| format!("{LAB_PAGE}{LAB_ROUTE}{code}"))
+        })
+}
+
+/// Whether the protocol of a run is written as a text, which the playground itself does not play.
+fn has_program(run: &str) -> bool {
+    matches!(Link::parse_without_program(run), Err(LinkError::Protocol(id)) if id == "lab")
+}
+
+#[cfg(test)]
+mod tests {
+    use coordinator_core::{lab::TEMPLATES, protocol::Program, scenario::Draft};
+
+    use super::*;
+
+    fn parsed(address: &str) -> (Screen, String, String) {
+        let Route { screen, run, query } = Route::parse(address);
+        (screen, run, query)
+    }
+
+    #[test]
+    fn what_names_no_screen_is_a_run_to_play() {
+        for address in ["", "2pc-commit", "#/play/2pc-commit@3", "#/checkers", "#/learn/1", "{}"] {
+            assert_eq!(parsed(address), (Screen::Play, address.into(), String::new()));
+        }
+    }
+
+    #[test]
+    fn other_screens_have_a_run_and_a_query() {
+        let run = || "#/play/2pc-commit".to_owned();
+        assert_eq!(
+            parsed("#/check/2pc-commit?crashes=2"),
+            (Screen::Check, run(), "crashes=2".into())
+        );
+        assert_eq!(parsed("#/table/2pc-commit"), (Screen::Table, run(), String::new()));
+        let whole = "https://example.org/x/#/check/2pc-commit";
+        assert_eq!(parsed(whole), (Screen::Check, run(), String::new()));
+    }
+
+    #[test]
+    fn a_screen_without_a_run_has_the_first_one() {
+        for address in ["#/check", "#/check/", "#/check?crashes=2", "#/check/?crashes=2"] {
+            let route = Route::parse(address);
+            let run = format!("#/play/{}", FIRST.id);
+            assert_eq!((route.screen, route.run), (Screen::Check, run), "{address}");
+        }
+    }
+
+    #[test]
+    fn a_route_is_its_address() {
+        for address in [
+            "#/play/2pc-commit@3",
+            "#/present/2pc-commit@3",
+            "#/check/2pc-commit",
+            "#/check/x1?crashes=2",
+            "#/table/x1",
+        ] {
+            assert_eq!(Route::parse(address).to_string(), address);
+        }
+    }
+
+    #[test]
+    fn tasks_comparisons_and_texts_have_pages_of_their_own() {
+        assert_eq!(other_page("#/task/1ab").as_deref(), Some("learn/task.html#1ab"));
+        let comparison = other_page("#/compare/2pc-abort,3pc?at=3");
+        assert_eq!(comparison.as_deref(), Some("compare.html#/compare/2pc-abort,3pc?at=3"));
+        let frame = other_page("#/embed/2pc-commit?to=9");
+        assert_eq!(frame.as_deref(), Some("embed.html#/embed/2pc-commit?to=9"));
+        assert_eq!(other_page("#/lab/3pc").as_deref(), Some("lab.html#/lab/3pc"));
+        assert_eq!(other_page("#/play/2pc-commit"), None);
+    }
+
+    #[test]
+    fn a_run_of_a_program_leads_to_the_lab() {
+        let program = Program::parse(TEMPLATES[0].source).expect("a template is right");
+        let run = Draft::of_program(&program, 2).build().expect("it takes two participants");
+        let code = Link::new(run).code();
+        let lab = Some(format!("lab.html#/lab/{code}"));
+        assert_eq!(other_page(&format!("#/play/{code}")), lab);
+    }
+
+    #[test]
+    fn every_screen_has_a_route_of_its_own() {
+        for screen in Screen::ALL {
+            let address = format!("{}x1", screen.route());
+            assert_eq!(Route::parse(&address).screen, screen);
+        }
+    }
+}

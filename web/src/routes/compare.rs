@@ -1,0 +1,288 @@
+//! An address that holds a comparison: `#/compare/2pc-coordinator-crash,3pc,paxos-commit?at=12&by=phase`.
+//!
+//! Each run is a code, a name of the library, or the id of a variant; a variant has all else of the run whose faults
+//! all have. That is the first one, unless `faults=` says another. `title=` is what its author calls it, `screen=present`
+//! shows it to an audience. `runs=` asks for [many runs](settings).
+
+pub mod lineup;
+pub mod settings;
+
+use coordinator_core::{
+    compare::{Lock, MOST_RUNS, as_variant},
+    protocols::ProtocolId,
+    scenario::{
+        Draft, Link, Scenario,
+        query::{decoded, escaped, unescaped},
+    },
+};
+
+use super::{COMPARE_PAGE, COMPARE_ROUTE, comparison, theme::Theme};
+use lineup::Lineup;
+use settings::Settings;
+
+/// What is compared where an address does not say it.
+const FIRST: &str = "2pc-coordinator-crash,3pc,paxos-commit";
+/// How many participants a variant has if no run says it.
+const PARTICIPANTS: u8 = 3;
+
+/// What an address holds.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Address {
+    /// The runs.
+    pub lineup: Lineup,
+    /// How far one has gone through them.
+    pub row: usize,
+    /// What their cursors have in common.
+    pub lock: Lock,
+    /// Whether the space-time diagrams are shown, not the stages.
+    pub diagram: bool,
+    /// Whether it is shown to an audience.
+    pub presented: bool,
+    /// Many runs of each, if it asks for them.
+    pub batch: Option<Settings>,
+}
+
+impl Address {
+    /// Returns the URL, relative to the site's root.
+    pub(crate) fn url(&self) -> String {
+        format!("{COMPARE_PAGE}{self}")
+    }
+
+    /// Reads an address as the browser has it, with its escapes, and with or without what stands before it. What cannot be
+    /// read is left out, with a sentence each.
+    pub fn parse(text: &str) -> (Self, Vec<String>) {
+        let text = text.split_once(COMPARE_ROUTE).map_or("", |(_, rest)| rest);
+        let (runs, query) = text.split_once('?').unwrap_or((text, ""));
+        let value = |key: &str| {
+            query.split('&').find_map(|pair| pair.split_once('=').filter(|it| it.0 == key))
+        };
+        let number = |key: &str| value(key).and_then(|(_, value)| value.parse::<usize>().ok());
+        let lock = value("by").and_then(|(_, id)| Lock::ALL.into_iter().find(|it| it.id() == id));
+        let (mut lineup, mut complaints) = lineup(&decoded(runs), number("faults").unwrap_or(1));
+        let batch = Settings::of_query(query, lineup.faults_of());
+        if lineup.is_alone() && batch.is_none() {
+            lineup.add();
+        }
+        let title = value("title").map_or_else(String::new, |(_, title)| unescaped(title));
+        if let Err(why) = lineup.set_title(&title) {
+            complaints.push(format!("The title is left out: {why}."));
+        }
+        let presented = value("screen").is_some_and(|(_, screen)| screen == "present");
+        let diagram = value("view").is_some_and(|(_, view)| view == "diagram");
+        let row = number("at").unwrap_or(0);
+        let lock = lock.unwrap_or_default();
+        (Self { lineup, row, lock, diagram, presented, batch }, complaints)
+    }
+}
+
+/// The runs of an address, and what is wrong with those that are missing.
+fn lineup(text: &str, source: usize) -> (Lineup, Vec<String>) {
+    let text = if text.is_empty() { FIRST } else { text };
+    let texts: Vec<&str> = text.split(',').collect();
+    let source = source.checked_sub(1).filter(|it| *it < texts.len()).unwrap_or(0);
+    let mut complaints = vec![];
+    let model = read(texts[source]).unwrap_or_else(|why| {
+        complaints.push(why);
+        None
+    });
+    let mut runs = vec![];
+    let mut place = 0;
+    for (nth, text) in texts.iter().enumerate() {
+        if nth == source {
+            place = runs.len();
+            runs.extend(model.clone());
+            continue;
+        }
+        match other(text, model.as_ref()) {
+            Ok(run) => runs.push(run),
+            Err(why) => complaints.push(why),
+        }
+    }
+    if texts.len() > MOST_RUNS {
+        complaints.push(format!("Only the first {MOST_RUNS} runs are compared."));
+    }
+    let place = if model.is_some() { place } else { 0 };
+    match Lineup::new(runs, place) {
+        Some(lineup) => (lineup, complaints),
+        // Nothing could be read: what is shown instead can be.
+        None => (lineup_of_first(), complaints),
+    }
+}
+
+fn lineup_of_first() -> Lineup {
+    let (lineup, complaints) = lineup(FIRST, 1);
+    debug_assert!(complaints.is_empty(), "{complaints:?}");
+    lineup
+}
+
+/// The run whose faults all have.
+fn read(text: &str) -> Result<Option<Scenario>, String> {
+    match Link::parse_without_program(text) {
+        Ok(link) => Ok(Some(link.scenario)),
+        Err(why) => match ProtocolId::variant(text) {
+            Some((protocol, _)) => {
+                let plain = Draft::new(protocol, PARTICIPANTS);
+                Ok(as_variant(&plain, text).and_then(|it| it.build().ok()))
+            }
+            None => Err(complaint(text, &why.to_string())),
+        },
+    }
+}
+
+/// Another run: a variant with all else of the first, or choices of its own.
+fn other(text: &str, model: Option<&Scenario>) -> Result<Scenario, String> {
+    let variant = model.and_then(|model| as_variant(model, text));
+    if let Some(variant) = variant {
+        let calm = Draft { interventions: vec![], ..variant };
+        return calm.build().map_err(|why| complaint(text, &why.to_string()));
+    }
+    match read(text)? {
+        Some(run) => Ok(run),
+        None => Err(complaint(text, "it makes no run")),
+    }
+}
+
+/// Longer texts are cut in a sentence.
+const MOST_LETTERS: usize = 40;
+
+fn complaint(text: &str, why: &str) -> String {
+    let cut: String = text.chars().take(MOST_LETTERS).collect();
+    let more = if cut.len() < text.len() { "…" } else { "" };
+    format!("“{cut}{more}” is left out: {why}.")
+}
+
+impl core::fmt::Display for Address {
+    fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
+        let source = self.lineup.source();
+        let faults_of = self.lineup.faults_of();
+        let runs = self.lineup.runs().iter().enumerate().map(|(place, run)| {
+            let code = || Link::new(run.clone()).address().split_off("#/play/".len());
+            let id = run.info().variant_of(&run.options).id;
+            let plain = as_variant(faults_of, id).map(|it| Draft { interventions: vec![], ..it });
+            if place != source && plain.as_ref() == Some(&**run) { id.into() } else { code() }
+        });
+        write!(f, "{COMPARE_ROUTE}{}", runs.collect::<Vec<String>>().join(","))?;
+        let query = [
+            (source > 0).then(|| format!("faults={}", source + 1)),
+            (self.row > 0).then(|| format!("at={}", self.row)),
+            (self.lock != Lock::default()).then(|| format!("by={}", self.lock.id())),
+            self.diagram.then(|| "view=diagram".into()),
+            self.presented.then(|| "screen=present".into()),
+            Some(self.lineup.title())
+                .filter(|it| !it.is_empty())
+                .map(|it| format!("title={}", escaped(it))),
+            self.batch.map(|it| it.to_string()),
+        ];
+        let query: Vec<String> = query.into_iter().flatten().collect();
+        if query.is_empty() { Ok(()) } else { write!(f, "?{}", query.join("&")) }
+    }
+}
+
+/// The address of a comparison in these colours.
+pub(crate) fn in_theme(address: &Address, theme: Theme) -> String {
+    let address = address.to_string();
+    if theme == Theme::System {
+        return address;
+    }
+    let mark = if address.contains('?') { '&' } else { '?' };
+    format!("{address}{mark}theme={}", theme.name())
+}
+
+/// The colours that an address asks for.
+pub(crate) fn theme_of(address: &str) -> Theme {
+    let (_, query) = address.split_once('?').unwrap_or_default();
+    let name = query.split('&').find_map(|it| it.strip_prefix("theme="));
+    let named = |theme: &Theme| name == Some(theme.name());
+    Theme::ALL.into_iter().find(named).unwrap_or(Theme::System)
+}
+
+/// Returns the URL that plays a scenario many times, each with a different seed.
+pub(crate) fn many_runs(run: &Scenario) -> String {
+    format!("{}?{}", comparison(&Link::new(run.clone()).code()), Settings::of(run))
+}
+
+/// Returns the URL that compares runs, given by name or code.
+pub(crate) fn of_runs(runs: &[&str]) -> String {
+    comparison(&runs.join(","))
+}
+
+/// Returns whether a fragment holds a comparison.
+pub(crate) fn matches(fragment: &str) -> bool {
+    fragment.contains(COMPARE_ROUTE)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn names(address: &Address) -> Vec<&'static str> {
+        let runs = address.lineup.runs().iter();
+        runs.map(|run| run.info().variant_of(&run.options).id).collect()
+    }
+
+    #[test]
+    fn an_address_is_what_it_holds() {
+        for text in [
+            "#/compare/2pc-coordinator-crash,3pc,paxos-commit",
+            "#/compare/2pc-abort,2pc-pa?at=12&by=phase",
+            "#/compare/3pc,2pc-coordinator-crash?faults=2&view=diagram",
+            "#/compare/2pc-abort,3pc?at=3&screen=present&title=Who+waits,+and+why?+50%25+%26+more",
+            "#/compare/2pc-abort,3pc?title=Loss+10%2520%25",
+            "#/compare/2pc-abort,3pc?by=fault&runs=10000&latency=5-to-15&crash=0&loss=7",
+        ] {
+            let (address, complaints) = Address::parse(text);
+            assert_eq!(complaints, Vec::<String>::new(), "{text}");
+            assert_eq!(address.to_string(), text);
+        }
+    }
+
+    #[test]
+    fn choices_of_their_own_travel_along() {
+        let (address, _) = Address::parse("#/compare/2pc-abort,3pc-commit");
+        assert_eq!(names(&address), ["2pc", "3pc"]);
+        let again = Address::parse(&address.to_string());
+        assert_eq!(again, (address, vec![]));
+    }
+
+    #[test]
+    fn what_cannot_be_read_is_told_and_the_rest_is_shown() {
+        let (address, complaints) = Address::parse("#/compare/2pc-abort,rubbish,3pc");
+        assert_eq!(names(&address), ["2pc", "3pc"]);
+        assert!(complaints.len() == 1 && complaints[0].starts_with("“rubbish” is left out"));
+        let (_, complaints) = Address::parse("#/compare/2pc%2Dabort,bl%C3%B6d");
+        assert!(complaints.len() == 1 && complaints[0].starts_with("“blöd” is left out"));
+        for empty in
+            ["", "#/compare/", "#/compare/,,", "#/compare/rubbish", "#/compare/1,?faults=9"]
+        {
+            let (address, _) = Address::parse(empty);
+            assert!(address.lineup.runs().len() >= 2, "{empty}");
+        }
+        let (many, complaints) = Address::parse("#/compare/2pc,2pc,2pc,3pc,3pc,3pc");
+        assert_eq!((many.lineup.runs().len(), complaints.len()), (4, 1));
+    }
+
+    #[test]
+    fn a_run_alone_gets_another_protocol_beside_it() {
+        assert_eq!(names(&Address::parse("#/compare/2pc-abort").0), ["2pc", "3pc"]);
+        assert_eq!(names(&Address::parse("#/compare/saga-refused").0).len(), 2);
+    }
+
+    #[test]
+    fn many_runs_of_one_protocol_need_no_other() {
+        let (address, _) = Address::parse("#/compare/2pc-abort?runs=1000");
+        assert_eq!(names(&address), ["2pc"]);
+        assert_eq!(Address::parse(&address.to_string()), (address, vec![]));
+    }
+
+    #[test]
+    fn an_address_asks_for_colours_and_is_that_of_the_same_comparison() {
+        for text in ["#/compare/2pc-abort,3pc", "#/compare/2pc-abort,3pc?at=3&title=a?theme=dark"] {
+            let (address, _) = Address::parse(text);
+            for theme in Theme::ALL {
+                let themed = in_theme(&address, theme);
+                assert_eq!(theme_of(&themed), theme, "{themed}");
+                assert_eq!(Address::parse(&themed), (address.clone(), vec![]));
+            }
+        }
+    }
+}

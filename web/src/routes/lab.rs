@@ -1,0 +1,122 @@
+//! The address of the page: `lab.html#/lab/` and a template's id, or the code of a run that carries its text; or
+//! `lab.html#/stage/` and the name of a stage of Learn.
+
+use std::rc::Rc;
+
+use coordinator_core::{lab::TEMPLATES, scenario::Link};
+
+use crate::routes::{LAB_PAGE, LAB_ROUTE, Route, STAGE_ROUTE, Screen};
+
+/// What an address holds.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Opened {
+    /// No text: the visitor's own is shown.
+    Nothing,
+    /// A text.
+    Text(String),
+    /// A run, with its text.
+    Run(Box<Link>),
+    /// A stage of Learn, by the file name of its page.
+    Stage(Rc<str>),
+    /// What cannot be read, and why, in a sentence.
+    Unreadable(String),
+}
+
+/// Reads what stands behind the `#` of an address. Where it names a run, it may be written as for the playground.
+pub fn parse(fragment: &str) -> Opened {
+    if let Some(name) = fragment.strip_prefix(STAGE_ROUTE) {
+        return stage(name);
+    }
+    let text = fragment.trim_start_matches('#');
+    let run = match fragment.strip_prefix(LAB_ROUTE) {
+        Some(code) => code.into(),
+        None if text.trim_matches('/').is_empty() => String::new(),
+        None if text.starts_with('/') => Route::parse(fragment).run,
+        None => text.into(),
+    };
+    if run.is_empty() {
+        return Opened::Nothing;
+    }
+    if let Some(template) = TEMPLATES.iter().find(|template| template.id == run) {
+        return Opened::Text(template.source.into());
+    }
+    match Link::parse(&run) {
+        Ok(link) if link.scenario.program.is_some() => Opened::Run(Box::new(link)),
+        Ok(link) => Opened::Unreadable(format!(
+            "This link holds a run of {}, which has no text here: open it in Play.",
+            link.scenario.info().name
+        )),
+        Err(why) => Opened::Unreadable(format!("The link cannot be opened: {why}.")),
+    }
+}
+
+fn stage(name: &str) -> Opened {
+    let fits = |letter: char| letter.is_ascii_alphanumeric() || letter == '-';
+    if name.is_empty() || !name.chars().all(fits) {
+        return Opened::Unreadable(format!("There is no stage “{name}”."));
+    }
+    Opened::Stage(name.into())
+}
+
+/// The address of a run with its text, from the folder of the playground; nothing if it would be too long.
+pub fn of(link: &Link) -> Option<String> {
+    link.shareable().as_deref().map(of_play_link)
+}
+
+/// Returns the Lab's URL for a `#/play/` link, the form that reports use.
+pub fn of_play_link(link: &str) -> String {
+    format!("{LAB_PAGE}{LAB_ROUTE}{}", link.trim_start_matches(Screen::Play.route()))
+}
+
+/// Returns the URL that opens a stage in the Lab.
+pub(crate) fn of_stage(name: &str) -> String {
+    format!("{LAB_PAGE}{STAGE_ROUTE}{name}")
+}
+#[cfg(test)]
+mod tests {
+    use coordinator_core::{protocol::Program, scenario::Draft};
+
+    use super::*;
+
+    fn link() -> Link {
+        let program = Program::parse(TEMPLATES[1].source).expect("a template has no errors");
+        Link { cursor: Some(7), ..Link::new(Draft::of_program(&program, 2).build().unwrap()) }
+    }
+
+    #[test]
+    fn a_run_with_its_text_is_found_however_its_address_is_written() {
+        let (link, address) = (link(), of(&link()).expect("it is short"));
+        let fragment = address.trim_start_matches(LAB_PAGE);
+        let code = fragment.trim_start_matches(LAB_ROUTE);
+        for written in [
+            fragment.into(),
+            format!("#{code}"),
+            format!("#/play/{code}"),
+            format!("#/check/{code}?crashes=2"),
+        ] {
+            assert_eq!(parse(&written), Opened::Run(Box::new(link.clone())), "{written}");
+        }
+    }
+
+    #[test]
+    fn templates_go_by_their_ids_and_nothing_is_nothing() {
+        assert_eq!(parse("#/lab/3pc"), Opened::Text(TEMPLATES[3].source.into()));
+        assert_eq!(parse("#/stage/collect-votes"), Opened::Stage("collect-votes".into()));
+        for empty in ["", "#", "#/", "#/lab/"] {
+            assert_eq!(parse(empty), Opened::Nothing, "{empty}");
+        }
+    }
+
+    #[test]
+    fn what_has_no_text_is_explained() {
+        for (address, says) in [
+            ("#/play/2pc-commit", "open it in Play"),
+            ("#/lab/1abc", "cannot be opened"),
+            ("#/lab/no-such-thing", "cannot be opened"),
+            ("#/stage/../secret", "no stage"),
+        ] {
+            let Opened::Unreadable(why) = parse(address) else { panic!("{address} is read") };
+            assert!(why.contains(says), "{why}");
+        }
+    }
+}

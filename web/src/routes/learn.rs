@@ -1,0 +1,45 @@
+//! URLs of Learn. They are relative to the site's root unless stated otherwise.
+
+use coordinator_core::scenario::{Link, Scenario};
+
+/// Separates a task from an answer to it. Codes never contain this character.
+const ANSWER: char = '~';
+/// The prefix of a fragment that holds a percent-encoded search query.
+pub(crate) const QUERY: &str = "#q=";
+/// The prefix of a fragment that holds a percent-encoded progress record.
+pub(crate) const PROGRESS: &str = "#progress=";
+
+/// Returns the URL of the page built from `docs/<section>/<name>.md`.
+pub(crate) fn page(section: &str, name: &str) -> String {
+    format!("learn/{section}/{name}.html")
+}
+
+/// Returns a page's path without its extension.
+pub(crate) fn stem(path: &str) -> &str {
+    path.trim_end_matches(".html")
+}
+
+/// Returns the URL of a stage's definition.
+pub(crate) fn stage_data(name: &str) -> String {
+    format!("learn/stages/{name}.json")
+}
+
+/// Returns the URL that opens a run in the task builder.
+pub(crate) fn task_builder(run: &Scenario) -> String {
+    format!("learn/task-builder.html#{}", Link::new(run.clone()).code())
+}
+
+/// Returns the URL of a custom task, relative to `learn/`.
+pub(crate) fn task(code: &str) -> String {
+    format!("task.html#{code}")
+}
+
+/// Appends an answer to the URL of a custom task.
+pub(crate) fn with_answer(task: &str, answer: &Scenario) -> String {
+    format!("{task}{ANSWER}{}", Link::new(answer.clone()).code())
+}
+
+/// Splits the text after `#` into the codes of a task and its answer.
+pub(crate) fn split_answer(text: &str) -> (&str, Option<&str>) {
+    text.split_once(ANSWER).map_or((text, None), |(task, answer)| (task, Some(answer)))
+}

@@ -1,0 +1,6 @@
+//! The state of a run and the data derived from it. This layer is pure and is tested without a browser.
+
+pub mod diagram;
+pub mod model;
+pub mod opening;
+pub mod store;

@@ -1,0 +1,238 @@
+//! The state of a model check, as far as the page knows it.
+
+use std::rc::Rc;
+
+use coordinator_core::{
+    explore::{Change, QueryLimit, SearchSettings},
+    report::SearchResult,
+    scenario::Scenario,
+};
+use coordinator_worker::messages::{Checked, Figures, Reply, Unread};
+use yew::Reducible;
+
+use crate::platform::worker::Answer;
+
+/// The stage of a search.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[allow(clippy::large_enum_variant, reason = "the page has one; large with 64-bit pointers only")]
+pub enum Stage {
+    /// None was started.
+    #[default]
+    Idle,
+    /// It is running; absent until the first figures come.
+    Running(Option<Figures>),
+    /// It ended.
+    Done(Checked),
+    /// It could not be started, or the worker is gone: why, as a sentence.
+    Failed(String),
+}
+
+/// A search, as far as the page knows of it.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct SearchState {
+    /// Its stage.
+    pub stage: Stage,
+    /// The code of the run that was asked about, and the settings.
+    pub asked: Option<(String, SearchSettings)>,
+    /// The same of what is searched: a smaller case, if that was too large.
+    pub searched: Option<(String, SearchSettings)>,
+    /// What the smaller case differs by; empty if none is searched.
+    pub changes: Vec<Change>,
+}
+
+/// From how many states on a search is long: a minute on a slow phone.
+const LONG: u32 = 300_000;
+
+impl SearchState {
+    /// Whether its reader is better off with a smaller case: it takes long, was stopped, or ran out of space.
+    pub fn is_too_large(&self) -> bool {
+        match &self.stage {
+            Stage::Running(Some(figures)) => figures.states >= LONG,
+            Stage::Done(checked) => {
+                checked.report.result == SearchResult::Stopped
+                    || matches!(checked.report.limit, Some(QueryLimit::States | QueryLimit::Memory))
+            }
+            Stage::Idle | Stage::Running(None) | Stage::Failed(_) => false,
+        }
+    }
+
+    /// The result, and whether it is that of a smaller case only, in words; absent before the end.
+    pub fn result(&self) -> Option<String> {
+        let Stage::Done(Checked { report, .. }) = &self.stage else {
+            return None;
+        };
+        let scope = if self.holds_for_less() { " This holds for a smaller case." } else { "" };
+        Some(format!("{}{scope}", report.sentence))
+    }
+
+    /// Whether the answer is one for the smaller case only. A run that is found with crashes between inputs is one of
+    /// what was asked about, too.
+    pub fn holds_for_less(&self) -> bool {
+        match &self.stage {
+            Stage::Done(Checked { report, .. }) => match report.result {
+                SearchResult::Found => self.changes.iter().any(|it| *it != Change::Grain),
+                SearchResult::None => !self.changes.is_empty(),
+                SearchResult::Limit | SearchResult::Stopped => false,
+            },
+            _ => false,
+        }
+    }
+
+    /// What the smaller case differs by, as the end of a sentence.
+    pub fn differences(&self) -> String {
+        differences(&self.changes)
+    }
+}
+
+/// What a smaller case differs by, as the end of a sentence.
+pub fn differences(changes: &[Change]) -> String {
+    changes.iter().map(Change::to_string).collect::<Vec<_>>().join(", ")
+}
+
+/// Returns whether checks of two runs explore the same schedules, as those of a run and its counterexample do.
+pub fn is_same_search(a: &Scenario, b: &Scenario, settings: &SearchSettings) -> bool {
+    let same_votes =
+        if settings.budget.all_votes { a.votes.len() == b.votes.len() } else { a.votes == b.votes };
+    same_votes
+        && (a.protocol, &a.options, &a.script, &a.program)
+            == (b.protocol, &b.options, &b.script, &b.program)
+}
+
+/// What happens to a [`SearchState`].
+#[derive(Clone, Debug)]
+#[allow(clippy::large_enum_variant, reason = "consumed at once, never stored")]
+pub enum News {
+    /// A search begins.
+    Asked(String, SearchSettings),
+    /// A smaller case is searched instead, which differs from what was searched by this.
+    Reduced(String, SearchSettings, Vec<Change>),
+    /// The worker says something about it.
+    Heard(Answer),
+    /// It was stopped before it began.
+    Withdrawn,
+}
+
+impl Reducible for SearchState {
+    type Action = News;
+
+    fn reduce(self: Rc<Self>, news: News) -> Rc<Self> {
+        let mut next = (*self).clone();
+        match news {
+            News::Asked(link, settings) => {
+                let asked = Some((link, settings));
+                let stage = Stage::Running(None);
+                next = Self { stage, searched: asked.clone(), asked, changes: vec![] };
+            }
+            News::Reduced(link, settings, changes) => {
+                next.stage = Stage::Running(None);
+                next.searched = Some((link, settings));
+                // Whoever reads them compares with what was asked first.
+                for change in changes {
+                    let mut again = next.changes.iter().enumerate();
+                    let again = again.find_map(|(at, known)| Some((at, change.after(known)?)));
+                    match again {
+                        Some((at, change)) => next.changes[at] = change,
+                        None => next.changes.push(change),
+                    }
+                }
+            }
+            News::Heard(answer) => {
+                next.stage = match answer {
+                    Ok(Reply::Progress(figures)) => Stage::Running(Some(figures)),
+                    Ok(Reply::Checked(checked)) => Stage::Done(checked),
+                    Ok(Reply::Failed(why)) | Err(why) => Stage::Failed(why),
+                    Ok(_) => Stage::Failed(Unread::Garbled.to_string()),
+                };
+            }
+            News::Withdrawn => next = Self::default(),
+        }
+        next.into()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use coordinator_core::{explore::Goal, report::SearchReport};
+
+    fn checked(result: SearchResult) -> News {
+        let report = SearchReport {
+            result,
+            states: 9,
+            transitions: 9,
+            depth: 3,
+            complete_depth: 3,
+            bytes: 0,
+            goal: Goal::Blocked,
+            limit: (result == SearchResult::Limit).then_some(QueryLimit::Memory),
+            sentence: "A sentence.".into(),
+            covered: String::new(),
+            property: None,
+            why: None,
+            faults: vec![],
+            ordering: vec![],
+            link: None,
+        };
+        let checked = Checked {
+            report,
+            properties: vec![],
+            bounds: vec![],
+            figures: Figures::default(),
+            remarks: vec![],
+        };
+        News::Heard(Ok(Reply::Checked(checked)))
+    }
+
+    fn case(link: &str, participants: usize) -> News {
+        let change = Change::Value {
+            name: "participants".into(),
+            now: participants,
+            before: participants + 1,
+        };
+        News::Reduced(link.into(), SearchSettings::default(), vec![change])
+    }
+
+    fn told(news: impl IntoIterator<Item = News>) -> Rc<SearchState> {
+        news.into_iter().fold(Rc::default(), Reducible::reduce)
+    }
+
+    fn asked(link: &str) -> News {
+        News::Asked(link.into(), SearchSettings::default())
+    }
+
+    #[test]
+    fn what_a_smaller_case_differs_by_is_said_until_something_else_is_asked() {
+        let limit = checked(SearchResult::Limit);
+        let state = told([asked("1"), limit.clone()]);
+        assert!(state.is_too_large());
+        assert_eq!(state.result().as_deref(), Some("A sentence."));
+        let state = told([asked("1"), limit.clone(), case("2", 2), limit, case("3", 1)]);
+        assert!(!state.is_too_large());
+        assert_eq!(state.searched.as_ref().unwrap().0, "3");
+        assert_eq!(state.asked.as_ref().unwrap().0, "1");
+        assert_eq!(state.differences(), "participants: 1 instead of 3");
+        let state = state.reduce(checked(SearchResult::None));
+        let result = state.result().unwrap();
+        assert_eq!(result, "A sentence. This holds for a smaller case.");
+        assert_eq!(state.reduce(asked("4")).changes, []);
+    }
+
+    #[test]
+    fn a_search_is_too_large_once_it_has_many_states() {
+        let running = |states| {
+            let figures = Figures { states, ..Figures::default() };
+            told([asked("1"), News::Heard(Ok(Reply::Progress(figures)))])
+        };
+        assert!(!running(LONG - 1).is_too_large());
+        assert!(running(LONG).is_too_large());
+    }
+
+    #[test]
+    fn what_was_found_is_gone_once_something_else_is_asked() {
+        let failed = News::Heard(Err("the worker stopped".into()));
+        let state = told([asked("1"), failed]);
+        assert_eq!(state.stage, Stage::Failed("the worker stopped".into()));
+        let state = state.reduce(asked("2"));
+        assert_eq!(state.stage, Stage::Running(None));
+    }
+}

@@ -1,0 +1,179 @@
+//! What an address opens. This knows every protocol and every named run, and comes in a file of its own: an address that
+//! names nothing opens the first run, which needs neither.
+
+use coordinator_core::{
+    explore::SearchSettings,
+    protocols::ProtocolId,
+    scenario::{Draft, Link, LinkError, Scenario, entry},
+};
+
+use crate::{
+    routes::{self, Route, Screen, other_page},
+    run::store::{Action, Problem, State},
+};
+
+/// What an address of the playground opens.
+pub enum Opening {
+    /// Another page, by its address from the folder of the playground.
+    Page(String),
+    /// The playground, or an explanation of why it cannot be opened so.
+    Playground(Box<State>),
+}
+
+/// The number of participants in a check that names only a protocol.
+const PARTICIPANTS: u8 = 3;
+
+/// Parses a URL. On Check, the name of a protocol or variant stands for its default run with all votes searched.
+pub fn route(received: &str) -> Route {
+    let route = Route::parse(received);
+    let name = routes::played_run(&route.run).unwrap_or(&route.run);
+    // Some variants share their name with a library run, and links to those runs must keep their meaning.
+    if !route.screen.has_query() || entry(name).is_some() {
+        return route;
+    }
+    match default_run(name) {
+        Some(run) => Route { run: Link::new(run).to_string(), ..route }.with_all_votes(),
+        None => route,
+    }
+}
+
+fn default_run(name: &str) -> Option<Scenario> {
+    let (protocol, options) = match ProtocolId::variant(name) {
+        Some((protocol, variant)) => (protocol, protocol.info().options_of(variant)),
+        None => ProtocolId::named(name).map(|protocol| (protocol, protocol.info().defaults()))?,
+    };
+    let (least, greatest) = protocol.info().participants;
+    Draft { options, ..Draft::new(protocol, PARTICIPANTS.clamp(least, greatest)) }.build().ok()
+}
+
+/// Reads the address of the playground, as it stands behind the `#` and as a person reads it.
+pub fn open(address: &str, received: &str) -> Opening {
+    if let Some(page) = other_page(address) {
+        return Opening::Page(page);
+    }
+    let route = route(received);
+    let mut state = match Link::parse_without_program(&route.run) {
+        Ok(link) => State::new(&link),
+        Err(error) => {
+            let problem = Some(unread(received, &error));
+            State { problem, ..State::first_run() }
+        }
+    };
+    state.screen = route.screen;
+    state.settings = route.settings().unwrap_or(state.settings);
+    if state.problem.is_none() {
+        state.problem = misfit(received, &route, state.run.scenario());
+    }
+    Opening::Playground(state.into())
+}
+
+/// What has to be done on the open page, in this order, when its address becomes this one.
+pub fn actions(received: &str) -> Vec<Action> {
+    let route = route(received);
+    let opened = action(received, false);
+    let problem = match &opened {
+        Action::Open { link, .. } => misfit(received, &route, &link.scenario),
+        _ => None,
+    };
+    let asked = route.settings().map(Action::Ask);
+    let opened = [Action::Go(route.screen), opened];
+    asked.into_iter().chain(opened).chain(problem.map(Action::CannotOpen)).collect()
+}
+
+/// The action that a text, pasted as a link, asks for. One with a step is not played.
+pub fn action(received: &str, play: bool) -> Action {
+    match Link::parse_without_program(&route(received).run) {
+        Ok(link) => Action::Open { play: play && link.cursor.is_none(), link: Box::new(link) },
+        Err(error) => Action::CannotOpen(unread(received, &error)),
+    }
+}
+
+/// The problem of an address that names no run.
+fn unread(received: &str, error: &LinkError) -> Problem {
+    let why = match error {
+        LinkError::Protocol(id) if id == "lab" => {
+            "a protocol that is written as a text is played in the Lab, not here".into()
+        }
+        error => error.to_string(),
+    };
+    Problem { received: received.into(), why, suggestion: error.suggestion() }
+}
+
+/// The problem of an address that asks for what its protocol does not have.
+fn misfit(received: &str, route: &Route, scenario: &Scenario) -> Option<Problem> {
+    if route.screen != Screen::Check {
+        return None;
+    }
+    let why = SearchSettings::misfit(&route.query, scenario.info())?;
+    Some(Problem { received: received.into(), why, suggestion: None })
+}
+
+#[cfg(test)]
+mod tests {
+    use coordinator_core::{lab::TEMPLATES, protocol::Program, scenario::FIRST};
+
+    use super::*;
+
+    fn opened(received: &str) -> State {
+        match open(received, received) {
+            Opening::Playground(state) => *state,
+            Opening::Page(page) => panic!("{received} leads to {page}"),
+        }
+    }
+
+    #[test]
+    fn a_bad_address_opens_the_first_run_with_its_problem() {
+        let state = opened("#/play/2pc-comit");
+        assert_eq!(state.run, State::first_run().run);
+        assert_eq!(state.problem.and_then(|it| it.suggestion), Some("2pc-commit"));
+    }
+
+    #[test]
+    fn a_protocol_from_the_lab_is_said_to_be_played_there() {
+        let program = Program::parse(TEMPLATES[0].source).expect("a template is right");
+        let run = Draft::of_program(&program, 2).build().expect("it takes two participants");
+        let Action::CannotOpen(problem) = action(&Link::new(run).code(), false) else {
+            panic!("it opened")
+        };
+        assert!(problem.why.contains("in the Lab"), "{}", problem.why);
+    }
+
+    #[test]
+    fn an_address_of_a_search_opens_its_run_and_its_settings() {
+        let state = opened("#/check/3pc-commit?crashes=2");
+        assert_eq!((state.screen, state.settings.query().as_str()), (Screen::Check, "crashes=2"));
+        let actions = actions("#/check/3pc-commit?crashes=2");
+        let [Action::Ask(settings), Action::Go(Screen::Check), Action::Open { link, play: false }] =
+            &actions[..]
+        else {
+            panic!("{actions:?}")
+        };
+        assert_eq!((settings, &link.scenario), (&state.settings, state.run.scenario()));
+    }
+
+    #[test]
+    fn every_protocol_and_variant_can_be_checked_by_name() {
+        for protocol in ProtocolId::all() {
+            let info = protocol.info();
+            for name in info.variants.iter().map(|variant| variant.id).chain([info.id]) {
+                let state = opened(&format!("#/check/{name}?crashes=2"));
+                assert_eq!(state.problem, None, "{name}");
+                assert_eq!(state.run.scenario().protocol, protocol, "{name}");
+                let budget = state.settings.budget;
+                assert_eq!(
+                    (budget.crashes, budget.all_votes),
+                    (2, entry(name).is_none()),
+                    "{name}"
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn only_a_check_of_a_given_run_keeps_its_votes() {
+        let all_votes = |url: &str| opened(url).settings.budget.all_votes;
+        assert!(all_votes("#/check") && all_votes("#/play/2pc-abort"));
+        let code = Link::new(FIRST.scenario()).code();
+        assert!(!all_votes("#/check/2pc-abort") && !all_votes(&format!("#/check/{code}")));
+    }
+}

@@ -1,0 +1,54 @@
+//! What knows every protocol and every named run: acts that make a new run, and what links call it.
+//!
+//! The first run of a first visit needs nothing of it, so that it comes in a file of its own.
+
+use std::fmt::{self, Debug, Formatter};
+
+use coordinator_core::scenario::Link;
+
+use super::{Action, State};
+use crate::routes::Route;
+
+/// These functions: a state that does not hold them does not name them.
+pub struct Acts {
+    /// Carries out an action that makes a new run.
+    pub(super) apply: fn(&mut State, Action),
+    /// See [`State::address`].
+    pub(super) address: fn(&State) -> String,
+    /// See [`State::code`].
+    pub(super) code: fn(&State) -> String,
+}
+
+impl Acts {
+    /// All of them.
+    pub const ALL: &'static Self = &Self { apply: State::act, address, code };
+}
+
+fn address(state: &State) -> String {
+    let run = state.link().address_as(state.run.entry);
+    let query = if state.screen.has_query() {
+        state.settings.clone().fitting(state.run.scenario().info()).query()
+    } else {
+        String::new()
+    };
+    Route { screen: state.screen, run, query }.to_string()
+}
+
+fn code(state: &State) -> String {
+    Link::new(state.run.scenario().clone()).code()
+}
+
+/// There is one value.
+impl PartialEq for Acts {
+    fn eq(&self, _: &Self) -> bool {
+        true
+    }
+}
+
+impl Eq for Acts {}
+
+impl Debug for Acts {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        f.write_str("Acts")
+    }
+}

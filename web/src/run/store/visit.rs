@@ -1,0 +1,35 @@
+//! What outlives a reload, beside the run that the address names.
+
+use std::rc::Rc;
+
+use coordinator_core::num::bounded;
+
+use super::State;
+use crate::run::model::history::Visit;
+
+impl State {
+    /// The text that [`Action::Resume`](super::Action::Resume) takes.
+    pub fn visit(&self) -> String {
+        let mut history = (*self.history).clone();
+        history.leave(self.run.scenario(), self.cursor);
+        let made = self.run.scenario().interventions.iter().enumerate();
+        let by_hand = made.filter(|(_, made)| self.by_hand.contains(made));
+        let by_hand = by_hand.map(|(place, _)| bounded(place)).collect();
+        Visit { history, by_hand, furthest: self.furthest }.to_text()
+    }
+
+    /// Goes on with a visit. What is no visit changes nothing.
+    pub(super) fn resume(&mut self, text: &str) {
+        let Some(visit) = Visit::of_text(text) else { return };
+        let run = self.run.clone();
+        let Some((history, is_same)) = visit.history.resumed(run.scenario(), self.cursor) else {
+            return;
+        };
+        self.history = history.into();
+        if is_same {
+            self.furthest = visit.furthest.clamp(self.cursor, run.end());
+            let made = |place: u16| run.scenario().interventions.get(usize::from(place)).cloned();
+            self.by_hand = Rc::new(visit.by_hand.into_iter().filter_map(made).collect());
+        }
+    }
+}

@@ -1,0 +1,19 @@
+//! Views that pages are built from. A typical widget takes an `Rc` of the run, a
+//! cursor and a [`crate::run::store::Dispatch`], and renders again only when one of them changes. Its style
+//! sheet lies beside it.
+
+pub mod causal_past;
+pub mod controls;
+pub(crate) mod lazy;
+pub mod menu;
+pub mod outcome_line;
+pub mod panels;
+pub mod parting;
+pub mod picture;
+pub mod presentation;
+pub(crate) mod rich_text;
+pub mod scene;
+pub mod space_time;
+pub mod stage;
+pub mod verdict_table;
+pub mod window;

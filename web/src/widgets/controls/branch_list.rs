@@ -1,0 +1,79 @@
+//! The runs of this visit as a tree: each under the one that it left, with a small picture of it.
+
+use coordinator_core::{scenario::Scenario, simulate::simulate};
+use yew::prelude::*;
+
+use super::branches::{BranchesProps, POPOVER};
+use crate::run::{
+    diagram::{Size, thumbnail::thumbnail},
+    model::{branches::BranchName, history::Branch},
+    store::Action,
+};
+
+/// They come with the view, and weigh nothing before.
+const STYLE: &str = include_str!("branch_list.css");
+/// The size of a picture, in CSS pixels.
+const PICTURE: Size = Size { width: 112, height: 56 };
+/// How many votes and faults are told of a run.
+const MOST_CHOICES: usize = 6;
+
+/// The tree.
+pub fn branch_list(props: &BranchesProps) -> Html {
+    let BranchesProps { history, run, dispatch } = props;
+    let item = |branch: &Branch| {
+        let current = branch.id == history.current();
+        let scenario = if current { run.scenario() } else { &branch.scenario };
+        let onclick = {
+            let (dispatch, id) = (dispatch.clone(), branch.id);
+            Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Switch(id)))
+        };
+        html! {
+            <li key={branch.id} class={format!("depth-{}", history.depth(branch).min(5))}>
+                <button type="button" popovertarget={POPOVER} popovertargetaction="hide"
+                    aria-current={current.then_some("true")} {onclick}>
+                    <BranchItem scenario={scenario.clone()} left_at={branch.left.map(|(_, cursor)| cursor)} />
+                </button>
+            </li>
+        }
+    };
+    html! {
+        <>
+            <style>{ STYLE }</style>
+            <h2>{ "Runs of this visit" }</h2>
+            <ul class="branches">{ for history.branches().iter().map(item) }</ul>
+        </>
+    }
+}
+
+#[derive(Clone, PartialEq, Properties)]
+struct BranchItemProps {
+    scenario: Scenario,
+    /// After how many steps it left another.
+    left_at: Option<u32>,
+}
+
+/// A run: what it is called, what was done in it, and its picture.
+#[component]
+fn BranchItem(props: &BranchItemProps) -> Html {
+    let BranchItemProps { scenario, left_at } = props;
+    let strokes = use_memo(scenario.clone(), |scenario| thumbnail(&simulate(scenario), PICTURE));
+    let BranchName { title, choices } = BranchName::of(scenario);
+    let Size { width, height } = PICTURE;
+    html! {
+        <>
+            <svg class="thumbnail" width={width.to_string()} height={height.to_string()} aria-hidden="true">
+                { for strokes.iter().map(|(kind, d)| html! { <path class={*kind} d={d.clone()} /> }) }
+            </svg>
+            <span>
+                <strong>{ title }</strong>
+                { for choices.iter().take(MOST_CHOICES).map(|it| html! { <span class="choice">{ it }</span> }) }
+                if let Some(more @ 1..) = choices.len().checked_sub(MOST_CHOICES) {
+                    <span>{ format!("and {more} more") }</span>
+                }
+                if let Some(cursor) = left_at {
+                    <small>{ format!("Branches off at step {cursor}") }</small>
+                }
+            </span>
+        </>
+    }
+}

@@ -1,0 +1,267 @@
+//! Puts a run into a page of one's own: what it shows, the text for that page, and how it looks there.
+
+use std::rc::Rc;
+
+use coordinator_core::scenario::Link;
+use js_sys::Reflect;
+use wasm_bindgen::JsCast;
+use wasm_bindgen_futures::spawn_local;
+use web_sys::{Event, EventTarget, MessageEvent};
+use yew::prelude::*;
+
+use super::field::{SelectField, field, number_field};
+use crate::{
+    hooks::{use_address, use_listener::use_listener},
+    platform::{
+        clipboard, dialog, files,
+        one_file::{escaped, one_file},
+    },
+    routes::{
+        self,
+        embed::{Embedding, HEIGHT_MESSAGE, Show},
+        theme::Theme,
+    },
+    run::store::{Action, Dispatch, State},
+};
+
+/// They come with the dialog, and weigh nothing before.
+const STYLE: &str = include_str!("embed_dialog.css");
+const ID: &str = "embed-dialog";
+/// How high a frame is until its page has said what it needs, in CSS pixels.
+const USUAL_HEIGHT: u32 = 560;
+
+/// The properties of a dialog about the run.
+#[derive(Clone, PartialEq, Properties)]
+pub struct DialogProps {
+    /// The page.
+    pub state: UseReducerHandle<State>,
+}
+
+/// The dialog. It opens itself.
+#[component]
+pub fn EmbedDialog(props: &DialogProps) -> Html {
+    let dispatch = Dispatch::from(props.state.dispatcher());
+    let run = &props.state.run;
+    let first =
+        Embedding::new(Link { view: props.state.view, ..Link::new(run.scenario().clone()) });
+    let chosen = use_reducer(|| Chosen(first));
+    use_effect_with((), |()| open());
+    let onclose = {
+        let dispatch = dispatch.clone();
+        Callback::from(move |_: Event| dispatch.dispatch(Action::ShowDialog(None)))
+    };
+    let embedded = html! {
+        <>
+            { choices(&chosen, run.end()) }
+            <Embedded title={run.title()} file={run.file_name()} address={chosen.0.to_string()} {dispatch} />
+        </>
+    };
+    shell("Embed this run", onclose, embedded)
+}
+
+/// The dialog around what there is to choose and to copy. Who draws it opens it, by [`open`].
+pub fn shell(title: &'static str, onclose: Callback<Event>, content: Html) -> Html {
+    html! {
+        <dialog id={ID} class="help embed-dialog" aria-labelledby="embed-title" {onclose}>
+            <style>{ STYLE }</style>
+            <form method="dialog">
+                <button class="icon-button" aria-label="Close">{ "✕" }</button>
+            </form>
+            <h2 id="embed-title">{ title }</h2>
+            <p>{ "In a page of yours it can be played and not be changed, and leads back to here." }</p>
+            { content }
+        </dialog>
+    }
+}
+
+/// Opens the dialog.
+pub fn open() {
+    dialog::open(ID);
+}
+
+/// The properties of [`Embedded`].
+#[derive(Clone, PartialEq, Properties)]
+pub struct EmbeddedProps {
+    /// What the frame is called.
+    pub title: AttrValue,
+    /// What a file of it is called, without its end.
+    pub file: AttrValue,
+    /// The address of the frame, from its `#` on.
+    pub address: String,
+    /// Says what became of the file.
+    pub dispatch: Dispatch,
+}
+
+/// The text for another page, the file, and how it looks there. Apart from the choices, since it is drawn again once
+/// the frame tells its height, and what is being typed would be lost by that.
+#[component]
+pub fn Embedded(props: &EmbeddedProps) -> Html {
+    let EmbeddedProps { title, address: fragment, .. } = props;
+    let height = use_state_eq(|| USUAL_HEIGHT);
+    // What was to be copied, and whether it is on the clipboard.
+    let copied = use_state_eq(|| None::<(String, bool)>);
+    let told = {
+        let height = height.setter();
+        use_callback((), move |event: Event, ()| {
+            height.set(event.dyn_ref().and_then(height_of).unwrap_or(USUAL_HEIGHT));
+        })
+    };
+    use_listener(|| web_sys::window().map(EventTarget::from), "message", told);
+    let address = routes::embed::url(fragment);
+    let snippet = snippet(&use_address::beside(&address), title, *height);
+    let copy = {
+        let (snippet, copied) = (snippet.clone(), copied.setter());
+        Callback::from(move |_: MouseEvent| {
+            let (text, copied) = (snippet.clone(), copied.clone());
+            let told = move |done: bool| copied.set(Some((text.clone(), done)));
+            clipboard::copy(&snippet, Callback::from(told));
+        })
+    };
+    let save = {
+        let props = props.clone();
+        Callback::from(move |_: MouseEvent| save_file(props.clone()))
+    };
+    html! {
+        <>
+            <label for="embed-snippet">{ "For the HTML of your page" }</label>
+            <textarea id="embed-snippet" rows="4" readonly=true spellcheck="false" value={snippet.clone()} />
+            <div class="actions">
+                <button type="button" class="primary" onclick={copy}>{ "Copy" }</button>
+                <p role="status">
+                    { match copied.as_ref().filter(|(text, _)| *text == snippet) {
+                        None => "",
+                        Some((_, true)) => "It is on the clipboard.",
+                        Some((_, false)) => "The browser does not let the page copy: select the text.",
+                    } }
+                </p>
+            </div>
+            <h3>{ "As one file" }</h3>
+            <p>{ "It plays without a network: for mail, a ticket or a course." }</p>
+            <div class="actions">
+                <button type="button" onclick={save}>{ "Save as HTML" }</button>
+            </div>
+            <h3>{ "As it looks there" }</h3>
+            // Another address is another page: a frame that only gets another fragment would add to the way back.
+            <iframe key={address.clone()} src={address} title="Preview" height={height.to_string()} />
+        </>
+    }
+}
+
+/// Saves a page that needs no other file, and says whether it could.
+fn save_file(EmbeddedProps { title, file, address, dispatch }: EmbeddedProps) {
+    spawn_local(async move {
+        let file = format!("{file}.html");
+        let page = one_file(&address, &title, &use_address::beside("")).await;
+        let saved = page.is_some_and(|page| files::download(&file, "text/html", &page));
+        dispatch.dispatch(if saved {
+            Action::Say(format!("The file is saved as {file}.").into())
+        } else {
+            Action::Complain(
+                format!("The file {file} is not saved: the browser did not get its parts.").into(),
+            )
+        });
+    });
+}
+
+/// What is chosen. A reducer, since one control may be left and another be changed before anything is drawn.
+#[derive(Clone, PartialEq)]
+struct Chosen(Embedding);
+
+enum Choice {
+    From(u32),
+    To(Option<u32>),
+    Show(usize),
+    Theme(usize),
+}
+
+impl Reducible for Chosen {
+    type Action = Choice;
+
+    fn reduce(self: Rc<Self>, choice: Choice) -> Rc<Self> {
+        let mut embedding = self.0.clone();
+        match choice {
+            Choice::From(step) => embedding.from = step,
+            Choice::To(step) => embedding.to = step,
+            Choice::Show(place) => embedding.show = Show::ALL[place],
+            Choice::Theme(place) => embedding.theme = Theme::ALL[place],
+        }
+        Self(embedding).into()
+    }
+}
+
+fn choices(chosen: &UseReducerHandle<Chosen>, end: u32) -> Html {
+    let embedding = &chosen.0;
+    let (from, to) = (embedding.from, embedding.to.unwrap_or(end));
+    let step = |choice: fn(u32, u32) -> Choice| {
+        let dispatcher = chosen.dispatcher();
+        Callback::from(move |typed: Result<u32, String>| {
+            // What is no number of a step is put back by the field.
+            if let Ok(step) = typed {
+                dispatcher.dispatch(choice(step, end));
+            }
+        })
+    };
+    let set_from = step(|step, _| Choice::From(step));
+    let set_to = step(|step, end| Choice::To((step < end).then_some(step)));
+    let choose = |choice: fn(usize) -> Choice| {
+        let dispatcher = chosen.dispatcher();
+        Callback::from(move |place: usize| dispatcher.dispatch(choice(place)))
+    };
+    let shows = ["Stage", "Diagram", "Both"].map(AttrValue::from).to_vec();
+    let show = Show::ALL.iter().position(|it| *it == embedding.show).unwrap_or(0);
+    let theme = Theme::ALL.iter().position(|it| *it == embedding.theme).unwrap_or(0);
+    html! {
+        <div class="embed-choices">
+            { field(("embed-from", "From step"), "", None, number_field("embed-from", from, (0, to), set_from)) }
+            { field(("embed-to", "To step"), "", None, number_field("embed-to", to, (from, end), set_to)) }
+            { field(("embed-show", "Shows"), "", None, html! {
+                <SelectField id="embed-show" choices={shows} chosen={show} onchange={choose(Choice::Show)} />
+            }) }
+            { colours_field(theme, choose(Choice::Theme)) }
+        </div>
+    }
+}
+
+/// The colours of the frame, by their place in [`Theme::ALL`].
+pub fn colours_field(chosen: usize, onchange: Callback<usize>) -> Html {
+    let choices = ["As the system", "Light", "Dark"].map(AttrValue::from).to_vec();
+    field(
+        ("embed-theme", "Colours"),
+        "",
+        None,
+        html! {
+            <SelectField id="embed-theme" {choices} {chosen} {onchange} />
+        },
+    )
+}
+
+/// The text for another page. The frame may run its own scripts and open a window, and nothing else.
+fn snippet(address: &str, title: &str, height: u32) -> String {
+    let (address, title) = (escaped(address), escaped(title));
+    format!(
+        "<iframe src=\"{address}\" title=\"{title}\" width=\"100%\" height=\"{height}\" loading=\"lazy\" \
+         style=\"border: 0\" sandbox=\"allow-scripts allow-same-origin allow-popups \
+         allow-popups-to-escape-sandbox\"></iframe>"
+    )
+}
+
+/// The height that the page in the frame asks for.
+fn height_of(event: &MessageEvent) -> Option<u32> {
+    let property = |name: &str| Reflect::get(&event.data(), &name.into()).ok();
+    let is_ours = property("type")?.as_string()? == HEIGHT_MESSAGE;
+    let height = property("height")?.as_f64()?;
+    is_ours.then(|| crate::run::diagram::round(height).clamp(100, 4_000).unsigned_abs())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_title_cannot_leave_its_attribute() {
+        let snippet =
+            snippet("https://example.org/embed.html#/embed/x5?from=1&to=2", r#"a"><b"#, 9);
+        assert!(snippet.contains(r#"title="a&quot;>&lt;b""#), "{snippet}");
+        assert!(snippet.contains("from=1&amp;to=2"), "{snippet}");
+    }
+}

@@ -1,0 +1,93 @@
+//! The menu of files: the ways out and in. What stands in it comes later.
+
+use std::rc::Rc;
+
+use yew::prelude::*;
+
+use super::icon::{Icon, icon};
+use crate::{
+    platform::{fullscreen, worker::WorkerHandle},
+    routes::{Screen, theme::Theme},
+    run::{
+        model::run::Run,
+        store::{Action, Dispatch},
+    },
+    widgets::lazy::{Lazy, lazy},
+};
+
+/// The properties of the [`Exports`].
+#[derive(Clone, PartialEq, Properties)]
+pub struct ExportsProps {
+    /// The run.
+    pub run: Rc<Run>,
+    /// Whether there are branches to go to.
+    pub branched: bool,
+    /// How to act.
+    pub dispatch: Dispatch,
+    /// Light or dark.
+    pub theme: Theme,
+    /// Goes to the next theme.
+    pub on_theme: Callback<()>,
+    /// Reads and writes the files.
+    pub worker: WorkerHandle,
+}
+
+/// The id of the menu.
+pub const POPOVER: &str = "exports";
+
+/// The menu of files.
+#[component]
+pub fn Exports(props: &ExportsProps) -> Html {
+    files("Present, embed, export, import", lazy(Lazy::Files(props.clone())))
+}
+
+/// The menu with what stands in it, and what that is in short.
+pub fn files(about: &'static str, content: Html) -> Html {
+    html! {
+        <>
+            <button type="button" class="icon-button files-button" popovertarget={POPOVER}
+                title={about}>
+                <span class="wide-only">
+                    { icon(Icon::Save) }<span class="files-label">{ "Present and export" }</span>
+                </span>
+                <span class="narrow-only">
+                    { icon(Icon::More) }<span class="visually-hidden">{ "Menu" }</span>
+                </span>
+            </button>
+            <div id={POPOVER} class="popover right" popover="auto">
+                { content }
+            </div>
+        </>
+    }
+}
+
+/// An entry of it: a button that closes the menu.
+pub fn entry(name: &'static str, onclick: Callback<MouseEvent>) -> Html {
+    html! {
+        <li key={name}>
+            <button type="button" popovertarget={POPOVER} popovertargetaction="hide" {onclick}>{ name }</button>
+        </li>
+    }
+}
+
+/// The entry that shows to an audience what stands on the page.
+pub fn presenting(dispatch: &Dispatch) -> Html {
+    let dispatch = dispatch.clone();
+    let present = Callback::from(move |_: MouseEvent| {
+        // The browser gives the whole screen to whoever has just clicked.
+        fullscreen::enter();
+        dispatch.dispatch(Action::Go(Screen::Present));
+    });
+    entry("Present on the whole screen", present)
+}
+
+/// The entry that goes to the next theme: the menu stays open, to see what comes of it.
+pub fn colours(theme: Theme, on_theme: &Callback<()>) -> Html {
+    html! {
+        <li>
+            <button type="button" onclick={on_theme.reform(|_| ())}>
+                { format!("Colours: {}", theme.name()) }
+            </button>
+        </li>
+    }
+}

@@ -1,0 +1,180 @@
+//! Ways in for a run: a file that is picked, and a file or link that is dropped on the page or pasted into it.
+
+use coordinator_worker::messages::{Reply, Request, Unread};
+use wasm_bindgen::JsCast;
+use web_sys::{ClipboardEvent, DataTransfer, DragEvent, Element, Event, EventTarget, File};
+use yew::prelude::*;
+
+use crate::{
+    hooks::use_listener::use_listener,
+    platform::{
+        files,
+        worker::{Answer, WorkerHandle},
+    },
+    routes,
+    run::{
+        opening,
+        store::{Action, Dispatch, Problem},
+    },
+};
+
+/// They come with the view, and weigh nothing before.
+const STYLE: &str = include_str!("import.css");
+
+/// Opens a file, or explains why it cannot be opened.
+pub fn open_file(file: File, dispatch: &Dispatch, worker: &WorkerHandle) {
+    let place = format!("In the file {}", file.name());
+    let (dispatch, worker) = (dispatch.clone(), worker.clone());
+    let done = move |read: Result<String, String>| match read {
+        Ok(text) => open_json(text, place.clone(), &dispatch, &worker),
+        Err(why) => dispatch.dispatch(refusal(String::new(), &place, &why)),
+    };
+    files::read(file, Callback::from(done));
+}
+
+/// Opens the text of a file. `place` says where it comes from.
+fn open_json(text: String, place: String, dispatch: &Dispatch, worker: &WorkerHandle) {
+    let dispatch = dispatch.clone();
+    let received = text.clone();
+    let answered = move |answer: Answer| {
+        let refuse = |why: &str| refusal(received.clone(), &place, why);
+        dispatch.dispatch(match answer {
+            Ok(Reply::Read(link)) => opening::action(&link, false),
+            Ok(Reply::Failed(why)) | Err(why) => refuse(&why),
+            Ok(_) => refuse(&Unread::Garbled.to_string()),
+        });
+    };
+    worker.ask(&Request::Read { text }, Callback::from(answered));
+}
+
+fn refusal(received: String, place: &str, why: &str) -> Action {
+    Action::CannotOpen(Problem { received, why: format!("{place}: {why}"), suggestion: None })
+}
+
+/// What a text that comes from elsewhere may hold.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Kind {
+    Address,
+    Json,
+    Other,
+}
+
+impl Kind {
+    fn of(text: &str) -> Self {
+        if text.starts_with('{') {
+            Self::Json
+        } else if routes::is_link(text) {
+            Self::Address
+        } else {
+            Self::Other
+        }
+    }
+}
+
+/// Whether an event is for a text that is being written.
+fn is_for_a_text(event: &Event) -> bool {
+    let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
+    let texts = "input, textarea, [contenteditable]";
+    target.is_some_and(|it| it.closest(texts).ok().flatten().is_some())
+}
+
+/// Opens what was dropped or pasted.
+fn open_transfer(transfer: &DataTransfer, how: &str, dispatch: &Dispatch, worker: &WorkerHandle) {
+    if let Some(file) = transfer.files().and_then(|files| files.get(0)) {
+        return open_file(file, dispatch, worker);
+    }
+    let text = transfer.get_data("text/plain").unwrap_or_default();
+    let text = text.trim();
+    match Kind::of(text) {
+        Kind::Address => dispatch.dispatch(opening::action(text, false)),
+        Kind::Json => open_json(text.to_owned(), format!("In the {how} text"), dispatch, worker),
+        Kind::Other => {
+            let words =
+                format!("What was {how} is neither a link to a run nor a JSON file of one.");
+            dispatch.dispatch(Action::Complain(words.into()));
+        }
+    }
+}
+
+/// The properties of the [`DropTarget`].
+#[derive(Clone, PartialEq, Properties)]
+pub struct DropTargetProps {
+    /// How to act.
+    pub dispatch: Dispatch,
+    /// Reads files.
+    pub worker: WorkerHandle,
+}
+
+/// Takes files and links that are dropped anywhere on the page, or pasted where no text is being written.
+#[component]
+pub fn DropTarget(props: &DropTargetProps) -> Html {
+    let is_over = use_state_eq(|| false);
+    let window = || web_sys::window().map(EventTarget::from);
+    let over = {
+        let is_over = is_over.setter();
+        use_callback((), move |event: Event, ()| {
+            let is_ours = !is_for_a_text(&event);
+            if is_ours {
+                // Else the browser leaves the page for the file.
+                event.prevent_default();
+            }
+            is_over.set(is_ours);
+        })
+    };
+    use_listener(window, "dragover", over);
+    let left = {
+        let is_over = is_over.setter();
+        use_callback((), move |event: Event, ()| {
+            // Between two elements of the page something else is entered.
+            let entered = event.dyn_ref::<DragEvent>().and_then(|event| event.related_target());
+            is_over.set(entered.is_some());
+        })
+    };
+    use_listener(window, "dragleave", left);
+    let dropped = {
+        let is_over = is_over.setter();
+        use_callback(props.clone(), move |event: Event, props| {
+            is_over.set(false);
+            if is_for_a_text(&event) {
+                return;
+            }
+            event.prevent_default();
+            if let Some(transfer) = event.dyn_ref::<DragEvent>().and_then(DragEvent::data_transfer)
+            {
+                open_transfer(&transfer, "dropped", &props.dispatch, &props.worker);
+            }
+        })
+    };
+    use_listener(window, "drop", dropped);
+    let pasted = use_callback(props.clone(), |event: Event, props| {
+        if is_for_a_text(&event) {
+            return;
+        }
+        if let Some(transfer) =
+            event.dyn_ref::<ClipboardEvent>().and_then(ClipboardEvent::clipboard_data)
+        {
+            open_transfer(&transfer, "pasted", &props.dispatch, &props.worker);
+        }
+    });
+    use_listener(window, "paste", pasted);
+    html! {
+        if *is_over {
+            <style>{ STYLE }</style>
+            <div class="drop-target">{ "Drop a link or a JSON file of a run to open it" }</div>
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Kind;
+
+    #[test]
+    fn a_text_is_opened_only_if_it_may_hold_a_run() {
+        assert_eq!(Kind::of("https://example.org/coordinator/#/play/x5"), Kind::Address);
+        assert_eq!(Kind::of(r#"{"protocol": "2pc"}"#), Kind::Json);
+        for other in ["", "x5", "a sentence with #/ in it"] {
+            assert_eq!(Kind::of(other), Kind::Other, "{other}");
+        }
+    }
+}

@@ -1,0 +1,329 @@
+//! The library: every named run, with what to watch for.
+
+use coordinator_core::scenario::{Entry, LIBRARY, Link, View, entry};
+use coordinator_learn::directory::{self, Answer};
+use wasm_bindgen::JsCast;
+use web_sys::{HtmlElement, HtmlInputElement};
+use yew::prelude::*;
+
+use crate::{
+    hooks::{use_directory::use_directory, use_recent_runs},
+    platform::{dialog, focus, media::reduced_motion},
+    routes,
+    run::{
+        model::recent_runs::{RecentRun, RecentRuns},
+        opening,
+        store::{Action, Dispatch},
+    },
+};
+
+/// They come with the view, and weigh nothing before.
+const STYLE: &str = include_str!("library.css");
+/// The id of the popover that holds it.
+pub(super) const POPOVER: &str = "picker";
+/// What the groups of a course are.
+const OF_A_COURSE: &str = "Tasks of a course on distributed systems: as it teaches them (“as taught”), and \
+                           as the papers have it.";
+/// The heading of runs that answer to a query.
+const FOUND: &str = "Best matches first";
+/// Where to type what is looked for.
+const FIELD: &str = "#picker input";
+
+/// The properties of the [`Library`].
+#[derive(Clone, PartialEq, Properties)]
+pub struct LibraryProps {
+    /// The name of the run that is open, if it has one.
+    pub here: Option<&'static str>,
+    /// How it is looked at; the next one is looked at likewise.
+    pub view: View,
+    /// How to act.
+    pub dispatch: Dispatch,
+}
+
+/// Every named run, or what answers to the words that were typed.
+#[component]
+pub fn Library(props: &LibraryProps) -> Html {
+    let query = use_state_eq(String::new);
+    use_effect_with((), |()| {
+        focus::give_first(FIELD);
+    });
+    let oninput = {
+        let query = query.setter();
+        Callback::from(move |event: InputEvent| {
+            query.set(event.target_unchecked_into::<HtmlInputElement>().value());
+        })
+    };
+    let onkeydown = Callback::from(|event: KeyboardEvent| {
+        let typing = event.target().is_some_and(|it| it.has_type::<HtmlInputElement>());
+        if event.key() == "Enter" && typing {
+            // Else the button that has the focus then is pressed, too, and opens it again.
+            event.prevent_default();
+            first_found();
+        } else if event.key() == "Escape" {
+            // Else the browser only empties the field.
+            event.prevent_default();
+            dialog::close_popover(POPOVER);
+        } else if walk(&event.key()) {
+            event.prevent_default();
+        }
+    });
+    let is_group = LIBRARY.iter().any(|entry| entry.group == *query);
+    let is_asked = !query.trim().is_empty() && !is_group;
+    let directory = use_directory(is_asked);
+    let answer = match &directory {
+        Some(Ok(directory)) if is_asked => Some(directory.find(&query)),
+        _ => None,
+    };
+    let groups = use_memo((), |()| by_group(""));
+    let found = if is_asked { best(&query, answer.as_ref()) } else { by_group(&query) };
+    let said = match (&answer, &directory) {
+        _ if !is_asked => None,
+        (_, None) => Some("Searching…".into()),
+        (_, Some(Err(why))) => Some(why.to_string()),
+        (answer, _) => answer.as_ref().and_then(|answer| answer.missing.clone()),
+    };
+    let chip = |group: &'static str| {
+        let chosen = *query == group;
+        let (setter, wanted) = (query.setter(), if chosen { "" } else { group });
+        let onclick = Callback::from(move |_| setter.set(wanted.to_owned()));
+        html! {
+            <button key={group} type="button" aria-pressed={chosen.to_string()} {onclick}>
+                { group }
+            </button>
+        }
+    };
+    html! {
+        <div {onkeydown}>
+            <div class="library-head">
+                <input type="search" aria-label="Find a run"
+                    placeholder="Find a run: a symptom, a question, or a name such as x5"
+                    value={(*query).clone()} {oninput} />
+                if !is_asked {
+                    <div class="library-groups">{ for groups.iter().map(|(group, _)| chip(group)) }</div>
+                }
+            </div>
+            if let Some(said) = said {
+                <p class="about" role="status">{ said }</p>
+            }
+            if query.trim().is_empty() {
+                <YourRuns ..props.clone() />
+            }
+            { texts(answer.as_ref()) }
+            for (group, entries) in &found {
+                <section key={*group}>
+                    <h2>{ *group }</h2>
+                    if group.to_ascii_lowercase().contains("course") {
+                        <p class="about">{ OF_A_COURSE }</p>
+                    }
+                    <ul>{ for entries.iter().map(|it| item(it, props)) }</ul>
+                </section>
+            }
+            if found.is_empty() && answer.is_some() {
+                <p class="about" role="status">{ "No run answers to that: try other words, or a name such as x5." }</p>
+            }
+        </div>
+    }
+}
+
+/// The runs that the reader made lately.
+#[component]
+fn YourRuns(props: &LibraryProps) -> Html {
+    let runs = use_state_eq(use_recent_runs::stored);
+    // What was there before the last one was removed.
+    let before = use_state_eq(|| None::<RecentRuns>);
+    if runs.0.is_empty() && before.is_none() {
+        return html! {};
+    }
+    let keep = {
+        let runs = runs.setter();
+        move |kept: RecentRuns| {
+            use_recent_runs::keep(&kept);
+            runs.set(kept);
+        }
+    };
+    let item = |run: &RecentRun| {
+        let open = {
+            let (dispatch, code) = (props.dispatch.clone(), run.code.clone());
+            Callback::from(move |_: MouseEvent| {
+                dispatch.dispatch(opening::action(&code, !reduced_motion()));
+            })
+        };
+        let remove = {
+            let (runs, before, keep, code) =
+                ((*runs).clone(), before.setter(), keep.clone(), run.code.clone());
+            Callback::from(move |_: MouseEvent| {
+                let mut left = runs.clone();
+                left.remove(&code);
+                keep(left);
+                before.set(Some(runs.clone()));
+            })
+        };
+        html! {
+            <li key={run.code.clone()}>
+                <button type="button" popovertarget={POPOVER} popovertargetaction="hide" onclick={open}>
+                    <strong>{ &run.title }</strong>
+                </button>
+                <button type="button" class="icon-button" aria-label={format!("Remove {}", run.title)}
+                    title="Remove" onclick={remove}>
+                    { "✕" }
+                </button>
+            </li>
+        }
+    };
+    let undo = before.as_ref().map(|before_it| {
+        let (all, keep, before) = (before_it.clone(), keep.clone(), before.setter());
+        let undo = Callback::from(move |_: MouseEvent| {
+            keep(all.clone());
+            before.set(None);
+        });
+        html! {
+            <p class="about" role="status">
+                { "The run is removed. " }
+                <button type="button" class="plain" onclick={undo}>{ "Undo" }</button>
+            </p>
+        }
+    });
+    html! {
+        <section class="your-runs">
+            <style>{ STYLE }</style>
+            <h2>{ "Recent runs" }</h2>
+            <ul>{ for runs.0.iter().map(item) }</ul>
+            { undo }
+        </section>
+    }
+}
+
+fn item(entry: &'static Entry, props: &LibraryProps) -> Html {
+    let current = props.here == Some(entry.id);
+    let (dispatch, view) = (props.dispatch.clone(), props.view);
+    let onclick = Callback::from(move |_: MouseEvent| {
+        dispatch.dispatch(Action::Open {
+            link: Box::new(Link { view, ..Link::new(entry.scenario()) }),
+            play: !reduced_motion(),
+        });
+    });
+    html! {
+        <li key={entry.id}>
+            <button
+                type="button"
+                popovertarget={POPOVER}
+                popovertargetaction="hide"
+                aria-current={current.then_some("true")}
+                {onclick}
+            >
+                <strong>{ entry.title }</strong>
+                <span>{ entry.watch_for }</span>
+                <code>{ entry.id }{ " " }{ entry.alias }</code>
+            </button>
+        </li>
+    }
+}
+
+/// Runs under the heading of their group.
+type Group = (&'static str, Vec<&'static Entry>);
+
+/// The runs that answer to a query, best first. Until there is an answer, the one of that name.
+fn best(query: &str, answer: Option<&Answer<'_>>) -> Vec<Group> {
+    let runs: Vec<&Entry> = match answer {
+        Some(answer) => answer.entries.iter().filter_map(|it| run(it)).collect(),
+        None => entry(query.trim()).into_iter().collect(),
+    };
+    if runs.is_empty() { vec![] } else { vec![(FOUND, runs)] }
+}
+
+/// The run that an entry opens, if it is one.
+fn run(found: &directory::Entry) -> Option<&'static Entry> {
+    entry(routes::played_run(&found.address)?)
+}
+
+/// The pages that answer best: a line of links.
+fn texts(answer: Option<&Answer<'_>>) -> Html {
+    const MOST: usize = 3;
+    let entries = answer.map(|answer| &*answer.entries).unwrap_or_default();
+    let pages = entries.iter().filter(|it| run(it).is_none()).take(MOST);
+    let link = |page: &&directory::Entry| {
+        html! { <li key={page.address.clone()}><a href={page.address.clone()}>{ &page.title }</a></li> }
+    };
+    let links: Vec<Html> = pages.map(link).collect();
+    if links.is_empty() {
+        return html! {};
+    }
+    html! {
+        <nav class="library-texts" aria-label="In Learn">
+            <h2>{ "In Learn" }</h2>
+            <ul>{ links }</ul>
+        </nav>
+    }
+}
+
+/// The runs of a group, or of all, each under its own heading.
+fn by_group(wanted: &str) -> Vec<Group> {
+    let mut groups: Vec<Group> = vec![];
+    for entry in LIBRARY.iter().filter(|entry| wanted.trim().is_empty() || entry.group == wanted) {
+        match groups.last_mut() {
+            Some((last, entries)) if *last == entry.group => entries.push(entry),
+            _ => groups.push((entry.group, vec![entry])),
+        }
+    }
+    groups
+}
+
+/// Opens the first run of those that were found; without any, the first text.
+fn first_found() {
+    let found = ["#picker li button", "#picker li a"].into_iter().flat_map(focus::stops).next();
+    if let Some(button) = found.and_then(|it| it.dyn_into::<HtmlElement>().ok()) {
+        button.click();
+    }
+}
+
+/// Moves the focus between the field and the runs; tells whether the key means to.
+fn walk(key: &str) -> bool {
+    let forth = match key {
+        "ArrowDown" => true,
+        "ArrowUp" => false,
+        _ => return false,
+    };
+    let stops = focus::stops("#picker input, #picker li button");
+    let active = focus::active();
+    let here = stops.iter().position(|stop| Some(stop) == active.as_ref()).unwrap_or(0);
+    let next = if forth { here + 1 } else { here.saturating_sub(1) };
+    if let Some(stop) = stops.get(next) {
+        focus::give(stop);
+    }
+    true
+}
+
+#[cfg(test)]
+mod tests {
+    use coordinator_core::text_index::Part;
+    use coordinator_learn::directory::Directory;
+
+    use super::*;
+
+    fn ids(groups: &[Group]) -> Vec<&'static str> {
+        groups.iter().flat_map(|(_, entries)| entries).map(|it| it.id).collect()
+    }
+
+    #[test]
+    fn without_words_every_run_is_listed_once_under_its_group() {
+        assert_eq!(ids(&by_group("  ")).len(), LIBRARY.len());
+        let group = LIBRARY[0].group;
+        assert!(matches!(&by_group(group)[..], [(heading, _)] if *heading == group));
+    }
+
+    #[test]
+    fn runs_are_taken_out_of_an_answer_and_one_is_there_by_its_name_before() {
+        let found =
+            |address: &str| directory::Entry { address: address.into(), ..Default::default() };
+        let parts = || vec![(Part::Title, "block")];
+        let directory = Directory::new([
+            (found("learn/concepts/blocking.html"), parts()),
+            (found("#/play/2pc-coordinator-crash"), parts()),
+        ]);
+        let answer = directory.find("blocked");
+        assert_eq!(answer.entries.len(), 2);
+        assert_eq!(ids(&best("blocked", Some(&answer))), ["2pc-coordinator-crash"]);
+        assert_eq!(ids(&best("X1", None)), [entry("x1").map_or("", |entry| entry.id)]);
+        assert_eq!(ids(&best("blocked", None)), [""; 0]);
+    }
+}

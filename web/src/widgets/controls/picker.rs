@@ -1,0 +1,54 @@
+//! The run that is open, and the way to another: the library opens under it.
+
+use std::rc::Rc;
+
+use coordinator_core::scenario::View;
+use yew::prelude::*;
+
+use super::{
+    icon::{Icon, icon},
+    library::{LibraryProps, POPOVER},
+};
+use crate::{
+    hooks::use_popover_open::use_popover_open,
+    run::{model::run::Run, store::Dispatch},
+    widgets::lazy::{Lazy, lazy},
+};
+
+/// The properties of the [`Picker`].
+#[derive(Clone, PartialEq, Properties)]
+pub struct PickerProps {
+    /// The run that is open.
+    pub run: Rc<Run>,
+    /// How it is looked at; the next one is looked at likewise.
+    pub view: View,
+    /// How to act.
+    pub dispatch: Dispatch,
+}
+
+/// The protocol, the name of the run, and the library that opens under it.
+#[component]
+pub fn Picker(props: &PickerProps) -> Html {
+    let PickerProps { run, view, dispatch } = props;
+    // What was looked for last time is forgotten: the list is another one each time.
+    let opened = use_popover_open(POPOVER);
+    let (protocol, title) = (run.protocol(), run.title());
+    html! {
+        <div class="picker">
+            <button type="button" class="picker-button" popovertarget={POPOVER}
+                aria-label={format!("Run: {protocol} {title}. Choose another")}>
+                <span class="picker-run"><small>{ protocol }{ " " }</small><span>{ title }</span></span>
+                { icon(Icon::Down) }
+            </button>
+            <div id={POPOVER} class="popover left library" popover="auto">
+                if opened {
+                    { lazy(Lazy::Library(LibraryProps {
+                        here: run.entry.map(|it| it.id),
+                        view: *view,
+                        dispatch: dispatch.clone(),
+                    })) }
+                }
+            </div>
+        </div>
+    }
+}

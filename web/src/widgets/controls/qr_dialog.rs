@@ -1,0 +1,92 @@
+//! The link of a run as a QR code, for an audience with phones.
+
+use std::fmt::Write;
+
+use coordinator_core::scenario::Link;
+use qrcodegen::{QrCode, QrCodeEcc};
+use yew::prelude::*;
+
+use super::embed_dialog::DialogProps;
+use crate::{
+    hooks::use_address,
+    platform::dialog,
+    run::store::{Action, Dispatch},
+};
+
+const ID: &str = "qr-dialog";
+/// The longest link, in characters, of which a phone reads the code from a projector's picture.
+const LONGEST: usize = 400;
+/// The white margin that readers need, in modules.
+const MARGIN: i32 = 4;
+
+/// The dialog. It opens itself.
+#[component]
+pub fn QrDialog(props: &DialogProps) -> Html {
+    let state = &props.state;
+    let dispatch = Dispatch::from(state.dispatcher());
+    use_effect_with((), |()| dialog::open(ID));
+    let onclose = Callback::from(move |_: Event| dispatch.dispatch(Action::ShowDialog(None)));
+    // Without panel and check value it is as short as it can be.
+    let link = Link { cursor: Some(state.cursor), ..Link::new(state.run.scenario().clone()) };
+    let address = use_address::of_link(&link.address());
+    let length = address.chars().count();
+    let drawn = if length <= LONGEST { code(&address) } else { None };
+    html! {
+        <dialog id={ID} class="help" aria-labelledby="qr-title" {onclose}>
+            <form method="dialog">
+                <button class="icon-button" aria-label="Close">{ "✕" }</button>
+            </form>
+            <h2 id="qr-title">{ "This run and step on a phone" }</h2>
+            if let Some((side, path)) = drawn {
+                <svg viewBox={format!("0 0 {side} {side}")} width="100%" role="img"
+                    aria-label="QR code of the link" shape-rendering="crispEdges">
+                    // Readers want it dark on white, in the dark theme as well.
+                    <rect width="100%" height="100%" fill="#fff" />
+                    <path d={path} fill="#000" />
+                </svg>
+                <p class="about"><a href={address.clone()}>{ address }</a></p>
+            } else {
+                <p>
+                    { format!(
+                        "The link has {length} characters. A phone reads a code of at most {LONGEST} from a screen that \
+                         is some metres away: send the link instead, or take out notes and faults.",
+                    ) }
+                </p>
+            }
+        </dialog>
+    }
+}
+
+/// The side of the code with its margin, and its dark modules as a path; absent if no code can hold the text.
+fn code(text: &str) -> Option<(i32, String)> {
+    let code = QrCode::encode_text(text, QrCodeEcc::Medium).ok()?;
+    let size = code.size();
+    let dark = (0..size).flat_map(|y| (0..size).map(move |x| (x, y)));
+    let dark = dark.filter(|(x, y)| code.get_module(*x, *y));
+    let path = dark.fold(String::new(), |mut path, (x, y)| {
+        // Writing to a string cannot fail.
+        let _ = write!(path, "M{} {}h1v1h-1z", x + MARGIN, y + MARGIN);
+        path
+    });
+    Some((size + 2 * MARGIN, path))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_picture_has_the_patterns_that_a_reader_looks_for_and_a_margin() {
+        let (side, path) = code("https://example.org/#/play/2pc-commit").expect("it is short");
+        let is_dark = |x: i32, y: i32| path.contains(&format!("M{x} {y}h"));
+        let (first, last) = (MARGIN, side - MARGIN - 1);
+        // Dark, white, dark, from the corner to the middle of three corners.
+        for (x, y, inwards) in [(first, first, 1), (last, first, -1), (first, last, 1)] {
+            let down = if y == first { 3 } else { -3 };
+            let row: Vec<_> = (0..4).map(|by| is_dark(x + by * inwards, y + down)).collect();
+            assert_eq!(row, [true, false, true, true], "{x}, {y}");
+        }
+        assert!((0..side).all(|at| !is_dark(at, MARGIN - 1) && !is_dark(MARGIN - 1, at)));
+        assert!((0..side).all(|at| !is_dark(at, last + 1) && !is_dark(last + 1, at)));
+    }
+}

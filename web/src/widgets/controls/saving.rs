@@ -1,0 +1,49 @@
+//! Saves what was written or drawn as a file, and says whether that is done.
+
+use std::rc::Rc;
+
+use wasm_bindgen_futures::spawn_local;
+use yew::prelude::*;
+
+use crate::{
+    platform::files,
+    run::store::{Action, Dispatch},
+    widgets::picture,
+};
+
+/// Takes a text, or why there is none, and saves it.
+pub fn text(
+    file: String,
+    media_type: &'static str,
+    dispatch: &Dispatch,
+) -> Callback<Result<String, String>> {
+    let dispatch = dispatch.clone();
+    Callback::from(move |answer: Result<String, String>| {
+        let saved = answer.map(|text| files::download(&file, media_type, &text));
+        dispatch.dispatch(told(&file, saved));
+    })
+}
+
+/// Takes a drawing as SVG, or why there is none, and saves it in pixels.
+pub fn pixels(file: String, dispatch: &Dispatch) -> Callback<Result<String, String>> {
+    let (file, dispatch) = (Rc::<str>::from(file), dispatch.clone());
+    Callback::from(move |answer: Result<String, String>| {
+        let (file, dispatch) = (file.clone(), dispatch.clone());
+        spawn_local(async move {
+            let saved = match answer {
+                Ok(svg) => Ok(picture::png(&svg).await.is_some_and(|png| files::save(&file, &png))),
+                Err(why) => Err(why),
+            };
+            dispatch.dispatch(told(&file, saved));
+        });
+    })
+}
+
+/// Says whether a file is saved: whether the browser took it, or why there is nothing to save.
+fn told(file: &str, saved: Result<bool, String>) -> Action {
+    match saved {
+        Ok(true) => Action::Say(format!("The file is saved as {file}.").into()),
+        Ok(false) => Action::Complain(format!("The browser did not save {file}.").into()),
+        Err(why) => Action::Complain(format!("The file {file} is not saved: {why}.").into()),
+    }
+}

@@ -1,0 +1,154 @@
+//! The slider over the steps of a run, with its marks painted on it.
+
+use std::rc::Rc;
+
+use coordinator_core::{analysis::narrate, num::bounded};
+use wasm_bindgen::JsCast;
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+use super::step_preview::StepPreviewProps;
+use crate::{
+    run::{
+        model::{
+            markers::{Marker, MarkerKind, blocked_stretches},
+            run::Run,
+        },
+        store::{Action, Dispatch},
+    },
+    widgets::lazy::{Lazy, lazy},
+};
+
+/// Marks of one kind that are closer than this, in thousandths of the track, are painted once.
+const RESOLUTION: u32 = 1_000 / 160;
+
+/// The slider over the cursors of a run from `first` to `last`.
+pub fn scrubber(
+    run: &Rc<Run>,
+    cursor: u32,
+    (first, last): (u32, u32),
+    dispatch: &Dispatch,
+) -> Html {
+    let seek = dispatch.clone();
+    let oninput = Callback::from(move |event: InputEvent| {
+        let input = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
+        if let Some(cursor) = input.and_then(|it| it.value().parse().ok()) {
+            seek.dispatch(Action::Seek(cursor));
+        }
+    });
+    let spoken = match cursor.checked_sub(1) {
+        None => "before the first step".to_owned(),
+        Some(step) => format!("step {cursor}: {}", narrate::step(&run.trace, step)),
+    };
+    let preview = StepPreviewProps { run: run.clone(), track: (first, last) };
+    html! {
+        <div class="scrubber">
+            <Marks run={run.clone()} track={Track { first, last }} dispatch={dispatch.clone()} />
+            <input
+                type="range"
+                min={first.to_string()}
+                max={last.to_string()}
+                step="1"
+                value={cursor.to_string()}
+                aria-label="Position in the run"
+                aria-valuetext={spoken}
+                {oninput}
+            />
+            { lazy(Lazy::StepPreview(preview)) }
+        </div>
+    }
+}
+
+/// The properties of the [`Marks`].
+#[derive(Clone, PartialEq, Properties)]
+struct MarksProps {
+    run: Rc<Run>,
+    track: Track,
+    dispatch: Dispatch,
+}
+
+/// The cursors that the slider goes to.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Track {
+    first: u32,
+    last: u32,
+}
+
+impl Track {
+    fn has(self, cursor: u32) -> bool {
+        (self.first..=self.last).contains(&cursor)
+    }
+
+    fn thousandths(self, cursor: u32) -> u32 {
+        let length = u64::from(self.last.saturating_sub(self.first).max(1));
+        let part = cursor.clamp(self.first, self.last.max(self.first)) - self.first;
+        bounded(u64::from(part) * 1_000 / length)
+    }
+}
+
+/// The key events of a run. Nothing here moves, so it is rendered once a run.
+#[component]
+fn Marks(props: &MarksProps) -> Html {
+    let MarksProps { run, track, dispatch } = props;
+    let place = |marker: &Marker| track.thousandths(marker.step + 1) / RESOLUTION;
+    let mut marks: Vec<&Marker> = Vec::new();
+    for marker in run.markers.iter().filter(|marker| track.has(marker.step + 1)) {
+        let mut near = marks.iter().rev().take_while(|other| place(other) == place(marker));
+        if !near.any(|other| other.kind.word() == marker.kind.word()) {
+            marks.push(marker);
+        }
+    }
+    // Who recovers may learn the outcome at once: both are seen.
+    let is_beside = |marker: &Marker| {
+        matches!(marker.kind, MarkerKind::Recovered(_))
+            && marks.iter().any(|other| other.kind != marker.kind && place(other) == place(marker))
+    };
+    let blocked = blocked_stretches(&run.trace).into_iter();
+    let blocked = blocked.map(|(first, last)| (track.thousandths(first), track.thousandths(last)));
+    html! {
+        <svg class="marks" aria-hidden="true" width="100%" height="100%">
+            for (first, last) in blocked.filter(|(first, last)| first < last) {
+                <rect
+                    key={first}
+                    class="mark-blocked"
+                    x={percent(first)}
+                    y="62%"
+                    width={percent(last - first)}
+                    height="6"
+                />
+            }
+            for marker in &marks {
+                { mark(**marker, track.thousandths(marker.step + 1), is_beside(marker), dispatch) }
+            }
+        </svg>
+    }
+}
+
+/// A mark: a click goes to what it marks. Those who use keys have the buttons for key events.
+fn mark(marker: Marker, thousandths: u32, is_beside: bool, dispatch: &Dispatch) -> Html {
+    let dispatch = dispatch.clone();
+    let onclick =
+        Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Seek(marker.step + 1)));
+    // A note often stands at what it is about: below the slider it hides no other mark.
+    // There it leaves the slider and the buttons their room.
+    let (y, top, height) =
+        if marker.kind == MarkerKind::Noted { ("33", "2", "9") } else { ("0", "-4", "20") };
+    html! {
+        <svg
+            key={format!("{} {}", marker.step, marker.kind.word())}
+            x={percent(thousandths)}
+            {y}
+            overflow="visible"
+            {onclick}
+        >
+            <g transform={is_beside.then_some("translate(-9)")}>
+                <rect class="mark-room" x="-8" y={top} width="16" {height} />
+                <path class={format!("mark mark-{}", marker.kind.word())} d={marker.kind.path()} />
+            </g>
+        </svg>
+    }
+}
+
+fn percent(thousandths: u32) -> String {
+    format!("{}.{}%", thousandths / 10, thousandths % 10)
+}

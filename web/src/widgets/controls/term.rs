@@ -1,0 +1,184 @@
+//! Terms that lead to their entry in the glossary.
+
+use yew::prelude::*;
+
+use crate::{platform::page, routes};
+
+/// Words as a link to a concept, which the file name of its page says.
+pub fn term(concept: &str, words: impl Into<AttrValue>) -> Html {
+    let href = page::root() + &routes::learn::page("concepts", concept);
+    html! { <a class="term" {href}>{ words.into() }</a> }
+}
+
+/// The concept of a property by which runs are judged.
+pub fn of_property(id: &str) -> String {
+    match id {
+        "ISO" => "isolation".into(),
+        "SER" => "serializability".into(),
+        "DIRTY" => "dirty-read".into(),
+        "RUNS" => "property".into(),
+        "RYW" => "read-your-writes".into(),
+        _ => id.to_ascii_lowercase(),
+    }
+}
+
+/// The concept of a variant of a protocol: its own, if it has one, else that of its protocol.
+pub fn of_variant(id: &str) -> &'static str {
+    let own = VARIANTS.iter().find(|(begins, _)| id.starts_with(begins));
+    own.map_or("variant", |(_, concept)| concept)
+}
+
+/// By what their ids begin with; the first that fits counts.
+const VARIANTS: &[(&str, &str)] = &[
+    ("2pc-cooperative", "cooperative-termination"),
+    ("2pc-pa", "presumed-abort"),
+    ("2pc-pc", "presumed-commit"),
+    ("2pc-unilateral", "unilateral-abort"),
+    ("2pc", "2pc"),
+    ("3pc", "3pc"),
+    ("q3pc", "q3pc"),
+    ("e3pc", "e3pc"),
+    ("paxos-commit", "paxos-commit"),
+    ("faster-paxos-commit", "faster-paxos-commit"),
+    ("kv", "two-phase-locking"),
+    ("saga-choreographed", "choreography"),
+    ("saga", "orchestration"),
+    ("checkout", "e-commerce-saga"),
+];
+
+/// The concept of what a form asks for, by the id of its field.
+pub fn of_field(id: &str) -> Option<&'static str> {
+    FIELDS.iter().find(|(field, _)| *field == id).map(|(_, concept)| *concept)
+}
+
+/// Options of protocols, times, and the settings and budgets of a search.
+const FIELDS: &[(&str, &str)] = &[
+    ("abort", "unilateral-abort"),
+    ("business", "e-commerce-saga"),
+    ("colocated", "process"),
+    ("crashes", "crash"),
+    ("cuts", "network-partition"),
+    ("dead-letter", "dead-letter"),
+    ("deadlock", "deadlock"),
+    ("declined", "payment-processing"),
+    ("delivery", "event-driven-architecture"),
+    ("duplicates", "duplicate-message"),
+    ("elections", "elected-termination"),
+    ("expression", "goal"),
+    ("failed-writes", "disk-fault"),
+    ("failure", "fan-out"),
+    ("faults", "acceptor"),
+    ("force-ticks", "forced-write"),
+    ("goal", "goal"),
+    ("grain", "grain"),
+    ("heals", "network-partition"),
+    ("initiator", "initiator"),
+    ("latency", "delay"),
+    ("learners", "learner"),
+    ("log-losses", "disk-fault"),
+    ("log-restores", "disk-fault"),
+    ("losses", "message-loss"),
+    ("machines", "process"),
+    ("memory", "inconclusive"),
+    ("mistake", "mistake"),
+    ("participants", "participant"),
+    ("patience-ticks", "timeout-handling"),
+    ("pivot", "pivot"),
+    ("pre-commit-record", "forced-write"),
+    ("presumption", "presumption"),
+    ("protocol", "variant"),
+    ("recovered", "failure-recovery"),
+    ("recoveries", "failure-recovery"),
+    ("recovery", "failure-recovery"),
+    ("retriable-from", "pivot"),
+    ("retries", "message-retries"),
+    ("rivals", "rival"),
+    ("rounds", "ballot"),
+    ("rule", "timeout-handling"),
+    ("rules", "elected-termination"),
+    ("sagas", "saga"),
+    ("script", "transactions"),
+    ("seed", "run"),
+    ("start-record", "write-ahead-log"),
+    ("stock", "inventory-reservation"),
+    ("stuck", "timeout-handling"),
+    ("termination", "cooperative-termination"),
+    ("timeout-ticks", "timeout-handling"),
+    ("timeouts", "timeout-handling"),
+    ("timing", "timing"),
+    ("uncertain-writes", "disk-fault"),
+    ("variant", "variant"),
+    ("view-rule", "view-rule"),
+    ("votes", "vote"),
+    ("work-failures", "work-failure"),
+    ("work-ticks", "can-commit"),
+];
+
+#[cfg(test)]
+pub(crate) mod tests {
+    use std::{
+        fs,
+        path::{Path, PathBuf},
+    };
+
+    use coordinator_core::{fault::BUDGETED, protocol::ProtocolFamily, protocols::ProtocolId};
+
+    use super::{FIELDS, of_field, of_property, of_variant};
+
+    /// Whether the glossary has an entry of that file name.
+    pub(crate) fn exists(concept: &str) -> bool {
+        let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/concepts");
+        docs.join(format!("{concept}.md")).is_file()
+    }
+
+    /// Every source file below a folder.
+    fn sources(folder: &Path) -> Vec<PathBuf> {
+        let entries = fs::read_dir(folder).expect("it is a folder").flatten();
+        let paths = entries.map(|entry| entry.path());
+        paths.flat_map(|path| if path.is_dir() { sources(&path) } else { vec![path] }).collect()
+    }
+
+    #[test]
+    fn every_property_has_its_concept() {
+        for property in ProtocolFamily::ALL.iter().flat_map(|family| family.info().properties) {
+            assert!(exists(&of_property(property.id)), "{}", property.id);
+        }
+    }
+
+    #[test]
+    fn every_variant_has_its_concept() {
+        for variant in ProtocolId::all().flat_map(|protocol| protocol.info().variants) {
+            let concept = of_variant(variant.id);
+            assert!(concept != "variant" && exists(concept), "{concept}, of {}", variant.id);
+        }
+    }
+
+    #[test]
+    fn every_option_and_every_budget_has_its_concept() {
+        for (field, concept) in FIELDS {
+            assert!(exists(concept), "{concept}, of the field {field}");
+        }
+        let options = ProtocolId::all().flat_map(|protocol| protocol.info().options);
+        for id in options.map(|option| option.id).chain(BUDGETED.iter().map(|info| info.id)) {
+            assert!(of_field(id).is_some(), "{id}");
+        }
+    }
+
+    #[test]
+    fn every_term_of_the_page_has_its_concept() {
+        let mut terms = 0;
+        for file in sources(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src/views")) {
+            let text = fs::read_to_string(&file).unwrap_or_default();
+            // Others have functions of that name.
+            if !text.contains("term::") {
+                continue;
+            }
+            for rest in text.split("term(\"").skip(1) {
+                let concept = rest.split('"').next().unwrap_or_default();
+                assert!(exists(concept), "{concept}, in {}", file.display());
+                terms += 1;
+            }
+        }
+        assert!(terms > 5, "{terms}");
+    }
+}

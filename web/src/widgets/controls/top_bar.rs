@@ -1,0 +1,132 @@
+//! The bar at the top: which run this is, the way back, and the ways out.
+
+use yew::prelude::*;
+
+use super::{
+    branches::BranchesProps,
+    brand::brand,
+    exports::Exports,
+    icon::{Icon, IconButton, icon},
+    picker::Picker,
+    screens::{MENU, in_bar},
+};
+use crate::{
+    hooks::{use_address, use_keys::HELP_DIALOG},
+    platform::{clipboard, dialog, worker::WorkerHandle},
+    routes::{LAB_PAGE, LEARN_PAGE, Screen, comparison, theme::Theme},
+    run::store::{Action, Dispatch, State},
+    widgets::lazy::{Lazy, lazy},
+};
+
+/// The bar at the top.
+pub fn top_bar(
+    state: &UseReducerHandle<State>,
+    theme: Theme,
+    on_theme: &Callback<()>,
+    worker: &WorkerHandle,
+) -> Html {
+    let dispatch = Dispatch::from(state.dispatcher());
+    let act = |action: Action| {
+        let dispatch = dispatch.clone();
+        Callback::from(move |_: MouseEvent| dispatch.dispatch(action.clone()))
+    };
+    let share = {
+        let state = state.clone();
+        Callback::from(move |_: MouseEvent| share(&state))
+    };
+    let help = Callback::from(|_: MouseEvent| dialog::open(HELP_DIALOG));
+    html! {
+        <header class="top-bar">
+            { brand() }
+            { screens(state) }
+            <Picker run={state.run.clone()} view={state.view} dispatch={dispatch.clone()} />
+            <nav class="tools" aria-label="Tools">
+                <IconButton icon={Icon::Undo} name="Undo" hint="Ctrl+Z"
+                    disabled={!state.history.can_undo()} onclick={act(Action::Undo)} />
+                <IconButton icon={Icon::Redo} name="Redo" hint="Shift+Ctrl+Z" class="wide-only"
+                    disabled={!state.history.can_redo()} onclick={act(Action::Redo)} />
+                if state.history.branches().len() > 1 {
+                    { branches(state, &dispatch) }
+                }
+                <button type="button" class="share" onclick={share} title={format!("Copy a link to {}", state.screen.subject())}>
+                    { icon(Icon::Link) }<span>{ "Share" }</span>
+                </button>
+                <Exports
+                    run={state.run.clone()}
+                    branched={state.history.branches().len() > 1}
+                    {theme}
+                    on_theme={on_theme}
+                    worker={worker.clone()}
+                    dispatch={dispatch.clone()}
+                />
+                <IconButton icon={Icon::Theme} name={format!("Colours: {}", theme.name())}
+                    class="wide-only" onclick={on_theme.reform(|_| ())} />
+                <IconButton icon={Icon::Help} name="Help" hint="?" class="wide-only" onclick={help} />
+            </nav>
+        </header>
+    }
+}
+
+/// The way to the runs of this visit, where there are several.
+fn branches(state: &State, dispatch: &Dispatch) -> Html {
+    let State { history, run, .. } = state;
+    let props =
+        BranchesProps { history: history.clone(), run: run.clone(), dispatch: dispatch.clone() };
+    lazy(Lazy::Branches(props))
+}
+
+/// The screens.
+fn screens(state: &UseReducerHandle<State>) -> Html {
+    let has_a_place = |screen: &Screen| screen.section() == *screen;
+    let links = html! {
+        <>
+            <a href={LEARN_PAGE}>{ "Learn" }</a>
+            for screen in Screen::ALL.into_iter().filter(has_a_place) {
+                { screen_link(screen.name(), state.screen.section() == screen, screen, state) }
+            }
+            <a href={comparison(&state.code())} title="Compare this run with another protocol">{ "Compare" }</a>
+            <a href={LAB_PAGE} title="Write a protocol of your own">{ "Lab" }</a>
+        </>
+    };
+    in_bar(state.screen.section().name(), links)
+}
+
+/// A link to a screen. Followed here it keeps everything that is open; in another tab it opens the
+/// run at its beginning.
+pub fn screen_link(
+    name: &'static str,
+    here: bool,
+    to: Screen,
+    state: &UseReducerHandle<State>,
+) -> Html {
+    let dispatch = Dispatch::from(state.dispatcher());
+    let onclick = Callback::from(move |event: MouseEvent| {
+        if !(event.ctrl_key() || event.meta_key() || event.shift_key()) {
+            event.prevent_default();
+            dialog::close_popover(MENU);
+            dispatch.dispatch(Action::Go(to));
+        }
+    });
+    let href = to.url(&state.code());
+    html! { <a key={to.name()} data-screen={to.name()} {href} aria-current={here.then_some("page")} {onclick}>{ name }</a> }
+}
+
+/// Puts the address on the clipboard, and says so.
+fn share(state: &UseReducerHandle<State>) {
+    let address = use_address::whole_address(state);
+    let dispatch = Dispatch::from(state.dispatcher());
+    let (length, shown) = (address.chars().count(), state.screen.subject());
+    clipboard::copy(
+        &address.clone(),
+        Callback::from(move |copied: bool| {
+            dispatch.dispatch(if copied {
+                let words = format!("A link to {shown} is on the clipboard ({length} characters).");
+                Action::Say(words.into())
+            } else {
+                let words =
+                    "The browser does not let the page copy: the address bar holds the same link.";
+                Action::Complain(words.into())
+            });
+        }),
+    );
+}

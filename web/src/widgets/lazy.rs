@@ -1,0 +1,67 @@
+//! Widgets that are left out of the first load, mostly because they refer to every protocol or library run.
+//!
+//! The playground provides the function that renders them as a context, once its code is loaded.
+
+use std::rc::Rc;
+
+use yew::prelude::*;
+
+use super::{
+    controls::{
+        branches::BranchesProps, embed_dialog::DialogProps, exports::ExportsProps,
+        library::LibraryProps, step_preview::StepPreviewProps,
+    },
+    menu::ActionMenuProps,
+};
+use crate::{
+    platform::worker::WorkerHandle,
+    run::{
+        model::at_cursor::AtCursor,
+        store::{Dialog, Dispatch, Problem, State},
+    },
+};
+
+/// A lazily loaded widget and its arguments.
+#[derive(Clone, PartialEq)]
+pub(crate) enum Lazy {
+    Panel(Rc<State>, Rc<AtCursor>, Dispatch, WorkerHandle),
+    Terms(Rc<AtCursor>),
+    Menu(ActionMenuProps),
+    Library(LibraryProps),
+    Branches(BranchesProps),
+    Files(ExportsProps),
+    StepPreview(StepPreviewProps),
+    Problem(Problem, Dispatch),
+    Invitation(Dispatch),
+    Dialog(Dialog, DialogProps),
+}
+
+/// The context that renders lazy widgets, or the status to show in their place.
+pub(crate) type Renderer = Result<Callback<Lazy, Html>, &'static str>;
+
+pub(crate) const LOADING: &str = "Loading…";
+
+/// Renders a widget as soon as its code is loaded.
+pub(crate) fn lazy(widget: Lazy) -> Html {
+    html! { <Slot {widget} /> }
+}
+
+/// Renders a status line in place of a view that is not loaded.
+pub(crate) fn placeholder(status: &'static str) -> Html {
+    html! { <p class="nothing" role="status">{ status }</p> }
+}
+
+#[derive(PartialEq, Properties)]
+struct SlotProps {
+    widget: Lazy,
+}
+
+#[component]
+fn Slot(props: &SlotProps) -> Html {
+    let renderer = use_context::<Renderer>().unwrap_or(Err(LOADING));
+    match (renderer, &props.widget) {
+        (Ok(render), widget) => render.emit(widget.clone()),
+        (Err(status), Lazy::Panel(..) | Lazy::Files(_) | Lazy::Problem(..)) => placeholder(status),
+        _ => html! {},
+    }
+}

@@ -1,0 +1,282 @@
+//! The chart, its key, and the same as a table.
+
+use std::rc::Rc;
+
+use coordinator_core::{num::bounded, protocol::WorkOutcome};
+use gloo_timers::callback::Timeout;
+use yew::prelude::*;
+
+use crate::{
+    run::{
+        diagram::chart::{Axes, PLOT, SIZE, spread},
+        model::{
+            cost_curves::{Curve, MOST, Question, SIMULATED, line_names, simulated_with},
+            run::Run,
+        },
+    },
+    widgets::controls::term::{of_variant, term},
+};
+
+/// Lines differ in their dashes too.
+const DASHES: [&str; 8] =
+    ["", "14 6", "4 6", "20 6 4 6", "28 8", "10 4 2 4 2 4", "2 10", "16 4 6 4"];
+/// From one simulation to the next: a frame is left to the page.
+const PAUSE_MS: u32 = 16;
+
+#[derive(Clone, PartialEq, Properties)]
+pub(super) struct PlotProps {
+    pub(super) question: Question,
+    pub(super) run: Rc<Run>,
+}
+
+/// What was simulated, by curve, for each of some numbers of participants; it grows as the page has time.
+type Points = Vec<Option<u32>>;
+
+/// The answer to a question.
+#[component]
+pub(super) fn Plot(props: &PlotProps) -> Html {
+    let PlotProps { question, run } = props;
+    let curves = use_memo(*question, |question| question.curves());
+    let points = use_simulated(*question, &curves, &SIMULATED);
+    let number = bounded(run.scenario().votes.len());
+    let others = use_simulated(*question, &curves, &[number]);
+    let is_own = run.scenario().info().family == question.family;
+    let here = is_own.then(|| Here {
+        number,
+        value: is_like_the_lines(run).then(|| question.measured(&run.trace)),
+        others,
+    });
+    let family = question.family.info();
+    let mut title = format!("{} by {}", question.quantity.name(), family.size);
+    if family.has_conventions {
+        title = format!("{title}, {}", question.convention.citation());
+    }
+    html! {
+        <>
+            <figure class="chart">
+                <figcaption>{ &title }</figcaption>
+                { chart((&title, question.family.info().size), &curves, &points, here.as_ref()) }
+            </figure>
+            { key(&curves, run, here.as_ref()) }
+            <details>
+                <summary>{ "The numbers as a table" }</summary>
+                { table(&title, &curves, &points, here.as_ref()) }
+            </details>
+        </>
+    }
+}
+
+/// The run that is open, among the lines.
+struct Here {
+    /// Its number of participants.
+    number: u8,
+    /// What it costs, if nothing fails in it and all commit, as in the runs of the lines.
+    value: Option<u32>,
+    /// What the failure-free runs of as many participants cost, by curve.
+    others: Points,
+}
+
+/// Whether a run is failure-free and commits.
+fn is_like_the_lines(run: &Run) -> bool {
+    let scenario = run.scenario();
+    scenario.is_undisturbed() && scenario.votes.iter().all(|vote| *vote == WorkOutcome::Done)
+}
+
+/// Simulates a run after the other, each in a frame of its own.
+#[hook]
+fn use_simulated(question: Question, curves: &Rc<Vec<Curve>>, numbers: &[u8]) -> Points {
+    let all = use_state(|| (numbers.to_vec(), Points::new()));
+    // Those of other numbers are of no use any more.
+    let points = if all.0 == numbers { all.1.clone() } else { Points::new() };
+    let curves = curves.clone();
+    use_effect_with((numbers.to_vec(), points.clone()), move |(numbers, points)| {
+        let next = curves.get(points.len() / numbers.len()).cloned();
+        let number = numbers[points.len() % numbers.len()];
+        let (numbers, mut more) = (numbers.clone(), points.clone());
+        let timer = next.map(|curve| {
+            Timeout::new(PAUSE_MS, move || {
+                more.push(question.simulated(&curve, number));
+                all.set((numbers, more));
+            })
+        });
+        move || drop(timer)
+    });
+    points
+}
+
+fn simulated(points: &Points, curve: usize) -> &[Option<u32>] {
+    let first = (curve * SIMULATED.len()).min(points.len());
+    &points[first..(first + SIMULATED.len()).min(points.len())]
+}
+
+fn letter(line: usize) -> char {
+    u8::try_from(line).ok().and_then(|line| b'A'.checked_add(line)).map_or('?', char::from)
+}
+
+fn chart(
+    (title, across): (&str, &'static str),
+    curves: &[Curve],
+    points: &Points,
+    here: Option<&Here>,
+) -> Html {
+    let number = here.map(|it| u32::from(it.number));
+    let here = number.zip(here.and_then(|it| it.value));
+    let published = |curve: &Curve| -> Vec<(u32, Option<u32>)> {
+        (1..).zip(curve.published.iter().copied()).collect()
+    };
+    let measured: Vec<Vec<(u32, u32)>> = (0..curves.len())
+        .map(|nth| {
+            let values = SIMULATED.iter().zip(simulated(points, nth));
+            values.filter_map(|(number, value)| Some((u32::from(*number), (*value)?))).collect()
+        })
+        .collect();
+    let known = curves.iter().flat_map(&published).filter_map(|(x, y)| Some((x, y?)));
+    let all = known.chain(measured.iter().flatten().copied()).chain(here);
+    let axes = Axes::holding(all.chain([(u32::from(MOST), 0)]));
+    // One line, and one label, for all variants of equal cost.
+    let mut lines: Vec<(usize, String, (u32, u32))> = Vec::new();
+    for (curve, measured) in curves.iter().zip(&measured) {
+        let line = published(curve);
+        let last = line.iter().rev().find_map(|(x, y)| Some((*x, (*y)?)));
+        if let Some(end) = last.or_else(|| measured.last().copied())
+            && lines.iter().all(|(known, ..)| *known != curve.line)
+        {
+            lines.push((curve.line, axes.path(line), end));
+        }
+    }
+    let ends: Vec<_> = lines.iter().map(|(_, _, end)| axes.at(*end).y + 8).collect();
+    let heights = spread(&ends);
+    let names = line_names(curves);
+    html! {
+        <svg role="img" aria-label={format!("{title}. The table below says the same.")}
+            viewBox={format!("0 0 {} {}", SIZE.width, SIZE.height)}>
+            { frame(axes, across) }
+            for ((line, path, end), y) in lines.iter().zip(heights) {
+                <g key={*line} class="chart-line">
+                    <path d={path.clone()} stroke-dasharray={DASHES[line % DASHES.len()]} />
+                    <text x={(axes.at(*end).x + 10).to_string()} y={y.to_string()}>
+                        <tspan>{ letter(*line) }</tspan>{ " " }{ names[*line] }
+                    </text>
+                </g>
+            }
+            for at in measured.iter().flatten().map(|it| axes.at(*it)) {
+                <circle cx={at.x.to_string()} cy={at.y.to_string()} r="5" />
+            }
+            { number.map(|number| of_run(axes, number, here, across)) }
+        </svg>
+    }
+}
+
+/// The number of participants of the run that is open, and its own point, if it has one. `across` ends with the letter.
+fn of_run(axes: Axes, number: u32, here: Option<(u32, u32)>, across: &str) -> Html {
+    let x = axes.at((number, 0)).x;
+    let letter = across.rsplit(' ').next().unwrap_or_default();
+    // At the right the names of the lines begin.
+    let is_left = x < PLOT.x + PLOT.size.width / 2;
+    let (beside, anchor) = if is_left { (x + 8, "start") } else { (x - 8, "end") };
+    html! {
+        <g class="chart-here">
+            <path d={format!("M{x} {}V{}", PLOT.y, PLOT.bottom())} />
+            <text x={beside.to_string()} y={(PLOT.y + 14).to_string()} text-anchor={anchor}>{ format!("{letter} = {number}") }</text>
+            if let Some(at) = here.map(|it| axes.at(it)) {
+                <path d={format!("M{} {}l11 11l-11 11l-11 -11z", at.x, at.y - 11)} />
+            }
+        </g>
+    }
+}
+
+/// The axes and their numbers.
+fn frame(axes: Axes, name: &'static str) -> Html {
+    let across = SIMULATED.into_iter().map(u32::from).filter(|it| ![2, 3, 5].contains(it));
+    html! {
+        <g class="chart-frame">
+            for value in axes.ticks() {
+                <path key={value} d={format!("M{} {}h{}", PLOT.x, axes.at((0, value)).y, PLOT.size.width)} />
+                <text x={(PLOT.x - 10).to_string()} y={(axes.at((0, value)).y + 8).to_string()}
+                    text-anchor="end">{ value }</text>
+            }
+            for value in across {
+                <text x={axes.at((value, 0)).x.to_string()} y={(PLOT.bottom() + 28).to_string()}
+                    text-anchor="middle">{ value }</text>
+            }
+            <text x={PLOT.right().to_string()} y={(PLOT.bottom() + 55).to_string()}
+                text-anchor="end">{ name }</text>
+        </g>
+    }
+}
+
+/// The variants behind the letters; that of the run is marked.
+fn key(curves: &[Curve], run: &Run, here: Option<&Here>) -> Html {
+    let scenario = run.scenario();
+    let own = scenario.info().variant_of(&scenario.options).id;
+    html! {
+        <ul class="chart-key">
+            for curve in curves {
+                <li key={curve.variant.id} class={classes!((curve.variant.id == own).then_some("own"))}>
+                    <svg class="chart-line" viewBox="0 0 80 16" aria-hidden="true">
+                        <path d="M0 8H80" stroke-dasharray={DASHES[curve.line % DASHES.len()]} />
+                    </svg>
+                    <b>{ letter(curve.line) }</b>
+                    <span>{ term(of_variant(curve.variant.id), curve.variant.name) }</span>
+                    if let Some(expression) = curve.expression {
+                        <span class="expression">{ expression }</span>
+                    } else {
+                        <span class="nothing">{ "no formula: points only" }</span>
+                    }
+                </li>
+            }
+            <li class="about">
+                { "Lines are published, points are simulated, of runs in which nothing fails. " }
+                { match here {
+                    Some(Here { value: Some(_), .. }) => "The diamond is this run.",
+                    Some(_) => "This run differs from them: only its number of participants is marked.",
+                    None => "This run is another kind, and not in the chart.",
+                } }
+            </li>
+        </ul>
+    }
+}
+
+fn table(title: &str, curves: &[Curve], points: &Points, here: Option<&Here>) -> Html {
+    let own = here.map(|it| it.number);
+    let numbers = simulated_with(own);
+    let class = |number: &u8| (Some(*number) == own).then_some("own");
+    let cell = |curve: &Curve, nth: usize, number: u8| {
+        let published = curve.published.get(usize::from(number) - 1).copied().flatten();
+        let place = SIMULATED.iter().position(|it| *it == number);
+        let simulated = match here {
+            Some(here) if here.number == number => here.others.get(nth).copied().flatten(),
+            _ => place.and_then(|place| *simulated(points, nth).get(place)?),
+        };
+        match (simulated, published) {
+            (Some(one), Some(other)) if one != other => format!("{one}, not {other}"),
+            (Some(value), _) | (None, Some(value)) => value.to_string(),
+            (None, None) => "–".into(),
+        }
+    };
+    html! {
+        <div class="wide" tabindex="0" role="group" aria-label="The numbers">
+            <table class="numbers">
+                <caption>{ title.to_owned() }</caption>
+                <thead>
+                    <tr>
+                        <th scope="col">{ "N" }</th>
+                        for number in &numbers {
+                            <th key={*number} scope="col" class={class(number)}>{ *number }</th>
+                        }
+                    </tr>
+                </thead>
+                <tbody>
+                    for (nth, curve) in curves.iter().enumerate() {
+                        <tr key={curve.variant.id}>
+                            <th scope="row">{ curve.variant.name }</th>
+                            for number in &numbers {
+                                <td key={*number} class={class(number)}>{ cell(curve, nth, *number) }</td>
+                            }
+                        </tr>
+                    }
+                </tbody>
+            </table>
+        </div>
+    }
+}

@@ -1,0 +1,144 @@
+//! The terms of the event at the cursor, and the run with which its library compares this one. A row of the list of events
+//! is one thing to choose, and holds no links.
+
+use coordinator_core::{
+    event::Event,
+    protocol::{OutcomeStatus, Work},
+    scenario::{Entry, entry},
+    trace::Trace,
+};
+use yew::prelude::*;
+
+use crate::{
+    routes,
+    run::model::at_cursor::AtCursor,
+    widgets::controls::term::{of_variant, term},
+};
+
+/// The terms of the event at the cursor; before the first one, the protocol. The line is there without any, so that the list
+/// keeps its height.
+pub fn event_terms(at: &AtCursor) -> Html {
+    let trace = &at.run.trace;
+    let events = at.cursor.checked_sub(1).map(|step| trace.events_of(step));
+    let mut terms = Vec::new();
+    if at.cursor == 0 {
+        let scenario = at.run.scenario();
+        let variant = scenario.info().variant_of(&scenario.options);
+        terms.push((of_variant(variant.id), variant.name));
+    }
+    for found in events.into_iter().flatten().filter_map(|event| of_event(event, trace)) {
+        if !terms.contains(&found) {
+            terms.push(found);
+        }
+    }
+    html! {
+        <p class="event-terms">
+            if !terms.is_empty() {
+                { "Explained: " }
+            }
+            for (nth, (concept, words)) in terms.into_iter().enumerate() {
+                <>{ if nth == 0 { "" } else { ", " } }{ term(concept, words.to_owned()) }</>
+            }
+            if let Some((here, other)) = at.run.entry.and_then(|it| Some((it, compared_with(it)?))) {
+                { " " }
+                <a href={routes::compare::of_runs(&[other.id, here.id])}>
+                    { format!("Compare with {}", other.id) }
+                </a>
+            }
+        </p>
+    }
+}
+
+/// The run that the words about another one name.
+fn compared_with(here: &Entry) -> Option<&'static Entry> {
+    let mut names = here
+        .watch_for
+        .split(|it: char| it != '-' && !it.is_alphanumeric())
+        .filter(|word| word.contains('-'));
+    names.find_map(entry)
+}
+
+/// The concept that an event is about, and its words for it.
+fn of_event<'a>(event: &'a Event, trace: &'a Trace) -> Option<(&'static str, &'a str)> {
+    let family = trace.scenario.info().family.info();
+    Some(match event {
+        Event::Began => (if family.has_steps { "saga" } else { "transactions" }, family.unit),
+        Event::Sent { name, .. } => (of_message(name)?, name),
+        Event::Received { message, .. } => {
+            let name = &trace.messages[message.index()].name;
+            (of_message(name)?, name)
+        }
+        Event::Wrote { forced: true, .. } => ("forced-write", "forced write"),
+        Event::Wrote { forced: false, .. } => ("forced-write", "lazy write"),
+        Event::WorkBegan { work: Work::Step(_), .. } => ("local-transaction", "local transaction"),
+        Event::WorkBegan { work: Work::Compensate(_), .. } => ("compensation", "compensation"),
+        Event::WorkEnded { work: Work::Prepare, .. } => ("vote", "vote"),
+        Event::TimedOut { .. } => ("timeout-handling", "timeout"),
+        Event::Changed { status, was, .. } if status.outcome_status != *was => {
+            match status.outcome_status {
+                OutcomeStatus::InDoubt => ("in-doubt", "in doubt"),
+                OutcomeStatus::Decided(_) if !family.has_steps => ("decision", "decision"),
+                _ => return None,
+            }
+        }
+        Event::Crashed { .. } => ("crash", "crash"),
+        Event::Recovered { .. } => ("failure-recovery", "recovery"),
+        Event::Lost { .. } => ("message-loss", "lost message"),
+        Event::Duplicated { .. } => ("duplicate-message", "duplicate"),
+        Event::Cut { .. } | Event::Healed => ("network-partition", "partition"),
+        Event::RivalWaits { .. } | Event::RivalWrote { .. } => ("rival", "another transaction"),
+        _ => return None,
+    })
+}
+
+/// The concept of a message. Commands of sagas are named after their steps, and have none.
+fn of_message(name: &str) -> Option<&'static str> {
+    Some(match name.split('(').next().unwrap_or_default() {
+        "VOTE-REQ" | "PREPARE" => "can-commit",
+        "YES" | "NO" => "vote",
+        "READ" => "read-only-vote",
+        "COMMIT" | "ABORT" => "decision",
+        "ACK" => "acknowledgement",
+        "PRE-COMMIT" => "pre-commit",
+        "STATE-REQ" => "elected-termination",
+        "INQUIRY" => "inquiry",
+        "BEGIN-COMMIT" => "initiator",
+        "FORGET" => "forget",
+        "1a" | "1b" => "ballot",
+        "2a" => "proposer",
+        "2b" => "acceptor",
+        _ => return None,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use coordinator_core::{scenario::LIBRARY, simulate::simulate};
+
+    use super::*;
+    use crate::widgets::controls::term::tests::exists;
+
+    #[test]
+    fn a_run_that_is_to_be_compared_names_the_other() {
+        let other = |id| entry(id).and_then(compared_with).map(|it| it.id);
+        assert_eq!(other("2pc-presumed-abort"), Some("2pc-abort"));
+        assert_eq!(other("2pc-commit"), None);
+    }
+
+    #[test]
+    fn the_terms_of_every_event_of_the_library_have_their_concepts() {
+        let mut terms = BTreeSet::new();
+        for entry in LIBRARY {
+            let trace = simulate(&entry.scenario());
+            let found =
+                trace.events_until(trace.len()).iter().filter_map(|it| of_event(it, &trace));
+            terms.extend(found.map(|(concept, _)| concept));
+        }
+        for concept in &terms {
+            assert!(exists(concept), "{concept}");
+        }
+        assert!(terms.len() > 20, "{terms:?}");
+    }
+}

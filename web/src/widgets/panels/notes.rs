@@ -1,0 +1,157 @@
+//! What the author of a run says about it: its title, and a sentence at any step.
+
+use std::rc::Rc;
+
+use coordinator_core::{
+    scenario::{Draft, MAX_NOTE, MAX_TITLE, Notes},
+    simulate::Edited,
+};
+use wasm_bindgen::JsCast;
+use web_sys::{HtmlInputElement, HtmlTextAreaElement};
+use yew::prelude::*;
+
+use crate::{
+    platform::focus,
+    run::{
+        model::{at_cursor::AtCursor, notes, run::Run},
+        store::{Action, Dispatch},
+    },
+    widgets::controls::{
+        choices::{Change, Choices, use_wrong},
+        icon::{Icon, IconButton},
+    },
+};
+
+/// They come with the panel, and weigh nothing before.
+const STYLE: &str = include_str!("notes.css");
+
+/// The properties of a [`NotesPanel`].
+#[derive(Clone, PartialEq, Properties)]
+pub struct NotesPanelProps {
+    /// The run and the step.
+    pub at: Rc<AtCursor>,
+    /// How to act.
+    pub dispatch: Dispatch,
+}
+
+/// The title of the run, the note at the step where one stands, and all of them.
+#[component]
+pub fn NotesPanel(props: &NotesPanelProps) -> Html {
+    let NotesPanelProps { at, dispatch } = props;
+    let (run, cursor) = (&at.run, at.cursor);
+    let wrong = use_wrong((run.clone(), None));
+    let choices = Choices::new(run, wrong, dispatch);
+    html! {
+        <div class="panel notes">
+            <style>{ STYLE }</style>
+            { title(&choices) }
+            { note(&choices, at) }
+            <section>
+                <h2 id="notes" tabindex="-1">{ "Notes in this run" }</h2>
+                if run.scenario().notes.list.is_empty() {
+                    <p class="about">
+                        { "None. A note is shown under the stage at its step, and playing stops there. Title and \
+                           notes are part of the link." }
+                    </p>
+                } else {
+                    <ol>
+                        { for notes::in_order(run).into_iter().map(|it| row(&choices, it, cursor, dispatch)) }
+                    </ol>
+                }
+            </section>
+        </div>
+    }
+}
+
+/// The run with other notes, as an edit of a control.
+fn change(run: &Run, control: AttrValue, notes: Notes, typed: &str) -> Change {
+    let draft = Draft { notes, ..run.scenario().draft() };
+    let edited = Ok(Edited { draft, left_out: vec![] });
+    Change { control, edited, typed: Some(typed.to_owned().into()) }
+}
+
+fn title(choices: &Choices) -> Html {
+    const ID: &str = "run-title";
+    let run = choices.run.clone();
+    let typed = choices.wrong_at(ID).and_then(|wrong| wrong.typed.clone());
+    let value = typed.unwrap_or_else(|| run.scenario().notes.title.clone().into());
+    // What it is called without a title of its own.
+    let usual = if value.is_empty() { run.title() } else { String::new() };
+    let onchange = choices.onchange.reform(move |event: Event| {
+        let input = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
+        let title = input.map(|input| input.value()).unwrap_or_default();
+        let notes = Notes { title: title.clone(), ..run.scenario().notes.clone() };
+        change(&run, ID.into(), notes, &title)
+    });
+    html! {
+        <section>
+            <label for={ID}><h2>{ "Title" }</h2></label>
+            <input id={ID} type="text" maxlength={MAX_TITLE.to_string()} {value} placeholder={usual} {onchange} />
+            { error(choices, ID) }
+        </section>
+    }
+}
+
+/// The note at the cursor. What is wrong with it stays, so that it can be mended.
+fn note(choices: &Choices, at: &AtCursor) -> Html {
+    const ID: &str = "note-here";
+    let (run, cursor) = (choices.run.clone(), at.cursor);
+    let control = format!("{ID}-{cursor}");
+    let typed = choices.wrong_at(&control).and_then(|wrong| wrong.typed.clone());
+    let value = typed.unwrap_or_else(|| run.note_at(cursor).into());
+    let why = error(choices, &control);
+    let onchange = choices.onchange.reform(move |event: Event| {
+        let area = event.target().and_then(|it| it.dyn_into::<HtmlTextAreaElement>().ok());
+        let text = area.map(|area| area.value()).unwrap_or_default();
+        let notes = notes::with_text_at(&run, cursor, &text);
+        change(&run, control.clone().into(), notes, &text)
+    });
+    html! {
+        // One a step: what is typed at one does not go along to the next.
+        <section key={cursor}>
+            <label for={ID}><h2>{ format!("Note at step {cursor}") }</h2></label>
+            <p class="about">{ at.sentence() }</p>
+            <textarea id={ID} rows="3" maxlength={MAX_NOTE.to_string()} {value} {onchange} />
+            { why }
+        </section>
+    }
+}
+
+fn error(choices: &Choices, control: &str) -> Html {
+    choices.error_at(control).map_or_else(Html::default, |error| {
+        html! { <p class="error" role="alert">{ error }</p> }
+    })
+}
+
+/// A note, by its place in the scenario, with the way to its step and the way to be rid of it.
+fn row(
+    choices: &Choices,
+    (place, at): (usize, Option<u32>),
+    cursor: u32,
+    dispatch: &Dispatch,
+) -> Html {
+    let run = choices.run.clone();
+    let text = run.scenario().notes.list[place].text.clone();
+    let go = at.map(|at| {
+        let dispatch = dispatch.clone();
+        Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Seek(at)))
+    });
+    let remove = choices.onchange.reform(move |_: MouseEvent| {
+        // The button goes with the note: the focus stays near.
+        focus::give_first("#notes");
+        let mut notes = run.scenario().notes.clone();
+        notes.list.remove(place);
+        change(&run, "notes".into(), notes, "")
+    });
+    html! {
+        <li key={place} class={classes!((at == Some(cursor)).then_some("here"))}>
+            if let Some((at, go)) = at.zip(go) {
+                <button type="button" class="plain" onclick={go}>{ format!("Step {at}") }</button>
+            } else {
+                <span class="remark" title="What it stands at does not happen in this run">{ "not shown" }</span>
+            }
+            <p>{ &text }</p>
+            <IconButton icon={Icon::Cross} name={format!("Remove: {text}")} onclick={remove} />
+        </li>
+    }
+}

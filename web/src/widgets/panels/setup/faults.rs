@@ -1,0 +1,137 @@
+//! The interventions of the run: the faults, repairs and orders of events that were injected.
+
+use coordinator_core::{
+    analysis::narrate,
+    fault::Nature,
+    scenario::{Link, Scenario},
+};
+use coordinator_worker::messages::{Reply, Request, Unread};
+use yew::prelude::*;
+
+use crate::{
+    platform::{
+        focus,
+        worker::{Answer, WorkerHandle},
+    },
+    routes::Screen,
+    run::{
+        model::{labels, run::Run},
+        store::{Action, Dispatch},
+    },
+    widgets::controls::{
+        icon::{Icon, IconButton},
+        ordering::ordering,
+        term::term,
+    },
+};
+
+/// The interventions of the run, each with a way to take it out.
+pub(crate) fn faults(run: &Run, dispatch: &Dispatch, worker: &WorkerHandle) -> Html {
+    let all = &run.scenario().interventions;
+    let (order, faults): (Vec<usize>, Vec<usize>) =
+        (0..all.len()).partition(|place| all[*place].fault.nature() == Nature::Order);
+    let listed = |places: &[usize]| {
+        html! { <ol>{ for places.iter().map(|place| fault(run, *place, dispatch)) }</ol> }
+    };
+    html! {
+        <section class="faults">
+            <h2 id="faults" tabindex="-1">{ term("fault", "Faults") }{ " in this run" }</h2>
+            if let Some(words) = narrate::without_effect(&run.trace) {
+                <p class="remark">{ words }</p>
+            }
+            if faults.is_empty() {
+                <p class="about">
+                    { "None. Click a process, a message or a link on the stage to add one at the current step." }
+                    <span class="narrow-only">{ "The stage stands above the panel Events." }</span>
+                </p>
+            } else {
+                { listed(&faults) }
+            }
+            { ordering(order.len(), listed(&order)) }
+            <div class="actions">
+                if !all.is_empty() {
+                    <button type="button" onclick={shrink(run, dispatch, worker)}
+                        title="Leaves out every intervention that the outcome does not need">
+                        { "Minimise" }
+                    </button>
+                }
+                <button type="button" onclick={check(dispatch)}
+                    title="Searches every schedule of this protocol, with these options and votes">
+                    { "Check every schedule" }
+                </button>
+            </div>
+        </section>
+    }
+}
+
+fn check(dispatch: &Dispatch) -> Callback<MouseEvent> {
+    let dispatch = dispatch.clone();
+    Callback::from(move |_| dispatch.dispatch(Action::Go(Screen::Check)))
+}
+
+/// Asks the worker for the same outcome with the fewest faults.
+fn shrink(run: &Run, dispatch: &Dispatch, worker: &WorkerHandle) -> Callback<MouseEvent> {
+    let (of, dispatch, worker) = (run.scenario().clone(), dispatch.clone(), worker.clone());
+    Callback::from(move |_| {
+        let request = Request::Shrink { link: Link::new(of.clone()).code() };
+        let (of, dispatch) = (of.clone(), dispatch.clone());
+        dispatch.dispatch(Action::Say("Trying which faults can be left out…".into()));
+        let answered = move |answer: Answer| dispatch.dispatch(shrunk(&of, answer));
+        worker.ask(&request, Callback::from(answered));
+    })
+}
+
+fn shrunk(of: &Scenario, answer: Answer) -> Action {
+    let why = match answer {
+        Ok(Reply::Shrunk(shrunk)) => match Link::parse_without_program(&shrunk.link) {
+            Ok(link) => {
+                let (of, to) = (of.clone().into(), link.scenario.into());
+                return Action::Shrunk { of, to, words: shrunk.sentence.into() };
+            }
+            Err(error) => error.to_string(),
+        },
+        Ok(Reply::Failed(why)) | Err(why) => why,
+        Ok(_) => Unread::Garbled.to_string(),
+    };
+    Action::Complain(labels::sentence(&why).into())
+}
+
+fn fault(run: &Run, place: usize, dispatch: &Dispatch) -> Html {
+    let scenario = run.scenario();
+    let setup = &run.trace.setup;
+    let words = scenario
+        .interventions
+        .get(place)
+        .map(|it| narrate::intervention(setup, scenario.info(), it))
+        .unwrap_or_default();
+    let refused = run.trace.refused.iter().find(|it| usize::from(it.intervention) == place);
+    let act = |action: Action| {
+        let dispatch = dispatch.clone();
+        Callback::from(move |_| dispatch.dispatch(action.clone()))
+    };
+    // The button goes with the fault: the focus stays near.
+    let remove = act(Action::Remove(place)).reform(|it| {
+        focus::give_first("#faults");
+        it
+    });
+    html! {
+        <li key={place} class={classes!("fault", refused.is_some().then_some("refused"))}>
+            <div>
+                <p class="fault-words">{ &words }</p>
+                if let Some(refused) = refused {
+                    <p class="remark">{ narrate::refused(&run.trace, refused) }</p>
+                }
+                if let Some(step) = run.step_of(place) {
+                    <button type="button" class="plain" onclick={act(Action::Seek(step + 1))}>
+                        { format!("Go to step {}", step + 1) }
+                    </button>
+                }
+            </div>
+            <IconButton
+                icon={Icon::Cross}
+                name={format!("Remove: {words}")}
+                onclick={remove}
+            />
+        </li>
+    }
+}

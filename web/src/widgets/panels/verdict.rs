@@ -1,0 +1,179 @@
+//! The properties, and whether each holds up to the cursor, with the reason.
+
+use coordinator_core::{
+    analysis::{
+        doubt,
+        verdict::{Property, Ruling, has_part},
+    },
+    fault::Fault,
+    protocol::{Decision, ProcessId},
+    simulate::Repair,
+};
+use yew::prelude::*;
+
+use crate::{
+    run::{
+        model::{at_cursor::AtCursor, labels},
+        store::{Action, Dispatch},
+    },
+    widgets::controls::{
+        icon::{Icon, icon},
+        step_links::with_steps,
+        term::{of_property, term},
+    },
+};
+
+/// The verdict at the cursor.
+pub fn verdict_panel(at: &AtCursor, dispatch: &Dispatch) -> Html {
+    let AtCursor { run, cursor, .. } = at;
+    let verdict = at.verdict();
+    let is_violated = |it: &&Property| it.ruling == Ruling::Violated;
+    let (violated, others): (Vec<_>, Vec<_>) = verdict.properties.iter().partition(is_violated);
+    let names = labels::names(&run.trace.setup, verdict.blocked);
+    let why = html! {
+        <>
+            <p>{ with_steps(&verdict.blocked_why, dispatch) }</p>
+            { details(at, dispatch) }
+        </>
+    };
+    let at_end = *cursor == run.end();
+    let to_end = {
+        let dispatch = dispatch.clone();
+        Callback::from(move |_| dispatch.dispatch(Action::End))
+    };
+    html! {
+        <div class="panel verdict">
+            <p class="about">
+                if at_end {
+                    { "At the end of the run:" }
+                } else {
+                    { format!("After {} of {} steps.", cursor, run.end()) }
+                    { " " }
+                    <button type="button" class="plain" onclick={to_end}>
+                        { "See the verdict at the end" }
+                    </button>
+                }
+            </p>
+            <ul class="rulings">
+                // What went wrong comes first.
+                { for violated.into_iter().map(|it| ruling(it, dispatch)) }
+                if verdict.blocked.is_empty() {
+                    { for others.into_iter().map(|it| ruling(it, dispatch)) }
+                    { entry("holds", Icon::Check, html! {
+                        <>{ "No process is " }{ term("blocking", "blocked") }</>
+                    }, why) }
+                } else {
+                    { entry("blocked", Icon::Warning, html! {
+                        <>{ term("blocking", "Blocked") }{ ": " }{ names }</>
+                    }, why) }
+                    { for others.into_iter().map(|it| ruling(it, dispatch)) }
+                }
+            </ul>
+            { decisions(at) }
+        </div>
+    }
+}
+
+fn ruling(property: &Property, dispatch: &Dispatch) -> Html {
+    let (class, shape) = match property.ruling {
+        Ruling::Holds => ("holds", Icon::Check),
+        Ruling::Violated => ("violated", Icon::Cross),
+        Ruling::Pending => ("open", Icon::Open),
+        Ruling::NotApplicable => ("open", Icon::Dash),
+    };
+    let heading = html! {
+        <>
+            <span class="property-id">{ property.id }{ " " }</span>
+            { term(&of_property(property.id), property.name) }{ " " }
+            <span class="ruling-word">
+                { match property.ruling {
+                    Ruling::NotApplicable => term("not-applicable", property.ruling.name()),
+                    Ruling::Pending => term("safety-vs-liveness", property.ruling.name()),
+                    Ruling::Holds | Ruling::Violated => html! { property.ruling.name() },
+                } }
+            </span>
+        </>
+    };
+    entry(class, shape, heading, html! { <p>{ with_steps(&property.why, dispatch) }</p> })
+}
+
+fn entry(class: &'static str, shape: Icon, heading: Html, why: Html) -> Html {
+    html! {
+        <li class={classes!("ruling", class)}>
+            <span class="ruling-mark">{ icon(shape) }</span>
+            <div>
+                <h2>{ heading }</h2>
+                { why }
+            </div>
+        </li>
+    }
+}
+
+/// Those who are blocked in detail, and a button for each repair that frees them.
+fn details(at: &AtCursor, dispatch: &Dispatch) -> Html {
+    let sentences = doubt::details(&at.run.trace, at.cursor);
+    if sentences.is_empty() {
+        return html! {};
+    }
+    let setup = &at.run.trace.setup;
+    let repair = |repair: &Repair| {
+        let dispatch = dispatch.clone();
+        let fault = repair.fault;
+        let onclick = Callback::from(move |_| dispatch.dispatch(Action::Intervene(fault)));
+        let name = match fault {
+            Fault::Recover(process) => format!("Restart {}", setup.name(process)),
+            _ => "Heal all cuts".into(),
+        };
+        html! {
+            <li key={name.clone()}>
+                <button type="button" {onclick}>{ name }</button>
+                { format!(" frees {}", setup.names(repair.frees)) }
+            </li>
+        }
+    };
+    let repairs = at.repairs();
+    html! {
+        <>
+            <ul class="why-in-doubt">
+                for sentence in &sentences {
+                    <li key={sentence.clone()}>{ with_steps(sentence, dispatch) }</li>
+                }
+            </ul>
+            if repairs.is_empty() {
+                <p>{ "No single repair frees them." }</p>
+            } else {
+                <ul class="repairs">{ for repairs.iter().map(repair) }</ul>
+            }
+        </>
+    }
+}
+
+fn decisions(at: &AtCursor) -> Html {
+    let AtCursor { run, snapshot, .. } = at;
+    let setup = &run.trace.setup;
+    let family = run.scenario().info().family;
+    // Who has no part in the outcome is not called undecided.
+    let decides = |(id, decision): &(ProcessId, &Option<Decision>)| {
+        decision.is_some() || has_part(&run.trace, snapshot, *id)
+    };
+    html! {
+        <table class="numbers">
+            <thead>
+                <tr>
+                    <th scope="col">{ "Process" }</th>
+                    <th scope="col">{ term("decision", "Outcome") }</th>
+                </tr>
+            </thead>
+            <tbody>
+                for (id, decision) in setup.ids().zip(&at.verdict().decisions).filter(decides) {
+                    <tr key={id.0}>
+                        <th scope="row">{ setup.name(id) }</th>
+                        <td class={decision.map(Decision::name)}>
+                            { decision.map_or(family.info().ended.open, |it| it.past_tense(family)) }
+                        </td>
+                    </tr>
+                }
+            </tbody>
+        </table>
+    }
+}

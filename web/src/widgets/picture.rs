@@ -1,0 +1,98 @@
+//! A drawing in pixels.
+
+use js_sys::{Promise, encode_uri_component};
+use wasm_bindgen::{JsCast as _, JsValue};
+use wasm_bindgen_futures::JsFuture;
+use web_sys::{Blob, CanvasRenderingContext2d, Element, HtmlCanvasElement, HtmlImageElement};
+
+use crate::{
+    platform::one_file::{escaped, style},
+    run::diagram::{Size, round},
+};
+
+/// Pixels for each unit of the drawing, so that it is sharp in print and on dense screens.
+const SCALE: f64 = 2.0;
+/// The longest side and the greatest area that every browser draws, in pixels.
+const LONGEST: f64 = 16_384.0;
+const GREATEST: f64 = 16_777_216.0;
+
+/// What lies over the stage for a while, and the room of a note where there is none.
+const NOT_DRAWN: &str = ":is(.notice,.invitation,.problem,.caption:empty)";
+
+/// What stands on the stage now, under a title, as an SVG that stands alone; absent if no stage is in sight.
+pub fn of_stage(title: &str) -> Option<String> {
+    /// The room of the title, in pixels.
+    const TITLE: i32 = 44;
+    let window = web_sys::window()?;
+    let scene = window.document()?.query_selector(".scene").ok().flatten()?;
+    // On a phone some panels take its room.
+    let stage = scene.query_selector(".stage-slot").ok().flatten()?;
+    if stage.client_height() == 0 {
+        return None;
+    }
+    let Size { width, height } = size_of(&scene);
+    let (title, scene) = (escaped(title), scene.outer_html());
+    let html = format!(
+        r#"<style>.scene{{grid-area:auto}} {NOT_DRAWN}{{display:none}}</style>
+<h2 style="padding:10px 12px;font-size:18px">{title}</h2><div style="display:grid;height:{height}px">{scene}</div>"#
+    );
+    // As wide as the window: the styles ask how wide that is.
+    let wide = round(window.inner_width().ok()?.as_f64()?);
+    alone(&html, Size { width, height: height + TITLE }, wide, "")
+}
+
+/// An element as an SVG that stands alone, with its name for screen readers and a link that leads back.
+pub fn of_element(element: &Element, title: &str, link: &str) -> Option<String> {
+    let (title, link) = (escaped(title), escaped(link));
+    let about = format!("<title>{title}</title><desc>{link}</desc>");
+    let size = size_of(element);
+    alone(&element.outer_html(), size, size.width, &about)
+}
+
+fn size_of(element: &Element) -> Size {
+    let bounds = element.get_bounding_client_rect();
+    Size { width: round(bounds.width()), height: round(bounds.height()) }
+}
+
+/// HTML of this page that has a size, with the page's styles, as an SVG that is so wide.
+fn alone(html: &str, Size { width, height }: Size, wide: i32, about: &str) -> Option<String> {
+    let root = web_sys::window()?.document()?.document_element()?;
+    let theme = root.get_attribute("data-theme").unwrap_or_default();
+    let style = escaped(&style()?);
+    // Unlike HTML, XML has to be told that a drawing is one, and knows no name for this blank.
+    let html = html.replace("<svg ", "<svg xmlns=\"http://www.w3.org/2000/svg\" ");
+    let html = html.replace("&nbsp;", "\u{a0}");
+    let high = wide * height / width.max(1);
+    Some(format!(
+        r#"<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {height}" width="{wide}" height="{high}" data-theme="{theme}">
+{about}<style>{style}</style><foreignObject width="{width}" height="{height}">
+<body xmlns="http://www.w3.org/1999/xhtml">{html}</body></foreignObject></svg>"#
+    ))
+}
+
+/// An SVG that stands alone, as a PNG; absent if the browser cannot draw it. A very long one has fewer pixels a unit.
+pub async fn png(svg: &str) -> Option<Blob> {
+    let image = HtmlImageElement::new().ok()?;
+    // The page's policy lets in pictures of this kind, and the canvas may be read afterwards.
+    image.set_src(&format!("data:image/svg+xml;charset=utf-8,{}", encode_uri_component(svg)));
+    JsFuture::from(image.decode()).await.ok()?;
+    let (width, height) = (f64::from(image.width()), f64::from(image.height()));
+    let most = (LONGEST / width.max(height)).min((GREATEST / (width * height)).sqrt());
+    let scale = SCALE.min(most);
+    let canvas = web_sys::window()?.document()?.create_element("canvas").ok()?;
+    let canvas: HtmlCanvasElement = canvas.dyn_into().ok()?;
+    let (width, height) = ((width * scale).floor(), (height * scale).floor());
+    canvas.set_width(round(width).unsigned_abs());
+    canvas.set_height(round(height).unsigned_abs());
+    let context: CanvasRenderingContext2d = canvas.get_context("2d").ok()??.dyn_into().ok()?;
+    context
+        .draw_image_with_html_image_element_and_dw_and_dh(&image, 0.0, 0.0, width, height)
+        .ok()?;
+    let drawn = Promise::new(&mut |resolve, reject| {
+        if let Err(why) = canvas.to_blob(&resolve) {
+            // Whoever waits hears of it: a promise takes any argument.
+            let _ = reject.call1(&JsValue::NULL, &why);
+        }
+    });
+    JsFuture::from(drawn).await.ok()?.dyn_into().ok()
+}

@@ -1,0 +1,231 @@
+//! The whole screen for an audience, moved by keys, such as those of a remote control, or by clicks. What is shown is
+//! [a run](super::present), or several beside each other.
+
+use wasm_bindgen::JsCast;
+use web_sys::{Element, Event, EventTarget, KeyboardEvent};
+use yew::prelude::*;
+
+use super::controls::{
+    icon::{Icon, IconButton},
+    transport::speed_word,
+};
+use crate::{
+    hooks::use_listener::use_listener,
+    platform::fullscreen,
+    routes::Screen,
+    run::store::{Action, Dispatch, Speed, State},
+};
+
+/// They come with the view, and weigh nothing before.
+pub const STYLE: &str = include_str!("presentation.css");
+
+/// What is told of the keys until one is pressed, or the screen clicked.
+const fn keys(has_notes: bool) -> [(&'static str, &'static str); 5] {
+    [
+        ("← →", "step by step"),
+        ("Page ↑ ↓", if has_notes { "from note to note" } else { "from key event to key event" }),
+        ("Space", "play"),
+        ("[ ]", "slower, faster"),
+        ("Esc", "end"),
+    ]
+}
+
+/// How far one has gone through what is shown.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Progress {
+    /// After how many steps one stands.
+    pub cursor: u32,
+    /// How many there are.
+    pub end: u32,
+    /// Whether it plays.
+    pub playing: bool,
+    /// How fast, as chosen.
+    pub speed: Speed,
+    /// Whether its author says something at a step.
+    pub has_notes: bool,
+}
+
+impl Progress {
+    /// That of a run.
+    pub fn of(state: &State) -> Self {
+        let State { cursor, playing, speed, .. } = *state;
+        let (end, has_notes) = (state.run.end(), !state.run.notes.is_empty());
+        Self { cursor, end, playing, speed, has_notes }
+    }
+}
+
+/// The properties of a [`Presentation`].
+#[derive(Clone, PartialEq, Properties)]
+pub struct PresentationProps {
+    /// What is shown.
+    pub title: AttrValue,
+    /// How far it is.
+    pub progress: Progress,
+    /// Goes through it, and ends the presentation by going to [`Screen::Play`].
+    pub dispatch: Dispatch,
+    /// What stands below the title.
+    pub children: Html,
+}
+
+/// The screen.
+#[component]
+pub fn Presentation(props: &PresentationProps) -> Html {
+    let PresentationProps { title, progress, dispatch, children } = props;
+    let told = use_state_eq(|| false);
+    let document = || web_sys::window()?.document().map(EventTarget::from);
+    let knows_keys = told.setter();
+    let tools = (*progress, dispatch.clone());
+    let onkey = use_callback(tools.clone(), move |event: Event, (progress, dispatch)| {
+        let Some(event) = event.dyn_ref::<KeyboardEvent>() else { return };
+        let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
+        let ends = |it: Element| it.closest(".present-head button").is_ok_and(|it| it.is_some());
+        let presses = target.is_some_and(ends) && event.key() == " ";
+        if presses || event.ctrl_key() || event.meta_key() || event.alt_key() {
+            return;
+        }
+        if let Some(action) = action(&event.key(), progress) {
+            event.prevent_default();
+            knows_keys.set(true);
+            dispatch.dispatch(action);
+        }
+    });
+    use_listener(document, "keydown", onkey);
+    let knows_taps = told.setter();
+    let onclick = use_callback(tools, move |event: MouseEvent, (progress, dispatch)| {
+        // That of a screen reader has no place.
+        if event.detail() == 0 {
+            return;
+        }
+        knows_taps.set(true);
+        let screen = event.current_target().and_then(|it| it.dyn_into::<Element>().ok());
+        let Some(width) = screen.map(|it| it.client_width()) else { return };
+        if let Some(action) = action(key_at(event.client_x(), width), progress) {
+            dispatch.dispatch(action);
+        }
+    });
+    let end = use_callback(dispatch.clone(), |event: MouseEvent, dispatch| {
+        event.stop_propagation();
+        dispatch.dispatch(Action::Go(Screen::Play));
+    });
+    // The browser keeps the Escape that ends a full screen for itself.
+    let left = use_callback(dispatch.clone(), |_: Event, dispatch| {
+        if !fullscreen::is_on() {
+            dispatch.dispatch(Action::Go(Screen::Play));
+        }
+    });
+    use_listener(document, "fullscreenchange", left);
+    use_effect_with((), |()| fullscreen::leave);
+    let Progress { cursor, end: last, speed, .. } = progress;
+    html! {
+        <main class="present" tabindex="-1" {onclick}>
+            <style>{ STYLE }</style>
+            <header class="present-head">
+                <h1>{ title }</h1>
+                <p>
+                    if *speed != Speed::default() {
+                        <span>{ format!("speed {}", speed_word(speed.percent())) }</span>
+                    }
+                    { format!("{cursor} / {last}") }
+                </p>
+                <IconButton icon={Icon::Cross} name="End the presentation" hint="Esc" onclick={end} />
+            </header>
+            { children.clone() }
+            if !*told {
+                <p class="present-keys">
+                    { for keys(progress.has_notes).map(|(key, what)| html! { <span><kbd>{ key }</kbd>{ what }</span> }) }
+                </p>
+                <p class="present-keys of-touch">{ "Tap to go on; tap the left third to go back." }</p>
+            }
+        </main>
+    }
+}
+
+/// The key of a remote control that a click stands for: back in the left third of the screen, on in the rest.
+const fn key_at(x: i32, width: i32) -> &'static str {
+    if x < width / 3 { "PageUp" } else { "PageDown" }
+}
+
+/// What a key does. The arrows go from event to event. The keys of a remote control go from note to note, and play what
+/// lies between; where there are no notes they go from key event to key event.
+fn action(key: &str, progress: &Progress) -> Option<Action> {
+    let Progress { cursor, end, playing, has_notes, .. } = *progress;
+    Some(match key {
+        "ArrowRight" | "ArrowDown" => Action::StepOn,
+        "ArrowLeft" | "ArrowUp" => Action::StepBack,
+        // Who presses it while it plays does not want to wait.
+        "PageDown" if has_notes && playing => Action::NextNote,
+        // At the end nothing begins anew.
+        "PageDown" if cursor == end => return None,
+        "PageDown" if has_notes => Action::Play,
+        "PageDown" => Action::NextMarker,
+        "PageUp" if has_notes => Action::PrevNote,
+        "PageUp" => Action::PrevMarker,
+        " " => Action::TogglePlay,
+        "[" => Action::Slower,
+        "]" => Action::Faster,
+        "Home" => Action::Home,
+        "End" => Action::End,
+        "Escape" => Action::Go(Screen::Play),
+        _ => return None,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use std::rc::Rc;
+
+    use coordinator_core::scenario::{Draft, Link, Scenario, entry};
+    use yew::Reducible;
+
+    use super::*;
+    use crate::run::model::{notes::with_text_at, run::Run};
+
+    fn presented(scenario: Scenario) -> Rc<State> {
+        Rc::new(State::new(&Link::new(scenario))).reduce(Action::Go(Screen::Present))
+    }
+
+    fn press(state: Rc<State>, keys: &[&str]) -> Rc<State> {
+        let pressed = |state: Rc<State>, key: &&str| match action(key, &Progress::of(&state)) {
+            Some(action) => state.reduce(action),
+            None => state,
+        };
+        keys.iter().fold(state, pressed)
+    }
+
+    #[test]
+    fn a_remote_control_goes_from_note_to_note_and_plays_what_lies_between() {
+        let mut scenario = entry("2pc-commit").expect("it is in the library").scenario();
+        for cursor in [4, 9] {
+            let notes = with_text_at(&Run::of(&scenario), cursor, "Look.");
+            scenario = Draft { notes, ..scenario.draft() }.build().expect("it is valid");
+        }
+        let state = press(presented(scenario), &["PageDown"]);
+        assert_eq!((state.cursor, state.playing), (0, true));
+        let state = press(state, &["PageDown"]);
+        assert_eq!((state.cursor, state.playing), (4, false));
+        let state = press(state, &["PageDown", "PageDown"]);
+        assert_eq!(state.cursor, 9);
+        assert_eq!(press(state.clone(), &["PageUp"]).cursor, 4);
+        assert_eq!(press(state.clone(), &["PageUp", "PageUp"]).cursor, 0);
+        let end = press(state, &["PageDown", "PageDown", "PageDown"]);
+        assert_eq!((end.cursor, end.playing), (end.run.end(), false));
+    }
+
+    #[test]
+    fn a_click_is_a_key_of_the_remote_control() {
+        assert_eq!(
+            [0, 129, 130, 389].map(|x| key_at(x, 390)),
+            ["PageUp", "PageUp", "PageDown", "PageDown"]
+        );
+    }
+
+    #[test]
+    fn without_notes_it_goes_from_key_event_to_key_event() {
+        let state = presented(entry("2pc-commit").expect("it is in the library").scenario());
+        let first = state.run.markers[0].step + 1;
+        assert_eq!(press(state.clone(), &["PageDown"]).cursor, first);
+        assert_eq!(press(state.clone(), &["ArrowRight", "ArrowRight", "ArrowLeft"]).cursor, 1);
+        assert_eq!(press(state.clone(), &["Escape"]).screen, Screen::Play);
+        assert!(Rc::ptr_eq(&press(state.clone(), &["x", "Tab"]), &state));
+    }
+}

@@ -1,0 +1,60 @@
+//! The stage, the line of outcomes above it, and what lies over it for a while.
+
+use std::rc::Rc;
+
+use yew::prelude::*;
+
+use super::{controls::notices::notice, outcome_line::outcome, stage::Stage};
+use crate::{
+    run::{
+        model::at_cursor::AtCursor,
+        store::{Dispatch, Invitation, State},
+    },
+    widgets::lazy::{Lazy, lazy},
+};
+
+/// Whether a run is what its page is about, or one of several in a text.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Place {
+    /// It is what the page is about: its stage is a landmark.
+    Page,
+    /// It stands in a text.
+    Text,
+}
+
+/// The stage, and what belongs to it.
+pub fn scene(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch, place: Place) -> Html {
+    html! {
+        <section class="scene" aria-label="Stage" role={(place == Place::Text).then_some("group")}>
+            { outcome(at) }
+            <div class="stage-slot">
+                <Stage
+                    at={at.clone()}
+                    playing={state.playing}
+                    speed_percent={state.speed.percent()}
+                    selection={state.selection}
+                    dispatch={dispatch.clone()}
+                />
+            </div>
+            { caption(at) }
+            if let Some(problem) = &state.problem {
+                { lazy(Lazy::Problem(problem.clone(), dispatch.clone())) }
+            }
+            if let Some(said) = &state.notice {
+                { notice(&said.words, dispatch) }
+            }
+            if state.invitation == Invitation::Shown {
+                { lazy(Lazy::Invitation(dispatch.clone())) }
+            }
+        </section>
+    }
+}
+
+/// What the author of the run says at the cursor. A run with notes has room for one at every step, so that the stage
+/// stays where it is.
+fn caption(at: &AtCursor) -> Html {
+    if at.run.notes.is_empty() {
+        return html! {};
+    }
+    html! { <p class="caption">{ at.run.note_at(at.cursor) }</p> }
+}

@@ -1,0 +1,147 @@
+//! The verdict of a check: one row per property, then the bounds. Shared by Check, the Lab and Learn.
+
+use coordinator_core::{
+    explore::{Condition, Goal},
+    report::{PropertyReport, PropertyResult, SearchReport, SearchResult},
+};
+use coordinator_worker::messages::Checked;
+use yew::prelude::*;
+
+use super::controls::{
+    icon::{Icon, icon},
+    term::{of_property, term},
+};
+use crate::run::model::labels;
+
+/// Shipped with the view rather than in the page's style sheet, to keep it out of the first load.
+const STYLE: &str = include_str!("verdict_table.css");
+
+/// The order of the rows. Violations come first because a short panel shows only the first few rows.
+const ORDER: [PropertyResult; 3] =
+    [PropertyResult::Violated, PropertyResult::NotChecked, PropertyResult::Holds];
+
+/// The CSS class and the icon of a headline that reports no defect.
+pub const PASSED: (&str, Icon) = ("none", Icon::Check);
+/// The CSS class and the icon of a headline that is neither a pass nor a failure.
+pub const UNSETTLED: (&str, Icon) = ("limit", Icon::Open);
+
+/// Returns the CSS class and the icon of a report's headline.
+pub fn headline_style(report: &SearchReport) -> (&'static str, Icon) {
+    // A reachable decision is not a defect, and only its author knows what an expression means.
+    let is_harmless = matches!(
+        report.goal,
+        Goal::Decided(_)
+            | Goal::Reached(Condition::EverybodyKnows | Condition::State(_))
+            | Goal::Expression(_)
+    );
+    match report.result {
+        SearchResult::Found if report.is_violation() || !is_harmless => ("found", Icon::Warning),
+        SearchResult::None
+            if matches!(
+                report.goal,
+                Goal::Decided(_) | Goal::Reached(Condition::EverybodyKnows)
+            ) =>
+        {
+            UNSETTLED
+        }
+        SearchResult::Found | SearchResult::None => PASSED,
+        SearchResult::Limit | SearchResult::Stopped => UNSETTLED,
+    }
+}
+
+/// How a screen opens a counterexample. Both fields take the link from the report.
+pub struct Counterexamples {
+    /// Returns the run's URL, for copying it or opening it in another tab.
+    pub url: fn(&str) -> String,
+    /// Plays the run without leaving the page.
+    pub play: Callback<String>,
+}
+
+/// Renders the properties and the bounds, or only the bounds if the goal is not about properties.
+pub fn verdict_table(checked: &Checked, runs: &Counterexamples) -> Html {
+    let Checked { properties, bounds, .. } = checked;
+    let with = |result| properties.iter().filter(move |property| property.result == result);
+    let rows: Vec<&PropertyReport> = ORDER.into_iter().flat_map(with).collect();
+    let groups = rows.chunk_by(|a, b| a.result == b.result && a.why == b.why);
+    html! {
+        <details class="verdict-table" open=true>
+            <summary>{ summary(properties) }</summary>
+            <style>{ STYLE }</style>
+            if !rows.is_empty() {
+                <table aria-label="Properties">
+                    <thead class="visually-hidden">
+                        <tr><th scope="col">{ "Property" }</th><th scope="col">{ "Result" }</th></tr>
+                    </thead>
+                    { for groups.map(|rows| group(rows, runs)) }
+                </table>
+            }
+            <div role="group" aria-label="Bounds">
+                <dl>
+                    for bound in bounds {
+                        <div><dt>{ &bound.name }</dt><dd>{ &bound.value }</dd></div>
+                    }
+                </dl>
+            </div>
+        </details>
+    }
+}
+
+/// Returns the explanation of the run that was found, unless the table already shows it.
+pub fn explanation(checked: &Checked) -> Option<&String> {
+    let why = &checked.report.why;
+    why.as_ref().filter(|_| checked.properties.iter().all(|property| property.why != *why))
+}
+
+fn summary(properties: &[PropertyReport]) -> String {
+    let counted = ORDER.into_iter().filter_map(|result| {
+        match (properties.iter().filter(|property| property.result == result).count(), result) {
+            (0, _) => None,
+            (count, PropertyResult::Holds) => Some(labels::count(count, "holds", "hold")),
+            (count, result) => Some(format!("{count} {}", result.name())),
+        }
+    });
+    let counts: Vec<String> = counted.collect();
+    if counts.is_empty() { "Bounds".into() } else { format!("Properties: {}", counts.join(", ")) }
+}
+
+/// Renders properties with the same result and reason. The reason appears once, below them.
+fn group(rows: &[&PropertyReport], runs: &Counterexamples) -> Html {
+    let Some(first) = rows.first() else { return html! {} };
+    let (class, shape) = match first.result {
+        PropertyResult::Holds => ("is-held", Icon::Check),
+        PropertyResult::Violated => ("is-violated", Icon::Cross),
+        PropertyResult::NotChecked => ("is-unchecked", Icon::Open),
+    };
+    html! {
+        <tbody {class}>
+            for property in rows {
+                <tr>
+                    <th scope="row">
+                        { labels::capitalized(&property.name) }{ " " }
+                        <small>{ term(&of_property(&property.id), property.id.clone()) }</small>
+                    </th>
+                    <td>
+                        <span>{ icon(shape) }{ property.result.name() }</span>
+                        { property.link.as_ref().map(|link| run_link(&property.name, link, runs)) }
+                    </td>
+                </tr>
+            }
+            if let Some(why) = &first.why {
+                <tr class="reason"><td colspan="2">{ labels::sentence(why) }</td></tr>
+            }
+        </tbody>
+    }
+}
+
+fn run_link(property: &str, link: &str, runs: &Counterexamples) -> Html {
+    let href = (runs.url)(link);
+    let (link, play) = (link.to_owned(), runs.play.clone());
+    let onclick = Callback::from(move |event: MouseEvent| {
+        if !(event.ctrl_key() || event.meta_key() || event.shift_key()) {
+            event.prevent_default();
+            play.emit(link.clone());
+        }
+    });
+    let label = format!("Play the run that violates “{property}”");
+    html! { <a {href} {onclick} aria-label={label}>{ "Play the run" }</a> }
+}
