@@ -110,11 +110,11 @@ fn turns(trace: &Trace, subject: Subject) -> Vec<Turned> {
     for (cursor, blocked) in &trace.blocked {
         let is = blocked.contains(process);
         if is && !was {
-            let place = turns.partition_point(|(other, _)| other <= cursor);
-            turns.insert(place, (*cursor, Turn::Blocked));
+            turns.push((*cursor, Turn::Blocked));
         }
         was = is;
     }
+    turns.sort_by_key(|(cursor, _)| *cursor);
     let fault = last_fault(trace);
     let before = turns.partition_point(|(cursor, _)| *cursor <= fault);
     turns.split_off(before.saturating_sub(1))

@@ -79,11 +79,8 @@ fn words(spans: &[Span], width: i32) -> Vec<(Point, i32)> {
         let (y, half) = (span.y, text_width(span.kind.name(), LABEL_FONT) / 2);
         span.words(&(0..width)).map(move |x| (Point { x, y }, half))
     };
-    // Put in place one after the other: a sort of their own would weigh 1 KB of a first visit.
-    let mut words: Vec<(Point, i32)> = Vec::new();
-    for word in spans.iter().flat_map(words_of) {
-        words.insert(words.partition_point(|(at, _)| at.x <= word.0.x), word);
-    }
+    let mut words: Vec<_> = spans.iter().flat_map(words_of).collect();
+    words.sort_by_key(|(at, _)| at.x);
     words
 }
 

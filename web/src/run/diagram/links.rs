@@ -7,7 +7,7 @@ use coordinator_core::{
     trace::{Fate, Trace},
 };
 
-use super::{Point, Rect, length, nodes::StageLayout, round};
+use super::{Point, Rect, nodes::StageLayout, round};
 
 /// A link between two processes, the lower one first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -96,7 +96,7 @@ impl Way {
     #[must_use]
     pub fn aside(self, pixels: i32) -> Self {
         let (dx, dy) = (f64::from(self.to.x - self.from.x), f64::from(self.to.y - self.from.y));
-        let length = length(dx, dy).max(1.0);
+        let length = f64::hypot(dx, dy).max(1.0);
         let shift = |part: f64| round(part / length * f64::from(pixels));
         let by = |point: Point| Point { x: point.x + shift(-dy), y: point.y + shift(dx) };
         Self { from: by(self.from), to: by(self.to) }
@@ -111,7 +111,7 @@ impl Way {
         const DRAWN: f64 = 2.5;
         let apart = |a: Point, b: Point| (f64::from(b.x - a.x), f64::from(b.y - a.y));
         let ((dx, dy), (cx, cy)) = (apart(self.from, self.to), apart(self.from, card.center()));
-        let whole = length(dx, dy).max(1.0);
+        let whole = f64::hypot(dx, dy).max(1.0);
         let (dx, dy) = (dx / whole, dy / whole);
         let (along, beside) = (cx * dx + cy * dy, cy * dx - cx * dy);
         let (width, height) = (f64::from(card.size.width), f64::from(card.size.height));

@@ -94,10 +94,8 @@ pub fn markers(trace: &Trace) -> Vec<Marker> {
     let noted = trace.notes().into_iter().filter_map(|(cursor, _)| cursor.checked_sub(1));
     let noted = noted.map(|step| Marker { step, kind: MarkerKind::Noted });
     let violated = first_violation(trace).map(|step| Marker { step, kind: MarkerKind::Violated });
-    for marker in violated.into_iter().chain(noted) {
-        let place = found.partition_point(|other| other.step <= marker.step);
-        found.insert(place, marker);
-    }
+    found.extend(violated.into_iter().chain(noted));
+    found.sort_by_key(|marker| marker.step);
     found
 }
 

@@ -13,7 +13,6 @@ use crate::{
         diagram::{
             Point,
             arrows::{Arrow, Ending},
-            length,
             marks::{Mark, MarkKind},
             round,
             space_time::{CHUNK, Picture},
@@ -159,7 +158,7 @@ pub(crate) fn arrow(arrow: &Arrow) -> Html {
 /// The head of an arrow.
 pub(super) fn head(from: Point, to: Point) -> String {
     let (dx, dy) = (f64::from(to.x - from.x), f64::from(to.y - from.y));
-    let whole = length(dx, dy).max(1.0);
+    let whole = f64::hypot(dx, dy).max(1.0);
     let (ux, uy) = (dx / whole, dy / whole);
     let wing = |side: f64| Point {
         x: to.x - round(ux * 8.0 - side * uy * 3.6),

@@ -6,7 +6,7 @@ use coordinator_core::{
 };
 
 use super::{CAPTION, Density, LADDER, MARGIN, PADDING, StageLayout};
-use crate::run::diagram::{Point, Rect, Size, length, round};
+use crate::run::diagram::{Point, Rect, Size, round};
 
 /// How participants stand around those in the middle.
 #[derive(Clone, Copy)]
@@ -276,17 +276,9 @@ fn perimeter(radii: (f64, f64)) -> f64 {
     4.0 * (radii.0.max(0.0) + radii.1.max(0.0))
 }
 
-/// To the power of 0.7, with the sign kept. By roots, since the general power made the page's download 5 KB larger.
+/// Raises the magnitude to the power of 0.7 and preserves the sign.
 fn bend(part: f64) -> f64 {
-    const DIGITS: u32 = 0b1011_0011_0011_0011;
-    let (mut root, mut bent) = (part.abs(), part.signum());
-    for place in (0..u16::BITS).rev() {
-        root = root.sqrt();
-        if DIGITS >> place & 1 == 1 {
-            bent *= root;
-        }
-    }
-    bent
+    part.abs().powf(0.7).copysign(part)
 }
 
 /// `count` spots at equal distances around a rounded rectangle, clockwise from above.
@@ -301,7 +293,7 @@ fn around(middle: Point, radii: (f64, f64), count: usize, shifted: bool) -> Vec<
     for _ in 0..=SAMPLES {
         let (x, y) = (bend(cos) * radii.0, bend(sin) * radii.1);
         if let Some((x0, y0)) = spots.last() {
-            whole += length(x - x0, y - y0);
+            whole += f64::hypot(x - x0, y - y0);
         }
         spots.push((x, y));
         lengths.push(whole);
