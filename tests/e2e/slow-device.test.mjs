@@ -47,7 +47,7 @@ suite('a slow device', (test) => {
       await settled(page);
       await page.evaluate(fallBehind);
       await edit(page);
-      assert.doesNotMatch(await page.evaluate(() => Object.values(localStorage).join()), saved, 'saved too early to tell');
+      assert.match(await page.evaluate(() => Object.values(localStorage).join()), saved, 'not saved by the event handler');
       await page.goto('about:blank');
       await open('lab.html');
       assert.match(await editor(page).inputValue(), saved);

@@ -52,11 +52,12 @@ use crate::{
 use check::check;
 use controls::{from_link, text_bar, top_bar};
 use editor::Editor;
-use hooks::{first_state, use_address, use_found, use_replay, use_saving, use_stage};
+use hooks::{use_address, use_found, use_replay, use_stage};
 use problems::problems;
 use requests::Requests;
 use stage_panel::StagePanel;
 use state::{Action, Drawing, Part, State};
+use storage::Autosaved;
 use writes::writes;
 
 /// The first stage of Learn: a page in `docs/stages`.
@@ -68,10 +69,9 @@ const STYLE: &str = include_str!("lab/lab.css");
 /// The whole page.
 #[component]
 pub fn Lab() -> Html {
-    let state: UseReducerHandle<State> = use_reducer(first_state);
+    let state: UseReducerHandle<Autosaved> = use_reducer(Autosaved::load);
     let (theme, on_theme) = use_theme();
     let (checking, judging, weighing) = (use_job(), use_job(), use_job());
-    let is_kept = use_saving(&state);
     use_address(&state);
     use_stage(&state);
     use_replay(&state);
@@ -112,7 +112,7 @@ pub fn Lab() -> Html {
                 { notice(&state) }
                 { parts(&state) }
                 <section class="lab-editor" aria-label="Editor">
-                    { text_bar(&state, is_kept) }
+                    { text_bar(&state, state.is_saved()) }
                     if state.document.is_read_only() {
                         { from_link(&state) }
                     } else if state.stage.is_none() && *state.document.text == *TEMPLATES[0].source {
@@ -181,7 +181,7 @@ fn about() -> Html {
     }
 }
 
-fn state_diagrams(state: &UseReducerHandle<State>, at: &AtCursor) -> Html {
+fn state_diagrams(state: &UseReducerHandle<Autosaved>, at: &AtCursor) -> Html {
     html! {
         <section class="diagram-zone" aria-label="State diagrams">
             { state_diagram::view(at, on_line(state).as_ref()) }
@@ -190,7 +190,7 @@ fn state_diagrams(state: &UseReducerHandle<State>, at: &AtCursor) -> Html {
 }
 
 /// Which diagram is drawn.
-fn drawings(state: &UseReducerHandle<State>) -> Html {
+fn drawings(state: &UseReducerHandle<Autosaved>) -> Html {
     let choice = |name: String, action: Action, is_drawn: bool| {
         let dispatch = state.dispatcher();
         let onclick = Callback::from(move |_: MouseEvent| dispatch.dispatch(action.clone()));
@@ -211,7 +211,7 @@ fn drawings(state: &UseReducerHandle<State>) -> Html {
 }
 
 /// Goes to a line of the text, if the run is that of the text.
-fn on_line(state: &UseReducerHandle<State>) -> Option<Callback<u32>> {
+fn on_line(state: &UseReducerHandle<Autosaved>) -> Option<Callback<u32>> {
     let (text, dispatch) = (state.document.text.clone(), state.dispatcher());
     state.is_followed().then(|| {
         Callback::from(move |line: u32| {
@@ -239,7 +239,7 @@ fn earlier(state: &State) -> String {
 }
 
 /// A sentence about the last action.
-fn notice(state: &UseReducerHandle<State>) -> Html {
+fn notice(state: &UseReducerHandle<Autosaved>) -> Html {
     let Some(words) = &state.notice else { return html! {} };
     let dispatch = state.dispatcher();
     let close = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Hush));
@@ -252,7 +252,7 @@ fn notice(state: &UseReducerHandle<State>) -> Html {
 }
 
 /// Which part is in front, where there is room for one.
-fn parts(state: &UseReducerHandle<State>) -> Html {
+fn parts(state: &UseReducerHandle<Autosaved>) -> Html {
     let part = |part: Part| {
         let dispatch = state.dispatcher();
         let onclick = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Front(part)));

@@ -1,7 +1,9 @@
 //! Runs the effects that Yew has postponed before an event needs them.
 //!
 //! After 16 ms of work Yew yields to the browser and resumes by a timer. Input and navigation overtake timers, so on a
-//! slow device a key can arrive before its listener is attached, and the page can be left before an edit is saved.
+//! slow device a key can arrive before its listener is attached, a form's handler can undo the previous edit by reading
+//! stale props, and the page can be left before its URL is updated. Saving in handlers, as the Lab does, would solve only
+//! the last of these. Yew has no other way to force a render, so its version is pinned.
 
 use std::{
     pin::pin,

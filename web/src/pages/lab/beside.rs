@@ -6,6 +6,7 @@ use yew::prelude::*;
 use super::{
     model_run::ModelRun,
     state::{Action, Drawing, State},
+    storage::Autosaved,
 };
 use crate::{
     run::{
@@ -55,12 +56,16 @@ pub(super) fn diagram(
 }
 
 /// The run of the text.
-pub(super) fn own(state: &UseReducerHandle<State>, both: &ModelRun, dispatch: &Dispatch) -> Html {
+pub(super) fn own(
+    state: &UseReducerHandle<Autosaved>,
+    both: &ModelRun,
+    dispatch: &Dispatch,
+) -> Html {
     diagram(&state.run, Some((parted(state, "yours", both, 0), over(both, 0))), dispatch)
 }
 
 /// The run of the model. Nothing can be done in it but look.
-pub(super) fn model(state: &UseReducerHandle<State>) -> Html {
+pub(super) fn model(state: &UseReducerHandle<Autosaved>) -> Html {
     let Drawing::WithModel(both) = &state.drawing else { return html! {} };
     let dispatch = {
         let dispatch = state.dispatcher();
@@ -87,7 +92,7 @@ pub(super) fn model(state: &UseReducerHandle<State>) -> Html {
 }
 
 /// What one of the two does where they part, and what comes of it.
-fn parted(state: &UseReducerHandle<State>, name: &str, both: &ModelRun, place: usize) -> Html {
+fn parted(state: &UseReducerHandle<Autosaved>, name: &str, both: &ModelRun, place: usize) -> Html {
     let name = html! { <strong>{ labels::capitalized(name) }{ ": " }</strong> };
     let Some(parted) = &both.parted else {
         return html! { <p class="parting">{ name }{ "Every process does the same in both runs." }</p> };

@@ -11,6 +11,7 @@ use yew::prelude::*;
 use super::{
     requests::Requests,
     state::{Action, Part, State},
+    storage::Autosaved,
     verdict::verdict,
 };
 use crate::{
@@ -28,7 +29,11 @@ const TIMINGS: [(Timing, &str); 2] =
     [(Timing::Synchronous, "synchronous"), (Timing::Asynchronous, "asynchronous")];
 
 /// What is asked, and what came of it.
-pub(super) fn check(state: &UseReducerHandle<State>, requests: &Requests, job: &JobHandle) -> Html {
+pub(super) fn check(
+    state: &UseReducerHandle<Autosaved>,
+    requests: &Requests,
+    job: &JobHandle,
+) -> Html {
     let request = requests.check.as_ref();
     let timing_name = TIMINGS[timing_place(state)].1;
     let (first, more) = BUDGETED.split_at(FIRST);
@@ -72,7 +77,7 @@ pub(super) fn start_button(request: Option<&Request>, job: &JobHandle) -> Html {
 }
 
 /// What is looked for.
-fn goal(state: &UseReducerHandle<State>) -> Html {
+fn goal(state: &UseReducerHandle<Autosaved>) -> Html {
     let has_name = |goal: &Goal| !matches!(goal, Goal::Reached(Condition::State(_)));
     let goals: Vec<Goal> = Goal::of(state.run.run.scenario().info()).filter(has_name).collect();
     let chosen = goals.iter().position(|goal| *goal == state.settings.goal).unwrap_or(0);
@@ -93,7 +98,7 @@ fn timing_place(state: &State) -> usize {
 }
 
 /// Chooses when timers may fire.
-fn timing(state: &UseReducerHandle<State>) -> Html {
+fn timing(state: &UseReducerHandle<Autosaved>) -> Html {
     let choices: Vec<AttrValue> = TIMINGS.iter().map(|(_, name)| (*name).into()).collect();
     let onchange = ask(state, |settings, place: usize| {
         settings.timing = TIMINGS.get(place).map_or(Timing::Synchronous, |(timing, _)| *timing);
@@ -116,7 +121,7 @@ const SWITCHES: [Switch; 2] = [
     ("lab-total-failure", "Total failure", "Every process may crash", |it| &mut it.total_failure),
 ];
 
-fn switch(state: &UseReducerHandle<State>, (id, label, title, field): Switch) -> Html {
+fn switch(state: &UseReducerHandle<Autosaved>, (id, label, title, field): Switch) -> Html {
     let choices = vec![AttrValue::from("no"), AttrValue::from("yes")];
     let mut budget = state.settings.budget;
     let chosen = usize::from(*field(&mut budget));
@@ -131,7 +136,7 @@ fn switch(state: &UseReducerHandle<State>, (id, label, title, field): Switch) ->
 }
 
 /// How many faults of a kind there may be.
-fn faults(state: &UseReducerHandle<State>, info: &'static BudgetInfo) -> Html {
+fn faults(state: &UseReducerHandle<Autosaved>, info: &'static BudgetInfo) -> Html {
     let id = AttrValue::from(format!("lab-{}", info.id));
     let choices: Vec<AttrValue> = (0..=MOST).map(|count| count.to_string().into()).collect();
     let chosen = usize::from(state.settings.budget.count(info.kind));
@@ -149,7 +154,7 @@ fn faults(state: &UseReducerHandle<State>, info: &'static BudgetInfo) -> Html {
 }
 
 fn ask<T: 'static>(
-    state: &UseReducerHandle<State>,
+    state: &UseReducerHandle<Autosaved>,
     change: impl Fn(&mut SearchSettings, T) + 'static,
 ) -> Callback<T> {
     let (settings, dispatch) = (state.settings.clone(), state.dispatcher());
@@ -183,7 +188,7 @@ pub(super) fn unanswered(
 }
 
 /// Plays a run that was found, once more.
-pub(super) fn show(state: &UseReducerHandle<State>, link: Option<&String>) -> Option<Html> {
+pub(super) fn show(state: &UseReducerHandle<Autosaved>, link: Option<&String>) -> Option<Html> {
     link.cloned().map(|link| {
         let dispatch = state.dispatcher();
         let onclick = Callback::from(move |_: MouseEvent| {

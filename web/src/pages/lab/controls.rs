@@ -13,7 +13,8 @@ use yew::prelude::*;
 use super::{
     document::Document,
     editor,
-    state::{Action, State},
+    state::Action,
+    storage::Autosaved,
     versions::{Version, file_name, summary},
 };
 use crate::{
@@ -32,7 +33,7 @@ const TEXTS: &str = "texts";
 
 /// The bar at the top.
 pub(super) fn top_bar(
-    state: &UseReducerHandle<State>,
+    state: &UseReducerHandle<Autosaved>,
     theme: Theme,
     on_theme: &Callback<()>,
 ) -> Html {
@@ -58,7 +59,7 @@ pub(super) fn top_bar(
 }
 
 /// Puts a link to the text and its run on the clipboard, or says why there is none.
-fn share(state: &UseReducerHandle<State>) {
+fn share(state: &UseReducerHandle<Autosaved>) {
     let dispatch = state.dispatcher();
     match state.address() {
         Err(why) => dispatch.dispatch(Action::Say(why.into())),
@@ -76,7 +77,7 @@ fn share(state: &UseReducerHandle<State>) {
 }
 
 /// The line above the text: which it is, and the ways to another one.
-pub(super) fn text_bar(state: &UseReducerHandle<State>, is_kept: bool) -> Html {
+pub(super) fn text_bar(state: &UseReducerHandle<Autosaved>, is_kept: bool) -> Html {
     let document = &state.document;
     let kept = match (document.is_read_only(), is_kept) {
         (true, _) => "From a link",
@@ -107,7 +108,7 @@ pub(super) fn text_bar(state: &UseReducerHandle<State>, is_kept: bool) -> Html {
 }
 
 /// The menu of texts.
-fn texts(state: &UseReducerHandle<State>) -> Html {
+fn texts(state: &UseReducerHandle<Autosaved>) -> Html {
     let Document { text, versions, .. } = &state.document;
     let item = |name: String, about: String, source: Rc<str>| {
         let (text, dispatch) = (text.clone(), state.dispatcher());
@@ -170,7 +171,7 @@ fn when(at: f64) -> String {
 }
 
 /// Reads a file into the editor, or says why it cannot be read.
-fn open(input: &HtmlInputElement, text: &Rc<str>, dispatch: &UseReducerDispatcher<State>) {
+fn open(input: &HtmlInputElement, text: &Rc<str>, dispatch: &UseReducerDispatcher<Autosaved>) {
     let Some(file) = input.files().and_then(|files| files.get(0)) else { return };
     let (text, dispatch) = (text.clone(), dispatch.clone());
     dialog::close_popover(TEXTS);
@@ -184,7 +185,7 @@ fn open(input: &HtmlInputElement, text: &Rc<str>, dispatch: &UseReducerDispatche
 }
 
 /// Puts another text into the editor. The one that was there stays as a version.
-pub(super) fn replace(dispatch: &UseReducerDispatcher<State>, text: &Rc<str>, with: &str) {
+pub(super) fn replace(dispatch: &UseReducerDispatcher<Autosaved>, text: &Rc<str>, with: &str) {
     dispatch.dispatch(Action::Keep(text.clone(), js_sys::Date::now()));
     write_whole(text, with);
 }
@@ -195,7 +196,7 @@ fn write_whole(text: &str, with: &str) {
 }
 
 /// What is said of a text that came by a link, and what can be done with it.
-pub(super) fn from_link(state: &UseReducerHandle<State>) -> Html {
+pub(super) fn from_link(state: &UseReducerHandle<Autosaved>) -> Html {
     let adopt = {
         let dispatch = state.dispatcher();
         Callback::from(move |_: MouseEvent| {

@@ -1,4 +1,4 @@
-//! What ties the state to the browser: storage, address, and the pause after which a text is played.
+//! What ties the state to the browser: the URL, and the pause after which a text is played.
 
 use std::rc::Rc;
 
@@ -8,11 +8,7 @@ use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
-use super::{
-    document::Document,
-    state::{Action, OpenStage, State},
-    storage,
-};
+use super::{state::Action, storage::Autosaved};
 use crate::{
     hooks::use_hash_change::use_hash_change,
     platform::{files, page},
@@ -25,49 +21,9 @@ use crate::{
 /// How long nobody types before the run follows the text.
 const REST_MS: u32 = 250;
 
-/// The text of the last visit, or what the address holds.
-pub(super) fn first_state() -> State {
-    let document = Document::new(storage::text().as_deref(), storage::versions());
-    let stage = storage::stage();
-    let stage =
-        stage.map(|name| OpenStage { name: name.into(), stage: None, begins: false, before: None });
-    let state = Rc::new(State { stage, ..State::new(document) });
-    let state = state.reduce(Action::Open(lab::parse(&page::fragment())));
-    Rc::unwrap_or_clone(state)
-}
-
-/// Keeps the visitor's text and its versions at every change. Tells whether the browser lets it.
-#[hook]
-pub(super) fn use_saving(state: &UseReducerHandle<State>) -> bool {
-    let is_kept = use_state_eq(|| true);
-    // What this window knows to be in the storage: anything else is another window's.
-    let known = use_mut_ref(storage::text);
-    let first = use_mut_ref(|| Some(state.document.to_save().clone()));
-    let (dispatch, setter) = (state.dispatcher(), is_kept.setter());
-    use_effect_with(state.document.to_save().clone(), move |text| {
-        // A template that nobody has touched is no text of the visitor's.
-        if first.take().as_ref() == Some(text) {
-            return;
-        }
-        let stored = storage::text();
-        if let Some(other) = stored.filter(|stored| known.borrow().as_ref() != Some(stored)) {
-            dispatch.dispatch(Action::Keep(other.into(), js_sys::Date::now()));
-        }
-        setter.set(storage::keep_text(text));
-        known.replace(Some(text.to_string()));
-    });
-    let setter = is_kept.setter();
-    use_effect_with(state.document.versions.clone(), move |versions| {
-        if !versions.all().is_empty() && !storage::keep_versions(versions) {
-            setter.set(false);
-        }
-    });
-    *is_kept
-}
-
 /// Opens what is put into the address bar, and clears it once the text is the visitor's own.
 #[hook]
-pub(super) fn use_address(state: &UseReducerHandle<State>) {
+pub(super) fn use_address(state: &UseReducerHandle<Autosaved>) {
     let dispatcher = state.dispatcher();
     use_hash_change(move |fragment| dispatcher.dispatch(Action::Open(lab::parse(&fragment))));
     let begins = state.stage.as_ref().is_some_and(|open| open.begins);
@@ -98,7 +54,7 @@ pub(super) fn use_address(state: &UseReducerHandle<State>) {
 
 /// Plays the text once nobody has typed for a while.
 #[hook]
-pub(super) fn use_replay(state: &UseReducerHandle<State>) {
+pub(super) fn use_replay(state: &UseReducerHandle<Autosaved>) {
     let dispatcher = state.dispatcher();
     use_effect_with(state.document.text.clone(), |_| {
         let timer = Timeout::new(REST_MS, move || dispatcher.dispatch(Action::Replay));
@@ -106,9 +62,9 @@ pub(super) fn use_replay(state: &UseReducerHandle<State>) {
     });
 }
 
-/// Fetches what a stage of Learn brings, and remembers which one is open.
+/// Fetches what a stage of Learn brings.
 #[hook]
-pub(super) fn use_stage(state: &UseReducerHandle<State>) {
+pub(super) fn use_stage(state: &UseReducerHandle<Autosaved>) {
     let name = state.stage.as_ref().map(|open| open.name.clone());
     let dispatcher = state.dispatcher();
     use_effect_with(name, move |name| {
@@ -119,8 +75,6 @@ pub(super) fn use_stage(state: &UseReducerHandle<State>) {
             });
         }
     });
-    let begun = state.stage.as_ref().filter(|open| !open.begins).map(|open| open.name.clone());
-    use_effect_with(begun, |begun| storage::keep_stage(begun.as_deref()));
 }
 
 async fn fetched(name: &str) -> Result<Rc<Stage>, String> {
@@ -133,7 +87,7 @@ async fn fetched(name: &str) -> Result<Rc<Stage>, String> {
 
 /// Shows a run that was found, once.
 #[hook]
-pub(super) fn use_found(state: &UseReducerHandle<State>, found: Option<String>) {
+pub(super) fn use_found(state: &UseReducerHandle<Autosaved>, found: Option<String>) {
     let dispatcher = state.dispatcher();
     use_effect_with(found, move |found| {
         if let Some(link) = found.clone() {

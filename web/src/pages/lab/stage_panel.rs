@@ -14,6 +14,7 @@ use super::{
     check::{on_submit, show, start_button, unanswered},
     controls::replace,
     state::{Action, OpenStage, State},
+    storage::Autosaved,
     versions::summary,
 };
 use crate::{
@@ -30,7 +31,7 @@ use crate::{
 /// The properties of a [`StagePanel`].
 #[derive(Clone, PartialEq, Properties)]
 pub(super) struct StagePanelProps {
-    pub(super) state: UseReducerHandle<State>,
+    pub(super) state: UseReducerHandle<Autosaved>,
     pub(super) open: OpenStage,
     /// Asks whether the text passes.
     pub(super) request: Option<Request>,
@@ -121,7 +122,7 @@ fn topic(failure: &Failure) -> Topic {
 }
 
 /// Offers the text whose place that of the stage took.
-fn resume(state: &UseReducerHandle<State>, text: &str) -> Html {
+fn resume(state: &UseReducerHandle<Autosaved>, text: &str) -> Html {
     let dispatch = state.dispatcher();
     let onclick =
         Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Resume(js_sys::Date::now())));
@@ -159,7 +160,7 @@ fn item(place: usize, say: &str, judged: Option<&Judged>) -> Html {
 }
 
 /// What came of the last check.
-fn answer(state: &UseReducerHandle<State>, stage: &Stage, judged: &Judged) -> Html {
+fn answer(state: &UseReducerHandle<Autosaved>, stage: &Stage, judged: &Judged) -> Html {
     let Some(failure) = &judged.failure else { return passed(state, stage) };
     let mistake = judged.mistake.and_then(|place| stage.mistakes.get(place));
     html! {
@@ -177,7 +178,7 @@ fn answer(state: &UseReducerHandle<State>, stage: &Stage, judged: &Judged) -> Ht
 }
 
 /// The stage is solved.
-fn passed(state: &UseReducerHandle<State>, stage: &Stage) -> Html {
+fn passed(state: &UseReducerHandle<Autosaved>, stage: &Stage) -> Html {
     let go_on = {
         let dispatch = state.dispatcher();
         Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::GoOn))
@@ -238,7 +239,7 @@ fn next_hint(stage: &Stage, failure: &Failure, seen: &Seen) -> Option<Html> {
 }
 
 /// The texts of the stage. To see one takes two clicks, so that nobody does by accident.
-fn texts(state: &UseReducerHandle<State>, stage: &Rc<Stage>) -> Html {
+fn texts(state: &UseReducerHandle<Autosaved>, stage: &Rc<Stage>) -> Html {
     let write = |source: fn(&Stage) -> &str| {
         let (stage, text, dispatch) =
             (stage.clone(), state.document.text.clone(), state.dispatcher());

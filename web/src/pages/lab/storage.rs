@@ -1,44 +1,112 @@
-//! The browser's storage, in which the text and its versions stay between visits.
+//! Saves the Lab's text, its stage and its earlier versions in `localStorage`.
 
-use super::versions::Versions;
-use crate::platform::storage;
+use std::{ops::Deref, rc::Rc};
 
-/// The text.
+use yew::Reducible;
+
+use super::{
+    document::Document,
+    state::{Action, OpenStage, State},
+    versions::Versions,
+};
+use crate::{
+    platform::{page, storage},
+    routes,
+};
+
 const TEXT: &str = "coordinator-lab";
-/// What it was before.
 const VERSIONS: &str = "coordinator-lab-versions";
-/// The stage of Learn that the text is written for.
+/// The stage of Learn that the text is written for; empty if there is none.
 const STAGE: &str = "coordinator-lab-stage";
 
-/// The text of the last visit, or what another window has written since.
-pub(super) fn text() -> Option<String> {
-    storage::read(TEXT)
+/// A [`State`] that saves itself while an action is dispatched. An effect might not run before the page is closed.
+#[derive(Clone, PartialEq)]
+pub(super) struct Autosaved {
+    state: Rc<State>,
+    /// The text that this tab last read or wrote. Any other stored text comes from another tab.
+    stored: Option<Rc<str>>,
+    is_saved: bool,
 }
 
-/// Keeps the text, at once: a page may be closed at any time. Tells whether the browser lets it.
-pub(super) fn keep_text(text: &str) -> bool {
-    storage::keep(TEXT, text)
+impl Autosaved {
+    /// Restores the last visit, then opens the page's URL.
+    pub(super) fn load() -> Self {
+        let stored = storage::read(TEXT).map(Rc::from);
+        let document = Document::new(stored.as_deref(), stored_versions());
+        let name = storage::read(STAGE).filter(|name| !name.is_empty());
+        let stage = name.map(|name| OpenStage {
+            name: name.into(),
+            stage: None,
+            begins: false,
+            before: None,
+        });
+        let state = Rc::new(State { stage, ..State::new(document) });
+        let state = state.reduce(Action::Open(routes::lab::parse(&page::fragment())));
+        Self { state, stored, is_saved: true }
+    }
+
+    /// Returns `false` if the browser refused the last write.
+    pub(super) const fn is_saved(&self) -> bool {
+        self.is_saved
+    }
+
+    /// Always writes both, so that storage does not pair this tab's text with another tab's stage.
+    fn save_text_and_stage(&mut self) {
+        if let Some(other) = storage::read(TEXT).filter(|text| self.stored.as_deref() != Some(text))
+        {
+            self.state = self.state.clone().reduce(Action::Keep(other.into(), js_sys::Date::now()));
+        }
+        let (text, stage) = text_and_stage(&self.state);
+        self.is_saved = storage::keep(TEXT, text);
+        if self.is_saved {
+            self.stored = Some(text.clone());
+            if !storage::keep(STAGE, stage) {
+                storage::forget(STAGE);
+            }
+        }
+    }
+
+    /// Merges this tab's versions with those that other tabs have saved.
+    fn save_versions(&mut self) {
+        let mut all = stored_versions();
+        all.merge((*self.document.versions).clone());
+        self.is_saved &= storage::keep(VERSIONS, &all.to_json());
+    }
 }
 
-/// The versions.
-pub(super) fn versions() -> Versions {
+impl Deref for Autosaved {
+    type Target = State;
+
+    fn deref(&self) -> &State {
+        &self.state
+    }
+}
+
+impl Reducible for Autosaved {
+    type Action = Action;
+
+    fn reduce(self: Rc<Self>, action: Action) -> Rc<Self> {
+        let state = self.state.clone().reduce(action);
+        if Rc::ptr_eq(&state, &self.state) {
+            return self;
+        }
+        let mut next = Self { state, ..(*self).clone() };
+        if text_and_stage(&next) != text_and_stage(&self) {
+            next.save_text_and_stage();
+        }
+        if next.document.versions != self.document.versions {
+            next.save_versions();
+        }
+        Rc::new(next)
+    }
+}
+
+/// Returns the values to store. A stage counts only once its starting text has been loaded.
+fn text_and_stage(state: &State) -> (&Rc<str>, &str) {
+    let stage = state.stage.as_ref().filter(|open| !open.begins);
+    (state.document.to_save(), stage.map_or("", |open| &open.name))
+}
+
+fn stored_versions() -> Versions {
     storage::read(VERSIONS).and_then(|list| Versions::from_json(&list)).unwrap_or_default()
-}
-
-/// Keeps versions beside those that another window has kept meanwhile.
-pub(super) fn keep_versions(versions: &Versions) -> bool {
-    let mut all = self::versions();
-    all.merge(versions.clone());
-    storage::keep(VERSIONS, &all.to_json())
-}
-
-/// The stage of Learn that the text is written for, if it is for one.
-pub(super) fn stage() -> Option<String> {
-    storage::read(STAGE).filter(|name| !name.is_empty())
-}
-
-/// Keeps which stage that is.
-pub(super) fn keep_stage(name: Option<&str>) {
-    // Where nothing can be kept, the page says so of the text.
-    storage::keep(STAGE, name.unwrap_or_default());
 }

@@ -7,7 +7,8 @@ use yew::prelude::*;
 use super::{
     check::{show, unanswered},
     requests::Requests,
-    state::{Action, Part, State},
+    state::{Action, Part},
+    storage::Autosaved,
 };
 use crate::{
     hooks::use_job::JobHandle,
@@ -24,7 +25,7 @@ use crate::{
 
 /// Renders the result of the last check, or why there is none.
 pub(super) fn verdict(
-    state: &UseReducerHandle<State>,
+    state: &UseReducerHandle<Autosaved>,
     requests: &Requests,
     job: &JobHandle,
 ) -> Html {
@@ -58,7 +59,7 @@ pub(super) fn verdict(
 
 #[derive(PartialEq, Properties)]
 struct HeadlineProps {
-    state: UseReducerHandle<State>,
+    state: UseReducerHandle<Autosaved>,
     checked: Checked,
     /// Whether the run on screen is the one that was sent with the check.
     is_same_run: bool,
@@ -106,7 +107,7 @@ fn why_unreported(checked: &Checked, id: &str, is_same_run: bool) -> &'static st
 }
 
 /// Plays a counterexample from its start. With reduced motion it stays at the violation.
-fn play(state: &UseReducerHandle<State>) -> Callback<String> {
+fn play(state: &UseReducerHandle<Autosaved>) -> Callback<String> {
     let dispatch = state.dispatcher();
     Callback::from(move |link| {
         dispatch.dispatch(Action::ShowFound(link));

@@ -1,0 +1,34 @@
+// Tabs share the Lab's storage. A reload must restore a text together with its own stage.
+import assert from 'node:assert/strict';
+import { eventually } from './harness/patience.mjs';
+import { button } from './harness/play.mjs';
+import { suite } from './harness/suite.mjs';
+
+const editor = (page) => page.getByRole('textbox', { name: 'Protocol', exact: true });
+const stored = (page, key) => page.evaluate((key) => localStorage.getItem(key), key);
+
+suite('the Lab in two tabs', (test) => {
+  test('saves a text together with its stage', async ({ page, open }) => {
+    await open('lab.html');
+    const other = await page.context().newPage();
+    await other.goto(`${page.url()}#/stage/collect-votes`);
+    await button(other, 'Leave this stage').waitFor();
+    const write = async (tab, text, stage) => {
+      await editor(tab).fill(text);
+      await eventually(async () => {
+        for (const reader of [page, other]) {
+          assert.equal(await stored(reader, 'coordinator-lab'), text);
+          assert.equal(await stored(reader, 'coordinator-lab-stage'), stage);
+        }
+      });
+    };
+    await write(other, 'first answer', 'collect-votes');
+    await write(page, 'my own protocol', '');
+    await write(other, 'second answer', 'collect-votes');
+
+    await page.reload();
+    await button(page, 'Leave this stage').waitFor();
+    assert.equal(await editor(page).inputValue(), 'second answer');
+    assert.match(await stored(page, 'coordinator-lab-versions'), /my own protocol/);
+  });
+});
