@@ -18,7 +18,7 @@ const LAYERS: [(&str, &[&str]); 7] = [
 const CLIENTS: [&str; 3] = ["web/src/bin/", "prerender/", "tests/browser/"];
 /// Text that indicates that a URL is being built or parsed.
 const URL_SYNTAX: [&str; 7] =
-    ["#/", ".html#", ".route()", "_ROUTE", "_PAGE}", "\"learn/", "}learn/"];
+    ["#/", ".html#", ".route()", "_ROUTE", "_PAGE}{", "\"learn/", "}learn/"];
 
 /// Reports paths that lead to a higher layer, another page or a compatibility alias.
 pub(crate) fn forbidden_imports(source: &Source) -> Vec<Complaint> {

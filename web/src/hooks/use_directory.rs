@@ -6,10 +6,10 @@ use coordinator_learn::directory::Directory;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
-use crate::platform::{files, page};
-
-/// Its file, from the folder of the playground on.
-const FILE: &str = "learn/directory.txt";
+use crate::{
+    platform::{files, page},
+    routes::learn::DIRECTORY,
+};
 
 thread_local! {
     static FETCHED: RefCell<Option<Rc<Directory>>> = const { RefCell::new(None) };
@@ -31,7 +31,7 @@ pub fn use_directory(is_wanted: bool) -> Option<Result<Rc<Directory>, AttrValue>
 }
 
 async fn fetch() -> Result<Rc<Directory>, AttrValue> {
-    let text = files::fetch(&format!("{}{FILE}", page::root())).await;
+    let text = files::fetch(&format!("{}{DIRECTORY}", page::root())).await;
     let text = text.ok_or("The list of texts did not come: are you offline?")?;
     let directory = Directory::parse(&text).map_err(|error| format!("It cannot be read: {error}."));
     let directory = Rc::new(directory?);
