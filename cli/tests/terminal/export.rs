@@ -94,3 +94,10 @@ fn sequence_diagrams_keep_the_title_and_notes_as_plain_text() {
         assert!(!before.contains("COMMIT") && after.contains("COMMIT"), "{text}");
     }
 }
+
+#[test]
+fn a_rust_test_escapes_the_direction_marks_that_rustc_rejects() {
+    let run = "protocol: 2pc\ntitle: \u{202b}שלום\u{202c}";
+    let test = say_with(&["export", "-", "--format", "rust-test"], run).exits(0).out;
+    assert!(test.contains(r"title: \u{202b}שלום\u{202c}"), "{test}");
+}

@@ -9,11 +9,6 @@ use crate::{analysis::verdict::Verdict, protocol::Decision, scenario::Link, trac
 pub(super) fn rust_test(trace: &Trace) -> String {
     let scenario = &trace.scenario;
     let run = scenario.to_text();
-    // As few marks as no text in it has.
-    let mut mark = String::new();
-    while run.contains(&format!("\"{mark}")) {
-        mark.push('#');
-    }
     let mut text = String::new();
     let mut line = |line: &str| {
         // Writing to a string cannot fail.
@@ -22,13 +17,23 @@ pub(super) fn rust_test(trace: &Trace) -> String {
     let name = scenario.info().variant_of(&scenario.options).name;
     line(&format!("//! {name}, as it was played: `{}`.", Link::new(scenario.clone()).address()));
     line(HEAD);
-    line(&format!("const RUN: &str = r{mark}\"{run}\"{mark};\n"));
+    line(&format!("const RUN: &str = {};\n", literal(&run)));
     line(TEST);
     for condition in conditions(trace) {
         line(&format!("    check(\"{condition}\");"));
     }
     line("}");
     text
+}
+
+/// Returns a string literal for a text, which is a raw one if rustc accepts that.
+fn literal(text: &str) -> String {
+    let needs_escape = |it| matches!(it, '\r' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+    let mut marks = (0..=u8::MAX).map(|count| "#".repeat(count.into()));
+    match marks.find(|mark| !text.contains(&format!("\"{mark}"))) {
+        Some(mark) if !text.contains(needs_escape) => format!("r{mark}\"{text}\"{mark}"),
+        _ => format!("{text:?}"),
+    }
 }
 
 const HEAD: &str = "
