@@ -95,6 +95,6 @@ formats! {
 impl Format {
     /// The format with this id.
     pub fn named(id: &str) -> Option<Self> {
-        Self::ALL.iter().copied().find(|format| format.info().id == id)
+        Self::ALL.iter().copied().find(|format| format.info().id.eq_ignore_ascii_case(id))
     }
 }

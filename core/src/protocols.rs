@@ -132,15 +132,16 @@ impl ProtocolId {
         ALL.iter().copied()
     }
 
-    /// The protocol whose [`ProtocolInfo`] has this id.
+    /// The protocol whose [`ProtocolInfo`] has this id, in any case.
     pub fn named(id: &str) -> Option<Self> {
-        Self::all().find(|protocol| protocol.info().id == id)
+        Self::all().find(|protocol| protocol.info().id.eq_ignore_ascii_case(id))
     }
 
-    /// The protocol and the variant with this id.
+    /// The protocol and the variant with this id, in any case.
     pub fn variant(id: &str) -> Option<(Self, &'static Variant)> {
         Self::all().find_map(|protocol| {
-            let variant = protocol.info().variants.iter().find(|variant| variant.id == id)?;
+            let variant =
+                protocol.info().variants.iter().find(|it| it.id.eq_ignore_ascii_case(id))?;
             Some((protocol, variant))
         })
     }

@@ -53,7 +53,7 @@ impl Specification {
 
     /// The specification of this name.
     pub fn named(name: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|it| it.name() == name)
+        Self::ALL.into_iter().find(|it| it.name().eq_ignore_ascii_case(name))
     }
 }
 

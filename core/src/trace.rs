@@ -8,12 +8,13 @@ use crate::{
     fault::ActionError,
     num::bounded,
     protocol::{Phase, ProcessId, ProcessSet, Setup, WorkOutcome},
-    scenario::{Label, MessageRef, Scenario},
+    scenario::{MessageRef, Scenario},
     snapshot::Snapshot,
 };
 
 mod cuts;
 mod digest;
+mod message_names;
 mod occurrences;
 
 pub use cuts::Cut;
@@ -221,44 +222,8 @@ impl Trace {
     pub(crate) fn is_named(&self, message: MessageId, named: MessageRef) -> bool {
         let it = &self.messages[message.index()];
         let is_alike = (it.from, it.to, it.copy) == (named.from, named.to, named.copy)
-            && named.label.is_none_or(|label| label.as_str() == it.name);
+            && named.label.is_none_or(|label| self.has_label(&it.name, label));
         is_alike && self.message(named) == Some(message)
-    }
-
-    /// The message that is named so, if it was in flight at all.
-    pub fn message(&self, named: MessageRef) -> Option<MessageId> {
-        let nth = match named.label {
-            None => named.nth,
-            Some(label) => {
-                let says = |it: &&MessageView| {
-                    (it.from, it.to, it.copy) == (named.from, named.to, 0)
-                        && it.name == label.as_str()
-                };
-                let before = usize::from(named.nth.checked_sub(1)?);
-                self.messages.iter().filter(says).nth(before)?.nth
-            }
-        };
-        let plain = MessageRef { nth, label: None, ..named };
-        let place = self.messages.iter().position(|message| message.named() == plain)?;
-        Some(MessageId(bounded(place)))
-    }
-
-    /// How a scenario names a message by what it says; by its place among all, if that is too long for
-    /// a label.
-    pub fn labelled(&self, message: MessageId) -> MessageRef {
-        let it = &self.messages[message.index()];
-        let Some(label) = Label::new(&it.name) else {
-            return it.named();
-        };
-        let same = |other: &&MessageView| {
-            (other.from, other.to, other.copy, &other.name) == (it.from, it.to, 0, &it.name)
-        };
-        let before = self.messages[..message.index()].iter().filter(same);
-        // A copy has the number of its original, which stands before it.
-        let nth = before.filter(|other| other.nth <= it.nth).count() + usize::from(it.copy == 0);
-        // The longest runs have more equal messages than a name can count; the last of them share one.
-        let nth = u16::try_from(nth).unwrap_or(u16::MAX);
-        MessageRef { nth, label: Some(label), ..it.named() }
     }
 
     /// A check value of everything that happened: equal scenarios give equal values everywhere.

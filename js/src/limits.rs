@@ -10,7 +10,7 @@ use coordinator_core::{
 };
 use serde::{
     Deserialize, Deserializer,
-    de::{DeserializeOwned, Error, MapAccess, Visitor},
+    de::{DeserializeOwned, Error, IntoDeserializer, MapAccess, Visitor},
 };
 use tsify::Tsify;
 use wasm_bindgen::prelude::*;
@@ -112,8 +112,8 @@ impl<'de> Visitor<'de> for AskedFields {
                 (None, "partial_cuts") => asked.partial_cuts = fields.next_value()?,
                 (None, "participants") => asked.participants = fields.next_value()?,
                 (None, "votes") => asked.votes = fields.next_value()?,
-                (None, "timing") => asked.timing = fields.next_value()?,
-                (None, "grain") => asked.grain = fields.next_value()?,
+                (None, "timing") => asked.timing = in_any_case(fields.next_value()?)?,
+                (None, "grain") => asked.grain = in_any_case(fields.next_value()?)?,
                 (None, "goal") => asked.goal = fields.next_value()?,
                 (None, "memory") => asked.memory = fields.next_value()?,
                 (None, "states") => asked.states = fields.next_value()?,
@@ -125,6 +125,12 @@ impl<'de> Visitor<'de> for AskedFields {
         asked.budget.partial_cuts = asked.partial_cuts;
         Ok(asked)
     }
+}
+
+/// Reads a variant of an enum whose names are in lower case.
+fn in_any_case<T: DeserializeOwned, E: Error>(mut word: String) -> Result<T, E> {
+    word.make_ascii_lowercase();
+    T::deserialize(word.into_deserializer())
 }
 
 fn few<E: Error>(name: &str, Count(count): Count) -> Result<u8, E> {

@@ -42,11 +42,13 @@ impl TryFrom<Value> for Votes {
 
     fn try_from(value: Value) -> Result<Self, Self::Error> {
         use WorkOutcome::{Done, Failed, ReadOnly, Refused};
-        if value == "all" {
+        let is = |word: &Value, id| word.as_str().is_some_and(|it| it.eq_ignore_ascii_case(id));
+        if is(&value, "all") {
             return Ok(Self::All);
         }
-        let vote =
-            |word: &Value| [Done, Refused, ReadOnly, Failed].into_iter().find(|it| word == it.id());
+        let vote = |word: &Value| {
+            [Done, Refused, ReadOnly, Failed].into_iter().find(|it| is(word, it.id()))
+        };
         let votes = value.as_array().and_then(|words| words.iter().map(vote).collect());
         votes.map(Self::Listed).ok_or(
             "`votes` must be an array of 'yes', 'no', 'read' and 'fail', or 'all' in a search",

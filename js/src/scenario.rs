@@ -26,7 +26,8 @@ pub(crate) fn read(scenario: &JsValue) -> Result<Link, JsError> {
     if let Some(draft) = protocol(scenario) {
         return Ok(Link::new(draft.build()?));
     }
-    let given = scenario.as_string();
+    // Node's `readFile` keeps a byte order mark.
+    let given = scenario.as_string().map(|text| text.trim_start_matches('\u{feff}').to_owned());
     match &given {
         Some(link) if !link.trim_start().starts_with('{') => return Ok(Link::parse(link)?),
         _ => {}

@@ -127,7 +127,8 @@ impl Goal {
     /// The goal that a text means: one with a name, or else an expression, which is not parsed yet.
     pub fn of_text(text: &str) -> Self {
         let text = text.trim();
-        Self::named(text).unwrap_or_else(|| Self::Expression(text.into()))
+        let named = Self::named(text).or_else(|| Self::named(&text.to_ascii_lowercase()));
+        named.unwrap_or_else(|| Self::Expression(text.into()))
     }
 
     /// The goal with this id. The state may be one of any protocol.
@@ -266,8 +267,9 @@ impl Condition {
     /// The state of a protocol that a text names as a goal. [`Goal::named`] knows the states of the registry, and a
     /// program has its own.
     pub(super) fn of_state(text: &str, info: &ProtocolInfo) -> Option<Self> {
-        let name = text.strip_prefix(STATE)?;
-        info.states.iter().find(|state| **state == *name).cloned().map(Self::State)
+        let split = text.split_at_checked(STATE.len());
+        let (_, name) = split.filter(|(prefix, _)| prefix.eq_ignore_ascii_case(STATE))?;
+        info.state_meant_by(name.trim()).cloned().map(Self::State)
     }
 
     /// Whether it is so. `status` tells the state of a process, and nothing of one that is down.

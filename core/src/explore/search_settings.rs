@@ -185,10 +185,12 @@ impl SearchSettings {
             Some((name, value)) => (name, Some(value)),
             None => (word, None),
         };
-        match (name, value) {
+        match (name.to_ascii_lowercase().as_str(), value) {
             ("total-failure", None) => self.budget.total_failure = true,
             ("partial-cuts", None) => self.budget.partial_cuts = true,
-            ("votes", Some("all")) => self.budget.all_votes = true,
+            ("votes", Some(votes)) if votes.eq_ignore_ascii_case("all") => {
+                self.budget.all_votes = true
+            }
             ("async", None) => self.timing = Timing::Asynchronous,
             ("step", None) => self.grain = Grain::Step,
             ("symmetry", None) => self.symmetry = true,

@@ -129,6 +129,7 @@ impl<'a> Parser<'a> {
         let Token::Word(word) = token else {
             return self.comparison(depth);
         };
+        let word = &*word.to_ascii_lowercase();
         if let Some(predicate) = Predicate::ALL.into_iter().find(|it| it.word() == word) {
             self.scanner.take();
             let processes =
@@ -158,7 +159,7 @@ impl<'a> Parser<'a> {
                 let id = if named { Some(self.property()?) } else { None };
                 Ok(Atom::Violated(id))
             }
-            _ if word == "N" || Counter::ALL.into_iter().any(|it| it.word() == word) => {
+            _ if word == "n" || Counter::ALL.into_iter().any(|it| it.word() == word) => {
                 self.comparison(depth)
             }
             _ => {
@@ -198,8 +199,7 @@ impl<'a> Parser<'a> {
         self.scanner.take();
         let name = self.scanner.word("a state")?;
         let states = &self.info.states;
-        let found = states.iter().find(|state| is_written(state, name)).cloned();
-        let state = found.ok_or_else(|| {
+        let state = self.info.state_meant_by(name).cloned().ok_or_else(|| {
             let near = nearest(&name.to_ascii_uppercase(), states.iter().map(AsRef::as_ref));
             self.scanner.error(unknown("state", name, near))
         })?;
@@ -235,8 +235,8 @@ impl<'a> Parser<'a> {
     fn term(&mut self, depth: usize) -> Result<Number, ParseError> {
         let mut product = self.factor(depth)?;
         loop {
-            let short =
-                matches!(product, Number::Literal(_)) && self.scanner.peek() == Token::Word("N");
+            let next = self.scanner.peek();
+            let short = matches!((&product, next), (Number::Literal(_), Token::Word("N" | "n")));
             if self.scanner.peek() == Token::Sign('*') {
                 self.scanner.take();
             } else if !short {
@@ -259,7 +259,7 @@ impl<'a> Parser<'a> {
                 })?;
                 Ok(Number::Literal(value))
             }
-            Token::Word("N") => {
+            Token::Word("N" | "n") => {
                 self.scanner.take();
                 Ok(Number::Participants)
             }
@@ -270,7 +270,8 @@ impl<'a> Parser<'a> {
                 Ok(inner)
             }
             Token::Word(word) => {
-                let counter = Counter::ALL.into_iter().find(|it| it.word() == word);
+                let counter =
+                    Counter::ALL.into_iter().find(|it| it.word().eq_ignore_ascii_case(word));
                 let counter = counter.ok_or_else(|| {
                     let near = nearest(word, Counter::ALL.into_iter().map(Counter::word));
                     self.scanner.error(unknown("counter", word, near))
@@ -343,12 +344,12 @@ impl<'a> Parser<'a> {
     ) -> Result<&'static str, ParseError> {
         self.open()?;
         let word = self.scanner.word(expected)?;
-        let found = known.iter().find(|it| **it == word).copied().ok_or_else(|| {
+        let found = known.iter().find(|it| it.eq_ignore_ascii_case(word)).ok_or_else(|| {
             self.scanner.error(format!("`{word}` is not one of {}", known.join(", ")))
         })?;
         self.scanner.take();
         self.close()?;
-        Ok(found)
+        Ok(*found)
     }
 
     fn open(&mut self) -> Result<(), ParseError> {
@@ -366,15 +367,6 @@ impl<'a> Parser<'a> {
         self.scanner.take();
         Ok(())
     }
-}
-
-/// Whether a state's name is written so: an expression has `_` where the name has a space.
-fn is_written(state: &str, word: &str) -> bool {
-    state.len() == word.len()
-        && state
-            .chars()
-            .zip(word.chars())
-            .all(|(state, word)| state == word || (state, word) == (' ', '_'))
 }
 
 fn single_or(mut parts: Vec<Expression>, many: fn(Vec<Expression>) -> Expression) -> Expression {

@@ -59,7 +59,7 @@ impl<'a> Scanner<'a> {
     }
 
     pub(super) fn take_word(&mut self, word: &str) -> bool {
-        let is = self.peek() == Token::Word(word);
+        let is = matches!(self.peek(), Token::Word(next) if next.eq_ignore_ascii_case(word));
         if is {
             self.take();
         }

@@ -34,7 +34,7 @@ impl Convention {
 
     /// The convention with this word.
     pub fn named(id: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|convention| convention.id() == id)
+        Self::ALL.into_iter().find(|convention| convention.id().eq_ignore_ascii_case(id))
     }
 
     /// The short name.

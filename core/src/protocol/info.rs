@@ -61,6 +61,14 @@ impl ProtocolInfo {
         self.options.iter().position(|option| option.id == id)
     }
 
+    /// Returns the state with this name, or else one that differs only in case or has spaces for underscores.
+    pub(crate) fn state_meant_by(&self, name: &str) -> Option<&Cow<'static, str>> {
+        let similar =
+            |state: &str| state.replace(' ', "_").eq_ignore_ascii_case(&name.replace(' ', "_"));
+        let exact = self.states.iter().find(|state| **state == *name);
+        exact.or_else(|| self.states.iter().find(|state| similar(state)))
+    }
+
     /// The protocol's word for how local work ended.
     pub fn outcome(&self, outcome: WorkOutcome) -> &'static str {
         let known = self.outcomes.iter().find(|known| known.outcome == outcome);

@@ -115,11 +115,14 @@ impl Setup {
 
     /// Returns the process that a person means by a word: its name in any case, or a role that only it has.
     pub(crate) fn meant_by(&self, word: &str) -> Option<ProcessId> {
+        if let Some(exact) = self.named(word) {
+            return Some(exact);
+        }
         let word = word.to_ascii_lowercase();
-        let role = word.strip_prefix("the ").unwrap_or(&word);
+        let word = word.strip_prefix("the ").unwrap_or(&word);
         let mut meant = self.ids().filter(|id| {
-            self.name(*id).eq_ignore_ascii_case(&word)
-                || self.processes[id.index()].role.name() == role
+            self.name(*id).eq_ignore_ascii_case(word)
+                || self.processes[id.index()].role.name() == word
         });
         meant.next().filter(|_| meant.next().is_none())
     }

@@ -176,7 +176,7 @@ impl ScriptInfo {
             return Err(ScriptError::Shape { transaction, place, found, example });
         };
         let known = |kind, words: &[&str], found: &str| {
-            let at = words.iter().position(|word| *word == found);
+            let at = words.iter().position(|word| word.eq_ignore_ascii_case(found));
             at.and_then(|at| u8::try_from(at).ok()).ok_or_else(|| ScriptError::Word {
                 transaction,
                 place,

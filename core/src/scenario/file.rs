@@ -205,6 +205,7 @@ impl Scenario {
 
     /// Reads a JSON file.
     pub fn from_json(text: &str) -> Result<Self, FileError> {
+        let text = text.trim_start_matches('\u{feff}');
         if !text.trim_start().starts_with('{') {
             let why = "it does not begin with `{`".into();
             return Err(FileError::Shape { path: String::new(), why });

@@ -166,6 +166,8 @@ impl Link {
 
     fn read(text: &str, language: Option<&Language>) -> Result<Self, LinkError> {
         let text = text.trim();
+        // The URL of the site does not count towards the limit.
+        let text = text.find(ROUTE).map_or(text, |start| &text[start..]);
         if text.len() > MAX_LENGTH {
             return Err(LinkError::TooLong(text.len()));
         }

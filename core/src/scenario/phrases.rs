@@ -7,7 +7,7 @@ use alloc::{
 };
 
 use super::{Fault, Label, MessageRef, Trigger};
-use crate::protocol::{ProcessId, ProcessSet, ProtocolInfo, Setup};
+use crate::protocol::{BY_PROGRAM, ProcessId, ProcessSet, ProtocolInfo, Setup};
 
 /// The processes and timers that phrases name.
 #[derive(Clone, Copy)]
@@ -185,7 +185,7 @@ fn put(holes: &mut Holes, hole: &str, text: &str, names: Names<'_>) -> Result<()
         "nth" => holes.nth = read_ordinal(text)?,
         "number" => holes.number = number(text)?,
         "times" => holes.times = number(text)?,
-        "message" => holes.message = read_message(text, names.setup)?,
+        "message" => holes.message = read_message(text, names)?,
         "from" => holes.from = read_group(text, names.setup)?,
         "to" => holes.to = read_group(text, names.setup)?,
         _ => holes.timer = timer(text, names.info)?,
@@ -224,17 +224,20 @@ pub(crate) fn message(message: MessageRef, setup: &Setup) -> String {
     }
 }
 
-fn read_message(text: &str, setup: &Setup) -> Result<MessageRef, String> {
+fn read_message(text: &str, Names { setup, info }: Names<'_>) -> Result<MessageRef, String> {
     let read = || {
         let rest = without_prefix(text, "the ").unwrap_or(text);
-        let (copy, rest) = match rest.split_once(" copy of the ") {
+        let (copy, rest) = match around_last(rest, " copy of the ") {
             Some((copy, rest)) => (Some(copy), rest),
             None => (None, rest),
         };
         let (rest, to) = around_last(rest, " to ")?;
         let (rest, from) = around_last(rest, " from ")?;
         let (nth, what) = rest.split_once(' ')?;
-        let label = if what == "message" { None } else { Some(Label::new(what)?) };
+        // A Lab source may declare a message called MESSAGE.
+        let is_any =
+            what == "message" || info.id != BY_PROGRAM && what.eq_ignore_ascii_case("message");
+        let label = if is_any { None } else { Some(Label::new(what)?) };
         Some((copy, nth, label, from, to))
     };
     let (copy, nth, label, from, to) = read().ok_or_else(|| {
@@ -258,7 +261,9 @@ pub(crate) fn awaited(info: &ProtocolInfo, timer: u8) -> &str {
 }
 
 fn timer(text: &str, info: &ProtocolInfo) -> Result<u8, String> {
-    let found = (0..).zip(&*info.timers).find(|(_, timer)| timer.awaits == text);
+    let timers = || (0..).zip(&*info.timers);
+    let found = timers().find(|(_, timer)| timer.awaits == text);
+    let found = found.or_else(|| timers().find(|(_, it)| it.awaits.eq_ignore_ascii_case(text)));
     found.map(|(place, _)| place).ok_or_else(|| {
         let known: Vec<&str> = info.timers.iter().map(|timer| &*timer.awaits).collect();
         format!("no process waits for `{text}` with a timer, but for {}", known.join(", "))

@@ -16,7 +16,7 @@
 //! begins with `#` is a comment, and a line `----` ends the text: golden runs have there what comes of it. The protocol
 //! `lab` has its program behind a line `program:`, indented by four spaces.
 //!
-//! Case is ignored, except in the names of messages and timers. A process may be named by a role that only it has, and an
+//! Case is ignored, except in the message names of a Lab source. A process may be named by a role that only it has, and an
 //! intervention may be one sentence, as in `crash the coordinator before C’s first log write`.
 
 mod intervention;
@@ -92,7 +92,7 @@ impl Scenario {
     }
 
     fn read(text: &str, language: Option<&Language>) -> Result<Self, TextError> {
-        let (text, program) = program::taken_out(text, END);
+        let (text, program) = program::taken_out(text.trim_start_matches('\u{feff}'), END);
         let mut lines = lines(&text);
         let Some((line, _, Some(id))) =
             lines.next().filter(|it| it.1.eq_ignore_ascii_case("protocol"))
@@ -207,14 +207,12 @@ fn choose(draft: &mut Draft, left: &str, right: &str) -> Option<Result<(), Strin
         "script" => super::scripted::parse(draft.info(), right)
             .map(|script| draft.script = script)
             .map_err(|error| error.to_string()),
-        "latency" => {
-            right.to_ascii_lowercase().parse().map(|latency| environment.latency = latency)
-        }
+        "latency" => right.parse().map(|latency| environment.latency = latency),
         "force-ticks" => number(right).map(|ticks| environment.force_ticks = ticks),
         "work-ticks" => number(right).map(|ticks| environment.work_ticks = ticks),
         "timeout-ticks" => number(right).map(|ticks| environment.timeout_ticks = ticks),
         "patience-ticks" => number(right).map(|ticks| environment.patience_ticks = ticks),
-        "slow" => right.to_ascii_lowercase().parse().map(|slow| environment.slow = Some(slow)),
+        "slow" => right.parse().map(|slow| environment.slow = Some(slow)),
         "seed" => number(right).map(|seed| draft.seed = seed),
         _ => {
             let place = draft.info().option(left)?;
@@ -243,6 +241,7 @@ impl FromStr for Latency {
 
     /// Reads `10`, `5 to 15` or `exponential 10`. That it is within its bounds is checked with its run.
     fn from_str(text: &str) -> Result<Self, String> {
+        let text = &text.to_ascii_lowercase();
         if let Some(mean) = text.strip_prefix("exponential ") {
             return number(mean).map(Self::Exponential);
         }
@@ -269,6 +268,7 @@ impl FromStr for Slow {
 
     /// Reads `participant 2, 10 times`. That it is within its bounds is checked with its run.
     fn from_str(text: &str) -> Result<Self, String> {
+        let text = text.to_ascii_lowercase();
         let words = text.strip_prefix("participant ").and_then(|it| it.strip_suffix(" times"));
         let Some((participant, times)) = words.and_then(|it| it.split_once(", ")) else {
             return Err(format!("`{text}` is not as `participant 2, 10 times`"));

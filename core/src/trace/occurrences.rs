@@ -63,7 +63,7 @@ impl Trace {
 pub(crate) fn counts(trigger: &Trigger, trace: &Trace, event: &Event) -> bool {
     match (trigger, event) {
         (Trigger::Sent(named), Event::Sent { from, to, name, .. }) => {
-            let says = named.label.is_none_or(|label| label.as_str() == name);
+            let says = named.label.is_none_or(|label| trace.has_label(name, label));
             (named.from, named.to) == (*from, *to) && says
         }
         (Trigger::Received(named), Event::Received { message, .. }) => {

@@ -31,7 +31,7 @@ pub(super) fn trigger(text: &str, names: Names<'_>) -> Result<Trigger, String> {
 
 fn sentence(text: &str, names: Names<'_>) -> Result<Intervention, String> {
     let mut nearest = None;
-    for (space, _) in text.match_indices(' ').take(MAX_WORDS) {
+    for (space, _) in text.match_indices(char::is_whitespace).take(MAX_WORDS) {
         let (first, second) = text.split_at(space);
         for (trigger, fault) in [(first, second), (second, first)] {
             match (read_trigger(trigger, names), read_fault(fault, names)) {
@@ -62,9 +62,9 @@ fn read_fault(text: &str, names: Names<'_>) -> Result<Fault, Option<String>> {
 
 /// Returns the text with single spaces and plain apostrophes, and without final punctuation.
 fn normalised(text: &str) -> String {
-    let words = text.trim_end_matches(['.', ',']).split_whitespace();
+    let words = text.trim_end().trim_end_matches(['.', ',']).split_whitespace();
     let characters = words.flat_map(|word| core::iter::once(' ').chain(word.chars())).skip(1);
-    characters.map(|it| if it == '’' { '\'' } else { it }).collect()
+    characters.map(|it| if matches!(it, '’' | '‘' | 'ʼ' | '´') { '\'' } else { it }).collect()
 }
 
 fn unknown(kind: &str, text: &str, known: &[&str]) -> String {

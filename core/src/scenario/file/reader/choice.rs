@@ -21,9 +21,9 @@ pub(super) struct Choice<'p, V> {
 }
 
 impl<V> Choice<'_, V> {
-    fn known<E: Error>(&self, word: &str) -> Result<(), E> {
-        if self.words.contains(&word) {
-            return Ok(());
+    fn known<E: Error>(&self, word: &str) -> Result<&'static str, E> {
+        if let Some(known) = self.words.iter().find(|known| known.eq_ignore_ascii_case(word)) {
+            return Ok(known);
         }
         let words = Listed(self.words, "and");
         Err(E::custom(format_args!("there is no `{word}` here; there are {words}")))
@@ -38,7 +38,7 @@ impl<'de, V: Visitor<'de>> Visitor<'de> for Choice<'_, V> {
     }
 
     fn visit_str<E: Error>(self, word: &str) -> Result<V::Value, E> {
-        self.known(word)?;
+        let word = self.known(word)?;
         self.visitor.visit_enum(Word { word, error: PhantomData })
     }
 
@@ -46,11 +46,11 @@ impl<'de, V: Visitor<'de>> Visitor<'de> for Choice<'_, V> {
         let Some(word) = entries.next_key::<String>()? else {
             return Err(A::Error::invalid_value(Unexpected::Other("an empty object"), &self));
         };
-        self.known(&word)?;
+        let word = self.known(&word)?;
         let path = self.path;
-        let segment = Segment::Key(word.clone());
+        let segment = Segment::Key(word.into());
         let value = path.below(segment, || {
-            self.visitor.visit_enum(Tagged { word: &word, entries: &mut entries, path })
+            self.visitor.visit_enum(Tagged { word, entries: &mut entries, path })
         })?;
         match entries.next_key::<String>()? {
             None => Ok(value),
