@@ -136,6 +136,9 @@ the first action null).";
 pub(crate) struct Args {
     #[command(subcommand)]
     pub(crate) command: Command,
+    /// The URL of a Coordinator site, to print clickable links. Defaults to `COORDINATOR_BASE_URL`.
+    #[arg(long, global = true, value_name = "URL", display_order = 100)]
+    pub(crate) base_url: Option<String>,
 }
 
 /// What is to be done.
@@ -164,6 +167,15 @@ pub(crate) enum Command {
     /// Checks, plays and formats protocols of one's own, written in the Lab's language.
     #[command(subcommand)]
     Lab(lab::Lab),
+    /// Prints a completion script for a shell.
+    #[command(
+        after_help = "For Bash, add this to ~/.bashrc: eval \"$(coordinator completions bash)\""
+    )]
+    Completions {
+        /// The shell that will load the script.
+        #[arg(ignore_case = true)]
+        shell: clap_complete::Shell,
+    },
 }
 
 #[derive(Debug, Arguments)]
@@ -197,7 +209,7 @@ pub(crate) struct Judging {
     #[arg(long, value_name = "STEP", value_parser = number)]
     pub(crate) until: Option<u32>,
     /// How costs are counted; if absent, as the link says, else rstar.
-    #[arg(long, value_parser = convention())]
+    #[arg(long, value_parser = convention(), ignore_case = true)]
     pub(crate) convention: Option<Convention>,
     /// Checks that this is true of the run where it is judged; may be given several times.
     #[arg(long, value_name = "EXPR")]
@@ -217,7 +229,7 @@ pub(crate) struct Compare {
     #[arg(long, value_name = "RUN")]
     pub(crate) faults_of: Option<String>,
     /// How costs are counted.
-    #[arg(long, default_value = "rstar", value_parser = convention())]
+    #[arg(long, default_value = "rstar", value_parser = convention(), ignore_case = true)]
     pub(crate) convention: Convention,
     /// Prints JSON.
     #[arg(long)]
@@ -252,7 +264,7 @@ pub(crate) struct Batch {
     #[arg(long)]
     pub(crate) search: bool,
     /// How costs are counted.
-    #[arg(long, default_value = "rstar", value_parser = convention())]
+    #[arg(long, default_value = "rstar", value_parser = convention(), ignore_case = true)]
     pub(crate) convention: Convention,
     /// Prints JSON.
     #[arg(long)]
@@ -286,7 +298,7 @@ pub(crate) struct Cost {
     #[arg(long)]
     pub(crate) colocated: bool,
     /// Which run is measured, and how it is counted.
-    #[arg(long, default_value = "rstar", value_parser = convention())]
+    #[arg(long, default_value = "rstar", value_parser = convention(), ignore_case = true)]
     pub(crate) convention: Convention,
     /// Prints JSON.
     #[arg(long)]
@@ -299,7 +311,7 @@ pub(crate) struct Export {
     /// A link, a bare code, a library name or a file.
     pub(crate) scenario: String,
     /// As what.
-    #[arg(long, value_parser = file_format())]
+    #[arg(long, value_parser = file_format(), ignore_case = true)]
     pub(crate) format: FileFormat,
     /// Into this file, replacing what it holds; if absent, to standard output.
     #[arg(long, value_name = "FILE")]

@@ -14,7 +14,9 @@ use serde::Serialize;
 
 use crate::{
     answer::{Answer, Problem, Status, json},
-    args, check,
+    args,
+    base_url::BaseUrl,
+    check,
     compare::run_or_variant,
 };
 
@@ -80,14 +82,15 @@ struct Cost {
 }
 
 /// Plays the runs and counts them.
-pub(crate) fn batch(args: &args::Batch) -> Result<Answer, Problem> {
+pub(crate) fn batch(args: &args::Batch, base: &BaseUrl) -> Result<Answer, Problem> {
     let count = args.runs.len();
     if count > MOST_RUNS {
         return Err(Problem::new(format_args!("1 to {MOST_RUNS} runs can be played, not {count}")));
     }
     let scenarios = args.runs.iter().map(|text| scenario(text, args));
     let scenarios: Vec<Scenario> = scenarios.collect::<Result<_, _>>()?;
-    let runs = scenarios.iter().map(|it| Summary::of(it, args)).collect::<Result<Vec<_>, _>>()?;
+    let runs =
+        scenarios.iter().map(|it| Summary::of(it, args, base)).collect::<Result<Vec<_>, _>>()?;
     let report = Report {
         seeds: Seeds { from: args.seeds.start, to: args.seeds.end },
         loss: args.loss,
@@ -125,7 +128,7 @@ fn scenario(text: &str, args: &args::Batch) -> Result<Scenario, Problem> {
 }
 
 impl Summary {
-    fn of(scenario: &Scenario, args: &args::Batch) -> Result<Self, Problem> {
+    fn of(scenario: &Scenario, args: &args::Batch, base: &BaseUrl) -> Result<Self, Problem> {
         let rates =
             FaultRates { lost: args.loss, crashed: args.crash, recover_after: args.recover_after };
         let batch = Batch::new(scenario, rates, args.convention).map_err(Problem::new)?;
@@ -135,9 +138,9 @@ impl Summary {
             let check = Some(trace.digest());
             let view = View { convention: args.convention, ..View::default() };
             let link = Link { cursor: None, view, check, scenario: trace.scenario }.address();
-            Share { ending, property, runs, seed, link }
+            Share { ending, property, runs, seed, link: base.join(&link) }
         };
-        let search = args.search.then(|| searched(scenario, rates)).transpose()?;
+        let search = args.search.then(|| searched(scenario, rates, base)).transpose()?;
         let variant = scenario.info().variant_of(&scenario.options);
         Ok(Self {
             protocol: variant.id,
@@ -339,10 +342,14 @@ impl Report {
 }
 
 /// Every schedule, with one of each kind of fault that has a rate.
-fn searched(scenario: &Scenario, rates: FaultRates) -> Result<check::Report, Problem> {
+fn searched(
+    scenario: &Scenario,
+    rates: FaultRates,
+    base: &BaseUrl,
+) -> Result<check::Report, Problem> {
     let limits = args::search::limits(SEARCH_MEMORY);
     let budget = rates.budget();
     let query =
         Query { budget, timing: Timing::Asynchronous, limits, ..Query::new(scenario.clone()) };
-    Ok(check::Report::of(&query)?.0)
+    Ok(check::Report::of(&query, base)?.0)
 }

@@ -15,6 +15,7 @@ use serde::Serialize;
 use crate::{
     answer::{Answer, Problem, Status, json},
     args::search::{self as args, Engine, Expect},
+    base_url::BaseUrl,
     input,
 };
 
@@ -31,16 +32,16 @@ const WITHOUT_STATERIGHT: &str = "this program was built without stateright: lea
                                   `--features stateright`";
 
 /// Searches for what is asked.
-pub(crate) fn check(args: &args::Check) -> Result<Answer, Problem> {
+pub(crate) fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
     let (link, origin) = input::run_or_protocol(&args.scenario)?;
     let query = args.settings.query(&link.scenario, origin)?;
     let report = match args.engine {
-        Engine::Ours => Report::of(&query)?.0,
+        Engine::Ours => Report::of(&query, base)?.0,
         #[cfg(feature = "stateright")]
         Engine::Stateright => {
             let start = Instant::now();
             let check = crate::stateright::check(&query, &args.settings.schedules)?;
-            Report::new(&check, start)
+            Report::new(&check, start, base)
         }
         #[cfg(not(feature = "stateright"))]
         Engine::Stateright => return Err(Problem::new(WITHOUT_STATERIGHT)),
@@ -78,15 +79,17 @@ fn smaller_case(query: &Query) -> Option<String> {
 
 impl Report {
     /// Searches to the end, and returns the finished search along with its report.
-    pub(crate) fn of(query: &Query) -> Result<(Self, Check), Problem> {
+    pub(crate) fn of(query: &Query, base: &BaseUrl) -> Result<(Self, Check), Problem> {
         let start = Instant::now();
         let mut check = Check::new(query).map_err(Problem::new)?;
         check.finish();
-        Ok((Self::new(&check, start), check))
+        Ok((Self::new(&check, start, base), check))
     }
 
-    fn new(check: &Check, start: Instant) -> Self {
-        let check = CheckReport::new(check).expect("the search has finished");
+    fn new(check: &Check, start: Instant, base: &BaseUrl) -> Self {
+        let mut check = CheckReport::new(check).expect("the search has finished");
+        base.apply(&mut check.search.link);
+        base.apply(check.properties.iter_mut().flat_map(|property| &mut property.link));
         Self { check, seconds: start.elapsed().as_secs_f64() }
     }
 

@@ -10,7 +10,9 @@ use coordinator_core::{
 
 use crate::{
     answer::{Answer, Problem, Status, json},
-    args, input,
+    args,
+    base_url::BaseUrl,
+    input,
 };
 
 /// What is to be compared.
@@ -22,7 +24,7 @@ enum Operand<'a> {
 }
 
 /// Compares runs.
-pub(crate) fn compare(args: &args::Compare) -> Result<Answer, Problem> {
+pub(crate) fn compare(args: &args::Compare, base: &BaseUrl) -> Result<Answer, Problem> {
     let count = args.runs.len();
     if !(2..=MOST_RUNS).contains(&count) {
         return Err(Problem::new(format_args!(
@@ -58,7 +60,8 @@ pub(crate) fn compare(args: &args::Compare) -> Result<Answer, Problem> {
     };
     let runs =
         operands.into_iter().zip(&args.runs).map(run).collect::<Result<Vec<_>, Problem>>()?;
-    let report = Comparison::new(&runs, args.convention);
+    let mut report = Comparison::new(&runs, args.convention);
+    base.apply(report.runs.iter_mut().map(|run| &mut run.link));
     let verdict = report.measures.iter().find(|measure| measure.id == "verdict");
     let violated = verdict.is_some_and(|it| it.values.iter().any(|value| value.text != "nothing"));
     let text = if args.json { json(&report) } else { words(&report) };

@@ -17,10 +17,11 @@ use serde::Serialize;
 use crate::{
     answer::{Answer, Problem, json},
     args::Cost,
+    base_url::BaseUrl,
 };
 
 /// Measures the run that a convention describes, and puts the formulas beside it.
-pub(crate) fn cost(args: &Cost) -> Result<Answer, Problem> {
+pub(crate) fn cost(args: &Cost, base: &BaseUrl) -> Result<Answer, Problem> {
     let (protocol, variant) =
         ProtocolId::variant(&args.protocol).ok_or_else(|| unknown(&args.protocol))?;
     let scenario = described(protocol, variant, args)?;
@@ -44,7 +45,7 @@ pub(crate) fn cost(args: &Cost) -> Result<Answer, Problem> {
         expression: Quantities::of(&costs, |formula| formula.expression),
         substituted: Quantities::of(&costs, |formula| formula.substituted.clone()),
         remark: costs.remark,
-        link: link.address(),
+        link: base.join(&link.address()),
     };
     Ok(Answer::fine(if args.json { json(&report) } else { report.text(variant) }))
 }

@@ -11,11 +11,12 @@ use coordinator_core::{
 use crate::{
     answer::{Answer, Problem},
     args::{self, FileFormat},
+    base_url::BaseUrl,
     input,
 };
 
 /// Writes a run to a file, or answers with it.
-pub(crate) fn export(args: &args::Export) -> Result<Answer, Problem> {
+pub(crate) fn export(args: &args::Export, base: &BaseUrl) -> Result<Answer, Problem> {
     let link = input::read(&args.scenario)?;
     let played = Played::whole(link)?;
     let scenario = played.trace.scenario.clone();
@@ -25,7 +26,7 @@ pub(crate) fn export(args: &args::Export) -> Result<Answer, Problem> {
         FileFormat::Run(Format::Json) => {
             (scenario.to_json(), effective.err().map(|why| why.to_string()))
         }
-        FileFormat::Run(format) => (format.write(&effective?.trace), None),
+        FileFormat::Run(format) => (base.in_export(format, format.write(&effective?.trace)), None),
         FileFormat::Tla => match &args.output {
             Some(path) => return module(&scenario, path),
             None => (tla(&scenario, None).map_err(Problem::new)?.to_string(), None),

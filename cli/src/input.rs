@@ -16,7 +16,7 @@ use coordinator_core::{
 use crate::{answer::Problem, lab};
 
 /// What stands before the code in a link.
-const ROUTE: &str = "#/play/";
+pub(crate) const ROUTE: &str = "#/play/";
 /// How long a file may be. The longest scenario there can be is far shorter.
 const MAX_BYTES: u64 = 1024 * 1024;
 /// How many take part in a run of a protocol that is read without one.
@@ -124,7 +124,9 @@ fn text_of(name: &impl Display, file: impl Read) -> Result<String, Problem> {
     }
     let text = String::from_utf8(bytes).map_err(|error| {
         let place = error.utf8_error().valid_up_to() + 1;
-        Problem::new(format_args!("{name} is not UTF-8 text: byte {place} is wrong"))
+        Problem::new(format_args!(
+            "{name} is not UTF-8 text: byte {place} is wrong; save it again as UTF-8"
+        ))
     })?;
     // A file without any line feed may end its lines with carriage returns alone.
     let text = if text.contains('\n') { text } else { text.replace('\r', "\n") };
@@ -142,18 +144,22 @@ fn utf16(name: &impl Display, bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<
 
 fn from_file(name: impl Display, file: impl Read, is_lab: bool) -> Result<(Link, Origin), Problem> {
     let text = text_of(&name, file)?;
-    if is_lab || is_program(&text) {
+    let scenario = if is_text(&text) {
+        Scenario::from_text(&text).map_err(|why| why.to_string())
+    } else if text.trim_start().starts_with('{') {
+        Scenario::from_json(&text).map_err(|why| why.to_string())
+    } else if text.trim().is_empty() {
+        Err("it is empty; expected a scenario or a Lab source".into())
+    } else {
+        Err("this is no scenario file or Lab source: it does not begin with `{`, `protocol:` or `lab 1`".into())
+    };
+    if scenario.is_err() && (is_lab || is_program(&text)) {
         let program = lab::program(&name, &text)?;
         let run = Draft::of_program(&program, PARTICIPANTS).build();
         return run.map(|run| (Link::new(run), Origin::Lab)).map_err(Problem::new);
     }
-    let wrong = |why: &dyn Display| Problem::new(format_args!("{name}: {why}"));
-    let scenario = if is_text(&text) {
-        Scenario::from_text(&text).map_err(|why| wrong(&why))
-    } else {
-        Scenario::from_json(&text).map_err(|why| wrong(&why))
-    };
-    scenario.map(|run| (Link::new(run), Origin::Run))
+    let scenario = scenario.map_err(|why| Problem::new(format_args!("{name}: {why}")))?;
+    Ok((Link::new(scenario), Origin::Run))
 }
 
 /// Whether a file is in the form that a person writes, which begins with a comment or with its protocol.

@@ -23,6 +23,7 @@ use serde::Serialize;
 use crate::{
     answer::{Answer, Problem, Status, json},
     args::lab as args,
+    base_url::BaseUrl,
     check,
     input::{self, Origin},
     run,
@@ -30,11 +31,11 @@ use crate::{
 use story::Story;
 
 /// Does what is asked.
-pub(crate) fn lab(command: &args::Lab) -> Result<Answer, Problem> {
+pub(crate) fn lab(command: &args::Lab, base: &BaseUrl) -> Result<Answer, Problem> {
     match command {
-        args::Lab::Check(args) => check(args),
-        args::Lab::Writes(args) => writes(args),
-        args::Lab::Run(args) => play(args),
+        args::Lab::Check(args) => check(args, base),
+        args::Lab::Writes(args) => writes(args, base),
+        args::Lab::Run(args) => play(args, base),
         args::Lab::Fmt(args) => fmt(args),
         args::Lab::New(args) => new(args),
     }
@@ -93,10 +94,10 @@ struct Unreached {
     text: String,
 }
 
-fn check(args: &args::Check) -> Result<Answer, Problem> {
+fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
     let program = read(&args.program)?;
     let query = args.settings.query(&scenario(&program)?, Origin::Lab)?;
-    let (search, mut check) = check::Report::of(&query)?;
+    let (search, mut check) = check::Report::of(&query, base)?;
     let is_whole = search.check.search.result == SearchResult::None;
     let warning = |it: &Diagnostic| Warning {
         line: it.span.at.line,
@@ -120,7 +121,7 @@ fn check(args: &args::Check) -> Result<Answer, Problem> {
     Ok(checked.search.answer(text, args.settings.expect))
 }
 
-fn writes(args: &args::Writes) -> Result<Answer, Problem> {
+fn writes(args: &args::Writes, base: &BaseUrl) -> Result<Answer, Problem> {
     let program = read(&args.program)?;
     let mut query = args.schedules.query(&scenario(&program)?, Origin::Lab)?;
     // Failed work alone never makes a process read its log.
@@ -137,7 +138,8 @@ fn writes(args: &args::Writes) -> Result<Answer, Problem> {
             Err(why) => return Err(Problem::new(why)),
         }
     }
-    let report = WritesReport::new(&query, &search);
+    let mut report = WritesReport::new(&query, &search);
+    base.apply(report.writes.iter_mut().flat_map(|write| &mut write.link));
     let text = if args.json { json(&report) } else { told(&report) };
     let is_open = search.writes().iter().any(|(_, need)| *need == Need::Unknown);
     Ok(Answer { text, note: None, status: Status::inconclusive_if(is_open) })
@@ -189,10 +191,10 @@ impl Checked {
     }
 }
 
-fn play(args: &args::Run) -> Result<Answer, Problem> {
+fn play(args: &args::Run, base: &BaseUrl) -> Result<Answer, Problem> {
     let program = read(&args.program)?;
     let scenario = args.participants.for_run(&scenario(&program)?)?;
-    run::judge(Link::new(input::with_lines(&scenario, &args.with)?), &args.judging)
+    run::judge(Link::new(input::with_lines(&scenario, &args.with)?), &args.judging, base)
 }
 
 fn fmt(args: &args::Fmt) -> Result<Answer, Problem> {
@@ -218,7 +220,7 @@ fn new(args: &args::New) -> Result<Answer, Problem> {
         let line = |it: &Template| format!("{:20}  {}\n", it.id, it.name);
         return Ok(Answer::fine(TEMPLATES.iter().map(line).collect()));
     };
-    let template = TEMPLATES.iter().find(|template| template.id == id).ok_or_else(|| {
+    let template = TEMPLATES.iter().find(|it| it.id.eq_ignore_ascii_case(id)).ok_or_else(|| {
         let known: Vec<&str> = TEMPLATES.iter().map(|template| template.id).collect();
         Problem::new(format_args!("there is no template `{id}`; there are {}", known.join(", ")))
     })?;

@@ -1,14 +1,16 @@
 //! The command line: the same core from a terminal and from CI.
 //!
-//! A command turns its arguments into an [`answer::Answer`] or a [`answer::Problem`]; only
+//! A command turns its arguments into an [`Answer`] or a [`Problem`]; only
 //! [`answer`] writes, and [`answer::Status`] lists the exit statuses.
 
 mod answer;
 mod args;
 mod assertions;
+mod base_url;
 mod batch;
 mod check;
 mod compare;
+mod completions;
 mod cost;
 mod export;
 mod input;
@@ -27,27 +29,33 @@ use std::process::ExitCode;
 
 use clap::{CommandFactory, Parser, error::ErrorKind};
 
-use answer::Problem;
+use answer::{Answer, Problem};
 use args::{Args, Command};
+use base_url::BaseUrl;
 
 fn main() -> ExitCode {
-    let args = match Args::try_parse() {
-        Ok(args) => args,
-        Err(usage) => return explain(&usage),
-    };
-    answer::give(match &args.command {
+    match Args::try_parse() {
+        Ok(args) => answer::give(execute(&args)),
+        Err(usage) => explain(&usage),
+    }
+}
+
+fn execute(args: &Args) -> Result<Answer, Problem> {
+    let base = &BaseUrl::new(args.base_url.as_deref())?;
+    match &args.command {
         Command::List(args) => Ok(list::list(args)),
-        Command::Run(args) => run::run(args),
-        Command::Compare(args) => compare::compare(args),
-        Command::Batch(args) => batch::batch(args),
-        Command::Cost(args) => cost::cost(args),
-        Command::Export(args) => export::export(args),
-        Command::Check(args) => check::check(args),
-        Command::Shrink(args) => shrink::shrink(args),
-        Command::Table(args) => table::table(args),
+        Command::Run(args) => run::run(args, base),
+        Command::Compare(args) => compare::compare(args, base),
+        Command::Batch(args) => batch::batch(args, base),
+        Command::Cost(args) => cost::cost(args, base),
+        Command::Export(args) => export::export(args, base),
+        Command::Check(args) => check::check(args, base),
+        Command::Shrink(args) => shrink::shrink(args, base),
+        Command::Table(args) => table::table(args, base),
         Command::Spec(args) => spec::spec(args),
-        Command::Lab(command) => lab::lab(command),
-    })
+        Command::Lab(command) => lab::lab(command, base),
+        Command::Completions { shell } => Ok(completions::completions(*shell)),
+    }
 }
 
 /// Prints the help that was asked for, or says what cannot be said on the command line.

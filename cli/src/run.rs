@@ -17,11 +17,12 @@ use crate::{
     answer::{Answer, Problem, Status, json},
     args,
     assertions::{self, Assertion},
+    base_url::BaseUrl,
     input,
 };
 
 /// Plays a run and judges it.
-pub(crate) fn run(args: &args::Run) -> Result<Answer, Problem> {
+pub(crate) fn run(args: &args::Run, base: &BaseUrl) -> Result<Answer, Problem> {
     let (mut link, _) = input::run_or_protocol(&args.scenario)?;
     let mut scenario = args.participants.for_run(&link.scenario)?;
     if !args.with.is_empty() {
@@ -33,11 +34,15 @@ pub(crate) fn run(args: &args::Run) -> Result<Answer, Problem> {
         link = Link::new(scenario);
         link.view.convention = convention;
     }
-    judge(link, &args.judging)
+    judge(link, &args.judging, base)
 }
 
 /// Plays the run of a link and judges it.
-pub(crate) fn judge(mut link: Link, args: &args::Judging) -> Result<Answer, Problem> {
+pub(crate) fn judge(
+    mut link: Link,
+    args: &args::Judging,
+    base: &BaseUrl,
+) -> Result<Answer, Problem> {
     link.view.convention = args.convention.unwrap_or(link.view.convention);
     let played = match args.until {
         Some(until) => judged_after(until, link)?,
@@ -46,12 +51,13 @@ pub(crate) fn judge(mut link: Link, args: &args::Judging) -> Result<Answer, Prob
     let cursor = played.cursor;
     let partial = args.until.is_none() && cursor < played.trace.len();
     let assertions = assertions::evaluate(&args.assert, &played)?;
-    let report = Report {
+    let mut report = Report {
         run: report::Run::of(&played),
         assertions: (!assertions.is_empty()).then_some(&assertions[..]),
     };
+    base.apply([&mut report.run.link]);
     Ok(Answer {
-        text: if args.json { json(&report) } else { Words(&played, &assertions).text() },
+        text: if args.json { json(&report) } else { Words(&played, &assertions).text(base) },
         note: partial.then(|| {
             let all = played.trace.len();
             format!(
@@ -88,7 +94,7 @@ struct Report<'a> {
 struct Words<'a>(&'a Played, &'a [Assertion]);
 
 impl Words<'_> {
-    fn text(&self) -> String {
+    fn text(&self, base: &BaseUrl) -> String {
         let mut lines = self.heading();
         lines.push(String::new());
         lines.extend(self.interventions());
@@ -103,7 +109,7 @@ impl Words<'_> {
             lines.extend(self.1.iter().map(Assertion::line));
         }
         lines.push(match self.0.link.shareable() {
-            Some(address) => format!("\nLink: {address}\n"),
+            Some(address) => format!("\nLink: {}\n", base.join(&address)),
             None => "\nThe program is too long for a link: pass on its file.\n".into(),
         });
         lines.join("\n")

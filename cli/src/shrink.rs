@@ -8,15 +8,17 @@ use coordinator_core::{
 use crate::{
     answer::{Answer, Problem, interventions, json},
     args::search as args,
+    base_url::BaseUrl,
     input,
 };
 
 /// Shrinks a run.
-pub(crate) fn shrink(args: &args::Shrink) -> Result<Answer, Problem> {
+pub(crate) fn shrink(args: &args::Shrink, base: &BaseUrl) -> Result<Answer, Problem> {
     let link = input::read(&args.scenario)?;
     let played = Played::whole(link)?;
     let before = &played.trace.scenario;
-    let report = ShrinkReport::new(before, &shrunk(before));
+    let mut report = ShrinkReport::new(before, &shrunk(before));
+    base.apply([&mut report.link]);
     if args.json {
         return Ok(Answer::fine(json(&report)));
     }

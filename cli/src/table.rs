@@ -9,13 +9,15 @@ use coordinator_core::{
 use crate::{
     answer::{Answer, Problem, Status, json},
     args::search::{self as args, limits},
+    base_url::BaseUrl,
 };
 
 const SLICE: u32 = 100_000;
 
 /// Searches every cell.
-pub(crate) fn table(args: &args::Table) -> Result<Answer, Problem> {
-    let wanted = |row: &&Row| args.protocol.as_deref().is_none_or(|id| row.variant == id);
+pub(crate) fn table(args: &args::Table, base: &BaseUrl) -> Result<Answer, Problem> {
+    let wanted =
+        |row: &&Row| args.protocol.as_deref().is_none_or(|id| row.variant.eq_ignore_ascii_case(id));
     let rows: Vec<&Row> = ROWS.iter().filter(wanted).collect();
     if let Some(asked) = &args.protocol
         && rows.is_empty()
@@ -33,6 +35,7 @@ pub(crate) fn table(args: &args::Table) -> Result<Answer, Problem> {
             entries.push(CellReport::new(row, class, &filled(row, class, limits)?));
         }
     }
+    base.apply(entries.iter_mut().flat_map(|cell| &mut cell.link));
     let text = if args.json { json(&entries) } else { words(&entries) + &restrictions(&rows) };
     let status = Status::inconclusive_if(entries.iter().any(|cell| cell.limited));
     Ok(Answer { text, note: None, status })

@@ -103,7 +103,7 @@ pub(crate) struct Program {
     /// A protocol in the Lab's language, or - for standard input.
     pub(crate) file: String,
     /// Judges it as this, whatever FILE says.
-    #[arg(long, value_enum)]
+    #[arg(long, value_enum, ignore_case = true)]
     pub(crate) judge: Option<JudgeName>,
 }
 

@@ -26,7 +26,7 @@ pub(crate) struct Participants {
 impl Participants {
     /// Returns whether every combination of votes is requested, or `None` without `--votes`.
     pub(crate) fn all_votes(&self) -> Option<bool> {
-        self.votes.as_ref().map(|votes| votes == ALL)
+        self.votes.as_ref().map(|votes| votes.eq_ignore_ascii_case(ALL))
     }
 
     /// Returns the scenario to play. Its interventions must still name existing processes.
@@ -52,7 +52,7 @@ impl Participants {
     }
 
     fn apply(&self, scenario: &Scenario) -> Result<Scenario, Problem> {
-        if let Some(votes) = self.votes.as_ref().filter(|votes| *votes != ALL) {
+        if let Some(votes) = self.votes.as_ref().filter(|votes| !votes.eq_ignore_ascii_case(ALL)) {
             let listed = votes.split(',').count();
             if let Some(count) = self.count.filter(|count| *count as usize != listed) {
                 return Err(Problem::new(format_args!(

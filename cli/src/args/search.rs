@@ -72,7 +72,7 @@ pub(crate) struct Check {
     pub(crate) settings: Settings,
     /// The search engine: ours, or stateright's on every core, as a second opinion, if the program was built with
     /// the feature `stateright`. It checks only safety, with one set of votes, and cannot prove a Lab source correct.
-    #[arg(long, value_enum, default_value = "ours")]
+    #[arg(long, value_enum, ignore_case = true, default_value = "ours")]
     pub(crate) engine: Engine,
     /// Prints JSON.
     #[arg(long)]
@@ -91,7 +91,7 @@ pub(crate) struct Settings {
     #[arg(long, value_name = "K", default_value = "0")]
     pub(crate) skip: u8,
     /// Exits with status 0 if the search has this result, and with 1 if it has the other.
-    #[arg(long, value_enum, value_name = "RESULT")]
+    #[arg(long, value_enum, ignore_case = true, value_name = "RESULT")]
     pub(crate) expect: Option<Expect>,
 }
 
@@ -110,10 +110,10 @@ pub(crate) struct Schedules {
     #[command(flatten)]
     pub(crate) budget: FaultBudget,
     /// When timers may fire: only if what they wait for cannot arrive, or whenever they are armed.
-    #[arg(long, value_enum, default_value = "sync")]
+    #[arg(long, value_enum, ignore_case = true, default_value = "sync")]
     pub(crate) timing: TimingName,
     /// Crash granularity: between any two effects, or only between two inputs.
-    #[arg(long, value_enum, default_value = "effect")]
+    #[arg(long, value_enum, ignore_case = true, default_value = "effect")]
     pub(crate) grain: GrainName,
     /// Symmetry reduction: merges states that differ only in the names of interchangeable participants.
     #[arg(long)]

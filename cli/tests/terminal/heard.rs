@@ -16,7 +16,9 @@ pub(crate) struct Heard {
 
 /// The program, ready to be started.
 pub(crate) fn program() -> Command {
-    Command::new(env!("CARGO_BIN_EXE_coordinator"))
+    let mut program = Command::new(env!("CARGO_BIN_EXE_coordinator"));
+    program.env_remove("COORDINATOR_BASE_URL");
+    program
 }
 
 /// Starts it with these arguments.

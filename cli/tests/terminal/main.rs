@@ -1,13 +1,17 @@
 //! The command line as its users meet it: started, read, and judged by its exit status.
 
 mod bad_input;
+mod base_url;
 mod batch;
 mod compare;
+mod completions;
 mod cost;
 mod export;
 mod heard;
 mod lab;
 mod list;
+mod manual;
+mod package;
 mod participants;
 mod run;
 mod samples;

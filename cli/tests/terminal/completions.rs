@@ -1,0 +1,14 @@
+//! `coordinator completions`.
+
+use crate::heard::say;
+
+#[test]
+fn every_shell_gets_the_commands_and_flags() {
+    for shell in ["bash", "zsh", "fish", "PowerShell", "elvish"] {
+        let script = say(&["completions", shell]).exits(0).out;
+        for word in ["shrink", "writes", "base-url", "recoveries"] {
+            assert!(script.contains(word), "{shell} lacks {word}");
+        }
+    }
+    say(&["completions", "cmd"]).is_refused_with(&["bash", "zsh"]);
+}

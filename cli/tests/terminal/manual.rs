@@ -1,0 +1,30 @@
+//! Runs the command lines in the documentation.
+
+use std::{fs, path::Path};
+
+use crate::heard::program;
+
+/// Commands that take too long to run here. Their flags are still checked.
+const SLOW: [&str; 5] = ["batch", "check", "spec", "table", "writes"];
+
+#[test]
+fn documented_commands_are_accepted() {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("manual");
+    fs::create_dir_all(&folder).unwrap();
+    let pages = ["../docs/cli.md", "../README.md", "README.md"];
+    let text = pages.map(|page| fs::read_to_string(page).unwrap()).concat();
+    let lines: Vec<_> = text.lines().filter_map(|it| it.strip_prefix("coordinator ")).collect();
+    assert!(lines.len() > 20);
+    for line in lines {
+        let words = shlex::split(line).expect(line);
+        let args = words.iter().take_while(|word| !matches!(word.as_str(), ">" | "|"));
+        let is_slow = words.iter().take(2).any(|word| SLOW.contains(&word.as_str()));
+        let help = is_slow.then_some("--help");
+        let output = program().current_dir(&folder).args(args).args(help).output().unwrap();
+        let error = String::from_utf8_lossy(&output.stderr);
+        assert!(matches!(output.status.code(), Some(0 | 1)), "{line}: {error}");
+        if words.ends_with(&[">".into(), "mine.lab".into()]) {
+            fs::write(folder.join("mine.lab"), output.stdout).unwrap();
+        }
+    }
+}
