@@ -1,9 +1,9 @@
 // Registers the service worker, and shows a notice when the site is ready for offline use or has a new version.
-const WORKER_URL = new URL('sw.js', import.meta.url).href;
 const NOTICE_MS = 6_000;
 // Lets the page finish its own downloads before the worker starts to cache the site.
 const REGISTER_DELAY_MS = 3_000;
 
+let workerUrl = '';
 /** @type {ServiceWorkerRegistration | undefined} */
 let registration;
 /** @type {HTMLElement | undefined} */
@@ -47,7 +47,7 @@ function reload() {
 async function watchForUpdates() {
   const found = await navigator.serviceWorker.getRegistration();
   // The registration may belong to another deployment in a parent folder.
-  if (found?.active?.scriptURL !== WORKER_URL) return;
+  if (found?.active?.scriptURL !== workerUrl) return;
   registration = found;
   const check = () => {
     if (found.installing) found.installing.onstatechange = check;
@@ -68,9 +68,11 @@ async function connect() {
   const workers = navigator.serviceWorker;
   if (!workers) return;
   let isFirstInstall = false;
+  let isOutdated = false;
   workers.onmessage = ({ data }) => {
     if (data?.type !== 'VERSION') return;
-    if (data.outdated) offerUpdate();
+    isOutdated = data.outdated;
+    if (isOutdated) offerUpdate();
     else if (isFirstInstall) {
       const ready = showNotice('Ready to work offline.');
       setTimeout(() => ready.remove(), NOTICE_MS);
@@ -78,15 +80,24 @@ async function connect() {
     isFirstInstall = false;
   };
   workers.oncontrollerchange = () => watchForUpdates().catch(logUnavailable);
+  // To the worker, a page in the back/forward cache is closed, so an old version's files may have been deleted.
+  addEventListener('pageshow', ({ persisted }) => {
+    if (persisted && isOutdated) location.reload();
+    else if (persisted) watchForUpdates().catch(logUnavailable);
+  });
   await watchForUpdates();
   // Only the main page registers the worker: a reader of one Learn page should not have to download the whole site.
   if (document.documentElement.dataset.mounts) return;
   isFirstInstall = !registration;
   await new Promise((resolve) => setTimeout(resolve, REGISTER_DELAY_MS));
-  await workers.register(WORKER_URL, { updateViaCache: 'none' });
+  await workers.register(workerUrl, { updateViaCache: 'none' });
 }
 
-/** Enables offline use and update notices. Call it once the page is usable. It never throws. */
-export function start() {
+/**
+ * Enables offline use and update notices. Call it once the page is usable.
+ * @param {URL} root The site's root folder.
+ */
+export function start(root) {
+  workerUrl = new URL('sw.js', root).href;
   connect().catch(logUnavailable);
 }
