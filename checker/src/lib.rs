@@ -92,6 +92,7 @@ extern crate std;
 #[doc = include_str!("../README.md")]
 struct ReadmeExample;
 
+mod compat;
 mod limits;
 mod model;
 mod path;

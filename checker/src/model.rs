@@ -61,6 +61,12 @@ pub trait State: Copy + Eq {
     /// A hash, the same on every platform, whose high bits and low bits both depend on every bit of the
     /// state. A bad one makes a search slow, never wrong: states are compared in full.
     fn hash64(&self) -> u64;
+
+    #[doc(hidden)]
+    #[deprecated(note = "use `hash64`")]
+    fn mixed(&self) -> u64 {
+        self.hash64()
+    }
 }
 
 impl State for u64 {

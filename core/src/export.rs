@@ -17,6 +17,9 @@ pub use tla::{NoModule, Tla, tla};
 
 use crate::trace::Trace;
 
+#[doc(hidden)]
+pub use crate::compat::items::export::*;
+
 /// Replaces a character that would end a line, or that XML forbids, with a space.
 fn printable(character: char) -> char {
     let is_special = matches!(character, '\u{2028}' | '\u{2029}' | '\u{fffe}' | '\u{ffff}');

@@ -25,10 +25,13 @@ use serde::{Deserialize, Serialize};
 pub use action_error::ActionError;
 pub(crate) use check::{bounded, counted, known};
 pub use info::{BudgetInfo, FaultInfo, Nature, Target};
-pub use kinds::{BUDGETED, Budget, FAULTS, FaultKind};
+pub use kinds::{BUDGET_KINDS, Budget, FAULTS, FaultKind};
 pub use message_ref::{Label, MessageRef};
 
 use crate::protocol::{ProcessId, ProcessSet};
+
+#[doc(hidden)]
+pub use crate::compat::items::fault::*;
 
 /// The latest time that an intervention may name, and the longest delay, in ticks.
 pub const MAX_TICK: u32 = 10_000_000;
@@ -321,7 +324,7 @@ mod tests {
         for (place, info) in FAULTS.iter().enumerate() {
             assert_eq!(info.kind as usize, place);
             assert!(FAULTS[..place].iter().all(|other| other.id != info.id), "{}", info.id);
-            let budgeted = BUDGETED.iter().filter(|it| it.kind == info.kind).count();
+            let budgeted = BUDGET_KINDS.iter().filter(|it| it.kind == info.kind).count();
             assert_eq!(budgeted, usize::from(info.budget.is_some()), "{}", info.id);
             let counted = Budget::default().count_mut(info.kind).is_some();
             assert_eq!(counted, info.budget.is_some(), "{}", info.id);
@@ -370,7 +373,7 @@ mod tests {
     #[test]
     fn the_fields_of_a_budget_are_its_keys() {
         let text = serde_json::to_string(&Budget::default()).expect("it is data");
-        for info in &BUDGETED {
+        for info in BUDGET_KINDS {
             assert!(text.contains(&format!("\"{}\":0", info.key)), "{}", info.key);
             assert_eq!(info.id.replace('-', "_"), info.key);
         }

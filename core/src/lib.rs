@@ -83,3 +83,7 @@ pub mod compare;
 pub mod export;
 pub mod goal;
 pub mod report;
+
+mod compat;
+#[doc(hidden)]
+pub use compat::modules::*;

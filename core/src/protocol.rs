@@ -44,6 +44,9 @@ pub use status::{Decision, Fact, FactValue, Note, OutcomeStatus, Status};
 pub(crate) use timer::timers;
 pub use timer::{Timer, TimerKind};
 
+#[doc(hidden)]
+pub use crate::compat::items::protocol::*;
+
 /// The state machine that a process of a protocol is: pure functions.
 pub trait Machine: Copy + Debug + Eq + Hash + Send + Sync + 'static {
     /// The options of a run, typed.
@@ -102,6 +105,10 @@ pub trait Machine: Copy + Debug + Eq + Hash + Send + Sync + 'static {
 pub trait Protocol: Machine<Config: Configuration> {
     /// Name, source, roles, options, assumptions and the published costs.
     const INFO: ProtocolInfo;
+
+    #[doc(hidden)]
+    #[deprecated(note = "use `INFO`")]
+    const SPEC: ProtocolInfo = Self::INFO;
 
     /// The processes of a run, in the order in which diagrams show them. If the protocol plays a
     /// script, a client for each of its transactions comes before them, called `T1`, `T2`, …

@@ -32,6 +32,9 @@ use crate::{
     trace::{self, Trace},
 };
 
+#[doc(hidden)]
+pub use crate::compat::report::*;
+
 /// A run that was played, and what is to be said of its first steps.
 #[derive(Clone, Debug)]
 pub struct Played {

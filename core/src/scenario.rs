@@ -44,6 +44,9 @@ use crate::{
     protocols::ProtocolId,
 };
 
+#[doc(hidden)]
+pub use crate::compat::items::scenario::*;
+
 /// How many interventions a run may have.
 pub const MAX_INTERVENTIONS: usize = 512;
 /// How many steps a run may have; it ends there.

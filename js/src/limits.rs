@@ -5,7 +5,7 @@ use std::fmt::{self, Formatter};
 use coordinator_core::{
     checker::Limits,
     explore::{Budget, Goal, Grain, Query, Timing},
-    fault::BUDGETED,
+    fault::BUDGET_KINDS,
     scenario::Scenario,
 };
 use serde::{
@@ -72,14 +72,14 @@ const OTHER_FIELDS: [&str; 10] = [
 ];
 
 /// Every field.
-pub(crate) const FIELDS: [&str; BUDGETED.len() + OTHER_FIELDS.len()] = {
-    let mut fields = [""; BUDGETED.len() + OTHER_FIELDS.len()];
+pub(crate) const FIELDS: [&str; BUDGET_KINDS.len() + OTHER_FIELDS.len()] = {
+    let mut fields = [""; BUDGET_KINDS.len() + OTHER_FIELDS.len()];
     let mut place = 0;
     while place < fields.len() {
-        fields[place] = if place < BUDGETED.len() {
-            BUDGETED[place].key
+        fields[place] = if place < BUDGET_KINDS.len() {
+            BUDGET_KINDS[place].key
         } else {
-            OTHER_FIELDS[place - BUDGETED.len()]
+            OTHER_FIELDS[place - BUDGET_KINDS.len()]
         };
         place += 1;
     }
@@ -104,7 +104,7 @@ impl<'de> Visitor<'de> for AskedFields {
     fn visit_map<A: MapAccess<'de>>(self, mut fields: A) -> Result<Asked, A::Error> {
         let mut asked = Asked::default();
         while let Some(name) = fields.next_key::<String>()? {
-            let budgeted = BUDGETED.iter().find(|info| info.key == name);
+            let budgeted = BUDGET_KINDS.iter().find(|info| info.key == name);
             match (budgeted.and_then(|it| asked.budget.count_mut(it.kind)), name.as_str()) {
                 (Some(count), name) => *count = few(name, fields.next_value()?)?,
                 (None, "timeouts") => asked.timeouts = fields.next_value()?,

@@ -23,11 +23,11 @@ const FAULT_BUDGET: &str = {
         let mut text = ([0; N], 0);
         text = written(text, "export interface Limits {\n");
         let mut place = 0;
-        while place < coordinator_core::fault::BUDGETED.len() {
+        while place < coordinator_core::fault::BUDGET_KINDS.len() {
             text = written(text, "  /** ");
-            text = written(text, coordinator_core::fault::BUDGETED[place].about);
+            text = written(text, coordinator_core::fault::BUDGET_KINDS[place].about);
             text = written(text, ". */\n  ");
-            text = written(text, coordinator_core::fault::BUDGETED[place].key);
+            text = written(text, coordinator_core::fault::BUDGET_KINDS[place].key);
             text = written(text, "?: number;\n");
             place += 1;
         }

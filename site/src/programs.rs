@@ -4,7 +4,7 @@ use std::{fs, path::Path};
 
 use coordinator_core::{
     explore::{Goal, Grain, Timing},
-    fault::BUDGETED,
+    fault::BUDGET_KINDS,
     lab::TEMPLATES,
     protocol::{Program, ProtocolFamily},
     scenario::Draft,
@@ -73,7 +73,7 @@ pub(crate) fn command(check: &Check, size: u8, program: &Program) -> String {
     let settings = check.settings().unwrap_or_default();
     let verb = if check.lean { "writes" } else { "check" };
     let mut words = vec![format!("coordinator lab {verb} mine.lab --participants {size}")];
-    for info in &BUDGETED {
+    for info in BUDGET_KINDS {
         let count = settings.budget.count(info.kind);
         words.extend((count > 0).then(|| format!("--{} {count}", info.id)));
     }

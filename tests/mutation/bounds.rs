@@ -3,7 +3,7 @@
 use coordinator_core::{
     checker::Limits,
     explore::{Query, Timing},
-    fault::{BUDGETED, Budget, FaultKind},
+    fault::{BUDGET_KINDS, Budget, FaultKind},
     protocol::{Program, ProtocolFamily, WorkOutcome},
     scenario::Draft,
 };
@@ -35,7 +35,7 @@ pub(crate) fn query(program: &Program, states: u32, random: &mut Random) -> Quer
     for _ in 0..faults {
         // Most handlers deal with restarts and lost messages, so these get extra weight.
         let common = [FaultKind::Recover, FaultKind::Drop].repeat(3);
-        let kind = random.pick(BUDGETED.iter().map(|info| info.kind).chain(common));
+        let kind = random.pick(BUDGET_KINDS.iter().map(|info| info.kind).chain(common));
         allow(&mut budget, kind.expect("there are fault kinds"));
     }
     budget.partial_cuts = budget.cuts > 0 && random.one_in(2);

@@ -32,7 +32,7 @@ use std::{
 
 use coordinator_core::{
     explore::Query,
-    fault::{BUDGETED, Budget},
+    fault::{BUDGET_KINDS, Budget},
     lab::TEMPLATES,
     protocol::Program,
     scenario::Draft,
@@ -90,7 +90,7 @@ fn the_search_finds_every_violation_that_a_run_shows() {
 
 /// Fails if the agreement means little, because something was never tried or too many searches gave up.
 fn assert_coverage(tally: &Tally, count: usize) {
-    let budgeted = BUDGETED.iter().map(|info| info.kind.info().id);
+    let budgeted = BUDGET_KINDS.iter().map(|info| info.kind.info().id);
     for kind in budgeted.chain(["flush", "delay", "fire", trial::ONE_WAY_CUT]) {
         assert!(tally.get(&format!("played: {kind}")) > 0, "no run played `{kind}`");
     }

@@ -5,7 +5,7 @@
 use coordinator_core::{
     event::{Event, Planned},
     explore::{Query, Timing},
-    fault::{BUDGETED, Budget, Fault, FaultKind},
+    fault::{BUDGET_KINDS, Budget, Fault, FaultKind},
     protocol::{ProcessId, ProcessSet},
     scenario::{Draft, Environment, Latency, Trigger},
     simulate::simulate,
@@ -71,7 +71,8 @@ fn environment(timing: Timing, random: &mut Random) -> Environment {
 
 fn next_kind(left: &Budget, timing: Timing, random: &mut Random) -> Option<FaultKind> {
     if !random.one_in(4) {
-        return random.pick(BUDGETED.iter().map(|it| it.kind).filter(|kind| left.count(*kind) > 0));
+        return random
+            .pick(BUDGET_KINDS.iter().map(|it| it.kind).filter(|kind| left.count(*kind) > 0));
     }
     match timing {
         Timing::Synchronous => Some(FaultKind::Flush),

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use coordinator_core::{
     analysis::verdict::{Ruling, Verdict},
     explore::{Goal, Query, QueryLimit, QueryResult, Witness, explore},
-    fault::{BUDGETED, Fault},
+    fault::{BUDGET_KINDS, Fault},
     scenario::{Link, Scenario},
     simulate::simulate,
 };
@@ -90,7 +90,7 @@ fn replay(query: &Query, witness: &Witness, wanted: Option<&str>) -> Result<(), 
     if let Some(refused) = trace.refused.first() {
         return Err(format!("has an impossible intervention: {refused:?}"));
     }
-    for info in &BUDGETED {
+    for info in BUDGET_KINDS {
         let used = link.scenario.interventions.iter().filter(|it| it.fault.kind() == info.kind);
         if used.count() > query.budget.count(info.kind).into() {
             return Err(format!("exceeds the budget of {}", info.id));

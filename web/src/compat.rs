@@ -36,7 +36,30 @@ pub mod embed {
 }
 
 pub mod lab {
+    use coordinator_core::{
+        num::bounded,
+        scenario::{Draft, Scenario},
+    };
+
     pub use crate::{pages::lab::*, routes::lab as address};
+
+    #[doc(hidden)]
+    impl requests::Requests {
+        #[deprecated(note = "use `new`")]
+        pub fn of(state: &state::State) -> Self {
+            let requests = Self::new(state, None);
+            Self { checked: requests.check.clone(), ..requests }
+        }
+    }
+
+    #[doc(hidden)]
+    impl state::State {
+        #[deprecated(note = "use the scenario of `run`")]
+        pub fn searched(&self) -> Option<Scenario> {
+            let run = self.run.run.scenario();
+            Draft::of_program(run.program.as_ref()?, bounded(run.votes.len())).build().ok()
+        }
+    }
 }
 
 pub mod views {

@@ -6,7 +6,7 @@ use clap::{
 use coordinator_core::{
     checker::Limits,
     explore::{Budget, Goal, Grain, Query, Timing},
-    fault::BUDGETED,
+    fault::BUDGET_KINDS,
     protocol::ProtocolFamily,
     scenario::Scenario,
 };
@@ -181,7 +181,7 @@ impl Arguments for FaultBudget {
             Arg::new(id).long(id).value_name("K").value_parser(value_parser!(u8))
         };
         let flag = |id: &'static str| Arg::new(id).long(id).action(ArgAction::SetTrue);
-        for info in &BUDGETED {
+        for info in BUDGET_KINDS {
             command = command.arg(if info.id == WORK_FAILURES {
                 count(info.id)
                     .help(format!("{} [default: 1 for a Lab source of a saga, else 0]", info.about))
@@ -212,7 +212,7 @@ impl FromArgMatches for FaultBudget {
             partial_cuts: matches.get_flag(PARTIAL_CUTS),
             ..Budget::default()
         };
-        for info in &BUDGETED {
+        for info in BUDGET_KINDS {
             if let (Some(count), Some(given)) =
                 (budget.count_mut(info.kind), matches.get_one(info.id))
             {

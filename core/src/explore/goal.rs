@@ -95,7 +95,7 @@ const STATE: &str = "state:";
 
 impl Goal {
     /// Every goal with a name of its own, but those about a state.
-    pub const ALL: [Self; 11] = [
+    pub const NAMED: &'static [Self] = &[
         Self::Violated,
         Self::Blocked,
         Self::Undecided,
@@ -114,7 +114,7 @@ impl Goal {
     pub fn of(info: &ProtocolInfo) -> impl Iterator<Item = Self> + use<'_> {
         let family = info.family;
         // Menus list `safety` next to `violated`.
-        let mut all = Self::ALL;
+        let mut all = Self::NAMED.to_vec();
         all[1..].rotate_right(1);
         let every = all.into_iter().filter(move |it| match it {
             Self::Reached(Condition::LockedOut) => family != ProtocolFamily::Saga,
@@ -140,7 +140,7 @@ impl Goal {
             return ProtocolId::all().find_map(known).map(|it| Self::Reached(Condition::State(it)));
         }
         let id = OLD_IDS.iter().find(|(old, _)| *old == id).map_or(id, |(_, id)| id);
-        Self::ALL.into_iter().find(|goal| goal.word() == id)
+        Self::NAMED.iter().find(|goal| goal.word() == id).cloned()
     }
 
     /// The id, or what comes before the name of the state; nothing for an expression.
@@ -376,7 +376,7 @@ mod tests {
             assert_eq!(Goal::named(&format!("{goal}")), Some(goal));
         }
         #[cfg(feature = "typescript")]
-        for id in Goal::ALL.map(|goal| format!("\"{goal}\"")) {
+        for id in Goal::NAMED.iter().map(|goal| format!("\"{goal}\"")) {
             assert!(<Goal as tsify::Tsify>::DECL.contains(&id), "{id}");
         }
         for text in ["blocked(p1) and up(C)", "down", "anything"] {

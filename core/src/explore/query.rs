@@ -126,7 +126,7 @@ pub enum QueryError {
 
 /// The names of goals, as the rest of a sentence.
 fn presets() -> String {
-    let known: Vec<String> = Goal::ALL.iter().map(|goal| format!("`{goal}`")).collect();
+    let known: Vec<String> = Goal::NAMED.iter().map(|goal| format!("`{goal}`")).collect();
     known.join(", ")
 }
 

@@ -13,7 +13,7 @@ use thiserror::Error;
 use super::{Budget, Goal, Grain, Query, Timing, query::not_applicable};
 use crate::{
     checker::Limits,
-    fault::BUDGETED,
+    fault::BUDGET_KINDS,
     num::bounded,
     protocol::ProtocolInfo,
     scenario::{
@@ -122,7 +122,7 @@ impl SearchSettings {
     pub fn query(&self) -> String {
         let usual = Self::default();
         let mut words: Vec<String> = Vec::new();
-        for info in &BUDGETED {
+        for info in BUDGET_KINDS {
             let count = self.budget.count(info.kind);
             if count != usual.budget.count(info.kind) {
                 words.push(format!("{}={count}", info.id));
@@ -205,7 +205,7 @@ impl SearchSettings {
                 return within(number, most, |it| self.budget.timeouts = Some(bounded(it)));
             }
             (name, number) => {
-                let kind = BUDGETED.iter().find(|info| info.id == name).map(|info| info.kind);
+                let kind = BUDGET_KINDS.iter().find(|info| info.id == name).map(|info| info.kind);
                 let count = kind.and_then(|kind| self.budget.count_mut(kind));
                 let count = count.ok_or(WrongSetting::Unknown)?;
                 let most = (0, Self::MOST_FAULTS.into());

@@ -163,7 +163,7 @@ const BUDGET_ORDER: [FaultKind; 12] = [
 ];
 
 /// Every kind of fault that a search budgets, in the order in which a budget is written.
-pub const BUDGETED: [BudgetInfo; BUDGET_ORDER.len()] = {
+pub const BUDGET_KINDS: &[BudgetInfo] = &{
     let mut budgeted = [NO_BUDGET; BUDGET_ORDER.len()];
     let mut place = 0;
     while place < budgeted.len() {
@@ -294,12 +294,12 @@ impl Budget {
 
     /// Whether there may be a fault that stops a machine.
     pub fn halts(&self) -> bool {
-        BUDGETED.iter().any(|info| info.kind.info().halts && self.count(info.kind) > 0)
+        BUDGET_KINDS.iter().any(|info| info.kind.info().halts && self.count(info.kind) > 0)
     }
 
     /// Whether there may be any fault or repair.
     pub fn has_faults(&self) -> bool {
-        BUDGETED.iter().any(|info| self.count(info.kind) > 0)
+        BUDGET_KINDS.iter().any(|info| self.count(info.kind) > 0)
     }
 
     /// Returns whether anything can fail. Repairs do not count, nor do faults of a log, which need a process that is down.
@@ -330,7 +330,7 @@ impl Budget {
 impl core::fmt::Display for Budget {
     fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
         let mut separator = "";
-        for info in &BUDGETED {
+        for info in BUDGET_KINDS {
             let count = self.count(info.kind);
             if count > 0 {
                 let noun = if count == 1 { info.one } else { info.many };

@@ -38,8 +38,7 @@ mod shop;
 
 use alloc::{borrow::Cow, format, vec::Vec};
 
-use options::Business;
-pub use options::Config;
+pub use options::{Business, Config};
 use orchestrator::Orchestrator;
 use service::Service;
 
@@ -47,6 +46,9 @@ use crate::protocol::{
     Context, MessageInfo, Outbox, Phase, Process, ProcessId, Protocol, ProtocolInfo, Purpose,
     RecordInfo, Role, roles, timers,
 };
+
+#[doc(hidden)]
+pub use crate::compat::items::saga_orchestrated::*;
 
 /// Sagas with an orchestrator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -8,7 +8,7 @@ use coordinator_core::{
         Budget, Goal, Query, QueryResult, explore,
         fault_matrix::{FaultClass, ROWS},
     },
-    fault::BUDGETED,
+    fault::BUDGET_KINDS,
     protocol::Protocol,
     protocols::Visit,
 };
@@ -125,7 +125,8 @@ fn on_expressions() {
 fn with_each_kind_of_fault_that_is_budgeted() {
     let limits = Limits { states: MOST, ..Limits::default() };
     let (mut all, mut found) = (0, 0);
-    for (row, info) in ROWS.iter().flat_map(|row| BUDGETED.iter().map(move |info| (row, info))) {
+    for (row, info) in ROWS.iter().flat_map(|row| BUDGET_KINDS.iter().map(move |info| (row, info)))
+    {
         // Those that a class of the fault matrix budgets are compared above, in every row.
         let queries = FaultClass::ALL
             .into_iter()

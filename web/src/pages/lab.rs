@@ -85,7 +85,7 @@ pub fn Lab() -> Html {
             state.stage.clone(),
             checking.job.asked.clone(),
         ),
-        |_| Requests::of(&state, checking.job.asked.as_ref()),
+        |_| Requests::new(&state, checking.job.asked.as_ref()),
     );
     let remarks: Rc<[Remark]> = requests.remarks(&checking.job, &judging.job, &weighing.job).into();
     let on_run = {

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use coordinator_core::{
     explore::{Goal, Grain, SearchSettings, Timing},
-    fault::{BUDGETED, BudgetInfo},
+    fault::{BUDGET_KINDS, BudgetInfo},
     num::bounded,
     protocols::ProtocolId,
     scenario::Draft,
@@ -249,7 +249,7 @@ fn faults(ask: &Asking) -> Html {
             },
         )
     };
-    let (usual, rare) = BUDGETED.split_at(USUAL);
+    let (usual, rare) = BUDGET_KINDS.split_at(USUAL);
     html! {
         <section>
             <h2>{ term("fault-budget", "Fault budget") }</h2>

@@ -2,7 +2,7 @@
 
 use coordinator_core::{
     explore::{Budget, Condition, Goal, SearchSettings, Timing},
-    fault::{BUDGETED, BudgetInfo},
+    fault::{BUDGET_KINDS, BudgetInfo},
     num::bounded,
 };
 use coordinator_worker::messages::Request;
@@ -36,7 +36,7 @@ pub(super) fn check(
 ) -> Html {
     let request = requests.check.as_ref();
     let timing_name = TIMINGS[timing_place(state)].1;
-    let (first, more) = BUDGETED.split_at(FIRST);
+    let (first, more) = BUDGET_KINDS.split_at(FIRST);
     html! {
         <>
             <form onsubmit={on_submit(request, job)}>

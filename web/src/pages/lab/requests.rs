@@ -26,7 +26,7 @@ pub struct Requests {
 
 impl Requests {
     /// What can be asked of a state.
-    pub fn of(state: &State, last_check: Option<&Request>) -> Self {
+    pub fn new(state: &State, last_check: Option<&Request>) -> Self {
         let Some(program) = state.document.program.as_ref().filter(|_| state.is_followed()) else {
             return Self::default();
         };

@@ -121,7 +121,7 @@ pub(crate) mod tests {
         path::{Path, PathBuf},
     };
 
-    use coordinator_core::{fault::BUDGETED, protocol::ProtocolFamily, protocols::ProtocolId};
+    use coordinator_core::{fault::BUDGET_KINDS, protocol::ProtocolFamily, protocols::ProtocolId};
 
     use super::{FIELDS, of_field, of_property, of_variant};
 
@@ -159,7 +159,7 @@ pub(crate) mod tests {
             assert!(exists(concept), "{concept}, of the field {field}");
         }
         let options = ProtocolId::all().flat_map(|protocol| protocol.info().options);
-        for id in options.map(|option| option.id).chain(BUDGETED.iter().map(|info| info.id)) {
+        for id in options.map(|option| option.id).chain(BUDGET_KINDS.iter().map(|info| info.id)) {
             assert!(of_field(id).is_some(), "{id}");
         }
     }

@@ -66,12 +66,12 @@ fn what_a_check_asks_stays_when_it_shows_what_it_found() {
     let vote = RunAction::SetVote(ProcessId(2), coordinator_core::protocol::WorkOutcome::Refused);
     let crash = RunAction::Plan(Trigger::BeforeWrite { process: ProcessId(0), nth: 1 }, CRASH);
     let found = state.clone().reduce(Action::Run(vote)).reduce(Action::Run(crash));
-    let asked = Requests::of(&state, None).check;
-    let requests = Requests::of(&found, asked.as_ref());
+    let asked = Requests::new(&state, None).check;
+    let requests = Requests::new(&found, asked.as_ref());
     assert!(asked.is_some());
     assert_eq!(requests.checked, asked);
     assert_ne!(requests.check, asked, "the next check includes the new faults");
-    assert_eq!(Requests::of(&typed(&found, template("3pc")), asked.as_ref()).checked, None);
+    assert_eq!(Requests::new(&typed(&found, template("3pc")), asked.as_ref()).checked, None);
 }
 
 #[test]
