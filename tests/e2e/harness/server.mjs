@@ -20,13 +20,24 @@ const TYPES = {
   '.woff2': 'font/woff2',
 };
 
-/** Serves `folder` under the path `base` on a port, by itself a free one; gzipped, as most hosts do, if asked to. */
-export async function serve(folder, base, { gzip = false, port = 0 } = {}) {
+/**
+ * Serves `folder` under the path `base`, by default on a free port. The options imitate real hosts: `gzip` compresses,
+ * `cleanUrls` redirects `x.html` to `x` and `index.html` to its folder, and `maxAge` allows caching for that many
+ * seconds. `onRequest(path)` is awaited before each response.
+ */
+export async function serve(folder, base, { gzip = false, port = 0, cleanUrls = false, maxAge, onRequest } = {}) {
   const server = createServer(async (request, response) => {
-    const file = fileFor(folder, base, new URL(request.url, 'http://localhost').pathname);
+    const { pathname, search } = new URL(request.url, 'http://localhost');
+    await onRequest?.(pathname);
+    if (cleanUrls && pathname.endsWith('.html')) {
+      response.writeHead(308, { location: pathname.replace(/((?<=\/)index)?\.html$/, '') + search }).end();
+      return;
+    }
+    const file = fileFor(folder, base, cleanUrls && /\/[^./]+$/.test(pathname) ? `${pathname}.html` : pathname);
     try {
       const body = await readFile(file ?? '');
       const headers = { 'content-type': TYPES[extname(file)] ?? 'application/octet-stream' };
+      if (maxAge) headers['cache-control'] = `max-age=${maxAge}`;
       if (gzip) response.writeHead(200, { ...headers, 'content-encoding': 'gzip' }).end(gzipSync(body));
       else response.writeHead(200, headers).end(body);
     } catch {

@@ -9,7 +9,7 @@ import { PATIENCE_MS } from './patience.mjs';
 import { watch } from './problems.mjs';
 import { serve } from './server.mjs';
 
-export const DIST = fileURLToPath(new URL('../../../dist', import.meta.url));
+export const DIST = process.env.SITE ?? fileURLToPath(new URL('../../../dist', import.meta.url));
 /** The page as it ships; another suite may serve another folder. */
 const PAGE = { folder: DIST, needs: 'index.html', step: 'page' };
 const BASE = '/some/sub/folder/';

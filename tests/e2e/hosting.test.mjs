@@ -1,0 +1,265 @@
+// The service worker on different hosts and across updates, on a mock site. `offline.test.mjs` covers the real site.
+import assert from 'node:assert/strict';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, describe, test as nodeTest } from 'node:test';
+import { launch } from './harness/browser.mjs';
+import { deploy, retire, versionsIn } from './harness/mock-site.mjs';
+import { PATIENCE_MS, eventually } from './harness/patience.mjs';
+import { button } from './harness/play.mjs';
+import { serve } from './harness/server.mjs';
+
+const assertVersion = async (tab, version) => assert.deepEqual(await versionsIn(tab), [version], tab.url());
+const clickReload = (tab) => Promise.all([tab.waitForEvent('load'), button(tab, 'Reload').click()]);
+
+/** Checks for an update, as the browser does after a navigation. Returns whether the update was installed. */
+const update = (tab) =>
+  tab.evaluate(async () => {
+    const registration = await navigator.serviceWorker.getRegistration();
+    await registration.update();
+    const worker = registration.installing;
+    if (worker) await new Promise((resolve) => worker.addEventListener('statechange', resolve));
+    return worker?.state !== 'redundant';
+  });
+
+/** Returns the versions that are cached, for all deployments on the host. */
+const cachedVersions = (tab) =>
+  tab.evaluate(async () => {
+    const versions = [];
+    for (const cacheName of await caches.keys()) {
+      const file = await caches.match(`${cacheName.split(' ')[1]}worker.txt`, { cacheName, ignoreSearch: true });
+      if (file) versions.push(await file.text());
+    }
+    return versions.sort();
+  });
+
+/** Waits until only the given versions are cached. Unused versions are deleted when a page is opened. */
+const assertCleanedUp = (tab, versions) =>
+  eventually(async () => {
+    await tab.reload();
+    assert.deepEqual(await cachedVersions(tab), versions);
+  });
+
+describe('hosting', () => {
+  let browser;
+  before(async () => { browser = await launch(); });
+  after(() => browser?.close());
+
+  /** Declares a test with its own empty host and browser profile. `host` holds options for `serve`. */
+  const test = (name, run, host = {}) => nodeTest(name, async () => {
+    const folder = await mkdtemp(join(tmpdir(), 'coordinator-'));
+    const requests = [];
+    const server = await serve(folder, '/a/', { onRequest: (path) => requests.push(path), ...host });
+    const context = await browser.newContext();
+    context.setDefaultTimeout(PATIENCE_MS);
+    const open = async (path = '') => {
+      const tab = await context.newPage();
+      await tab.goto(server.url + path);
+      return tab;
+    };
+    /** Deploys a version, and returns the tab of a first visit once the site is cached. */
+    const install = async (version, { path = '', ...options } = {}) => {
+      await deploy(join(folder, path), version, options);
+      const tab = await open(path);
+      await tab.getByText('Ready to work offline.').waitFor();
+      return tab;
+    };
+    try {
+      await run({ folder, server, context, requests, open, install });
+    } finally {
+      await context.close();
+      await server.close();
+      await rm(folder, { recursive: true });
+    }
+  });
+
+  test('both spellings of a URL open on a host that redirects, online and offline', async ({ install, server }) => {
+    const tab = await install('v1');
+    const pages = {
+      lab: ['lab.html', 'lab', 'lab.html?from=mail#text', 'lab?from=mail#text'],
+      play: ['index.html', '', '?from=mail#/play/run'],
+      learn: ['learn/index.html', 'learn/'],
+      task: ['learn/task.html', 'learn/task'],
+    };
+    const visitAll = async () => {
+      for (const [title, paths] of Object.entries(pages)) {
+        for (const path of paths) {
+          await tab.goto(server.url + path);
+          assert.deepEqual([await tab.title(), tab.url()], [title, server.url + path]);
+        }
+      }
+    };
+    await visitAll();
+    assert.equal((await tab.goto(`${server.url}missing.html`)).status(), 404);
+    await server.close();
+    await visitAll();
+  }, { cleanUrls: true });
+
+  test('the tab of the first visit works offline without a reload', async ({ install, server }) => {
+    const tab = await install('v1');
+    await server.close();
+    await assertVersion(tab, 'v1');
+  });
+
+  for (const [name, host] of [['redirects', { cleanUrls: true }], ['sends max-age=600', { maxAge: 600 }]]) {
+    test(`each tab keeps its version until it is reloaded, on a host that ${name}`, async (site) => {
+      const { install, open, folder, server, context } = site;
+      const others = [await install('v1'), await open('lab.html'), await open('learn/task.html')];
+      const [first, embed] = [await open(), await open('embed.html')];
+      for (const tab of [...others, embed]) {
+        await tab.getByRole('textbox').fill('unsaved');
+        await assertVersion(tab, 'v1');
+      }
+      await deploy(folder, 'v2');
+      await update(first);
+      await first.reload();
+      await assertVersion(first, 'v1');
+      await clickReload(first);
+      await assertVersion(first, 'v2');
+      // Browsers stop an idle worker, which then loses its variables.
+      const devtools = await context.newCDPSession(first);
+      await devtools.send('ServiceWorker.enable');
+      await devtools.send('ServiceWorker.stopAllWorkers');
+      await server.close();
+      for (const tab of [embed, ...others]) {
+        await assertVersion(tab, 'v1');
+        assert.equal(await tab.getByRole('textbox').inputValue(), 'unsaved');
+        await (tab === embed ? tab.reload() : clickReload(tab));
+        await assertVersion(tab, 'v2');
+      }
+      await assertCleanedUp(first, ['v2']);
+    }, host);
+  }
+
+  test('only versions in use stay cached, across updates and a rollback', async ({ install, open, folder }) => {
+    const [oldest, tab] = [await install('v1'), await open('lab.html')];
+    for (const versions of [['v2'], ['v1'], ['v3', 'v4', 'v5']]) {
+      for (const version of versions) {
+        await deploy(folder, version);
+        await update(tab);
+      }
+      assert.ok(!(await cachedVersions(tab)).includes('v3'), 'postponed updates do not accumulate');
+      await clickReload(tab);
+      await assertVersion(tab, versions.at(-1));
+    }
+    await assertCleanedUp(tab, ['v1', 'v5']);
+    await assertVersion(oldest, 'v1');
+    await button(oldest, 'Later').click();
+    assert.equal(await oldest.getByRole('status').count(), 0);
+    await oldest.close();
+    await assertCleanedUp(tab, ['v5']);
+  });
+
+  test('an incomplete update is not offered, and is resumed later', async ({ install, folder, requests }) => {
+    const tab = await install('v1');
+    await deploy(folder, 'v2');
+    await rm(join(folder, 'lab.html'));
+    requests.length = 0;
+    assert.equal(await update(tab), false);
+    await assertVersion(tab, 'v1');
+    assert.equal(await button(tab, 'Reload').count(), 0);
+    await deploy(folder, 'v2');
+    await update(tab);
+    await clickReload(tab);
+    await assertVersion(tab, 'v2');
+    assert.ok(!requests.includes('/a/unchanged.txt'), 'unchanged files are not downloaded again');
+  });
+
+  test('a Learn page installs nothing, but offers a version that is installed later', async (site) => {
+    await deploy(site.folder, 'v1');
+    const tab = await site.open('learn/task.html');
+    await assertVersion(tab, 'v1');
+    assert.ok(!site.requests.includes('/a/sw.js'));
+    await site.install('v2');
+    await clickReload(tab);
+    await assertVersion(tab, 'v2');
+  });
+
+  test('an outdated page is reloaded when it returns from the back/forward cache', async (site) => {
+    await deploy(site.folder, 'v1');
+    const tab = await site.open('lab.html');
+    await site.install('v2');
+    await button(tab, 'Later').click();
+    // Playwright disables that cache, so the test sends its event.
+    await tab.evaluate(() => setTimeout(() => dispatchEvent(new PageTransitionEvent('pageshow', { persisted: true }))));
+    await tab.locator('[data-version=v2]').waitFor();
+  });
+
+  test('files that the browser has evicted are loaded from the host', async ({ install }) => {
+    const tab = await install('v1');
+    await tab.evaluate(async () => Promise.all((await caches.keys()).map((name) => caches.delete(name))));
+    await tab.reload();
+    await assertVersion(tab, 'v1');
+  });
+
+  for (const [name, path, otherPath] of [['parent', '', 'preview/'], ['nested', 'preview/', '']]) {
+    test(`installing, updating and retiring a ${name} deployment leaves the other alone`, async (site) => {
+      const other = await site.install('other', { path: otherPath });
+      const tab = await site.install('v1', { path });
+      assert.deepEqual(await cachedVersions(tab), ['other', 'v1']);
+      await deploy(join(site.folder, path), 'v2');
+      await update(tab);
+      await clickReload(tab);
+      await assertVersion(tab, 'v2');
+      await assertCleanedUp(tab, ['other', 'v2']);
+      await retire(join(site.folder, path));
+      await update(tab);
+      await eventually(async () => assert.deepEqual(await cachedVersions(tab), ['other']));
+      await site.server.close();
+      assert.equal(await button(other, 'Reload').count(), 0);
+      await other.reload();
+      await assertVersion(other, 'other');
+    });
+
+    test(`a legacy ${name} deployment coexists with a current one`, async ({ install }) => {
+      // The parent comes last, because a worker deletes caches when it is installed.
+      await install('nested', { path: 'preview/', legacy: name === 'nested' });
+      const tab = await install('parent', { legacy: name === 'parent' });
+      await tab.reload();
+      assert.deepEqual(await cachedVersions(tab), ['nested', 'parent']);
+    });
+  }
+
+  test('tabs of the legacy worker survive the upgrade, and their Reload buttons work', async (site) => {
+    const first = await site.install('v1', { legacy: true });
+    await first.reload();
+    const second = await site.open('#/play/opened');
+    await second.evaluate(() => history.replaceState(null, '', '#/play/edited'));
+    await assertVersion(second, 'v1');
+    await deploy(site.folder, 'v2');
+    await update(first);
+    await clickReload(first);
+    await assertVersion(first, 'v2');
+    await site.server.close();
+    await assertVersion(second, 'v1');
+    await button(second, 'Reload').click();
+    await second.locator('[data-version=v2]').waitFor();
+    assert.equal(second.url(), `${site.server.url}#/play/edited`);
+    await assertVersion(second, 'v2');
+    await first.goto(`${site.server.url}lab.html`);
+    await assertCleanedUp(first, ['v2']);
+  }, { cleanUrls: true, maxAge: 600 });
+
+  for (const legacy of [false, true]) {
+    test(`retired.js removes the ${legacy ? 'legacy' : 'current'} worker and its caches`, async ({ install, folder }) => {
+      const tab = await install('v1', { legacy });
+      await tab.reload();
+      await retire(folder);
+      await update(tab);
+      const remains = () => tab.evaluate(async () => {
+        await fetch('./');
+        return [...(await caches.keys()), ...(await navigator.serviceWorker.getRegistrations())];
+      });
+      await eventually(async () => assert.deepEqual(await tab.evaluate(() => caches.keys()), []));
+      await eventually(async () => assert.deepEqual(await remains(), []));
+      // Registering a worker while it unregisters itself brings it back without another activation.
+      await tab.evaluate(async () => {
+        for (let times = 0; times < 5; times += 1) {
+          await navigator.serviceWorker.register('sw.js', { updateViaCache: 'none' });
+        }
+      });
+      await eventually(async () => assert.deepEqual(await remains(), []));
+    });
+  }
+});
