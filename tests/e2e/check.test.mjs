@@ -30,21 +30,18 @@ suite('every schedule', (test) => {
     await answer(page).getByText(/^The form has changed since/).waitFor({ state: 'detached' });
   }, { reducedMotion: 'reduce' });
 
-  test('another counterexample has its crash elsewhere, until there is no other', async ({ page, open }) => {
+  // `tests/conformance/schedule/search.rs` enumerates them all, and `verdicts.test.mjs` shows the end of the list.
+  test('another counterexample has its crash elsewhere', async ({ page, open }) => {
     await open('#/check/2pc-commit');
-    await button(page, 'Start').click();
-    const found = async () => (await answer(page).locator('.found-faults li').allTextContents()).join('; ');
-    const other = answer(page).getByRole('heading', { name: /^No other run/ });
-    const seen = new Set();
-    while (await eventually(async () => {
-      const ended = await other.isVisible();
-      assert.ok(ended || (await button(page, 'Another').isVisible() && !seen.has(await found())));
-      return !ended;
-    })) {
-      seen.add(await found());
-      await button(page, 'Another').click();
+    const seen = [];
+    for (const name of ['Start', 'Another', 'Another']) {
+      await button(page, name).click();
+      await eventually(async () => {
+        const found = (await faults(page).allTextContents()).join('; ');
+        assert.ok(found && !seen.includes(found), found);
+        seen.push(found);
+      });
     }
-    assert.ok(seen.size > 1);
     assert.equal(await answer(page).getByText(/^The form has changed since/).count(), 0);
   });
 

@@ -133,12 +133,6 @@ suite('files', (test) => {
     assert.ok(await still.locator('.moving').first().isHidden());
   });
 
-  test('a Mermaid diagram of a run is a sequence diagram', async ({ page, open }) => {
-    await broken(page, open);
-    const { text } = await saved(page, 'Mermaid sequence diagram');
-    assert.match(text, /^sequenceDiagram/m);
-  });
-
   test('a file with a mistake says where, and the run stays', async ({ page, open }) => {
     await open('#/play/2pc-commit@20');
     const before = await told(page);
@@ -161,7 +155,7 @@ suite('files', (test) => {
     page.on('request', (request) => fetched.push(request.url()));
     await broken(page, open);
     assert.ok(!fetched.some((url) => url.includes('worker')), fetched.join(' '));
-    await saved(page, 'Mermaid sequence diagram');
+    assert.match((await saved(page, 'Mermaid sequence diagram')).text, /^sequenceDiagram/m);
     assert.ok(fetched.some((url) => url.endsWith('worker_bg.wasm')), fetched.join(' '));
   });
 

@@ -20,32 +20,23 @@ const PAGES = [
   'challenges/hunt-two-phase-commit', 'mistakes/m1-yes-before-force', 'interview/when-does-2pc-block', 'concepts/blocking', 'reference/comparison',
 ];
 
-/** What is to be done with each task: where its runs are broken, and what mends them. */
-const TASKS = {
-  'two-phase-commit': {
-    breaks: [[[22, 'C', ['Crash here']]]],
-    fixes: [/^Three-phase commit/],
-  },
-  unblocking: {
-    breaks: [[[22, 'C', ['Crash here']]]],
-    fixes: [/^Elect a coordinator/],
-  },
-  partition: {
-    breaks: [[[25, 'p3', [/^Cut the network in two/, { role: 'menuitemcheckbox', name: 'p2' }, /^Cut here/]]]],
-    fixes: [/^Quorums/],
-  },
-  'paxos-commit': {
-    breaks: [
-      [[1, 'a2', ['Crash here']], [2, 'a3', ['Crash here']]],
-      [[1, 'p3', ['Crash here']]],
-    ],
-    fixes: [/^Where no vote was accepted/, /^Five acceptors/],
-  },
-  idempotency: {
-    breaks: [[[16, 's2', ['Crash here']], [17, 's2', ['Recover from its log']]]],
-    fixes: [/in one transaction with the effect/],
-  },
+/**
+ * Tasks whose runs need different menu entries, with the actions for each run. The solutions, choices and proofs of all
+ * tasks are tested natively, in `site/src/tests.rs`.
+ */
+const BREAKS = {
+  partition: [[[25, 'p3', [/^Cut the network in two/, { role: 'menuitemcheckbox', name: 'p2' }, /^Cut here/]]]],
+  'paxos-commit': [[[1, 'a2', ['Crash here']], [2, 'a3', ['Crash here']]], [[1, 'p3', ['Crash here']]]],
+  idempotency: [[[16, 's2', ['Crash here']], [17, 's2', ['Recover from its log']]]],
 };
+
+async function breakRun(page, id, actions) {
+  for (const [cursor, name, entries] of actions) {
+    await stepTo(page, id, cursor);
+    await act(page, id, name, entries);
+  }
+  await reached(page, id);
+}
 
 suite('Learn', (test) => {
   for (const [device, options] of Object.entries(DEVICES)) {
@@ -113,30 +104,33 @@ suite('Learn', (test) => {
     await broken.getByText('The goal is not reached. It is not so that p1, p2 and p3 are blocked.').waitFor();
   }, STILL);
 
-  for (const [task, { breaks, fixes }] of Object.entries(TASKS)) {
-    test(`${task} is worked through by keyboard alone, and stays solved`, async ({ page, open }) => {
+  test('two-phase-commit is worked through by keyboard alone, and stays solved', async ({ page, open }) => {
+    await open('learn/tasks/two-phase-commit.html');
+    await live(page);
+    const ids = await exercises(page);
+    const of = (kind) => ids.filter((id) => id.startsWith(kind));
+    for (const id of of('predict')) await predict(page, id);
+    await breakRun(page, 'break-1', [[22, 'C', ['Crash here']]]);
+    await fix(page, 'fix-1', /^Three-phase commit/);
+    for (const id of of('prove')) await prove(page, id);
+    const solved = ids.map((id) => `tasks/two-phase-commit#${id}`).sort();
+    await eventually(async () => assert.deepEqual((await record(page))?.solved, solved));
+    await page.reload();
+    await live(page);
+    await eventually(async () => assert.equal(await page.getByText('✓ Done before', { exact: true }).count(), ids.length));
+    await open('learn/index.html');
+    await page.getByText(`✓ ${ids.length} of ${ids.length} done`, { exact: true }).first().waitFor();
+  }, STILL);
+
+  for (const [task, runs] of Object.entries(BREAKS)) {
+    test(`the runs of ${task} are broken by keyboard alone`, async ({ page, open }) => {
       await open(`learn/tasks/${task}.html`);
       await live(page);
-      const ids = await exercises(page);
-      const of = (kind) => ids.filter((id) => id.startsWith(kind));
-      assert.deepEqual([of('break').length, of('fix').length], [breaks.length, fixes.length]);
-      for (const id of of('predict')) await predict(page, id);
-      for (const [nth, id] of of('break').entries()) {
-        for (const [cursor, name, entries] of breaks[nth]) {
-          await stepTo(page, id, cursor);
-          await act(page, id, name, entries);
-        }
-        await reached(page, id);
-      }
-      for (const [nth, id] of of('fix').entries()) await fix(page, id, fixes[nth]);
-      for (const id of of('prove')) await prove(page, id);
-      const solved = ids.map((id) => `tasks/${task}#${id}`).sort();
+      const ids = (await exercises(page)).filter((id) => id.startsWith('break'));
+      assert.equal(ids.length, runs.length);
+      for (const [nth, id] of ids.entries()) await breakRun(page, id, runs[nth]);
+      const solved = ids.map((id) => `tasks/${task}#${id}`);
       await eventually(async () => assert.deepEqual((await record(page))?.solved, solved));
-      await page.reload();
-      await live(page);
-      await eventually(async () => assert.equal(await page.getByText('✓ Done before', { exact: true }).count(), ids.length));
-      await open('learn/index.html');
-      await page.getByText(`✓ ${ids.length} of ${ids.length} done`, { exact: true }).first().waitFor();
     }, STILL);
   }
 
