@@ -1,7 +1,7 @@
 // Somebody opens the page for the first time.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
-import { eventually } from './harness/patience.mjs';
+import { eventually, finishAnimations } from './harness/patience.mjs';
 import { button, firstRunPlayed, invitation, onStage, playToEnd, process, stage, step } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
@@ -85,6 +85,7 @@ suite('a first visit', (test) => {
       const { arrive } = await openWithoutProgram(page, url);
       await page.locator('.first-visit').getByText('C sends VOTE-REQ to p1.').waitFor();
       await page.getByText('Loading the playground…').waitFor();
+      await finishAnimations(page);
       await assertAccessible(page);
       const before = await places(page);
       arrive();

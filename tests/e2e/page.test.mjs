@@ -1,7 +1,7 @@
 // The page as a whole: it opens wherever it lies, and everybody can use it.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
-import { settled } from './harness/patience.mjs';
+import { finishAnimations, settled } from './harness/patience.mjs';
 import { firstRunPlayed } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
@@ -39,6 +39,7 @@ suite('the page', (test) => {
     await page.goto(url);
     await page.getByText('Loading the playground…').waitFor();
     await page.getByText(/If it does not come, reload the page/).waitFor();
+    await finishAnimations(page);
     await assertAccessible(page);
   });
 

@@ -19,6 +19,14 @@ export async function eventually(check) {
   }
 }
 
+/** Jumps to the end of the page's animations, such as the long delay before the loading screen shows its hint. */
+export const finishAnimations = (page) =>
+  page.evaluate(() => {
+    for (const animation of document.getAnimations()) {
+      if (Number.isFinite(animation.effect?.getComputedTiming().endTime)) animation.finish();
+    }
+  });
+
 /**
  * Waits until the page rests: nothing that moves has still to come to its end, and two frames have passed in
  * which nothing changed. Only then may be measured how it looks. A run that plays does not rest before its end.
