@@ -167,7 +167,7 @@ pub(crate) mod tests {
     #[test]
     fn every_term_of_the_page_has_its_concept() {
         let mut terms = 0;
-        for file in sources(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src/views")) {
+        for file in sources(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src")) {
             let text = fs::read_to_string(&file).unwrap_or_default();
             // Others have functions of that name.
             if !text.contains("term::") {
