@@ -57,7 +57,8 @@ impl Address {
             query.split('&').find_map(|pair| pair.split_once('=').filter(|it| it.0 == key))
         };
         let number = |key: &str| value(key).and_then(|(_, value)| value.parse::<usize>().ok());
-        let lock = value("by").and_then(|(_, id)| Lock::ALL.into_iter().find(|it| it.id() == id));
+        let lock = value("by")
+            .and_then(|(_, id)| Lock::ALL.into_iter().find(|it| it.id().eq_ignore_ascii_case(id)));
         let (mut lineup, mut complaints) = lineup(&decoded(runs), number("faults").unwrap_or(1));
         let batch = Settings::of_query(query, lineup.faults_of());
         if lineup.is_alone() && batch.is_none() {
@@ -67,8 +68,9 @@ impl Address {
         if let Err(why) = lineup.set_title(&title) {
             complaints.push(format!("The title is left out: {why}."));
         }
-        let presented = value("screen").is_some_and(|(_, screen)| screen == "present");
-        let diagram = value("view").is_some_and(|(_, view)| view == "diagram");
+        let presented =
+            value("screen").is_some_and(|(_, screen)| screen.eq_ignore_ascii_case("present"));
+        let diagram = value("view").is_some_and(|(_, view)| view.eq_ignore_ascii_case("diagram"));
         let row = number("at").unwrap_or(0);
         let lock = lock.unwrap_or_default();
         (Self { lineup, row, lock, diagram, presented, batch }, complaints)
@@ -192,7 +194,7 @@ pub(crate) fn in_theme(address: &Address, theme: Theme) -> String {
 pub(crate) fn theme_of(address: &str) -> Theme {
     let (_, query) = address.split_once('?').unwrap_or_default();
     let name = query.split('&').find_map(|it| it.strip_prefix("theme="));
-    let named = |theme: &Theme| name == Some(theme.name());
+    let named = |theme: &Theme| name.is_some_and(|name| name.eq_ignore_ascii_case(theme.name()));
     Theme::ALL.into_iter().find(named).unwrap_or(Theme::System)
 }
 
@@ -284,5 +286,11 @@ mod tests {
                 assert_eq!(Address::parse(&themed), (address.clone(), vec![]));
             }
         }
+    }
+
+    #[test]
+    fn values_are_case_insensitive() {
+        let url = "#/compare/2pc,3pc?by=Phase&view=DIAGRAM&screen=Present";
+        assert_eq!(Address::parse(url), Address::parse(&url.to_lowercase()));
     }
 }

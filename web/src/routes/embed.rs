@@ -85,7 +85,7 @@ impl Embedding {
 /// The value of a choice that is one of a few words.
 fn of<T: Copy>(all: &[T], id: fn(T) -> &'static str, choice: &str) -> Result<T, String> {
     let (key, value) = choice.split_once('=').unwrap_or((choice, ""));
-    let found = all.iter().copied().find(|it| id(*it) == value);
+    let found = all.iter().copied().find(|it| id(*it).eq_ignore_ascii_case(value));
     found.ok_or_else(|| {
         let known: Vec<_> = all.iter().map(|it| format!("`{}`", id(*it))).collect();
         format!("`{key}` is one of {}, not `{value}`", known.join(", "))
@@ -156,5 +156,11 @@ mod tests {
         assert!(why("speed=3").contains("`speed`"));
         assert!(Embedding::parse("#/embed/").is_err());
         assert!(Embedding::parse("#/embed/2pc-comit").expect_err("no run").contains("2pc-commit"));
+    }
+
+    #[test]
+    fn values_are_case_insensitive() {
+        let url = "#/embed/2pc-commit?show=Both&theme=DARK";
+        assert_eq!(Embedding::parse(url), Embedding::parse(&url.to_lowercase()));
     }
 }

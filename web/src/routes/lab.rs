@@ -37,7 +37,8 @@ pub fn parse(fragment: &str) -> Opened {
     if run.is_empty() {
         return Opened::Nothing;
     }
-    if let Some(template) = TEMPLATES.iter().find(|template| template.id == run) {
+    if let Some(template) = TEMPLATES.iter().find(|template| template.id.eq_ignore_ascii_case(&run))
+    {
         return Opened::Text(template.source.into());
     }
     match Link::parse(&run) {
@@ -118,5 +119,11 @@ mod tests {
             let Opened::Unreadable(why) = parse(address) else { panic!("{address} is read") };
             assert!(why.contains(says), "{why}");
         }
+    }
+
+    #[test]
+    fn values_are_case_insensitive() {
+        let url = "#/lab/3PC";
+        assert_eq!(parse(url), parse(&url.to_lowercase()));
     }
 }

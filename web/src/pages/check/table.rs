@@ -105,8 +105,8 @@ fn of_address() -> Option<usize> {
 
 fn place_of(cell: &str) -> Option<usize> {
     let (variant, class) = cell.split_once('.')?;
-    let row = ROWS.iter().position(|row| row.variant == variant)?;
-    let column = FaultClass::ALL.iter().position(|it| it.id() == class)?;
+    let row = ROWS.iter().position(|row| row.variant.eq_ignore_ascii_case(variant))?;
+    let column = FaultClass::ALL.iter().position(|it| it.id().eq_ignore_ascii_case(class))?;
     Some(row * FaultClass::ALL.len() + column)
 }
 
@@ -290,6 +290,7 @@ mod tests {
         let place = place_of("3pc.F4").expect("there is such a cell");
         let (row, class) = FaultMatrix::place(place);
         assert_eq!((row.variant, class.id()), ("3pc", "F4"));
+        assert_eq!(place_of("3PC.f4"), Some(place));
         assert_eq!(["4pc.F4", "3pc.F9", "3pc"].map(place_of), [None; 3]);
     }
 

@@ -23,13 +23,24 @@ const STYLE: &str = include_str!("import.css");
 
 /// Opens a file, or explains why it cannot be opened.
 pub fn open_file(file: File, dispatch: &Dispatch, worker: &WorkerHandle) {
-    let place = format!("In the file {}", file.name());
+    let name = file.name();
+    let place = format!("In the file {name}");
     let (dispatch, worker) = (dispatch.clone(), worker.clone());
     let done = move |read: Result<String, String>| match read {
+        Ok(text) if is_lab_source(&name, &text) => {
+            let why = "this is a Lab source, not a run: go to the Lab and choose “Open a file”";
+            dispatch.dispatch(refusal(text, &place, why));
+        }
         Ok(text) => open_json(text, place.clone(), &dispatch, &worker),
         Err(why) => dispatch.dispatch(refusal(String::new(), &place, &why)),
     };
     files::read(file, Callback::from(done));
+}
+
+/// Returns whether a file is meant for the Lab. JSON opens as a run under any file name.
+fn is_lab_source(name: &str, text: &str) -> bool {
+    let extension = name.rsplit_once('.').map_or("", |(_, extension)| extension);
+    extension.eq_ignore_ascii_case("lab") && Kind::of(text.trim_start()) != Kind::Json
 }
 
 /// Opens the text of a file. `place` says where it comes from.
@@ -167,7 +178,7 @@ pub fn DropTarget(props: &DropTargetProps) -> Html {
 
 #[cfg(test)]
 mod tests {
-    use super::Kind;
+    use super::{Kind, is_lab_source};
 
     #[test]
     fn a_text_is_opened_only_if_it_may_hold_a_run() {
@@ -176,5 +187,11 @@ mod tests {
         for other in ["", "x5", "a sentence with #/ in it"] {
             assert_eq!(Kind::of(other), Kind::Other, "{other}");
         }
+    }
+
+    #[test]
+    fn a_lab_file_is_not_read_as_json() {
+        assert!(is_lab_source("mine.lab", "") && is_lab_source("MINE.LAB", "protocl"));
+        assert!(!is_lab_source("run.json", "") && !is_lab_source("run.lab", " {}"));
     }
 }
