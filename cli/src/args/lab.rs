@@ -18,7 +18,7 @@ printed up to the violation, each with the line of FILE that acts.
 
 JSON: as `coordinator check`, and warnings (array of {line, column, message}), story (array of {tick, line, \
 sentence, events}: the run found, up to where it shows the goal), endless (true if that run never finishes and story \
-omits its repetitions) and unreached (array of {line, column, text}; null \
+is only its beginning) and unreached (array of {line, column, text}; null \
 without --coverage, and where a run was found or a limit ended the search).";
 
 const WRITES: &str = "\

@@ -22,6 +22,9 @@ pub(super) struct Story {
     steps: Vec<Step>,
     /// Whether the run never ends, and `steps` is only its beginning.
     endless: bool,
+    /// The number of steps in the text, which omits the repetitions of an endless run.
+    #[serde(skip)]
+    printed: u32,
 }
 
 impl Story {
@@ -31,8 +34,8 @@ impl Story {
         let violation = || witness.property.map(|id| first_violation(&trace, id));
         let shown = witness.cursor.or_else(violation).unwrap_or(trace.len());
         let endless = shown == trace.len() && trace.end != End::Quiet;
-        let shown = if endless { before_repetition(&trace) } else { shown };
-        Self { steps: (0..shown).map(|step| Step::of(&trace, step)).collect(), endless }
+        let printed = if endless { before_repetition(&trace) } else { shown };
+        Self { steps: (0..shown).map(|step| Step::of(&trace, step)).collect(), endless, printed }
     }
 
     /// Formats the steps as a table with their source lines.
@@ -41,7 +44,7 @@ impl Story {
         if !self.steps.is_empty() {
             text.push_str("\n  step  line\n");
         }
-        for (number, step) in (1..).zip(&self.steps) {
+        for (number, step) in (1..=self.printed).zip(&self.steps) {
             let line = step.line.map_or_else(String::new, |line| line.to_string());
             let _ = writeln!(text, "{number:6}{line:>6}  {}", step.sentence);
         }
