@@ -1,0 +1,18 @@
+//! Tests that programs and data from earlier releases still work. See `docs/compatibility.md`.
+//!
+//! This is a test target of the CLI package, so that Cargo builds the executable for it.
+
+mod cli;
+mod fixtures;
+mod saved_data;
+mod subset;
+
+#[allow(deprecated, clippy::pedantic, reason = "frozen client program")]
+#[rustfmt::skip]
+#[path = "88da739/client.rs"]
+mod client_88da739;
+
+#[allow(deprecated, clippy::pedantic, reason = "frozen client program")]
+#[rustfmt::skip]
+#[path = "e5ffda5/client.rs"]
+mod client_e5ffda5;

@@ -1,0 +1,116 @@
+//! Opens the recorded links, files and progress. `tests/e2e/compatibility.test.mjs` covers what needs the site.
+
+use std::collections::BTreeMap;
+
+use coordinator_core::{
+    scenario::{Link, Scenario},
+    simulate::simulate,
+};
+use coordinator_learn::{
+    progress::{Change, Record},
+    task_link::TaskLink,
+};
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use crate::{
+    fixtures::{RELEASES, Release, parse},
+    subset::missing,
+};
+
+/// A line of `runs.jsonl`: one run in each of its formats.
+#[derive(Deserialize)]
+struct Run {
+    #[serde(default)]
+    names: Vec<String>,
+    text: Option<String>,
+    file: Value,
+    link: String,
+    steps: u32,
+}
+
+/// The links and the local storage in `site.json`.
+#[derive(Deserialize)]
+struct Site {
+    links: BTreeMap<String, String>,
+    local: BTreeMap<String, String>,
+}
+
+fn site(release: &Release) -> Site {
+    parse(&release.text("site.json"))
+}
+
+fn lecture(release: &Release) -> Scenario {
+    Scenario::from_json(&release.text("lecture.json")).expect("the file opens")
+}
+
+/// Opens the run at the end of a URL of any page.
+fn run_in(url: &str) -> Link {
+    let code = url.split('?').next().and_then(|path| path.rsplit('/').next());
+    Link::parse(code.expect(url)).expect(url)
+}
+
+#[test]
+fn links_files_and_library_names_open_the_same_runs() {
+    for run in RELEASES.iter().flat_map(|release| release.rows::<Run>("runs.jsonl")) {
+        let title = run.file["title"].to_string();
+        let scenario = Scenario::from_json(&run.file.to_string()).expect(&title);
+        assert_eq!(missing(&run.file, &parse(&scenario.to_json())), None, "{title}");
+
+        let link = Link::parse(&run.link).expect(&title);
+        assert_eq!(link.scenario, scenario, "{title}");
+        let trace = simulate(&scenario);
+        assert_eq!((trace.len(), Some(trace.digest())), (run.steps, link.check), "{title}");
+
+        let mut untitled = run.file;
+        untitled.as_object_mut().expect("a file is an object").remove("title");
+        if let Some(text) = run.text {
+            let scenario = Scenario::from_text(&text).expect(&title);
+            assert_eq!(missing(&untitled, &parse(&scenario.to_json())), None, "{title}");
+            assert_eq!(simulate(&scenario).digest(), trace.digest(), "{title}");
+        }
+        for name in run.names {
+            assert_eq!(simulate(&run_in(&name).scenario).digest(), trace.digest(), "{name}");
+        }
+    }
+}
+
+#[test]
+fn shared_links_keep_their_run_position_and_notes() {
+    for release in RELEASES {
+        let (links, lecture) = (site(&release).links, lecture(&release));
+        assert_eq!(
+            missing(&parse(&release.text("lecture.json")), &parse(&lecture.to_json())),
+            None
+        );
+        let play = run_in(&links["play"]);
+        assert_eq!((play.cursor, play.check), (Some(9), Some(simulate(&lecture).digest())));
+        assert_eq!(play.scenario, lecture);
+        assert_eq!(run_in(&links["embed"]).scenario, lecture);
+    }
+}
+
+#[test]
+fn a_task_link_keeps_its_run_goal_faults_and_text() {
+    for release in RELEASES {
+        let links = site(&release).links;
+        let code = links["task"].rsplit(['#', '/']).next().expect("the link has a code");
+        let task = TaskLink::parse(code).expect("the link opens");
+        assert_eq!((&*task.goal, &*task.text), ("down(p1)", "Stop p1 & explain “why”."));
+        assert_eq!(task.may, ["crash"]);
+        assert_eq!(task.block().expect("the task is valid").1, lecture(&release));
+    }
+}
+
+#[test]
+fn progress_keeps_every_exercise_and_card() {
+    for release in RELEASES {
+        let local = site(&release).local;
+        for text in [&release.text("coordinator-progress.json"), &local["coordinator-learn"]] {
+            let record = Record::parse(text).expect("the progress opens");
+            assert_eq!(missing(&parse(text), &parse(&record.text())), None);
+        }
+        let undo = &local["coordinator-learn-change"];
+        assert_eq!(missing(&parse(undo), &json!(parse::<Change>(undo))), None);
+    }
+}

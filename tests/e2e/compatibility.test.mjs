@@ -1,0 +1,121 @@
+// Routes, browser storage and JavaScript clients from earlier releases. See docs/compatibility.md.
+import assert from 'node:assert/strict';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test as nodeTest } from 'node:test';
+import { exercises } from '../compatibility/exercises.mjs';
+import { eventually } from './harness/patience.mjs';
+import { button, fragment, library } from './harness/play.mjs';
+import { DIST, suite } from './harness/suite.mjs';
+
+const read = (path) => readFileSync(new URL(path, import.meta.url));
+const fixture = (name) => JSON.parse(read(`../compatibility/e5ffda5/${name}`));
+const { links, local, session, pages } = fixture('site.json');
+const lecture = fixture('lecture.json');
+const progress = fixture('coordinator-progress.json');
+const versions = JSON.parse(local['coordinator-lab-versions']);
+const STILL = { reducedMotion: 'reduce' };
+
+const editor = (page) => page.locator('textarea').first();
+const slider = (page) => page.getByRole('slider').first();
+const shows = (page, text) => page.getByText(text).and(page.locator(':visible')).first().waitFor();
+const becomes = (actual, expected) => eventually(async () => assert.deepEqual(await actual(), expected));
+const stored = (page, key) => page.evaluate((name) => localStorage.getItem(name), key);
+
+for (const release of ['88da739', 'e5ffda5']) {
+  nodeTest(`the JavaScript client of ${release} runs`, async () => {
+    const engine = await import('../../js/pkg/coordinator.js');
+    await engine.default({ module_or_path: read('../../js/pkg/coordinator_bg.wasm') });
+    const { default: client } = await import(`../compatibility/${release}/client.mjs`);
+    client(engine);
+  });
+}
+
+nodeTest('every page, exercise and interview question of e5ffda5 still exists', () => {
+  const questions = Object.keys(progress.cards).map((id) => `learn/interview/${id}.html`);
+  assert.deepEqual([...pages, ...questions].filter((path) => !existsSync(join(DIST, path))), []);
+  const current = exercises(DIST);
+  assert.deepEqual(progress.solved.filter((id) => !current.includes(id)), []);
+});
+
+suite('data saved by e5ffda5', (test) => {
+  test('play, check, embed and compare links open', async ({ page, url }) => {
+    await page.goto(url + links.play);
+    await shows(page, lecture.title);
+    await shows(page, lecture.notes[0].text);
+    await becomes(() => slider(page).inputValue(), '9');
+    await page.getByRole('tab', { name: 'Notes', selected: true }).waitFor();
+
+    await page.goto(url + links.check);
+    // A page rebuilds its URL from its state after an edit, so anything that it did not read would be missing.
+    await page.getByRole('spinbutton', { name: /crashes/i }).fill('3');
+    await page.keyboard.press('Tab');
+    await becomes(() => fragment(page), links.check.replace('crashes=2', 'crashes=3'));
+
+    await page.goto(url + links.embed);
+    await becomes(() => slider(page).evaluate(({ min, max }) => [min, max]), ['3', '12']);
+    await page.locator('html[data-theme=dark]').waitFor();
+    await slider(page).fill('9');
+    await shows(page, lecture.notes[0].text);
+
+    await page.goto(url + links.compare);
+    await shows(page, 'Who waits, & why? 50%');
+    await becomes(() => slider(page).inputValue(), '3');
+    await slider(page).fill('2');
+    await becomes(() => page.url(), url + links.compare.replace('at=3', 'at=2'));
+
+    await page.goto(url + links.embedCompare);
+    await shows(page, 'Who waits, & why? 50%');
+    await becomes(() => page.locator('.stage').count(), 3);
+
+    await page.goto(url + links.batch);
+    await slider(page).fill('2');
+    const query = (link) => Object.fromEntries(new URLSearchParams(link.split('?')[1]));
+    await becomes(() => query(page.url()), { ...query(links.batch), at: '2' });
+  }, STILL);
+
+  test('task, Lab and progress links open', async ({ page, url }) => {
+    await page.goto(url + links.task);
+    await shows(page, 'Stop p1 & explain “why”.');
+
+    await page.goto(url + links.lab);
+    await becomes(() => editor(page).inputValue(), versions[0].text);
+    await becomes(() => slider(page).inputValue(), '9');
+
+    await page.goto(url + links.progress);
+    await becomes(async () => JSON.parse(await stored(page, 'coordinator-learn')), progress);
+  }, STILL);
+
+  test('storage opens whole', async ({ page, url }) => {
+    await page.addInitScript((saved) => {
+      if (localStorage.length > 0) return;
+      Object.assign(localStorage, saved.local);
+      Object.assign(sessionStorage, saved.session);
+    }, { local, session });
+
+    await page.goto(url + links.visit);
+    await page.locator(`html[data-theme=${local['coordinator-theme']}]`).waitFor();
+    await button(page, 'Undo').click();
+    await becomes(() => fragment(page), '#/play/3pc-commit@9');
+    await library(page).click();
+    const titles = local['coordinator-runs'].trim().split('\n').map((line) => line.replace(/^\S+ /, ''));
+    for (const title of titles) await button(page, title).waitFor();
+    await button(page, titles.at(-1)).click();
+    await library(page).filter({ hasText: lecture.title }).waitFor();
+
+    await page.goto(`${url}learn/index.html`);
+    await becomes(() => page.locator('progress').first().evaluate(({ value }) => value), progress.solved.length);
+    assert.deepEqual(JSON.parse(await stored(page, 'coordinator-learn')), progress);
+
+    // Opening a stage replaces the source, unless the Lab remembers that this stage was started.
+    await page.goto(`${url}lab.html#/stage/${local['coordinator-lab-stage']}`);
+    await page.locator(`a[href*="stages/${local['coordinator-lab-stage']}"]`).first().waitFor({ state: 'attached' });
+    await becomes(() => editor(page).inputValue(), local['coordinator-lab']);
+    for (const { text, at } of versions) {
+      await button(page, 'Texts').click();
+      const date = await page.evaluate((time) => new Date(time).toLocaleString(), at);
+      await page.getByRole('button', { name: date }).click();
+      await becomes(() => editor(page).inputValue(), text);
+    }
+  }, STILL);
+});
