@@ -234,7 +234,7 @@ impl Link {
     pub fn code(&self) -> String {
         let payload = postcard::to_allocvec(&link_format::fields_of(self))
             .expect("every field of a link serialises");
-        let mut bytes = checksum(&payload).to_le_bytes().to_vec();
+        let mut bytes = crc32fast::hash(&payload).to_le_bytes().to_vec();
         bytes.extend(payload);
         format!("{VERSION}{}", URL_SAFE_NO_PAD.encode(bytes))
     }
@@ -256,7 +256,7 @@ impl Link {
                 _ => damaged(),
             })?;
         let (sum, payload) = bytes.split_first_chunk::<4>().ok_or_else(damaged)?;
-        if checksum(payload) != u32::from_le_bytes(*sum) {
+        if crc32fast::hash(payload) != u32::from_le_bytes(*sum) {
             return Err(damaged());
         }
         let newer = || LinkError::Newer { length };
@@ -272,13 +272,6 @@ impl Link {
             })?;
         Ok(Self { scenario: draft.build()?, cursor, view, check })
     }
-}
-
-/// CRC-32 as zlib has it. Bit by bit, since tables for it made the page's download 16 KB larger, and links are short.
-fn checksum(bytes: &[u8]) -> u32 {
-    let shifted = |sum: u32| if sum & 1 == 1 { sum >> 1 ^ 0xEDB8_8320 } else { sum >> 1 };
-    let add = |sum: u32, byte: &u8| (0..8).fold(sum ^ u32::from(*byte), |sum, _| shifted(sum));
-    !bytes.iter().fold(!0, add)
 }
 
 /// Whether a text may be a code of another version: names are short, or have either no capitals or
