@@ -205,17 +205,7 @@ impl Scenario {
 
     /// Reads a JSON file.
     pub fn from_json(text: &str) -> Result<Self, FileError> {
-        let text = text.trim_start_matches('\u{feff}');
-        if !text.trim_start().starts_with('{') {
-            let why = "it does not begin with `{`".into();
-            return Err(FileError::Shape { path: String::new(), why });
-        }
-        // Before anything that another version may have and this one does not know.
-        let Versioned { coordinator } = reader::read(text)?;
-        if coordinator != VERSION {
-            return Err(FileError::Version(coordinator));
-        }
-        let file: File = reader::read(text)?;
+        let file = read_file(text)?;
         let Some((protocol, mut options)) = protocol_named(&file.protocol, Some(&LANGUAGE)) else {
             let variants = ProtocolId::all().flat_map(|id| id.info().variants);
             let known = variants.map(|variant| variant.id).collect();
@@ -265,6 +255,21 @@ impl Scenario {
             invalid => invalid.into(),
         })
     }
+}
+
+/// Parses the JSON of a scenario file and checks its version.
+fn read_file(text: &str) -> Result<File, FileError> {
+    let text = text.trim_start_matches('\u{feff}');
+    if !text.trim_start().starts_with('{') {
+        let why = "it does not begin with `{`".into();
+        return Err(FileError::Shape { path: String::new(), why });
+    }
+    // Before anything that another version may have and this one does not know.
+    let Versioned { coordinator } = reader::read(text)?;
+    if coordinator != VERSION {
+        return Err(FileError::Version(coordinator));
+    }
+    reader::read(text)
 }
 
 /// The protocol, or the variant of one, with this id, and its options.
