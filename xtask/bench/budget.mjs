@@ -1,9 +1,6 @@
 // Fails if a first visit to the built page weighs more than it may: `node xtask/bench/budget.mjs`.
 import { fileURLToPath } from 'node:url';
-import { firstLoad, shown } from './bytes.mjs';
-
-// Bytes as a web host sends them, gzipped.
-const BUDGET = 350_000;
+import { GOAL_GZIP as BUDGET, firstLoad, shown } from './bytes.mjs';
 
 const files = firstLoad(fileURLToPath(new URL('../../dist', import.meta.url)));
 const total = files.reduce((sum, file) => sum + file.gzip, 0);

@@ -4,7 +4,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { brotliCompressSync, constants, gzipSync } from 'node:zlib';
 
-const GOAL_GZIP = 300_000;
+export const GOAL_GZIP = 350_000;
 
 export function measureBytes(folder) {
   const files = readdirSync(folder, { recursive: true, withFileTypes: true })
@@ -29,16 +29,10 @@ export function firstLoad(folder) {
     .sort((one, other) => other.gzip - one.gzip);
 }
 
-/** The page, what it names in its head, and what these scripts import. */
+/** Returns the page and the files that its head refers to. Scripts are bundled, and import nothing. */
 function firstNames(folder) {
-  const names = new Set(['index.html']);
-  for (const name of names) {
-    const named = name.endsWith('.html') ? /(?:src|href)="\.\/([\w-]+\.(?:js|wasm|css))"/g : /from\s*["']\.\/([\w-]+\.js)["']/g;
-    if (/\.(html|js)$/.test(name)) {
-      for (const [, other] of readFileSync(join(folder, name), 'utf8').matchAll(named)) names.add(other);
-    }
-  }
-  return names;
+  const named = readFileSync(join(folder, 'index.html'), 'utf8').matchAll(/(?:src|href)="\.\/([\w/-]+\.(?:js|wasm|css))"/g);
+  return new Set(['index.html', ...[...named].map(([, name]) => name)]);
 }
 
 const row = (file) => ({

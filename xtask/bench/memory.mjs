@@ -34,8 +34,8 @@ async function held(page, debug) {
   const { usedSize } = await debug.send('Runtime.getHeapUsage');
   const program = await page.evaluate(async () => {
     const scripts = performance.getEntriesByType('resource').map(({ name }) => name);
-    const { initSync } = await import(scripts.find((name) => /\/app-[0-9a-f]+\.js$/.test(name)));
-    return initSync().memory.buffer.byteLength;
+    const { memory } = await import(scripts.find((name) => name.endsWith('/start.js')));
+    return memory.buffer.byteLength;
   });
   return usedSize + program;
 }

@@ -1,49 +1,37 @@
-//! `cargo xtask build`: the page as a static host needs it, in `dist`.
-mod contents;
+//! Builds the site, either for a host ([`build`]) or quickly for this machine ([`preview`]).
+mod html;
+pub(crate) mod preview;
+mod release;
+mod split;
+mod wasm;
 
 use std::collections::BTreeMap;
 use std::fs;
+use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result};
 
-use crate::environment::Environment;
 use crate::files::root;
-use crate::process::run;
-use crate::seal::{self, parts::IN_PARTS};
-use contents::Files;
+pub(crate) use release::build;
 
-/// Where the page is built.
+/// Returns the folder that [`build`] writes.
 pub(crate) fn folder() -> PathBuf {
     root().join("dist")
 }
 
-/// Whether there is a page; which one is not looked at.
+/// Returns whether that folder holds a site, which may be out of date.
 pub(crate) fn is_built() -> bool {
     folder().join("index.html").exists()
 }
 
-/// Builds the page, and makes sure that what a host needs is there, and nothing else.
-pub(crate) fn build(environment: &Environment) -> Result<()> {
-    seal::build_generators(environment)?;
-    run(environment.command("trunk")?.args(["build", "--release"]).env(IN_PARTS, "1"))?;
-    let folder = folder();
-    let files = read(&folder)?;
-    let complaints = contents::complaints(&files);
-    if !complaints.is_empty() {
-        bail!("{} is not what a host needs:\n{}", folder.display(), complaints.join("\n"));
-    }
-    let bytes: usize = files.values().map(Vec::len).sum();
-    let (folder, kilobytes) = (folder.display(), bytes / 1000);
-    environment.say(&format!("the page is in {folder}: {} files, {kilobytes} KB", files.len()))
-}
-
-/// Every file below a folder, by its path from there.
-pub(crate) fn read(folder: &Path) -> Result<Files> {
+/// Reads every file below a folder, keyed by its relative URL.
+pub(crate) fn read(folder: &Path) -> Result<BTreeMap<String, Vec<u8>>> {
     let mut files = BTreeMap::new();
     let mut folders = vec![folder.to_owned()];
     while let Some(next) = folders.pop() {
-        let entries = fs::read_dir(&next).with_context(|| format!("no {}", next.display()))?;
+        let entries =
+            fs::read_dir(&next).with_context(|| format!("cannot read {}", next.display()))?;
         for entry in entries {
             let path = entry?.path();
             if path.is_dir() {
@@ -55,4 +43,16 @@ pub(crate) fn read(folder: &Path) -> Result<Files> {
         }
     }
     Ok(files)
+}
+
+/// Reads a text file of the workspace.
+fn source(path: &str) -> Result<String> {
+    fs::read_to_string(root().join(path)).with_context(|| format!("cannot read {path}"))
+}
+
+/// Returns 16 hexadecimal digits that change with the content.
+fn hash(content: &impl Hash) -> String {
+    let mut hasher = DefaultHasher::new();
+    content.hash(&mut hasher);
+    format!("{:016x}", hasher.finish())
 }

@@ -1,0 +1,106 @@
+//! Writes the site's HTML pages. All but those of Learn use `index.html` as their template.
+use std::fs;
+use std::path::Path;
+use std::process::Command;
+
+use anyhow::{Result, ensure};
+
+use super::{hash, source};
+use crate::process::run;
+
+/// Allows nothing from another origin, and no inline script. Views set inline styles, and the icon is a `data:` URL.
+pub(super) const POLICY: &str = "<meta http-equiv=\"content-security-policy\" content=\"\
+    default-src 'self'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self' 'unsafe-inline'; \
+    img-src 'self' data:; worker-src 'self'; object-src 'none'; base-uri 'self'; form-action 'none'\">\n";
+
+/// The parts of the pages that depend on the kind of build. All fields are HTML.
+pub(super) struct Pages<'a> {
+    pub(super) template: &'a str,
+    pub(super) policy: &'a str,
+    pub(super) stylesheet: &'a str,
+    /// Returns the tags that start the application on the named page.
+    pub(super) start: &'a dyn Fn(&str) -> Result<String>,
+    /// The styles and scripts of `index.html`.
+    pub(super) index_head: &'a str,
+    /// The prerendered view of `index.html`.
+    pub(super) index_body: &'a str,
+}
+
+impl Pages<'_> {
+    /// Writes every page into a folder that already holds the worker. `learn` runs `coordinator-site`.
+    pub(super) fn write(&self, folder: &Path, mut learn: Command) -> Result<()> {
+        let Self { template, policy, stylesheet, start, index_head, index_body } = self;
+        let write = |name: &str, attribute: &str, head: &str, body: &str| -> Result<()> {
+            let page = fill(template, attribute, &format!("{policy}{head}"), body)?;
+            Ok(fs::write(folder.join(format!("{name}.html")), page)?)
+        };
+        // Saved search results are valid only for the worker that computed them.
+        let worker = hash(&fs::read(folder.join("worker_bg.wasm"))?);
+        let icon = icon()?;
+        let attribute = format!(r#" data-worker="{worker}""#);
+        write("index", &attribute, &format!("{icon}{index_head}"), index_body)?;
+        for name in ["compare", "lab"] {
+            let head = format!("{icon}{stylesheet}{}", start(name)?);
+            write(name, &format!(r#" data-mounts="{name}""#), &head, "")?;
+        }
+        write("embed", "", &format!("{icon}{stylesheet}{}", script("embed_loader.js")), "")?;
+        let head = format!("{policy}{stylesheet}{}", start("learn")?);
+        run(learn.arg("build").arg(folder.join("learn")).args(["--head-tags", &head]))
+    }
+}
+
+/// Fills the template's placeholders, and removes the `<link>` elements that are meant for Trunk or made by it.
+fn fill(template: &str, attribute: &str, head: &str, body: &str) -> Result<String> {
+    let lines = template.lines().filter(|line| !line.trim_start().starts_with("<link"));
+    let mut page = lines.collect::<Vec<_>>().join("\n");
+    let html = format!("<html{attribute}");
+    for (placeholder, text) in [("<html", &*html), ("<!-- head -->", head), ("<!-- body -->", body)] {
+        ensure!(page.contains(placeholder), "index.html must contain `{placeholder}`");
+        page = page.replacen(placeholder, text, 1);
+    }
+    Ok(page)
+}
+
+/// Concatenates the style sheets that `index.html` lists.
+pub(super) fn styles() -> Result<String> {
+    let template = source("index.html")?;
+    let links = template.split(r#"rel="css" href=""#).skip(1);
+    links.filter_map(|rest| rest.split('"').next()).map(source).collect()
+}
+
+fn icon() -> Result<String> {
+    let svg = source("web/offline/icon.svg")?.replace('"', "'").replace('#', "%23");
+    Ok(format!("<link rel=\"icon\" href=\"data:image/svg+xml,{}\">\n", svg.replace('\n', "")))
+}
+
+pub(super) fn script(path: &str) -> String {
+    format!("<script type=\"module\" src=\"./{path}\"></script>\n")
+}
+
+pub(super) fn link(relation: &str, path: &str) -> String {
+    format!("<link rel=\"{relation}\" href=\"./{path}\">\n")
+}
+
+pub(super) fn preload(path: &str) -> String {
+    format!("<link rel=\"preload\" href=\"./{path}\" as=\"fetch\" crossorigin>\n")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_policy_follows_the_character_set_and_precedes_everything_it_restricts() {
+        let head = format!("{POLICY}{}", script("start.js"));
+        let page = fill(&source("index.html").unwrap(), " data-x", &head, "<p id=run>").unwrap();
+        let order = ["<html data-x", "charset", "security-policy", "<script", "<base", "id=run"];
+        assert!(order.map(|text| page.find(text).unwrap()).is_sorted(), "{page}");
+        assert!(!page.contains("data-trunk"), "{page}");
+    }
+
+    #[test]
+    fn a_missing_placeholder_is_reported() {
+        let error = fill("<html><!-- head -->", "", "", "").unwrap_err();
+        assert_eq!(error.to_string(), "index.html must contain `<!-- body -->`");
+    }
+}

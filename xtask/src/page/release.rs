@@ -1,0 +1,142 @@
+//! `cargo xtask build`: the site for a static host, split, minified, prerendered and usable offline.
+//!
+//! The application's files share one folder whose name has a hash of them all. They can therefore be cached for ever,
+//! and the references between them stay as the tools wrote them.
+use std::fs;
+use std::path::Path;
+use std::process::Command;
+
+use anyhow::{Context, Result};
+
+use super::html::{self, POLICY, Pages};
+use super::split::Chunks;
+use super::{folder, hash, read, source, wasm};
+use crate::environment::Environment;
+use crate::files::{self, built, root};
+use crate::process::{output_of, run};
+use crate::test::SECOND_ENGINE;
+
+/// Flags of `wasm-opt`. Less inlining and a sorted order make the result compress better.
+const FOR_SIZE: &[&str] = &[
+    "-Oz",
+    "--one-caller-inline-max-function-size=0",
+    "--low-memory-unused",
+    "--reorder-functions-by-name",
+];
+
+/// Builds the site into `dist`. A failed build leaves the previous site in place.
+pub(crate) fn build(environment: &Environment) -> Result<()> {
+    let site = files::draft_of(&folder())?;
+    environment.say("[1/3] compiling")?;
+    compile(environment)?;
+    environment.say("[2/3] splitting and optimising")?;
+    let chunks = write_modules(environment, &site)?;
+    let assets = format!("assets-{}", hash(&read(&site.join("assets"))?));
+    fs::rename(site.join("assets"), site.join(&assets))?;
+    environment.say("[3/3] writing the pages")?;
+    write_pages(environment, &site, &assets, &chunks)?;
+    write_service_worker(environment, &site, &assets)?;
+    files::publish(&site, &folder())?;
+    environment.say(&format!("the site is in {}", folder().display()))
+}
+
+fn compile(environment: &Environment) -> Result<()> {
+    // The same features as the tests use, so that `cargo xtask test` compiles nothing twice.
+    let mut generators = environment.own("cargo")?;
+    generators.args(["build", "--locked", "--workspace", SECOND_ENGINE]);
+    run(generators.args(["--bin=coordinator-site", "--bin=coordinator-prerender"]))?;
+    let builds = [("page", "coordinator-web"), ("worker", "coordinator-worker")];
+    wasm::in_parallel(&builds, |(profile, package)| {
+        // `web/build.rs` reads the variable.
+        run(wasm::compile(environment, profile, &[package])?.env("COORDINATOR_IN_PARTS", "1"))
+    })
+}
+
+/// Writes the WebAssembly, the scripts and the style sheet.
+fn write_modules(environment: &Environment, site: &Path) -> Result<Chunks> {
+    let (work, assets) = (files::draft_of(&built().join("modules"))?, site.join("assets"));
+    let chunks = Chunks::split(environment, &wasm::compiled("page", "app"), &work)?;
+    // The chunks import the main module's function table.
+    run(wasm::bindgen(environment, &work.join("app.wasm"), &work)?.arg("--keep-lld-exports"))?;
+    for (profile, name) in [("page", "embed"), ("worker", "worker")] {
+        run(&mut wasm::bindgen(environment, &wasm::compiled(profile, name), &work)?)?;
+        wasm::write_loader(name, &work)?;
+    }
+
+    fs::write(work.join("style.css"), html::styles()?)?;
+    let entries = ["start=web/start.js", "first_paint=web/src/first_paint.js"];
+    let mut command = esbuild(environment, &assets)?;
+    command.arg(format!("--alias:app={}", work.join("app.js").display()));
+    command.arg(format!("style={}", work.join("style.css").display()));
+    run(command.args(entries).arg("--format=esm"))?;
+    // A run that is saved as one HTML file includes `embed.js`.
+    let entries = ["worker_loader.js", "embed_loader.js", "embed.js"];
+    run(esbuild(environment, site)?.arg("--format=esm").args(entries.map(|it| work.join(it))))?;
+
+    // Higher levels make the worker neither faster nor smaller after compression.
+    let mut modules = vec![("worker_bg.wasm", site, &["-O1"][..]), ("embed_bg.wasm", site, FOR_SIZE)];
+    modules.extend(chunks.all().chain(["app_bg.wasm"]).map(|name| (name, &*assets, FOR_SIZE)));
+    wasm::in_parallel(&modules, |(name, folder, flags)| {
+        let mut command = environment.command("wasm-opt")?;
+        command.args(*flags).arg("--strip-debug").arg(work.join(name));
+        run(command.arg("--output").arg(folder.join(name)))
+    })?;
+    Ok(chunks)
+}
+
+fn write_pages(environment: &Environment, site: &Path, assets: &str, chunks: &Chunks) -> Result<()> {
+    let generator = |name: &str| environment.own(built().join("debug").join(name));
+    let asset = |name: &str| format!("{assets}/{name}");
+    let app = html::script(&asset("start.js")) + &html::preload(&asset("app_bg.wasm"));
+    let start = |page: &str| {
+        let preloads = chunks.of(page)?.into_iter().map(|file| html::preload(&asset(file)));
+        Ok(app.clone() + &preloads.collect::<String>())
+    };
+    let opening = chunks.of("opening")?.join(" ");
+    let index_head = [
+        html::link("manifest", "manifest.webmanifest"),
+        html::link("apple-touch-icon", "icon.png"),
+        app.clone(),
+        format!(r#"<script src="./{assets}/first_paint.js" data-opening="{opening}"></script>"#),
+        // Inline, so that the prerendered view does not wait for another request.
+        format!("<style>{}</style>", fs::read_to_string(site.join(asset("style.css")))?),
+    ];
+    let first_view = output_of(&mut Command::new(built().join("debug/coordinator-prerender")))
+        .context("prerendering failed: run `cargo run -p coordinator-prerender` to see why")?;
+    let pages = Pages {
+        template: &source("index.html")?,
+        policy: POLICY,
+        stylesheet: &html::link("stylesheet", &asset("style.css")),
+        start: &start,
+        index_head: &index_head.concat(),
+        index_body: &first_view,
+    };
+    pages.write(site, generator("coordinator-site")?)
+}
+
+/// Writes the service worker with Workbox's precache manifest. No file of the site may change afterwards.
+fn write_service_worker(environment: &Environment, site: &Path, assets: &str) -> Result<()> {
+    for file in ["manifest.webmanifest", "icon.svg", "icon.png"] {
+        fs::copy(root().join("web/offline").join(file), site.join(file))?;
+    }
+    let entry = |(url, content): (String, Vec<u8>)| {
+        let revision =
+            if url.starts_with(assets) { "null".to_owned() } else { format!("{:?}", hash(&content)) };
+        format!(r#"{{"url":{url:?},"revision":{revision}}}"#)
+    };
+    let manifest = read(site)?.into_iter().map(entry).collect::<Vec<_>>().join(",");
+    run(esbuild(environment, site)?.args(["--format=iife", "web/offline/sw.js"]))?;
+    let file = site.join("sw.js");
+    let script = fs::read_to_string(&file)?;
+    Ok(fs::write(file, format!("self.__WB_MANIFEST = [{manifest}];\n{script}"))?)
+}
+
+/// Returns the command that bundles entry points into a folder. Minifying also selects Workbox's production mode.
+fn esbuild(environment: &Environment, folder: &Path) -> Result<Command> {
+    let mut command = environment.command("esbuild")?;
+    command.args(["--bundle", "--minify", "--charset=utf8", "--log-level=warning"]);
+    // wasm-bindgen repeats the chunk loader's key for each split point.
+    command.arg("--log-override:duplicate-object-key=silent");
+    command.arg(format!("--outdir={}", folder.display()));
+    Ok(command)
+}
