@@ -38,8 +38,15 @@ const NARROW: Windows = Windows {
 
 fn main() -> Result<()> {
     let runtime = Builder::new_current_thread().build()?;
-    println!("{}", LocalSet::new().block_on(&runtime, page())?);
+    let page = inert(LocalSet::new().block_on(&runtime, page())?)?;
+    println!(r#"<div class="first-visit">{page}</div>"#);
     Ok(())
+}
+
+/// Disables everything but the links to other pages, since no event handler is attached yet.
+fn inert(page: String) -> Result<String> {
+    let tags = [r#"<div class="picker""#, r#"<nav aria-label="Tools""#, "<main ", "<footer "];
+    tags.iter().try_fold(page, |page, tag| exchanged(&page, tag, &tag.replacen(' ', " inert ", 1)))
 }
 
 /// The page; what the first run does not need is not in it.

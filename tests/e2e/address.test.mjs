@@ -36,7 +36,7 @@ suite('the address', (test) => {
   test('opens what it is changed to before all of the page has come', async ({ page, open }) => {
     let go;
     const gone = new Promise((resolve) => { go = resolve; });
-    await page.route('**/later-*.wasm', async (route) => {
+    await page.route('**/split_later.wasm', async (route) => {
       await gone;
       await route.continue();
     });

@@ -19,7 +19,7 @@ const WINDOWS = [
 async function openWithoutProgram(page, url) {
   let arrive;
   const arrived = new Promise((resolve) => { arrive = resolve; });
-  await page.route('**/app-*.wasm', async (route) => {
+  await page.route('**/app_bg.wasm', async (route) => {
     await arrived;
     await route.continue();
   });

@@ -11,6 +11,12 @@ suite('the page', (test) => {
     assert.equal(await page.getByRole('heading', { level: 1 }).innerText(), 'Coordinator');
   });
 
+  test('opens from a host that sends WebAssembly with the wrong media type', async ({ page, url }) => {
+    await page.route('**/*.wasm', async (route) => route.fulfill({ response: await route.fetch(), contentType: 'text/plain' }));
+    await page.goto(`${url}compare.html`);
+    await page.getByRole('button', { name: /^Process C,/ }).first().waitFor();
+  });
+
   test('lets nothing in that is not its own', async ({ page, open, expectProblem, url }) => {
     await open();
     await page.getByRole('button', { name: /^Process C,/ }).first().waitFor();
@@ -44,9 +50,9 @@ suite('the page', (test) => {
   });
 
   test('stays as it is without a part that does not come', async ({ page, expectProblem, url }) => {
-    expectProblem(/(compare|learn)-\w+\.wasm/);
+    expectProblem(/split_(compare|learn)\.wasm/);
     expectProblem(/Failed to fetch/);
-    for (const part of ['compare', 'learn']) await page.route(`**/${part}-*.wasm`, (route) => route.abort());
+    for (const part of ['compare', 'learn']) await page.route(`**/split_${part}.wasm`, (route) => route.abort());
     await page.goto(`${url}compare.html`);
     await page.getByText(/If it does not come, reload the page/).waitFor();
     await page.goto(`${url}learn/tasks/two-phase-commit.html`);

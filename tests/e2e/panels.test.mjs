@@ -226,7 +226,7 @@ suite('the panels', (test) => {
   test('a screen that is gone to has the focus, though it is still on its way', async ({ page, open }) => {
     let go;
     const gone = new Promise((resolve) => { go = resolve; });
-    await page.route('**/later-*.wasm', async (route) => {
+    await page.route('**/split_later.wasm', async (route) => {
       await gone;
       await route.continue();
     });

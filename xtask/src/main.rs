@@ -12,7 +12,6 @@ mod npm;
 mod package;
 mod page;
 mod process;
-mod seal;
 mod serve;
 mod setup;
 mod test;
@@ -81,7 +80,7 @@ fn run(words: &[&str]) -> Result<ExitCode> {
         ["bench", "page"] => bench::bench(Scope::Page)?,
         ["bench", "checker"] => bench::checker::bench()?,
         ["screens"] => bench::screens()?,
-        ["seal"] => seal::seal()?,
+        ["seal"] => page::preview::finish_trunk_build()?,
         [] | ["help"] => println!("{USAGE}"),
         _ => bail!("`cargo xtask {}` is not a command\n\n{USAGE}", words.join(" ")),
     }

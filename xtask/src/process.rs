@@ -31,6 +31,17 @@ pub(crate) fn run(command: &mut Command) -> Result<()> {
     Ok(())
 }
 
+/// Runs a program, and shows its diagnostics only if it fails.
+pub(crate) fn run_quietly(command: &mut Command) -> Result<()> {
+    let shown = shown(command);
+    let output = command.stdin(Stdio::null()).stderr(Stdio::piped()).output();
+    let output = output.with_context(|| format!("cannot run `{shown}`"))?;
+    if !output.status.success() {
+        bail!("`{shown}` failed ({}):\n{}", output.status, String::from_utf8_lossy(&output.stderr));
+    }
+    Ok(())
+}
+
 /// Runs an installer with its output in the log `name`, and prints its latest line periodically.
 pub(crate) fn run_logged(command: &mut Command, name: &str) -> Result<()> {
     let shown = shown(command);

@@ -54,7 +54,8 @@ fn fill(template: &str, attribute: &str, head: &str, body: &str) -> Result<Strin
     let lines = template.lines().filter(|line| !line.trim_start().starts_with("<link"));
     let mut page = lines.collect::<Vec<_>>().join("\n");
     let html = format!("<html{attribute}");
-    for (placeholder, text) in [("<html", &*html), ("<!-- head -->", head), ("<!-- body -->", body)] {
+    for (placeholder, text) in [("<html", &*html), ("<!-- head -->", head), ("<!-- body -->", body)]
+    {
         ensure!(page.contains(placeholder), "index.html must contain `{placeholder}`");
         page = page.replacen(placeholder, text, 1);
     }

@@ -56,7 +56,8 @@ fn write_pages(
     fs::write(folder.join("style.css"), html::styles()?)?;
     // Otherwise a browser that has cached a release build at this URL would show that one for ever.
     fs::write(folder.join("sw.js"), source("web/offline/retired.js")?)?;
-    let (stylesheet, start) = (html::link("stylesheet", "style.css"), html::script("app_loader.js"));
+    let (stylesheet, start) =
+        (html::link("stylesheet", "style.css"), html::script("app_loader.js"));
     let pages = Pages {
         template,
         policy,

@@ -13,7 +13,7 @@ use super::split::Chunks;
 use super::{folder, hash, read, source, wasm};
 use crate::environment::Environment;
 use crate::files::{self, built, root};
-use crate::process::{output_of, run};
+use crate::process::{output_of, run, run_quietly};
 use crate::test::SECOND_ENGINE;
 
 /// Flags of `wasm-opt`. Less inlining and a sorted order make the result compress better.
@@ -74,17 +74,24 @@ fn write_modules(environment: &Environment, site: &Path) -> Result<Chunks> {
     run(esbuild(environment, site)?.arg("--format=esm").args(entries.map(|it| work.join(it))))?;
 
     // Higher levels make the worker neither faster nor smaller after compression.
-    let mut modules = vec![("worker_bg.wasm", site, &["-O1"][..]), ("embed_bg.wasm", site, FOR_SIZE)];
+    let mut modules =
+        vec![("worker_bg.wasm", site, &["-O1"][..]), ("embed_bg.wasm", site, FOR_SIZE)];
     modules.extend(chunks.all().chain(["app_bg.wasm"]).map(|name| (name, &*assets, FOR_SIZE)));
     wasm::in_parallel(&modules, |(name, folder, flags)| {
         let mut command = environment.command("wasm-opt")?;
         command.args(*flags).arg("--strip-debug").arg(work.join(name));
-        run(command.arg("--output").arg(folder.join(name)))
+        // It warns about the label names in each chunk, which it strips anyway.
+        run_quietly(command.arg("--output").arg(folder.join(name)))
     })?;
     Ok(chunks)
 }
 
-fn write_pages(environment: &Environment, site: &Path, assets: &str, chunks: &Chunks) -> Result<()> {
+fn write_pages(
+    environment: &Environment,
+    site: &Path,
+    assets: &str,
+    chunks: &Chunks,
+) -> Result<()> {
     let generator = |name: &str| environment.own(built().join("debug").join(name));
     let asset = |name: &str| format!("{assets}/{name}");
     let app = html::script(&asset("start.js")) + &html::preload(&asset("app_bg.wasm"));
@@ -120,8 +127,11 @@ fn write_service_worker(environment: &Environment, site: &Path, assets: &str) ->
         fs::copy(root().join("web/offline").join(file), site.join(file))?;
     }
     let entry = |(url, content): (String, Vec<u8>)| {
-        let revision =
-            if url.starts_with(assets) { "null".to_owned() } else { format!("{:?}", hash(&content)) };
+        let revision = if url.starts_with(assets) {
+            "null".to_owned()
+        } else {
+            format!("{:?}", hash(&content))
+        };
         format!(r#"{{"url":{url:?},"revision":{revision}}}"#)
     };
     let manifest = read(site)?.into_iter().map(entry).collect::<Vec<_>>().join(",");
