@@ -172,7 +172,7 @@ suite('files', (test) => {
   for (const [kind, script, words] of WORKERS) {
     test(`a worker ${kind} loses nothing`, async ({ page, open, expectProblem }) => {
       if (script.startsWith('throw')) expectProblem(/too old/);
-      await page.route('**/worker_loader.js', (route) => route.fulfill({ contentType: 'text/javascript', body: script }));
+      await page.route('**/worker_loader.js*', (route) => route.fulfill({ contentType: 'text/javascript', body: script }));
       await broken(page, open);
       await settled(page);
       const before = await onStage(page);
@@ -182,7 +182,7 @@ suite('files', (test) => {
       assert.match(await said(page), /The file 2pc\.json is not saved/);
       await settled(page);
       assert.deepEqual(await onStage(page), before);
-      await page.unroute('**/worker_loader.js');
+      await page.unroute('**/worker_loader.js*');
       const { text } = await saved(page, 'JSON file of the run');
       assert.equal(JSON.parse(text).coordinator, 1);
     });

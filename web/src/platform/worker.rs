@@ -5,6 +5,7 @@ pub mod pool;
 use std::{
     cell::RefCell,
     rc::{Rc, Weak},
+    sync::atomic::{AtomicU8, Ordering},
 };
 
 use coordinator_worker::messages::{Reply, Request, Ticket, decode, encode};
@@ -113,9 +114,12 @@ impl Requests {
 }
 
 fn start(requests: &Weak<RefCell<Requests>>) -> Option<Connection> {
+    // In WebKit, the second of two workers that start together from one URL bypasses the offline cache.
+    static STARTED: AtomicU8 = AtomicU8::new(0);
+    let url = format!("{}{FILE}?{}", page::root(), STARTED.fetch_add(1, Ordering::Relaxed));
     let options = WorkerOptions::new();
     options.set_type(WorkerType::Module);
-    let worker = Worker::new_with_options(&format!("{}{FILE}", page::root()), &options).ok()?;
+    let worker = Worker::new_with_options(&url, &options).ok()?;
     let heard = {
         let requests = requests.clone();
         Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
