@@ -30,5 +30,11 @@ suite('the Lab in two tabs', (test) => {
     await button(page, 'Leave this stage').waitFor();
     assert.equal(await editor(page).inputValue(), 'second answer');
     assert.match(await stored(page, 'coordinator-lab-versions'), /my own protocol/);
+
+    // A tab that only leaves its stage must not replace newer work.
+    await write(other, 'third answer', 'collect-votes');
+    await button(page, 'Leave this stage').click();
+    await button(page, 'Leave this stage').waitFor({ state: 'detached' });
+    assert.equal(await stored(page, 'coordinator-lab'), 'third answer');
   });
 });

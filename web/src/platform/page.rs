@@ -43,7 +43,7 @@ pub fn write_address(address: &str) {
     let _ = history.map(|it| it.replace_state_with_url(&JsValue::NULL, "", Some(address)));
 }
 
-/// What tells the worker of this build from others. A page for development does not say it.
+/// Returns the hash of this build's worker. Only the main page has it.
 pub fn worker_build() -> String {
     root_attribute("data-worker").unwrap_or_default()
 }

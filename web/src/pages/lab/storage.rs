@@ -51,10 +51,18 @@ impl Autosaved {
     }
 
     /// Always writes both, so that storage does not pair this tab's text with another tab's stage.
-    fn save_text_and_stage(&mut self) {
+    fn save_text_and_stage(&mut self, is_edit: bool) {
         if let Some(other) = storage::read(TEXT).filter(|text| self.stored.as_deref() != Some(text))
         {
+            // Only an edit replaces another tab's text, and only once that text is saved as a version.
+            if !is_edit {
+                return;
+            }
             self.state = self.state.clone().reduce(Action::Keep(other.into(), js_sys::Date::now()));
+            self.is_saved = self.save_versions();
+            if !self.is_saved {
+                return;
+            }
         }
         let (text, stage) = text_and_stage(&self.state);
         self.is_saved = storage::keep(TEXT, text);
@@ -66,11 +74,11 @@ impl Autosaved {
         }
     }
 
-    /// Merges this tab's versions with those that other tabs have saved.
-    fn save_versions(&mut self) {
+    /// Merges this tab's versions with those that other tabs have saved. Returns whether it succeeded.
+    fn save_versions(&self) -> bool {
         let mut all = stored_versions();
         all.merge((*self.document.versions).clone());
-        self.is_saved &= storage::keep(VERSIONS, &all.to_json());
+        storage::keep(VERSIONS, &all.to_json())
     }
 }
 
@@ -92,10 +100,10 @@ impl Reducible for Autosaved {
         }
         let mut next = Self { state, ..(*self).clone() };
         if text_and_stage(&next) != text_and_stage(&self) {
-            next.save_text_and_stage();
+            next.save_text_and_stage(next.document.to_save() != self.document.to_save());
         }
         if next.document.versions != self.document.versions {
-            next.save_versions();
+            next.is_saved &= next.save_versions();
         }
         Rc::new(next)
     }
