@@ -88,8 +88,8 @@ fn a_run_is_played_with_faults_and_told_with_its_lines() {
     assert!(run["story"][1]["line"].as_u64().is_some_and(|line| line > 1), "{run}");
     let holds = ["run", "-", "--votes", "yes,no", "--assert", "decided(abort) by p1"];
     assert_eq!(lab(&holds, &template("2pc")).status, 0);
-    lab(&["run", "-", "--with", "crash C"], &template("2pc"))
-        .is_refused_with(&["cannot read `crash C`"]);
+    lab(&["run", "-", "--with", "explode C"], &template("2pc"))
+        .is_refused_with(&["cannot read `explode C`"]);
 }
 
 #[test]

@@ -44,7 +44,8 @@ fn more_happens_with_a_line_of_a_scenario_file() {
     assert_eq!(run["blocked"], json!(["p1", "p2", "p3"]));
     let again = say(&["run", run["link"].as_str().expect("a link"), "--json"]);
     assert_eq!(again.json()["story"], run["story"]);
-    say(&["run", "2pc-commit", "--with", "crash C"]).is_refused_with(&["cannot read `crash C`"]);
+    say(&["run", "2pc-commit", "--with", "explode C"])
+        .is_refused_with(&["cannot read `explode C`"]);
 }
 
 #[test]

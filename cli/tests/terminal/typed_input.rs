@@ -14,6 +14,8 @@ fn ordinary_spellings_play_the_same_run() {
         ("crash C at tick 20", tick),
         ("At tick 20,  crash the Coordinator.", tick),
         ("at tick 20:crash c", tick),
+        ("crash c", "at tick 0: crash C"),
+        ("crash coordinator", "at tick 0: crash C"),
         ("at tick 20: crash coordinator", tick),
         ("before C’s first log write: crash C", write),
         ("crash c just before coordinator's 1ST log write", write),

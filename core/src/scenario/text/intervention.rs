@@ -10,7 +10,7 @@ use crate::scenario::{
 /// The most words before the second half of a line without a colon. It bounds the splits that are tried.
 const MAX_WORDS: usize = 100;
 
-/// Reads `trigger: fault`, or both in either order without a colon.
+/// Reads `trigger: fault`, or both in either order without a colon. A fault alone happens at tick 0.
 pub(super) fn read(
     left: &str,
     right: Option<&str>,
@@ -40,6 +40,10 @@ fn sentence(text: &str, names: Names<'_>) -> Result<Intervention, String> {
                 (Err(_), Err(_)) => {}
             }
         }
+    }
+    match read_fault(text, names) {
+        Ok(fault) => return Ok(Intervention { trigger: Trigger::Tick(0), fault }),
+        Err(why) => nearest = nearest.or(why),
     }
     Err(nearest.unwrap_or_else(|| {
         format!("cannot read `{text}`; write a setting such as `seed: 2`, or a fault such as `at tick 20: crash C`")
