@@ -189,7 +189,7 @@ impl SearchSettings {
             ("total-failure", None) => self.budget.total_failure = true,
             ("partial-cuts", None) => self.budget.partial_cuts = true,
             ("votes", Some(votes)) if votes.eq_ignore_ascii_case("all") => {
-                self.budget.all_votes = true
+                self.budget.all_votes = true;
             }
             ("async", None) => self.timing = Timing::Asynchronous,
             ("step", None) => self.grain = Grain::Step,
