@@ -11,6 +11,7 @@ import { button } from './harness/play.mjs';
 import { serve } from './harness/server.mjs';
 
 const assertVersion = async (tab, version) => assert.deepEqual(await versionsIn(tab), [version], tab.url());
+const textOf = (tab, file) => tab.evaluate(async (url) => (await fetch(url)).text(), file);
 const clickReload = (tab) => Promise.all([tab.waitForEvent('load'), button(tab, 'Reload').click()]);
 
 /** Checks for an update, as the browser does after a navigation. Returns whether the update was installed. */
@@ -164,6 +165,32 @@ describe('hosting', () => {
     await clickReload(tab);
     await assertVersion(tab, 'v2');
     assert.ok(!requests.includes('/a/unchanged.txt'), 'unchanged files are not downloaded again');
+  });
+
+  for (const [file, stale] of [
+    ['worker_bg.wasm', 'v0'],
+    ['worker.txt', 'v1'],
+    ['lab.html', '<script src="./assets-0123456789abcdef/start.js"></script>'],
+  ]) {
+    test(`an update is not installed while the host sends a stale ${file}`, async ({ install, folder }) => {
+      const tab = await install('v1');
+      await deploy(folder, 'v2', { replaced: { [file]: stale } });
+      assert.equal(await update(tab), false);
+      await deploy(folder, 'v2');
+      await update(tab);
+      await clickReload(tab);
+      await assertVersion(tab, 'v2');
+      assert.match(await textOf(tab, file), /v2/);
+    });
+  }
+
+  test('a rewritten or stale file is not copied to the next version', async ({ install, folder }) => {
+    const tab = await install('v1', { replaced: { 'unchanged.txt': 'rewritten' } });
+    assert.equal(await textOf(tab, 'unchanged.txt'), 'rewritten');
+    await deploy(folder, 'v2');
+    await update(tab);
+    await clickReload(tab);
+    assert.equal(await textOf(tab, 'unchanged.txt'), 'the same in every version');
   });
 
   test('a Learn page installs nothing, but offers a version that is installed later', async (site) => {

@@ -4,6 +4,7 @@
 import { PrecacheController, PrecacheRoute } from 'workbox-precaching';
 import { registerRoute, setCatchHandler } from 'workbox-routing';
 import { reloadLegacyTab } from './legacy-reload.js';
+import { rejectStaleFiles, reuseUnchangedFiles } from './verify.js';
 import { cacheNameFor, deleteUnusedCaches, pin, pinLegacyCaches, pinnedCache } from './versions.js';
 
 const worker = /** @type {ServiceWorkerGlobalScope} */ (/** @type {unknown} */ (self));
@@ -20,28 +21,16 @@ precache.addToCacheList(manifest);
 const precacheRoute = new PrecacheRoute(precache, { ignoreURLParametersMatching: [/.*/] });
 
 /**
- * Copies an unchanged file from another version's cache instead of downloading it. Cache keys include the revision.
- * @type {import('workbox-core').WorkboxPlugin}
- */
-const reuseUnchangedFiles = {
-  async cachedResponseWillBeUsed({ request, cachedResponse }) {
-    if (cachedResponse) return cachedResponse;
-    const response = await caches.match(request);
-    if (response) await (await caches.open(cacheName)).put(request, response.clone());
-    return response;
-  },
-};
-
-/**
- * Caches every file. If one is missing, the installation fails, and the next attempt resumes it.
+ * Caches every file. If one is missing or stale, the installation fails, and the next attempt resumes it.
  * @param {ExtendableEvent} event
  */
 async function install(event) {
   await pinLegacyCaches();
   await pin('installing', cacheName);
   await deleteUnusedCaches();
+  const plugins = [reuseUnchangedFiles(cacheName), rejectStaleFiles(precache)];
   const downloads = Array.from({ length: PARALLEL_DOWNLOADS }, (_, share) => {
-    const controller = new PrecacheController({ cacheName, plugins: [reuseUnchangedFiles] });
+    const controller = new PrecacheController({ cacheName, plugins });
     controller.addToCacheList(manifest.filter((_, index) => index % PARALLEL_DOWNLOADS === share));
     return controller.install(event);
   });

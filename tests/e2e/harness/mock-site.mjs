@@ -9,8 +9,11 @@ const read = (path) => readFile(new URL(path, import.meta.url), 'utf8');
 const hash = (text) => createHash('sha256').update(text).digest('hex').slice(0, 16);
 const isHashed = (name) => /-[0-9a-f]{16}\./.test(name);
 
-/** Replaces the site in `folder`. With `legacy`, it gets the worker and page script that were released in e5ffda5. */
-export async function deploy(folder, version, { legacy = false } = {}) {
+/**
+ * Replaces the site in `folder`. With `legacy`, it gets the worker and page script that were released in e5ffda5.
+ * `replaced` maps file names to content that the host sends in place of what the manifest describes.
+ */
+export async function deploy(folder, version, { legacy = false, replaced = {} } = {}) {
   const script = legacy
     ? `${await read('../fixtures/legacy-worker/page.js')}\ndispatchEvent(new Event('TrunkApplicationStarted'));`
     : `${await read('../../../web/offline/page.js')}\nstart(new URL('.', import.meta.url));`;
@@ -19,7 +22,7 @@ export async function deploy(folder, version, { legacy = false } = {}) {
   files['sw.js'] = await (legacy ? legacyWorker(files, version) : builtWorker(files));
   await mkdir(join(folder, 'learn'), { recursive: true });
   for (const name of (await readdir(folder)).filter(isHashed)) await rm(join(folder, name));
-  for (const [name, text] of Object.entries(files)) await writeFile(join(folder, name), text);
+  for (const [name, text] of Object.entries({ ...files, ...replaced })) await writeFile(join(folder, name), text);
 }
 
 /** Replaces the worker in `folder` with the one that turns offline use off. */
@@ -42,13 +45,18 @@ function siteFiles(version, script) {
     'worker.js': `onmessage = async () =>
       postMessage(['${version}', await fetch('worker.txt').then((response) => response.text(), String)]);`,
     'worker.txt': version,
+    'worker_bg.wasm': version,
     [start]: script,
     [chunk]: version,
   };
 }
 
 async function builtWorker(files) {
-  const manifest = Object.entries(files).map(([url, text]) => ({ url, revision: isHashed(url) ? null : hash(text) }));
+  const manifest = Object.entries(files).map(([url, text]) => ({
+    url,
+    revision: isHashed(url) ? null : hash(text),
+    integrity: url.endsWith('.wasm') ? `sha256-${createHash('sha256').update(text).digest('base64')}` : undefined,
+  }));
   const built = await readFile(join(DIST, 'sw.js'), 'utf8');
   assert.ok(built.startsWith('self.__WB_MANIFEST'), 'sw.js is not built: cargo xtask test page');
   return built.replace(/.*/, `self.__WB_MANIFEST = ${JSON.stringify(manifest)};`);

@@ -7,6 +7,7 @@ use std::path::Path;
 use std::process::Command;
 
 use anyhow::{Context, Result};
+use base64::prelude::{BASE64_STANDARD, Engine};
 
 use super::html::{self, POLICY, Pages};
 use super::split::Chunks;
@@ -126,19 +127,29 @@ fn write_service_worker(environment: &Environment, site: &Path, assets: &str) ->
     for file in ["manifest.webmanifest", "icon.svg", "icon.png"] {
         fs::copy(root().join("web/offline").join(file), site.join(file))?;
     }
-    let entry = |(url, content): (String, Vec<u8>)| {
-        let revision = if url.starts_with(assets) {
-            "null".to_owned()
-        } else {
-            format!("{:?}", hash(&content))
-        };
-        format!(r#"{{"url":{url:?},"revision":{revision}}}"#)
-    };
+    let entry = |(url, content): (String, Vec<u8>)| manifest_entry(&url, &content, assets);
     let manifest = read(site)?.into_iter().map(entry).collect::<Vec<_>>().join(",");
     run(esbuild(environment, site)?.args(["--format=iife", "web/offline/sw.js"]))?;
     let file = site.join("sw.js");
     let script = fs::read_to_string(&file)?;
     Ok(fs::write(file, format!("self.__WB_MANIFEST = [{manifest}];\n{script}"))?)
+}
+
+/// Returns a file's entry in the manifest. `web/offline/verify.js` computes the same revision.
+fn manifest_entry(url: &str, content: &[u8], assets: &str) -> String {
+    let digest = hmac_sha256::Hash::hash(content);
+    let revision = if url.starts_with(assets) {
+        "null".to_owned()
+    } else {
+        format!(r#""{:016x}""#, u64::from_be_bytes(std::array::from_fn(|index| digest[index])))
+    };
+    // Some hosts rewrite text and images. With an integrity check, no update could be installed from them.
+    let integrity = if Path::new(url).extension().is_some_and(|it| it == "wasm") {
+        format!(r#","integrity":"sha256-{}""#, BASE64_STANDARD.encode(digest))
+    } else {
+        String::new()
+    };
+    format!(r#"{{"url":{url:?},"revision":{revision}{integrity}}}"#)
 }
 
 /// Returns the command that bundles entry points into a folder. Minifying also selects Workbox's production mode.
@@ -149,4 +160,18 @@ fn esbuild(environment: &Environment, folder: &Path) -> Result<Command> {
     command.arg("--log-override:duplicate-object-key=silent");
     command.arg(format!("--outdir={}", folder.display()));
     Ok(command)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_manifest_has_sha_256_revisions_and_integrity_for_webassembly() {
+        let entry = |url| manifest_entry(url, b"abc", "assets-1");
+        let integrity = r#""integrity":"sha256-ungWv48Bz+pBQUDeXa4iI7ADYaOWF3qctBD/YfIAFa0="}"#;
+        assert_eq!(entry("lab.html"), r#"{"url":"lab.html","revision":"ba7816bf8f01cfea"}"#);
+        assert!(entry("worker_bg.wasm").ends_with(&format!(r#""ba7816bf8f01cfea",{integrity}"#)));
+        assert!(entry("assets-1/app_bg.wasm").ends_with(&format!("null,{integrity}")));
+    }
 }
