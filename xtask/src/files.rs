@@ -2,8 +2,13 @@
 use std::ffi::OsStr;
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::sync::LazyLock;
 
 use anyhow::{Context, Result};
+use tinyjson::JsonValue;
+
+use crate::process::output_of;
 
 /// The folder of the workspace.
 pub(crate) fn root() -> &'static Path {
@@ -12,7 +17,19 @@ pub(crate) fn root() -> &'static Path {
 
 /// The folder that cargo builds into.
 pub(crate) fn built() -> PathBuf {
-    std::env::var_os("CARGO_TARGET_DIR").map_or_else(|| root().join("target"), |it| root().join(it))
+    static FOLDER: LazyLock<PathBuf> = LazyLock::new(|| {
+        let named = std::env::var_os("CARGO_TARGET_DIR").map(PathBuf::from);
+        root().join(named.or_else(configured_target).unwrap_or_else(|| "target".into()))
+    });
+    FOLDER.clone()
+}
+
+/// Asks Cargo for its target folder, which any of its configuration files may set.
+fn configured_target() -> Option<PathBuf> {
+    let mut cargo = Command::new("cargo");
+    cargo.args(["metadata", "--no-deps", "--format-version=1"]).current_dir(root());
+    let JsonValue::Object(metadata) = output_of(&mut cargo)?.parse().ok()? else { return None };
+    metadata.get("target_directory")?.get::<String>().map(PathBuf::from)
 }
 
 /// The folder that all clones of the project share on this machine.
