@@ -30,7 +30,8 @@ pub(crate) fn candidate(package: &str) -> Option<String> {
 ///
 /// Each group has its own command, so a package that the distribution lacks does not block the
 /// other groups. Such a failure is only printed: the caller must check that it has its programs.
-pub(crate) fn install(groups: &[Vec<&str>]) -> Result<()> {
+/// Nothing is installed unless `can_proceed` returns true after the package lists are updated.
+pub(crate) fn install(groups: &[Vec<&str>], can_proceed: impl Fn() -> bool) -> Result<()> {
     if which("apt-get").is_none() {
         bail!("system packages can only be installed automatically with apt-get");
     }
@@ -46,6 +47,9 @@ pub(crate) fn install(groups: &[Vec<&str>]) -> Result<()> {
         let words: Vec<&str> = line.split(' ').collect();
         if let Err(error) = run(Command::new(words[0]).args(&words[1..])) {
             eprintln!("set-up: {error:#}");
+        }
+        if line.ends_with(UPDATE) && !can_proceed() {
+            bail!("a required package is too old in this distribution; nothing was installed");
         }
     }
     Ok(())

@@ -44,6 +44,12 @@ pub(crate) fn set_up_all(purposes: &[Purpose]) -> Result<Environment> {
     Environment::find()
 }
 
+/// Returns whether every mandatory requirement of `purpose` is installed.
+pub(crate) fn is_ready(purpose: Purpose) -> bool {
+    missing(&requirement::of(&[purpose]))
+        .is_ok_and(|missing| missing.iter().all(|it| *it == Requirement::OtherEngines))
+}
+
 fn missing(requirements: &[Requirement]) -> Result<Vec<Requirement>> {
     let mut missing = Vec::new();
     for requirement in requirements {
@@ -55,6 +61,8 @@ fn missing(requirements: &[Requirement]) -> Result<Vec<Requirement>> {
 }
 
 fn install_system_packages(requirements: &[Requirement]) -> Result<()> {
+    let unavailable = || requirements.iter().filter(|it| it.is_unavailable());
+    require_no_manual_steps(unavailable())?;
     let mut groups = Vec::new();
     for requirement in requirements {
         let packages = requirement.system_packages();
@@ -66,12 +74,17 @@ fn install_system_packages(requirements: &[Requirement]) -> Result<()> {
     groups.sort();
     groups.dedup();
     if !groups.is_empty()
-        && let Err(error) = apt::install(&groups)
+        && let Err(error) = apt::install(&groups, || unavailable().next().is_none())
     {
         eprintln!("set-up: {error:#}");
+        require_no_manual_steps(unavailable())?;
     }
-    let advice: Vec<_> =
-        missing(requirements)?.iter().filter_map(Requirement::manual_step).collect();
+    require_no_manual_steps(missing(requirements)?.iter())
+}
+
+/// Fails with instructions if the user has to install any of the unmet requirements.
+fn require_no_manual_steps<'a>(unmet: impl Iterator<Item = &'a Requirement>) -> Result<()> {
+    let advice: Vec<_> = unmet.filter_map(Requirement::manual_step).collect();
     if !advice.is_empty() {
         bail!("the set-up is incomplete (see docs/install.md):\n  {}", advice.join("\n  "));
     }

@@ -92,21 +92,14 @@ pub(crate) fn test(names: &[&str]) -> Result<ExitCode> {
     let steps = chosen(names)?;
     let start = Instant::now();
     let purposes: Vec<_> = steps.iter().filter_map(|step| step.needs.purpose()).collect();
-    let needs_set_up = !purposes.is_empty();
-    let (environment, failed) = match needs_set_up.then(|| setup::set_up_all(&purposes)) {
-        None => (Environment::plain(), &[][..]),
-        Some(Ok(environment)) => (environment, &[][..]),
-        Some(Err(error)) => {
-            eprintln!("\nerror: {error:#}\n");
-            (Environment::plain(), &[SET_UP][..])
-        }
-    };
+    let (environment, unready) = set_up(&purposes);
+    let unready = unready.as_slice();
     // One alone is watched.
     let run = if steps.len() == 1 { run_in_sight } else { run_logged };
     let mut done = thread::scope(|scope| {
         let lanes = LANES.map(|lane| {
             let (steps, environment) = (of(lane, &steps), &environment);
-            scope.spawn(move || run_lane(&steps, failed, |step| run(step, environment)))
+            scope.spawn(move || run_lane(&steps, unready, |step| run(step, environment)))
         });
         let joined = lanes.into_iter().map(|lane| lane.join().expect("a step returns its failure"));
         joined.flatten().collect::<Vec<_>>()
@@ -116,6 +109,21 @@ pub(crate) fn test(names: &[&str]) -> Result<ExitCode> {
     println!("in all {}", shown(start.elapsed()));
     let passed = done.iter().all(|done| !done.outcome.is_bad());
     Ok(if passed { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+}
+
+/// Runs the set-up. Returns the environment and the purposes whose tools are still missing.
+fn set_up(purposes: &[Purpose]) -> (Environment, Vec<Purpose>) {
+    if purposes.is_empty() {
+        return (Environment::plain(), Vec::new());
+    }
+    match setup::set_up_all(purposes) {
+        Ok(environment) => return (environment, Vec::new()),
+        Err(error) => eprintln!("\nerror: {error:#}\n"),
+    }
+    match Environment::find() {
+        Ok(found) => (found, purposes.iter().copied().filter(|it| !setup::is_ready(*it)).collect()),
+        Err(_) => (Environment::plain(), purposes.to_vec()),
+    }
 }
 
 fn chosen(names: &[&str]) -> Result<Vec<Step>> {
@@ -130,13 +138,15 @@ fn of(lane: Lane, steps: &[Step]) -> Vec<Step> {
     steps.iter().copied().filter(|step| step.lane == lane).collect()
 }
 
-/// Runs steps one after the other; what they rest on may have failed before.
-fn run_lane(steps: &[Step], failed: &[&'static str], run: impl Fn(&Step) -> Outcome) -> Vec<Done> {
-    let mut failed = failed.to_vec();
+/// Runs steps in order, except those whose purpose is `unready` or whose prerequisite failed.
+fn run_lane(steps: &[Step], unready: &[Purpose], run: impl Fn(&Step) -> Outcome) -> Vec<Done> {
+    let mut failed = Vec::new();
     let mut done = Vec::new();
     for step in steps {
         let start = Instant::now();
-        let outcome = match step.rests_on().find(|name| failed.contains(name)) {
+        let lacks_tools = step.needs.purpose().is_some_and(|it| unready.contains(&it));
+        let outcome = match step.after.iter().copied().find(|name| failed.contains(name)) {
+            _ if lacks_tools => Outcome::NotRun(SET_UP),
             Some(failed) => Outcome::NotRun(failed),
             None => run(step),
         };
@@ -146,14 +156,6 @@ fn run_lane(steps: &[Step], failed: &[&'static str], run: impl Fn(&Step) -> Outc
         done.push(Done { name: step.name, outcome, took: start.elapsed() });
     }
     done
-}
-
-impl Step {
-    /// Without which it need not be tried.
-    fn rests_on(&self) -> impl Iterator<Item = &'static str> {
-        let set_up = (self.needs != Needs::Cargo).then_some(SET_UP);
-        set_up.into_iter().chain(self.after.iter().copied())
-    }
 }
 
 /// Runs a step in sight of the user.

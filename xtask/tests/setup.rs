@@ -55,6 +55,13 @@ impl System {
         )
     }
 
+    /// Makes Cargo report a target folder, as it does when `build.target-dir` is configured.
+    fn with_own_target_folder(self) -> Self {
+        let script =
+            r#"[ "$1" = metadata ] && printf '{"target_directory":"%s/configured"}' "$HOME""#;
+        self.with("cargo", script)
+    }
+
     fn run(&self, words: &str) -> Run {
         self.run_with(words, &[])
     }
@@ -161,4 +168,34 @@ fn a_skipped_step_fails_in_ci() {
     let system = System::new("skipped");
     assert!(system.run("test fmt").succeeded);
     assert!(!system.run_with("test fmt", &[("CI", "true")]).succeeded);
+}
+
+#[test]
+fn an_old_node_package_is_not_installed() {
+    // As on a fresh system, apt knows no version until its lists are updated.
+    let system = System::new("old-package")
+        .with("apt-get", r#"echo 'echo Version: 18.20.4+dfsg-1' > "$HOME/apt-cache.sh""#)
+        .with("apt-cache", "exit 100");
+    fs::remove_file(system.folder.join("node")).unwrap();
+    for needs_update in [true, false] {
+        let run = system.run("setup --yes");
+        assert!(!run.succeeded && !run.called("apt-get install"), "{}", run.calls);
+        assert_eq!(run.called("apt-get update"), needs_update);
+        run.assert_printed("install Node.js 20.19 or newer");
+    }
+}
+
+#[test]
+fn a_failed_installation_blocks_only_the_steps_that_need_it() {
+    let system = System::new("partial").with_prebuilt_deny("echo cargo-deny 0.19.0");
+    let run = system.with_own_target_folder().run("test deny e2e");
+    run.assert_printed("1 passed, 0 skipped, 1 failed");
+    run.assert_printed("NOT RUN, since the set-up failed");
+}
+
+#[test]
+fn the_target_folder_comes_from_cargo() {
+    let system = System::new("target").with_own_target_folder();
+    system.run("test fmt deny");
+    assert!(system.folder.join("configured/xtask/fmt.txt").exists());
 }

@@ -121,13 +121,22 @@ impl Requirement {
             Self::Target(target) if !debian::has_packages() => {
                 Some(format!("run `rustup target add {target}`"))
             }
-            NODE => Some(format!("install Node.js {} or newer, with npm", tools::NODE.minimum?)),
+            NODE => Some(format!(
+                "install Node.js {} or newer, with npm (https://nodejs.org/en/download), or \
+                 install micromamba so that the set-up can download it; then run the command again",
+                tools::NODE.minimum?
+            )),
             Self::Chromium => Some(
                 "install Chrome or Chromium and its chromedriver, or set CHROME and CHROMEDRIVER"
                     .to_owned(),
             ),
             Self::Target(_) | Self::Tool(_) | Self::Packages(_) | Self::OtherEngines => None,
         }
+    }
+
+    /// Returns whether system packages are known to be unable to meet this unmet requirement.
+    pub(super) fn is_unavailable(&self) -> bool {
+        *self == NODE && !apt_can_provide_node()
     }
 
     pub(super) fn is_compiled(&self) -> bool {

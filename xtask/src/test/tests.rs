@@ -33,7 +33,8 @@ fn a_step_runs_after_one_that_failed_unless_it_looks_at_its_result() {
 
 #[test]
 fn without_the_set_up_what_needs_none_runs_all_the_same() {
-    let outcomes = run_lane(&STEPS, &[SET_UP], |_| Outcome::Passed);
+    let purposes: Vec<_> = STEPS.iter().filter_map(|step| step.needs.purpose()).collect();
+    let outcomes = run_lane(&STEPS, &purposes, |_| Outcome::Passed);
     for (step, done) in STEPS.iter().zip(outcomes) {
         let expected = match step.needs {
             Needs::Cargo => Outcome::Passed,
@@ -41,6 +42,13 @@ fn without_the_set_up_what_needs_none_runs_all_the_same() {
         };
         assert_eq!(done.outcome, expected, "{}", step.name);
     }
+}
+
+#[test]
+fn missing_linters_do_not_block_the_browser_tests() {
+    let done = run_lane(&STEPS, &[Purpose::Licences, Purpose::Lint], |_| Outcome::Passed);
+    let blocked: Vec<_> = done.iter().filter(|it| it.outcome.is_bad()).map(|it| it.name).collect();
+    assert_eq!(blocked, ["deny", "scripts"]);
 }
 
 #[test]
