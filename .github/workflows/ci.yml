@@ -41,6 +41,28 @@ jobs:
         with:
           path: dist
 
+  # Tests the commands that `cargo xtask test` does not run. It does not block a deployment.
+  serve-and-package:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    env:
+      RUSTUP_TOOLCHAIN: 1.95.0
+      CHROME: /usr/bin/google-chrome
+    steps:
+      - uses: actions/checkout@v6
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
+      - uses: actions/cache/restore@v5
+        with:
+          path: |
+            ~/.cache/coordinator
+            ~/.cargo/registry
+          key: check-${{ runner.os }}-${{ hashFiles('Cargo.lock', 'xtask/src/tools.rs') }}
+          restore-keys: check-${{ runner.os }}-
+      - run: cargo xtask setup --for test --yes
+      - run: node --test tests/smoke/serve.test.mjs
+      - run: cargo xtask package
+        if: ${{ !cancelled() }}
+
   # Reports breakage on the latest Rust and on other systems. It does not block a deployment.
   stable:
     strategy:
