@@ -28,6 +28,11 @@ pub(crate) fn serve(port: u16, release: bool) -> Result<()> {
     let server = Server::from_listener(listener, None).map_err(|error| anyhow!(error))?;
     println!("ready in {}", shown(start.elapsed()));
     println!("\nCoordinator is at http://{address}/ (Ctrl+C stops it)\n");
+    if !release {
+        println!(
+            "If your browser cached a release build at this URL, reload once with Shift held."
+        );
+    }
     for request in server.incoming_requests() {
         let response = respond(&files, request.url());
         // A browser may stop reading one response while it waits for another.
