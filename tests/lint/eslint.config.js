@@ -49,7 +49,6 @@ const EXEMPT = [
   'xtask/bench/runs.mjs',
   'xtask/bench/steps.mjs',
   'xtask/screens.mjs',
-  'xtask/src/seal/cut.js',
 ];
 const GENERATED = ['target/', 'dist/', 'dist.*/', 'js/pkg/', 'js/pkg.*/'];
 /** Unmodified copies of released scripts. */
