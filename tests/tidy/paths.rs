@@ -41,7 +41,7 @@ fn tokens(mut code: &str) -> impl Iterator<Item = &str> {
                 name.trim_start_matches(is_word)
             }
             _ if is_word(first) => code.trim_start_matches(is_word),
-            _ => code.strip_prefix("::").unwrap_or(&code[first.len_utf8()..]),
+            _ => code.strip_prefix("::").unwrap_or_else(|| &code[first.len_utf8()..]),
         };
         let token = &code[..code.len() - rest.len()];
         code = rest;
