@@ -76,8 +76,7 @@ suite('the page', (test) => {
     assert.match(await page.evaluate(() => window.location.hash), /^#\/play\/2pc-abort/);
   });
 
-  test('asks for JavaScript where there is none', async ({ page, expectProblem, url }) => {
-    expectProblem(/\.js \(csp\)/);
+  test('asks for JavaScript where there is none', async ({ page, url }) => {
     await page.goto(url);
     await page.getByText(/needs JavaScript/).waitFor();
   }, { javaScriptEnabled: false });

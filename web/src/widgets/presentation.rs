@@ -1,5 +1,5 @@
 //! The whole screen for an audience, moved by keys, such as those of a remote control, or by clicks. What is shown is
-//! [a run](super::present), or several beside each other.
+//! a run, or several beside each other.
 
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, EventTarget, KeyboardEvent};
