@@ -221,7 +221,7 @@ impl<'a> Reader<'a> {
                 self.complaints.push(self.page.complaint(line, error.message()));
             }
             None => {
-                let known = ["", "text", "sh", "toml", "json", "lab"];
+                let known = ["", "text", "sh", "toml", "json", "lab", "sql", "python"];
                 let word = language.split(' ').next().unwrap_or_default();
                 if !known.contains(&word) {
                     let what = format!(
