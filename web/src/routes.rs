@@ -24,6 +24,10 @@ pub const COMPARE_PAGE: &str = "compare.html";
 pub const COMPARE_ROUTE: &str = "#/compare/";
 /// The first page of the texts.
 pub const LEARN_PAGE: &str = "learn/index.html";
+/// The search page.
+pub(crate) const SEARCH_PAGE: &str = "learn/search.html";
+/// The fragment that reopens the run that this tab showed last.
+pub const RESUME_ROUTE: &str = "#/resume";
 /// The page on which people write protocols of their own.
 pub const LAB_PAGE: &str = "lab.html";
 /// What the address of such a protocol begins with.
@@ -114,7 +118,7 @@ impl Screen {
         match self {
             Self::Play => "Play",
             Self::Check => "Check",
-            Self::Table => "Protocols × fault models",
+            Self::Table => "Fault matrix",
             Self::Present => "Present",
         }
     }
@@ -123,8 +127,8 @@ impl Screen {
     pub const fn subject(self) -> &'static str {
         match self {
             Self::Play | Self::Present => "this run and step",
-            Self::Check => "this query",
-            Self::Table => "the table",
+            Self::Check => "this check",
+            Self::Table => "the fault matrix",
         }
     }
 

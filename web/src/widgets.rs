@@ -4,6 +4,7 @@
 
 pub mod causal_past;
 pub mod controls;
+pub mod counters;
 pub(crate) mod lazy;
 pub mod menu;
 pub mod outcome_line;

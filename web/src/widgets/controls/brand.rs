@@ -2,17 +2,21 @@
 
 use yew::prelude::*;
 
+use crate::routes::PLAY_PAGE;
+
 /// A coordinator with two participants, and the name.
 pub fn brand() -> Html {
     html! {
         <h1 class="brand">
-            <svg class="brand-mark" viewBox="0 0 24 24" width="22" height="22" aria-hidden="true">
-                <path d="M12 5v6M12 11l-6 6M12 11l6 6" />
-                <circle cx="12" cy="5" r="2.6" />
-                <circle cx="6" cy="18" r="2.6" />
-                <circle cx="18" cy="18" r="2.6" />
-            </svg>
-            <span>{ "Coordinator" }</span>
+            <a href={PLAY_PAGE}>
+                <svg class="brand-mark" viewBox="0 0 24 24" width="22" height="22" aria-hidden="true">
+                    <path d="M12 5v6M12 11l-6 6M12 11l6 6" />
+                    <circle cx="12" cy="5" r="2.6" />
+                    <circle cx="6" cy="18" r="2.6" />
+                    <circle cx="18" cy="18" r="2.6" />
+                </svg>
+                <span>{ "Coordinator" }</span>
+            </a>
         </h1>
     }
 }

@@ -24,10 +24,6 @@ pub struct ExportsProps {
     pub branched: bool,
     /// How to act.
     pub dispatch: Dispatch,
-    /// Light or dark.
-    pub theme: Theme,
-    /// Goes to the next theme.
-    pub on_theme: Callback<()>,
     /// Reads and writes the files.
     pub worker: WorkerHandle,
 }
@@ -38,7 +34,7 @@ pub const POPOVER: &str = "exports";
 /// The menu of files.
 #[component]
 pub fn Exports(props: &ExportsProps) -> Html {
-    files("Present, embed, export, import", lazy(Lazy::Files(props.clone())))
+    files("Export, embed or import a run", lazy(Lazy::Files(props.clone())))
 }
 
 /// The menu with what stands in it, and what that is in short.
@@ -48,7 +44,7 @@ pub fn files(about: &'static str, content: Html) -> Html {
             <button type="button" class="icon-button files-button" popovertarget={POPOVER}
                 title={about}>
                 <span class="wide-only">
-                    { icon(Icon::Save) }<span class="files-label">{ "Present and export" }</span>
+                    { icon(Icon::Save) }<span class="files-label">{ "Export" }</span>
                 </span>
                 <span class="narrow-only">
                     { icon(Icon::More) }<span class="visually-hidden">{ "Menu" }</span>
@@ -70,15 +66,27 @@ pub fn entry(name: &'static str, onclick: Callback<MouseEvent>) -> Html {
     }
 }
 
-/// The entry that shows to an audience what stands on the page.
+/// Renders the menu entry that starts a presentation.
 pub fn presenting(dispatch: &Dispatch) -> Html {
+    entry("Present", present(dispatch))
+}
+
+/// Renders the header's Present button. Narrow screens use [`presenting`] instead.
+pub fn present_button(dispatch: &Dispatch) -> Html {
+    html! {
+        <button type="button" class="present-button wide-only" title="Present in full screen" onclick={present(dispatch)}>
+            { icon(Icon::Present) }{ "Present" }
+        </button>
+    }
+}
+
+fn present(dispatch: &Dispatch) -> Callback<MouseEvent> {
     let dispatch = dispatch.clone();
-    let present = Callback::from(move |_: MouseEvent| {
-        // The browser gives the whole screen to whoever has just clicked.
+    Callback::from(move |_| {
+        // Browsers allow full screen only in response to a user gesture.
         fullscreen::enter();
         dispatch.dispatch(Action::Go(Screen::Present));
-    });
-    entry("Present on the whole screen", present)
+    })
 }
 
 /// The entry that goes to the next theme: the menu stays open, to see what comes of it.
@@ -86,7 +94,7 @@ pub fn colours(theme: Theme, on_theme: &Callback<()>) -> Html {
     html! {
         <li>
             <button type="button" onclick={on_theme.reform(|_| ())}>
-                { format!("Colours: {}", theme.name()) }
+                { format!("Theme: {}", theme.name()) }
             </button>
         </li>
     }

@@ -64,6 +64,10 @@ pub enum Icon {
     Timer,
     /// Another transaction.
     Rival,
+    /// Search.
+    Search,
+    /// Presentation mode.
+    Present,
 }
 
 impl Icon {
@@ -105,6 +109,8 @@ impl Icon {
             Self::Timer => {
                 "M12 5.2a7.5 7.5 0 1 1 0 15a7.5 7.5 0 1 1 0-15zM12 8.7v4.3l3 2M9.3 2.2h5.4"
             }
+            Self::Search => "M11 4a7 7 0 100 14 7 7 0 000-14zM16 16l5 5",
+            Self::Present => "M3 5h18v11H3zM12 16v4M8 20h8",
             Self::Rival => "M3 12h12M10.5 6.8L15.8 12 10.5 17.2M20.2 4.5v15",
         }
     }

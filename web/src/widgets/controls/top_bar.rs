@@ -4,14 +4,14 @@ use yew::prelude::*;
 
 use super::{
     branches::BranchesProps,
-    brand::brand,
-    exports::Exports,
+    exports::{Exports, present_button},
+    header::header,
     icon::{Icon, IconButton, icon},
     picker::Picker,
     screens::{MENU, in_bar},
 };
 use crate::{
-    hooks::{use_address, use_keys::HELP_DIALOG},
+    hooks::use_address,
     platform::{clipboard, dialog, worker::WorkerHandle},
     routes::{LAB_PAGE, LEARN_PAGE, Screen, comparison, theme::Theme},
     run::store::{Action, Dispatch, State},
@@ -34,11 +34,8 @@ pub fn top_bar(
         let state = state.clone();
         Callback::from(move |_: MouseEvent| share(&state))
     };
-    let help = Callback::from(|_: MouseEvent| dialog::open(HELP_DIALOG));
-    html! {
-        <header class="top-bar">
-            { brand() }
-            { screens(state) }
+    let tools = html! {
+        <>
             <Picker run={state.run.clone()} view={state.view} dispatch={dispatch.clone()} />
             <nav class="tools" aria-label="Tools">
                 <IconButton icon={Icon::Undo} name="Undo" hint="Ctrl+Z"
@@ -51,20 +48,19 @@ pub fn top_bar(
                 <button type="button" class="share" onclick={share} title={format!("Copy a link to {}", state.screen.subject())}>
                     { icon(Icon::Link) }<span>{ "Share" }</span>
                 </button>
+                if state.screen.plays() {
+                    { present_button(&dispatch) }
+                }
                 <Exports
                     run={state.run.clone()}
                     branched={state.history.branches().len() > 1}
-                    {theme}
-                    on_theme={on_theme}
                     worker={worker.clone()}
                     dispatch={dispatch.clone()}
                 />
-                <IconButton icon={Icon::Theme} name={format!("Colours: {}", theme.name())}
-                    class="wide-only" onclick={on_theme.reform(|_| ())} />
-                <IconButton icon={Icon::Help} name="Help" hint="?" class="wide-only" onclick={help} />
             </nav>
-        </header>
-    }
+        </>
+    };
+    header(screens(state), tools, theme, on_theme)
 }
 
 /// The way to the runs of this visit, where there are several.

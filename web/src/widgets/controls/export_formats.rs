@@ -1,0 +1,84 @@
+//! The menu entries that download a run as a picture or a text file.
+
+use std::rc::Rc;
+
+use coordinator_core::{
+    export::{Format, FormatInfo},
+    scenario::Link,
+};
+use coordinator_worker::messages::{Reply, Request, Unread};
+use yew::prelude::*;
+
+use super::{exports::entry, saving};
+use crate::{
+    platform::worker::{Answer, WorkerHandle},
+    run::{model::run::Run, store::Dispatch},
+    widgets::picture,
+};
+
+/// The properties of [`ExportFormats`].
+#[derive(Clone, PartialEq, Properties)]
+pub struct ExportFormatsProps {
+    /// The run to export.
+    pub run: Rc<Run>,
+    /// The worker that generates the files.
+    pub worker: WorkerHandle,
+    /// Receives the success or failure notice.
+    pub dispatch: Dispatch,
+}
+
+/// Lists every export format. Place it inside [`super::exports::files`].
+#[component]
+pub fn ExportFormats(props: &ExportFormatsProps) -> Html {
+    html! {
+        <>
+            <h2>{ "Export this run as" }</h2>
+            <ul>
+                { entry("PNG picture", save_picture(props)) }
+                { entry("PNG picture of this step", save_stage(props)) }
+                { for Format::ALL.iter().map(|format| entry(format.info().name, save(props, *format))) }
+            </ul>
+        </>
+    }
+}
+
+/// Has the run written in a format, and saves that as a file.
+fn save(props: &ExportFormatsProps, format: Format) -> Callback<MouseEvent> {
+    let FormatInfo { extension, media_type, .. } = format.info();
+    let file = format!("{}.{extension}", props.run.file_name());
+    write(props, format, saving::text(file, media_type, &props.dispatch))
+}
+
+/// The same for the diagram in pixels, which only a browser can draw.
+fn save_picture(props: &ExportFormatsProps) -> Callback<MouseEvent> {
+    let file = format!("{}.png", props.run.file_name());
+    write(props, Format::Svg, saving::pixels(file, &props.dispatch))
+}
+
+/// Saves what stands on the stage.
+fn save_stage(props: &ExportFormatsProps) -> Callback<MouseEvent> {
+    let run = props.run.clone();
+    let written = saving::pixels(format!("{}-step.png", run.file_name()), &props.dispatch);
+    Callback::from(move |_: MouseEvent| {
+        let drawn = picture::of_stage(&run.title());
+        written.emit(drawn.ok_or_else(|| "the network view is not visible".into()));
+    })
+}
+
+/// Asks the worker for the run in a format. The answer is its text, or why there is none.
+fn write(
+    props: &ExportFormatsProps,
+    format: Format,
+    written: Callback<Result<String, String>>,
+) -> Callback<MouseEvent> {
+    let (run, worker) = (props.run.clone(), props.worker.clone());
+    Callback::from(move |_: MouseEvent| {
+        let link = Link::new(run.scenario().clone()).code();
+        let answered = written.reform(|answer: Answer| match answer {
+            Ok(Reply::Written(text)) => Ok(text),
+            Ok(Reply::Failed(why)) | Err(why) => Err(why),
+            Ok(_) => Err(Unread::Garbled.to_string()),
+        });
+        worker.ask(&Request::Write { link, format: format.info().id.into() }, answered);
+    })
+}
