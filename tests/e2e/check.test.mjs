@@ -12,6 +12,17 @@ const field = (page, name) => page.getByLabel(name, { exact: true });
 const LONG = '#/check/2pc-commit?crashes=4&recoveries=4&losses=6&duplicates=4&async&goal=violated';
 
 suite('every schedule', (test) => {
+  test('each question runs with its own bounds, regardless of the form', async ({ page, open }) => {
+    await open('#/check/2pc-commit?crashes=0&async&symmetry&skip=3&goal=commit');
+    await button(page, 'Can it block?').click();
+    await answer(page).getByRole('heading', { name: /^A process can be blocked/ }).waitFor();
+    await button(page, 'Is it safe?').click();
+    await answer(page).getByRole('heading', { name: /^No safety property can be violated within these bounds/ }).waitFor();
+    assert.match(await page.getByRole('group', { name: 'Bounds' }).textContent(), /every combination.*1 crash.*1 recovery.*1 lost message/i);
+    await eventually(async () => assert.match(await fragment(page), /recoveries=1&losses=1.*goal=safety/));
+    assert.equal(await answer(page).getByText(/^The form has changed/).count(), 0);
+  });
+
   test('a crash that blocks two-phase commit is found, and opens in Play', async ({ page, open }) => {
     await open('#/play/2pc-commit');
     await link(page, 'Check').click();
@@ -34,7 +45,7 @@ suite('every schedule', (test) => {
   test('another counterexample has its crash elsewhere', async ({ page, open }) => {
     await open('#/check/2pc-commit');
     const seen = [];
-    for (const name of ['Start', 'Another', 'Another']) {
+    for (const name of ['Start', 'Find another', 'Find another']) {
       await button(page, name).click();
       await eventually(async () => {
         const found = (await faults(page).allTextContents()).join('; ');
@@ -138,7 +149,7 @@ suite('every schedule', (test) => {
     await answer(page).getByRole('heading', { name: 'Inconclusive: out of memory.' }).waitFor();
     await answer(page).getByText(/participants: 2 instead of 3\.$/).waitFor();
     await button(page, 'Search a smaller case').click();
-    await answer(page).getByText(/^A smaller case (is|was) searched, with .*participants: 2 instead of 3\.$/).waitFor();
+    await answer(page).getByText(/^Search(ing|ed) a smaller case, with .*participants: 2 instead of 3\.$/).waitFor();
   });
 
   test('a search shows how far it is, goes on while a run is played, and stops when it is told to', async ({ page, open }) => {
@@ -206,12 +217,14 @@ suite('every schedule', (test) => {
 suite('the fault matrix', (test) => {
   test('checks the cell that one chooses', async ({ page, open }) => {
     await open('#/table/2pc-commit');
+    const variants = await page.getByRole('rowheader').locator('code').allTextContents();
+    assert.deepEqual(variants.slice(0, 5), ['2pc', '3pc', 'paxos-commit', 'saga-orchestrated', 'saga-choreographed']);
     await page.getByRole('button', { name: /^2pc-pa under no fault: not checked/ }).click();
     await page.getByRole('button', { name: /^safe, non-blocking: 2pc-pa under no fault/ }).waitFor();
     await page.getByText(/^1 of \d+ cells checked/).first().waitFor();
   });
 
-  test('fills the rows of two-phase commit; a cell opens its run or says what was searched', async ({ page, open }) => {
+  test('fills the rows of two-phase commit; a cell opens its run or says show the bounds', async ({ page, open }) => {
     await open('#/table/2pc-commit');
     await button(page, 'Check all').click();
     const cells = [
@@ -220,7 +233,13 @@ suite('the fault matrix', (test) => {
     ];
     const cell = (words) => page.getByRole('button', { name: new RegExp(`^${words};`) });
     for (const words of cells) await cell(words).waitFor({ timeout: 4 * PATIENCE_MS });
-    assert.equal(await page.getByRole('button', { name: /not as published/ }).count(), 0);
+    await page.getByRole('cell', { name: /^Checking… [\d,]+ states$/ }).first().waitFor();
+    await button(page, 'Stop').click();
+    for (const variant of ['2pc-pa', '2pc-pc', '2pc-cooperative']) {
+      await cell(`${variant} under crash-stop: not checked`).click();
+      await cell(`safe, blocking: ${variant} under crash-stop`).waitFor();
+    }
+    assert.equal(await page.getByRole('button', { name: /differs from the published/ }).count(), 0);
     await cell('safe, non-blocking: 2pc under omission').click();
     await page.getByText(/One lost message, then two\. [\d,]+ states were searched, with N = 2\./).waitFor();
     await cell('safe, blocking: 2pc under crash-stop').click();
@@ -237,7 +256,7 @@ suite('the fault matrix', (test) => {
     await page.getByRole('button', { name: /^safe, non-blocking: 2pc under no fault/ }).waitFor();
     await button(page, 'Stop').click();
     await button(page, 'Check the rest').waitFor();
-    const searched = page.getByRole('button', { name: /^safe, .*: 2pc/ });
+    const searched = page.getByRole('button', { name: /^(un)?safe.*: / });
     await searched.first().waitFor();
     const before = await searched.count();
     await page.reload();

@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { assertAccessible } from './harness/axe.mjs';
 import { tabTo } from './harness/learn.mjs';
 import { eventually, settled } from './harness/patience.mjs';
-import { addressAfter, button, fragment, link, menu, menuTakesKeys, tapThrough } from './harness/play.mjs';
+import { addressAfter, button, fragment, link, menu, menuTakesKeys, showPanel, tapThrough } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const CRASH = 'compare.html#/compare/2pc-coordinator-crash,3pc,paxos-commit';
@@ -14,7 +14,7 @@ const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile:
 const pane = (page, nth) => page.getByRole('main').getByRole('region').nth(nth);
 const process = (page, nth, name) => pane(page, nth).getByRole('button', { name: new RegExp(`^Process ${name}, `) });
 const slider = (page) => page.getByRole('slider', { name: 'Position in all runs' });
-const showing = (page) => page.getByRole('button', { name: /Present and export|Menu/ });
+const showing = (page) => page.getByRole('button', { name: /^(Export|Menu)$/ });
 const outcomes = (page) => page.getByRole('row', { name: /^Outcome / });
 
 suite('runs beside each other', (test) => {
@@ -26,6 +26,21 @@ suite('runs beside each other', (test) => {
     await pane(page, 0).getByText('blocked: p1, p2, p3').waitFor();
     await outcomes(page).filter({ hasText: /undecided.*aborted.*committed/ }).waitFor();
   }, { reducedMotion: 'reduce' });
+
+  test('shows live counters, the outcomes and Present without scrolling', async ({ page, open }) => {
+    await open(CALM);
+    const messages = () => page.locator('.pane .live-counters > :first-child b').allTextContents();
+    assert.deepEqual(await messages(), ['0', '0']);
+    await page.keyboard.press('End');
+    await pane(page, 0).getByText('12 of 4N = 12').waitFor();
+    assert.ok(Number((await messages())[1]) > 12);
+    await open(`${CRASH}?at=999`);
+    const [row, main] = [await outcomes(page).boundingBox(), await page.getByRole('main').boundingBox()];
+    assert.ok(row.y + row.height <= main.y + main.height);
+    await button(page, 'Present').waitFor();
+    await button(page, 'Help').click();
+    await page.getByRole('dialog').waitFor();
+  }, { viewport: { width: 1280, height: 720 }, reducedMotion: 'reduce' });
 
   test('show what a process can know, in each', async ({ page, open }) => {
     await open(CRASH);
@@ -63,7 +78,7 @@ suite('runs beside each other', (test) => {
 
   test('brings the runs into sight when a comparison is chosen below them', async ({ page, open }) => {
     await open(CALM);
-    await link(page, 'Presumed abort beside presumed nothing: one participant votes NO').click();
+    await link(page, 'Presumed abort and presumed nothing: one participant votes NO').click();
     await addressAfter(page, CALM.slice('compare.html'.length));
     await eventually(async () => {
       const box = await pane(page, 0).boundingBox();
@@ -73,7 +88,7 @@ suite('runs beside each other', (test) => {
 
   test('has what its author says of a run', async ({ page, open }) => {
     await open('#/play/2pc-coordinator-crash@23');
-    await page.getByRole('tab', { name: 'Notes', exact: true }).click();
+    await showPanel(page, 'Notes');
     const note = page.getByRole('textbox', { name: /^Note at step/ });
     await note.fill('Nobody may decide.');
     await note.blur();
@@ -86,8 +101,8 @@ suite('runs beside each other', (test) => {
 
   test('says in a pane why a fault does not happen there', async ({ page, open }) => {
     await open('compare.html#/compare/2pc-coordinator-crash,saga-choreographed');
-    await pane(page, 1).getByText(/Does not happen here:.*has no C here/).waitFor();
-    await page.getByRole('columnheader', { name: /choreographed.*without 1 of 1 faults/ }).waitFor();
+    await pane(page, 1).getByText(/Not applied to this run:.*has no C here/).waitFor();
+    await page.getByRole('columnheader', { name: /choreographed.*1 of 1 faults not applied/ }).waitFor();
   });
 
   test('is all in its link', async ({ page, open, browserContext }) => {
@@ -109,7 +124,7 @@ suite('runs beside each other', (test) => {
     await open(CRASH);
     await showing(page).click();
     await page.getByRole('textbox', { name: 'Title of this comparison' }).fill('Who waits, & why?');
-    await button(page, 'Present on the whole screen').click();
+    await button(page, 'Present').click();
     await page.getByRole('heading', { name: 'Who waits, & why?' }).waitFor();
     const runs = page.locator('.shown-run');
     assert.equal(await runs.count(), 3);
@@ -145,7 +160,7 @@ suite('runs beside each other', (test) => {
   test('is shown on a phone by taps', async ({ page, open }) => {
     await open(CRASH);
     await showing(page).tap();
-    await button(page, 'Present on the whole screen').tap();
+    await button(page, 'Present').tap();
     await tapThrough(page);
     await slider(page).waitFor();
   }, PHONE);
@@ -158,9 +173,9 @@ suite('runs beside each other', (test) => {
         const [download] = await Promise.all([page.waitForEvent('download'), button(page, name).click()]);
         return readFile(await download.path());
       };
-      const png = await save('PNG picture');
+      const png = await save('PNG image');
       assert.deepEqual([png.readUInt32BE(16), png.readUInt32BE(20)], [2560, 1440]);
-      const svg = String(await save('SVG picture, for browsers'));
+      const svg = String(await save('SVG image (for browsers)'));
       const picture = await (await browserContext()).newPage();
       await picture.setContent(svg);
       for (const name of ['Who waits?', '2PC', '3PC, elected termination', 'Paxos Commit']) {
@@ -191,7 +206,7 @@ suite('runs beside each other', (test) => {
     await page.keyboard.press('Escape');
     await page.evaluate((html) => { document.body.innerHTML = html; }, snippet);
     const there = page.frameLocator('iframe');
-    await there.getByRole('button', { name: 'One step on' }).click();
+    await there.getByRole('button', { name: 'Next event' }).click();
     await eventually(async () => assert.equal(await there.getByRole('slider').inputValue(), '4'));
     await there.getByRole('button', { name: /^Process p1, / }).first().click();
     assert.equal(await there.getByRole('menu').count(), 0);
@@ -203,14 +218,14 @@ suite('runs beside each other', (test) => {
     await open('#/play/2pc-abort');
     await link(page, 'Compare').click();
     await page.waitForURL(/compare\.html#\/compare\//);
-    await outcomes(page).or(page.getByText(/^The same in all/)).first().waitFor();
+    await outcomes(page).or(page.getByText(/^Identical in all/)).first().waitFor();
     await open('#/compare/2pc-abort,2pc-pa');
     await page.waitForURL(/compare\.html#\/compare\/2pc-abort,2pc-pa/);
   });
 
   test('says what is wrong with a link, and shows the rest', async ({ page, open }) => {
     await open('compare.html#/compare/2pc-commit,rubbish,3pc');
-    await page.getByRole('alert').getByText(/“rubbish” is left out/).waitFor();
+    await page.getByRole('alert').getByText(/“rubbish” was skipped/).waitFor();
     assert.equal(await page.getByRole('slider').count(), 1);
     assert.match(await fragment(page), /rubbish/, 'the address stays until something is done');
     await button(page, 'Close this message').click();
@@ -220,7 +235,7 @@ suite('runs beside each other', (test) => {
   test('keeps the place on a phone, where one run is in front', async ({ page, open }) => {
     await open(CRASH);
     await slider(page).fill('12');
-    const front = page.getByRole('group', { name: 'The run in front' }).getByRole('button');
+    const front = page.getByRole('group', { name: 'Visible run' }).getByRole('button');
     await front.nth(1).click();
     await pane(page, 0).waitFor();
     await eventually(async () => assert.equal(await front.nth(1).getAttribute('aria-pressed'), 'true'));
@@ -235,7 +250,7 @@ suite('runs beside each other', (test) => {
       await open(CRASH);
       await page.keyboard.press('End');
       await assertAccessible(page);
-      await page.getByRole('combobox', { name: 'Show' }).selectOption('diagrams');
+      await page.getByRole('combobox', { name: 'Show' }).selectOption('sequence diagram');
       await assertAccessible(page);
     }, { ...options, reducedMotion: 'reduce' });
   }

@@ -44,7 +44,7 @@ suite('data saved by e5ffda5', (test) => {
     await shows(page, lecture.title);
     await shows(page, lecture.notes[0].text);
     await becomes(() => slider(page).inputValue(), '9');
-    await page.getByRole('tab', { name: 'Notes', selected: true }).waitFor();
+    await page.getByRole('button', { name: 'Notes', pressed: true }).waitFor();
 
     await page.goto(url + links.check);
     // A page rebuilds its URL from its state after an edit, so anything that it did not read would be missing.
@@ -112,7 +112,7 @@ suite('data saved by e5ffda5', (test) => {
     await page.locator(`a[href*="stages/${local['coordinator-lab-stage']}"]`).first().waitFor({ state: 'attached' });
     await becomes(() => editor(page).inputValue(), local['coordinator-lab']);
     for (const { text, at } of versions) {
-      await button(page, 'Texts').click();
+      await button(page, 'Files').click();
       const date = await page.evaluate((time) => new Date(time).toLocaleString(), at);
       await page.getByRole('button', { name: date }).click();
       await becomes(() => editor(page).inputValue(), text);

@@ -37,4 +37,18 @@ suite('the Lab in two tabs', (test) => {
     await button(page, 'Leave this stage').waitFor({ state: 'detached' });
     assert.equal(await stored(page, 'coordinator-lab'), 'third answer');
   });
+
+  test('saves the losing edit as a version when both tabs edit one stage', async ({ page, open, url }) => {
+    await open('lab.html#/stage/collect-votes');
+    const other = await page.context().newPage();
+    await other.goto(`${url}lab.html#/stage/collect-votes`);
+    for (const tab of [page, other]) await button(tab, 'Leave this stage').waitFor();
+    await editor(page).fill('first tab');
+    // After this, the first tab's edit exists only as the stage's solution.
+    await open('lab.html#/stage/presume-abort');
+    await eventually(async () => assert.equal(await stored(other, 'coordinator-lab-stage'), 'presume-abort'));
+    await editor(other).fill('second tab');
+    assert.equal(await stored(other, 'coordinator-lab-solution-collect-votes'), 'second tab');
+    assert.match(await stored(other, 'coordinator-lab-versions'), /first tab/);
+  });
 });

@@ -26,7 +26,7 @@ const behind = (page, part) =>
 
 /** Opens another text by the menu. */
 async function begin(page, name) {
-  await button(page, 'Texts').focus();
+  await button(page, 'Files').focus();
   await page.keyboard.press('Enter');
   await tabTo(page, page.getByRole('button', { name }));
   await page.keyboard.press('Enter');
@@ -40,14 +40,14 @@ suite('the Lab', (test) => {
     await page.keyboard.press('Backspace');
     const error = problems(page).getByRole('button', { name: /^Error, line \d+.*WAI/ });
     await error.waitFor();
-    await page.getByText(/^The text has errors\. This is a run of “Two-phase commit”/).waitFor();
+    await page.getByText(/^The source has errors\. This run uses the last valid version of “Two-phase commit”/).waitFor();
     await page.keyboard.press('Escape');
     await tabTo(page, error);
     await page.keyboard.press('Enter');
     assert.equal(await editor(page).evaluate((field) => field.value.slice(field.selectionStart, field.selectionEnd)), 'WAI');
     await page.keyboard.type('WAIT');
     await problems(page).getByText('No errors').waitFor();
-    await page.getByText(/^The text has errors/).waitFor({ state: 'detached' });
+    await page.getByText(/^The source has errors/).waitFor({ state: 'detached' });
   }, { reducedMotion: 'reduce' });
 
   test('finds a run that violates a property, and shows the line that acts', async ({ page, open }) => {
@@ -110,7 +110,7 @@ suite('the Lab', (test) => {
     await page.keyboard.press('Tab');
     assert.match(await text(page), /print {2}\n/);
     await page.keyboard.press('Escape');
-    await page.getByRole('status').filter({ hasText: 'Tab now goes on to the next control.' }).waitFor({ state: 'attached' });
+    await page.getByRole('status').filter({ hasText: 'Tab now moves to the next control.' }).waitFor({ state: 'attached' });
     const before = await cursor(page);
     await page.keyboard.press('Tab');
     assert.ok(await editor(page).evaluate((field) => field !== document.activeElement));
@@ -122,7 +122,7 @@ suite('the Lab', (test) => {
     await behind(page, 'on start in INITIAL {');
     await page.keyboard.press('Enter');
     await page.keyboard.type('rep');
-    await page.getByRole('listbox', { name: 'Words' }).getByRole('option', { name: 'repeat' }).waitFor();
+    await page.getByRole('listbox', { name: 'Completions' }).getByRole('option', { name: 'repeat' }).waitFor();
     await page.keyboard.press('Tab');
     await page.keyboard.type(' VOT');
     await page.getByRole('option', { name: 'VOTE-REQ' }).waitFor();
@@ -155,21 +155,21 @@ suite('the Lab', (test) => {
     await page.goto('about:blank');
     await page.goto(`${url}#/lab/3pc`);
     await page.waitForURL(/lab\.html#\/lab\/3pc/);
-    await button(page, 'Make it mine').waitFor();
+    await button(page, 'Edit a copy').waitFor();
     assert.match(await text(page), /"Three-phase commit"/);
     await editor(page).focus();
     await page.keyboard.type('x');
     assert.match(await text(page), /"Three-phase commit"/);
-    await button(page, 'Back to my text').click();
+    await button(page, 'Back to my program').click();
     await eventually(async () => assert.match(await text(page), /commit, mine"/));
     await eventually(async () => assert.equal(await fragment(page), ''));
     await open('lab.html#/lab/3pc');
-    await button(page, 'Make it mine').click();
+    await button(page, 'Edit a copy').click();
     await eventually(async () => assert.equal(await editor(page).getAttribute('readonly'), null));
     await eventually(async () => assert.equal(await fragment(page), ''));
     await page.reload();
     await eventually(async () => assert.match(await text(page), /"Three-phase commit"/));
-    await button(page, 'Texts').click();
+    await button(page, 'Files').click();
     await page.getByRole('button', { name: /^Two-phase commit, mine, / }).waitFor();
   }, { reducedMotion: 'reduce' });
 
@@ -185,7 +185,7 @@ suite('the Lab', (test) => {
     const link = await page.evaluate(() => navigator.clipboard.readText());
     const other = await (await browserContext()).newPage();
     await other.goto(link);
-    await button(other, 'Make it mine').waitFor();
+    await button(other, 'Edit a copy').waitFor();
     assert.equal(await text(other), await text(page));
     assert.equal(await slider(other).inputValue(), '9');
   }, { reducedMotion: 'reduce' });
@@ -196,7 +196,7 @@ suite('the Lab', (test) => {
     await button(page, 'Run').click();
     await stage(page).waitFor();
     assert.ok(!(await editor(page).isVisible()));
-    const parts = page.getByRole('group', { name: 'The part in front' });
+    const parts = page.getByRole('group', { name: 'Lab panels' });
     await parts.getByRole('button', { name: 'Check' }).click();
     await check(page).getByRole('button', { name: 'Check' }).click();
     await check(page).getByText(/^No property can be violated/).waitFor();
@@ -209,8 +209,8 @@ suite('the Lab', (test) => {
     await open('lab.html');
     await button(page, 'Check').click();
     await check(page).getByText(/^No property can be violated/).waitFor();
-    const remarks = problems(page).getByRole('button', { name: /^Remark, line \d+/ });
-    await remarks.filter({ hasText: 'No schedule of this check runs it.' }).first().waitFor();
+    const remarks = problems(page).getByRole('button', { name: /^Note, line \d+/ });
+    await remarks.filter({ hasText: 'This code never ran during the check.' }).first().waitFor();
     const unreached = await remarks.count();
     assert.equal(await page.locator('.line.has-remark').count(), unreached);
     await check(page).getByText('More faults').click();
@@ -249,8 +249,8 @@ suite('the Lab', (test) => {
     await page.getByRole('heading', { name: '1. Collect votes' }).waitFor();
     await eventually(async () => assert.match(await text(page), /ignore YES, NO \/\/ count them here/));
     await press('Check');
-    await check(page).getByText('One check does not hold.').waitFor();
-    await press('A hint');
+    await check(page).getByText('A check failed.').waitFor();
+    await press('Show a hint');
     await check(page).getByText('Who should tell them the outcome?').waitFor();
     // The mistake is known, by the run that it leads to.
     await write(`  on YES from who in WAIT {
@@ -288,7 +288,7 @@ suite('the Lab', (test) => {
   test('plays the same faults on the model answer, and marks where the two part', async ({ page, open }) => {
     await open('lab.html#/stage/survive-a-participant');
     await check(page).getByRole('button', { name: 'Check' }).click();
-    await check(page).getByText('One check does not hold.').waitFor();
+    await check(page).getByText('A check failed.').waitFor();
     const same = button(page, 'Same faults on the model answer');
     await behind(page, 'protocol');
     await page.keyboard.press('Escape');
@@ -316,11 +316,11 @@ suite('the Lab', (test) => {
     await open('lab.html#/stage/survive-the-coordinator');
     const press = (name) => check(page).getByRole('button', { name }).click();
     await press('Check');
-    await check(page).getByText('One check does not hold.').waitFor();
+    await check(page).getByText('A check failed.').waitFor();
     await check(page).getByText('Start over, or see an answer').click();
     await press('Show an answer');
-    await check(page).getByText('Something has changed since the last search').waitFor();
-    await check(page).getByText('What it is about').click();
+    await check(page).getByText('The program or settings have changed').waitFor();
+    await check(page).getByText('Instructions').click();
     await press('Check');
     await check(page).getByText(/^Solved/).waitFor();
     await eventually(async () => assert.equal(await stage(page).getByText(/violated/).count(), 0));
@@ -329,19 +329,15 @@ suite('the Lab', (test) => {
     await check(page).getByText(/stays blocked, although its neighbour knows/).waitFor();
   }, { reducedMotion: 'reduce' });
 
-  test('begins with a stage, and gives back what one had written', async ({ page, open }) => {
+  test('offers the previous program when a stage is first opened', async ({ page, open }) => {
     await open('lab.html');
-    await page.getByRole('link', { name: 'Begin with stage 1' }).click();
-    await page.getByRole('heading', { name: '1. Collect votes' }).waitFor();
-    await behind(page, 'protocol "My commit protocol');
+    await page.getByRole('link', { name: 'Start with stage 1' }).waitFor();
+    await behind(page, 'protocol "Two-phase commit');
     await page.keyboard.type(', mine');
-    await button(page, 'Leave this stage').click();
-    await page.getByRole('heading', { name: '1. Collect votes' }).waitFor({ state: 'detached' });
-    await page.goto('about:blank');
     await open('lab.html#/stage/collect-votes');
-    await button(page, 'Continue with my text').click();
-    await eventually(async () => assert.match(await text(page), /commit protocol, mine"/));
-    await button(page, 'Continue with my text').waitFor({ state: 'detached' });
+    await button(page, 'Use it for this stage').click();
+    await eventually(async () => assert.match(await text(page), /commit, mine"/));
+    await button(page, 'Use it for this stage').waitFor({ state: 'detached' });
   }, { reducedMotion: 'reduce' });
 
   test('keeps the line that one writes, and the words for it, in sight', async ({ page, open }) => {
@@ -378,7 +374,7 @@ suite('the Lab', (test) => {
       await assertAccessible(page);
       await page.keyboard.press('Control+z');
       for (const part of device === 'phone' ? ['Run', 'Check'] : []) {
-        await page.getByRole('group', { name: 'The part in front' }).getByRole('button', { name: part }).click();
+        await page.getByRole('group', { name: 'Lab panels' }).getByRole('button', { name: part }).click();
         await assertAccessible(page);
       }
     }, { ...options, reducedMotion: 'reduce' });

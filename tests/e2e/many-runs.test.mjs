@@ -11,8 +11,8 @@ const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile:
 
 const batch = (page) => page.getByRole('region', { name: 'Many runs' });
 const row = (page, name) => batch(page).getByRole('row', { name });
-const start = (page) => batch(page).getByRole('button', { name: /^Play [\d,]+ runs of each$/ });
-const played = (page, runs) => batch(page).getByRole('status').filter({ hasText: `${runs} runs were played.` }).waitFor({ state: 'attached' });
+const start = (page) => batch(page).getByRole('button', { name: /^Simulate [\d,]+ runs of each$/ });
+const played = (page, runs) => batch(page).getByRole('status').filter({ hasText: `${runs} runs completed.` }).waitFor({ state: 'attached' });
 
 suite('many runs', (test) => {
   test('are played and opened with the keyboard alone', async ({ page, open }) => {
@@ -22,7 +22,7 @@ suite('many runs', (test) => {
     await played(page, '2,000');
     // Nobody waits for a crashed coordinator in 3PC.
     await row(page, /^blocked at the end \d+\.\d% 0$/i).waitFor();
-    const bars = row(page, /^Messages /).getByRole('group', { name: 'Runs by value' }).first().getByRole('link');
+    const bars = row(page, /^Messages /).getByRole('group', { name: 'Histogram of runs' }).first().getByRole('link');
     await tabTo(page, bars.first());
     await tabTo(page, bars.nth(1), 'ArrowRight');
     assert.equal(await page.getByRole('slider').inputValue(), '0', 'the runs above stay where they are');
@@ -46,7 +46,7 @@ suite('many runs', (test) => {
     await open('compare.html#/compare/3pc?runs=1000&latency=5-to-15&crash=0&loss=1');
     await start(page).click();
     await played(page, '1,000');
-    await row(page, /^a property violated 0$/i).waitFor();
+    await row(page, /^property violations 0$/i).waitFor();
     await button(page, 'Search for a violation').click();
     await batch(page).getByText(/^A property can be violated/).waitFor();
     await link(page, 'Open the run').click();
@@ -56,20 +56,20 @@ suite('many runs', (test) => {
 
   test('are chosen in a form, and all of it is in the link', async ({ page, open }) => {
     await open('#/play/2pc-abort');
-    await button(page, 'Present and export').click();
+    await button(page, 'Export').click();
     await link(page, 'Many runs…').click();
     await page.waitForURL(/compare\.html#\/compare\//);
     await batch(page).getByRole('radio', { name: '10,000', exact: true }).check();
     await page.getByLabel('Message latency').selectOption('uniform');
-    await page.getByLabel('Lost, of 1,000 messages').fill('2000');
+    await page.getByLabel('Losses per 1,000 messages').fill('2000');
     await page.keyboard.press('Tab');
     await page.getByRole('alert').filter({ hasText: 'from 0 to 1000, not 2000' }).waitFor();
-    await page.getByLabel('Lost, of 1,000 messages').fill('20');
+    await page.getByLabel('Losses per 1,000 messages').fill('20');
     await page.keyboard.press('Tab');
     await eventually(async () => assert.match(await fragment(page), /\?runs=10000&latency=10-to-30&crash=50&loss=20$/));
     await page.reload();
     await start(page).filter({ hasText: '10,000' }).waitFor();
-    assert.equal(await page.getByLabel('Lost, of 1,000 messages').inputValue(), '20');
+    assert.equal(await page.getByLabel('Losses per 1,000 messages').inputValue(), '20');
   });
 
   for (const [device, options] of [['desktop', {}], ['phone', PHONE]]) {

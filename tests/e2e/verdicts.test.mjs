@@ -35,7 +35,7 @@ async function edit(page, ...replacements) {
 
 async function openTemplate(page, open, id) {
   await open(`lab.html#/lab/${id}`);
-  await button(page, 'Make it mine').click();
+  await button(page, 'Edit a copy').click();
 }
 
 async function checkInLab(page, expected) {
@@ -101,6 +101,7 @@ suite('a verdict on Check', (test) => {
     for (const from of ['#/play/2pc-abort', 'lab.html', 'learn/index.html']) {
       await open(from);
       await link(page.getByRole('banner'), 'Check').click();
+      if (from === 'lab.html') await link(page, 'Check a built-in protocol').click();
       await assertChosen(page, 'Votes', 'every combination');
     }
   });
@@ -109,7 +110,7 @@ suite('a verdict on Check', (test) => {
     await open('#/check/2pc-commit?crashes=0&cuts=1&goal=safety');
     await page.getByText('More faults').click();
     await page.getByRole('spinbutton', { name: 'Work failures' }).fill('1');
-    await page.getByLabel('Partial cuts').check();
+    await page.getByLabel('Partial partitions').check();
     await eventually(async () => assert.match(await fragment(page), /work-failures=1.*partial-cuts/));
     await button(page, 'Start').click();
     await page.getByRole('row', { name: /AC5 not checked$/ }).waitFor();
@@ -139,14 +140,14 @@ suite('a verdict in the Lab', (test) => {
     assert.ok((await step(page)) < end);
     await playToEnd(page);
     await eventually(async () => assert.equal(await step(page), end));
-    await stage(page).getByText(/S1 violated/).waitFor();
+    await stage(page).getByText(/\(S1\) violated/).waitFor();
 
     const other = await (await browserContext()).newPage();
     await other.goto(await counterexample(page).evaluate((it) => it.href));
-    await button(other, 'Make it mine').waitFor();
+    await button(other, 'Edit a copy').waitFor();
     assert.equal(await lastStep(other), end);
     await seek(other, end);
-    await stage(other).getByText(/S1 violated/).waitFor();
+    await stage(other).getByText(/\(S1\) violated/).waitFor();
     assert.deepEqual(await onStage(other), await onStage(page));
   });
 
@@ -166,7 +167,7 @@ suite('a verdict in the Lab', (test) => {
     await field(page, 'Timing').selectOption('asynchronous');
     await bounds(page).waitFor({ state: 'detached' });
     await field(page, 'Partitions').selectOption('1');
-    await field(page, 'Partial cuts').selectOption('yes');
+    await field(page, 'Partial partitions').selectOption('yes');
     await checkInLab(page, FAILS);
     await bounds(page).getByText(/^asynchronous/i).waitFor();
     await bounds(page).getByText(/partial/).waitFor();
@@ -181,7 +182,7 @@ suite('a verdict in the Lab', (test) => {
   }
   on NO in WAIT { goto ABORTED; send ABORT to participants }
   ignore YES, NO //`]);
-    await checkInLab(page, 'One check does not hold.');
+    await checkInLab(page, 'A check failed.');
     await stage(page).getByText(/violated/).waitFor();
     await process(page, 'p3').waitFor();
     await edit(page, ['count(yes) == 2', 'yes == participants']);

@@ -1,6 +1,6 @@
-//! Hooks: they tie the state to time, the address, keys, media queries, storage and the worker.
+//! Hooks that connect the state to timers, the URL, the keyboard, media queries, storage and the worker.
 //!
-//! Each watches a few fields of the state and dispatches actions; none decides anything about a run.
+//! Hooks observe the state and dispatch actions. They contain no simulation logic.
 
 pub mod target;
 pub mod use_address;
@@ -17,6 +17,7 @@ pub mod use_job;
 pub mod use_kept_visit;
 pub mod use_keys;
 pub mod use_listener;
+pub(crate) mod use_pasted_link;
 pub mod use_playback;
 pub mod use_popover_open;
 pub mod use_recent_runs;

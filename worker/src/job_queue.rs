@@ -1,4 +1,4 @@
-//! Works on requests: short ones at once, searches a slice at a time.
+//! Answers short requests immediately and runs searches in time slices.
 
 mod minimise;
 mod programs;
@@ -139,7 +139,7 @@ impl JobQueue {
                 Reply::Checked(Checked::new(CheckReport::stopped(&check), job.figures, vec![]))
             }
             Work::Writes(weighing) => weighing.answer(),
-            Work::Cell { .. } | Work::Judge(_) => Reply::Failed("it was stopped".into()),
+            Work::Cell { .. } | Work::Judge(_) => Reply::Failed("the search was stopped".into()),
             Work::Batch { tally, .. } => Reply::Tallied { tally, ended: true },
         };
         Some((ticket, reply))
@@ -252,7 +252,7 @@ fn cell(variant: &str, class: &str, memory: u32) -> Result<Work, String> {
     let row = ROWS.iter().find(|row| row.variant == variant);
     let found = FaultClass::ALL.into_iter().find(|known| known.id() == class);
     let (Some(row), Some(class)) = (row, found) else {
-        return Err(format!("the truth table has no cell {variant} {class}"));
+        return Err(format!("the fault matrix has no cell for {variant} under {class}"));
     };
     let search = CellSearch::new(row, class, limits(memory));
     let search = Box::new(search.map_err(|error| error.to_string())?);
@@ -266,7 +266,7 @@ fn write(link: &str, format: &str) -> Reply {
     };
     match Format::named(format) {
         Some(format) => Reply::Written(format.write(&simulate(&scenario))),
-        None => Reply::Failed(format!("there is no format `{format}`")),
+        None => Reply::Failed(format!("unknown export format `{format}`")),
     }
 }
 

@@ -1,8 +1,7 @@
-//! The worker of the page: what the page does not need for its first run, and what takes long.
+//! The web worker, which runs searches, simulations and exports off the main thread.
 //!
-//! [`JobQueue`] takes requests and works on them a slice at a time; it is tested without a browser.
-//! [`serve`] ties it to the [`messages`], and gives it the next turn when those that came meanwhile were
-//! heard.
+//! [`JobQueue`] processes requests in time slices and can be tested without a browser. [`serve`] connects it to the
+//! page's [`messages`] and handles new ones between slices.
 
 pub mod messages;
 

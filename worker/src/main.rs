@@ -1,4 +1,4 @@
-//! Answers the page, in a worker of its own.
+//! The worker's entry point.
 fn main() {
     coordinator_worker::serve();
 }

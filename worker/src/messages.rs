@@ -1,9 +1,8 @@
-//! What the page and its worker say to each other: a [`Request`] goes out, and one or several
-//! replies come back, the last of which [ends it](Reply::is_last).
+//! The protocol between the page and its worker. Each [`Request`] receives one or more replies;
+//! [`Reply::is_last`] identifies the final one.
 //!
-//! A message is an object `{version, body}`: the body is the ticket of the request and the message,
-//! as bytes. The two files can come from different builds, since a browser may keep an old worker: so
-//! the version is looked at first, and the bytes of another version are not read.
+//! A message is an object `{version, body}` whose body encodes the request's ticket and the payload. A browser may
+//! have cached a worker from another build, so the body is decoded only if the versions match.
 
 use coordinator_core::{
     batch::{FaultRates, Tally},
@@ -285,15 +284,11 @@ pub struct Weighed {
 pub enum Unread {
     /// It is of another version.
     #[error(
-        "two parts of this page are of different versions, {0} and {VERSION}: reload the page, \
-         the address bar holds the run"
+        "the page and its worker have different versions ({0} and {VERSION}); reload the page to update both"
     )]
     Version(u32),
     /// It is of this version and makes no sense.
-    #[error(
-        "a part of this page answered what no version of it says: reload the page, the address bar \
-         holds the run"
-    )]
+    #[error("the worker sent an invalid reply; reload the page and try again")]
     Garbled,
 }
 

@@ -1,4 +1,4 @@
-//! Ties the queue of jobs to the messages of the page.
+//! Connects the job queue to the page's messages.
 
 use std::{cell::RefCell, rc::Rc};
 

@@ -2,6 +2,7 @@
 
 use std::collections::VecDeque;
 
+use coordinator_core::explore::fault_matrix::{FaultClass, ROWS};
 use coordinator_worker::messages::Request;
 use yew::prelude::*;
 
@@ -42,7 +43,13 @@ impl FaultMatrixHandle {
         let cells = &self.table.cells;
         let is_full = self.table.done() == cells.len();
         let is_left = |place: &usize| is_full || !matches!(cells[*place], Filled::Done(_));
-        self.fill((0..cells.len()).filter(is_left).map(request).collect());
+        // The restricted rows are the largest searches, and would hold up all the rows below them.
+        let (quick, slow): (Vec<_>, Vec<_>) = FaultMatrix::display_order()
+            .into_iter()
+            .partition(|row| ROWS[*row].extent.restriction().is_none());
+        let width = FaultClass::ALL.len();
+        let places = quick.into_iter().chain(slow).flat_map(|row| row * width..(row + 1) * width);
+        self.fill(places.filter(is_left).map(request).collect());
     }
 
     /// Fills one cell.

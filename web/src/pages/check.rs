@@ -1,8 +1,9 @@
-//! The screen on which every schedule is searched: one query, or the fault matrix.
+//! The Check screen, which runs a single model check or the fault matrix.
 
 mod figures;
 mod form;
 mod outcome;
+mod questions;
 mod table;
 mod witness;
 
@@ -78,6 +79,7 @@ pub fn Check(props: &CheckProps) -> Html {
                         <TruthTable matrix={table.clone()} dispatch={dispatch.clone()} />
                     </section>
                 } else {
+                    { questions::questions(state, check, &dispatch) }
                     <section ref={result} class="check-zone check-outcome" aria-label="Result" tabindex="-1">
                         { outcome(check, is_current(check, state.run.scenario(), &settings), smaller.as_ref(), &dispatch) }
                     </section>
@@ -111,7 +113,7 @@ fn code_of(scenario: &Scenario) -> String {
 fn kinds(state: &UseReducerHandle<State>) -> Html {
     let is_table = state.screen == Screen::Table;
     html! {
-        <nav class="check-kinds" aria-label="Kinds of search">
+        <nav class="check-kinds" aria-label="Type of check">
             { screen_link("Model check", !is_table, Screen::Check, state) }
             { screen_link(Screen::Table.name(), is_table, Screen::Table, state) }
         </nav>
@@ -147,11 +149,11 @@ fn check_bar(check: &SearchHandle, settings: &SearchSettings, state: &State) -> 
     let outcome_status = &check.state.stage;
     let so_far = match outcome_status {
         Stage::Running(Some(figures)) => format!(
-            "{} states, {} a second",
+            "{} states, {} per second",
             labels::grouped(figures.states.into()),
             labels::grouped(figures.per_second.into())
         ),
-        Stage::Running(None) => "starting…".into(),
+        Stage::Running(None) => "Starting…".into(),
         Stage::Done(_) if is_current(check, state.run.scenario(), settings) => {
             check.state.result().unwrap_or_default()
         }

@@ -1,5 +1,4 @@
-//! The page that compares runs under one list of faults. It is a part of the page's program that only this page fetches;
-//! the drawings of a run and the menus are the playground's.
+//! The Compare page, which runs several protocols under one fault list. Only this page loads its chunk.
 
 pub mod action;
 pub mod batch;
@@ -23,7 +22,10 @@ use crate::{
     },
     routes::compare::settings::Settings,
     run::store::Dispatch,
-    widgets::{controls::notices::notice, parting},
+    widgets::{
+        controls::{help::Help, notices::notice},
+        parting,
+    },
 };
 use batch::ManyRuns;
 use controls::{choices, presets, top_bar, transport};
@@ -82,12 +84,13 @@ pub fn Compare() -> Html {
                 }
                 <div class="panes" style={format!("--runs:{}", state.panes.len())}>
                     { for state.panes.iter().enumerate().map(pane) }
+                    { table(&state) }
                 </div>
-                { table(&state) }
                 <ManyRuns {like} {settings} asked={state.batch.is_some()} dispatch={dispatch.clone()} />
                 { presets() }
             </main>
             { transport(&state, &in_all, choices(&state)) }
+            <Help />
             { live_line(&state) }
         </div>
     }
@@ -107,7 +110,7 @@ fn tabs(state: &UseReducerHandle<State>) -> Html {
         html! { <button key={place} type="button" aria-pressed={pressed} {onclick}>{ name_of(pane) }</button> }
     };
     html! {
-        <div class="front" role="group" aria-label="The run in front">
+        <div class="front" role="group" aria-label="Visible run">
             { for state.panes.iter().enumerate().map(tab) }
         </div>
     }

@@ -1,5 +1,4 @@
-//! A run in a frame of somebody else's page: it can be played and not be changed, keeps nothing, and leads back to the
-//! playground. It is a program of its own, without worker, storage and menus.
+//! A read-only run for embedding in another page. It is a separate module with no worker, storage or menus.
 
 pub mod state;
 
@@ -108,7 +107,7 @@ fn RunInFrame(props: &RunInFrameProps) -> Html {
                 { scene(state, &at, &dispatch, Place::Page) }
             }
             if show != Show::Stage {
-                <section class="diagram-zone" aria-label="Space-time diagram">
+                <section class="diagram-zone" aria-label="Sequence diagram">
                     <SpaceTime run={run.clone()} {cursor} selection={state.selection} dispatch={dispatch.clone()} />
                 </section>
             }

@@ -1,5 +1,4 @@
-//! The page on which people write a protocol of their own, play it and have every schedule of it searched: a part of the
-//! page's program that only this page fetches. The drawings of a run are the playground's.
+//! The Lab, where users write, run and model-check their own protocols. Only this page loads its chunk.
 #![allow(
     clippy::similar_names,
     reason = "a stage of Learn and the state of the page are called so"
@@ -11,6 +10,8 @@ pub mod completion;
 mod controls;
 pub mod document;
 mod editor;
+mod guidance;
+mod header;
 mod hooks;
 pub mod layer;
 pub mod model_run;
@@ -35,7 +36,7 @@ use yew::prelude::*;
 use crate::{
     hooks::{
         use_auto_dismiss::use_auto_dismiss, use_job::use_job, use_keys::use_keys,
-        use_playback::use_playback, use_theme::use_theme,
+        use_playback::use_playback, use_theme::use_theme, use_worker::use_worker,
     },
     routes::{self, Screen},
     run::{
@@ -50,9 +51,12 @@ use crate::{
     },
 };
 use check::check;
-use controls::{from_link, text_bar, top_bar};
+use controls::{from_link, text_bar};
 use editor::Editor;
-use hooks::{use_address, use_found, use_replay, use_stage};
+use header::top_bar;
+use hooks::{
+    use_address, use_filtered_document, use_found, use_line_to_edit, use_replay, use_stage,
+};
 use problems::problems;
 use requests::Requests;
 use stage_panel::StagePanel;
@@ -72,9 +76,13 @@ pub fn Lab() -> Html {
     let state: UseReducerHandle<Autosaved> = use_reducer(Autosaved::load);
     let (theme, on_theme) = use_theme();
     let (checking, judging, weighing) = (use_job(), use_job(), use_job());
+    let worker = use_worker();
     use_address(&state);
     use_stage(&state);
     use_replay(&state);
+    let document = use_filtered_document(&state);
+    let hidden = state.document.problems.len() - document.problems.len();
+    let to_edit = use_line_to_edit(&state);
     use_found(&state, checking.job.found());
     use_found(&state, judging.job.found());
     let requests = use_memo(
@@ -107,7 +115,7 @@ pub fn Lab() -> Html {
     html! {
         <div class="app lab">
             <style>{ STYLE }{ parting::STYLE }</style>
-            { top_bar(&state, theme, &on_theme) }
+            { top_bar(&state, theme, &on_theme, &worker) }
             <main class={classes!("lab-parts", front_class(state.front))} tabindex="-1">
                 { notice(&state) }
                 { parts(&state) }
@@ -118,9 +126,9 @@ pub fn Lab() -> Html {
                     } else if state.stage.is_none() && *state.document.text == *TEMPLATES[0].source {
                         { welcome() }
                     }
-                    <Editor document={state.document.clone()} run={state.run.run.digest} acting={state.acting_line()}
+                    <Editor document={document.clone()} {to_edit} run={state.run.run.digest} acting={state.acting_line()}
                         remarks={remarks.clone()} {on_type} />
-                    { problems(&state.document, &remarks) }
+                    { problems(&document, hidden, &remarks) }
                     { about() }
                 </section>
                 <section class="lab-check" aria-label="Check">
@@ -163,19 +171,18 @@ fn welcome() -> Html {
     html! {
         <p class="welcome">
             { "New here? " }
-            <a href={routes::lab::of_stage(FIRST_STAGE)}>{ "Begin with stage 1" }</a>
-            { ", and write a protocol step by step. Below stands a finished one." }
+            <a href={routes::lab::of_stage(FIRST_STAGE)}>{ "Start with stage 1" }</a>
+            { " to build a protocol step by step, or edit this example." }
         </p>
     }
 }
 
-/// What a text can do, and where the language is explained.
+/// Links to the documentation of the language.
 fn about() -> Html {
     html! {
-        <p class="about">
-            { "A text can do nothing but play a protocol: it has no endless loop, no clock, no network and no files. " }
+        <p class="about" title="Programs are sandboxed: they have no unbounded loops and cannot access the clock, the network or files.">
             <a href={routes::learn::page("reference", "first-protocol")}>{ "Ten-minute tutorial" }</a>{ " · " }
-            <a href={routes::learn::page("reference", "lab")}>{ "The language" }</a>{ " · " }
+            <a href={routes::learn::page("reference", "lab")}>{ "Language reference" }</a>{ " · " }
             <a href={routes::learn::page("stages", "index")}>{ "Stages" }</a>
         </p>
     }
@@ -235,7 +242,7 @@ const fn front_class(front: Part) -> &'static str {
 fn earlier(state: &State) -> String {
     let program = state.run.run.scenario().program.as_ref();
     let name = program.map_or("", |program| program.checked().name());
-    format!("The text has errors. This is a run of “{name}” as it was without them.")
+    format!("The source has errors. This run uses the last valid version of “{name}”.")
 }
 
 /// A sentence about the last action.
@@ -262,7 +269,7 @@ fn parts(state: &UseReducerHandle<Autosaved>) -> Html {
         }
     };
     html! {
-        <div class="lab-front" role="group" aria-label="The part in front">
+        <div class="lab-front" role="group" aria-label="Lab panels">
             { for Part::ALL.into_iter().map(part) }
         </div>
     }

@@ -1,8 +1,8 @@
-//! An address that holds a comparison: `#/compare/2pc-coordinator-crash,3pc,paxos-commit?at=12&by=phase`.
+//! Comparison URLs, such as `#/compare/2pc-coordinator-crash,3pc,paxos-commit?at=12&by=phase`.
 //!
-//! Each run is a code, a name of the library, or the id of a variant; a variant has all else of the run whose faults
-//! all have. That is the first one, unless `faults=` says another. `title=` is what its author calls it, `screen=present`
-//! shows it to an audience. `runs=` asks for [many runs](settings).
+//! Each entry is an encoded run, a library name or a variant ID. The first run supplies the shared fault list, unless
+//! `faults=` selects another; variants also inherit its other settings. `title=` sets the title, `screen=present` starts
+//! a presentation, and `runs=` requests a [batch](settings).
 
 pub mod lineup;
 pub mod settings;
@@ -66,7 +66,7 @@ impl Address {
         }
         let title = value("title").map_or_else(String::new, |(_, title)| unescaped(title));
         if let Err(why) = lineup.set_title(&title) {
-            complaints.push(format!("The title is left out: {why}."));
+            complaints.push(format!("The title was ignored: {why}."));
         }
         let presented =
             value("screen").is_some_and(|(_, screen)| screen.eq_ignore_ascii_case("present"));
@@ -140,7 +140,7 @@ fn other(text: &str, model: Option<&Scenario>) -> Result<Scenario, String> {
     }
     match read(text)? {
         Some(run) => Ok(run),
-        None => Err(complaint(text, "it makes no run")),
+        None => Err(complaint(text, "it does not describe a valid run")),
     }
 }
 
@@ -150,7 +150,7 @@ const MOST_LETTERS: usize = 40;
 fn complaint(text: &str, why: &str) -> String {
     let cut: String = text.chars().take(MOST_LETTERS).collect();
     let more = if cut.len() < text.len() { "…" } else { "" };
-    format!("“{cut}{more}” is left out: {why}.")
+    format!("“{cut}{more}” was skipped: {why}.")
 }
 
 impl core::fmt::Display for Address {
@@ -250,9 +250,9 @@ mod tests {
     fn what_cannot_be_read_is_told_and_the_rest_is_shown() {
         let (address, complaints) = Address::parse("#/compare/2pc-abort,rubbish,3pc");
         assert_eq!(names(&address), ["2pc", "3pc"]);
-        assert!(complaints.len() == 1 && complaints[0].starts_with("“rubbish” is left out"));
+        assert!(complaints.len() == 1 && complaints[0].starts_with("“rubbish” was skipped"));
         let (_, complaints) = Address::parse("#/compare/2pc%2Dabort,bl%C3%B6d");
-        assert!(complaints.len() == 1 && complaints[0].starts_with("“blöd” is left out"));
+        assert!(complaints.len() == 1 && complaints[0].starts_with("“blöd” was skipped"));
         for empty in
             ["", "#/compare/", "#/compare/,,", "#/compare/rubbish", "#/compare/1,?faults=9"]
         {

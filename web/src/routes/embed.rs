@@ -1,4 +1,4 @@
-//! The address of a run in a frame: `#/embed/<run>?from=3&to=20&show=both&theme=dark`. All behind the `?` may be left out.
+//! Embed URLs: `#/embed/<run>?from=3&to=20&show=both&theme=dark`. All parameters are optional.
 
 use std::fmt::{self, Display, Formatter};
 
@@ -62,9 +62,7 @@ impl Embedding {
         for choice in query.split('&').filter(|choice| !choice.is_empty()) {
             let (key, value) = choice.split_once('=').unwrap_or((choice, ""));
             let step = || {
-                value
-                    .parse()
-                    .map_err(|_| format!("`{key}` takes the number of a step, not `{value}`"))
+                value.parse().map_err(|_| format!("`{key}` must be a step number, not `{value}`"))
             };
             match key {
                 "from" => read.from = step()?,
@@ -73,7 +71,7 @@ impl Embedding {
                 "theme" => read.theme = of(&Theme::ALL, Theme::name, choice)?,
                 _ => {
                     return Err(format!(
-                        "this address has `{key}`, and there are `from`, `to`, `show` and `theme`"
+                        "unknown URL parameter `{key}`; use `from`, `to`, `show` or `theme`"
                     ));
                 }
             }
@@ -88,7 +86,7 @@ fn of<T: Copy>(all: &[T], id: fn(T) -> &'static str, choice: &str) -> Result<T, 
     let found = all.iter().copied().find(|it| id(*it).eq_ignore_ascii_case(value));
     found.ok_or_else(|| {
         let known: Vec<_> = all.iter().map(|it| format!("`{}`", id(*it))).collect();
-        format!("`{key}` is one of {}, not `{value}`", known.join(", "))
+        format!("`{key}` must be one of {}, not `{value}`", known.join(", "))
     })
 }
 
@@ -150,9 +148,9 @@ mod tests {
         let why = |query: &str| {
             Embedding::parse(&format!("#/embed/2pc-commit?{query}")).expect_err("it is wrong")
         };
-        assert_eq!(why("from=-1"), "`from` takes the number of a step, not `-1`");
-        assert_eq!(why("show=all"), "`show` is one of `stage`, `diagram`, `both`, not `all`");
-        assert_eq!(why("theme"), "`theme` is one of `system`, `light`, `dark`, not ``");
+        assert_eq!(why("from=-1"), "`from` must be a step number, not `-1`");
+        assert_eq!(why("show=all"), "`show` must be one of `stage`, `diagram`, `both`, not `all`");
+        assert_eq!(why("theme"), "`theme` must be one of `system`, `light`, `dark`, not ``");
         assert!(why("speed=3").contains("`speed`"));
         assert!(Embedding::parse("#/embed/").is_err());
         assert!(Embedding::parse("#/embed/2pc-comit").expect_err("no run").contains("2pc-commit"));

@@ -1,11 +1,10 @@
-//! The address of the page: `lab.html#/lab/` and a template's id, or the code of a run that carries its text; or
-//! `lab.html#/stage/` and the name of a stage of Learn.
+//! Lab URLs: `lab.html#/lab/<template or encoded run>` and `lab.html#/stage/<name>`.
 
 use std::rc::Rc;
 
 use coordinator_core::{lab::TEMPLATES, scenario::Link};
 
-use crate::routes::{LAB_PAGE, LAB_ROUTE, Route, STAGE_ROUTE, Screen};
+use crate::routes::{COMPARE_ROUTE, LAB_PAGE, LAB_ROUTE, Route, STAGE_ROUTE, Screen, other_page};
 
 /// What an address holds.
 #[derive(Clone, Debug, PartialEq)]
@@ -44,7 +43,7 @@ pub fn parse(fragment: &str) -> Opened {
     match Link::parse(&run) {
         Ok(link) if link.scenario.program.is_some() => Opened::Run(Box::new(link)),
         Ok(link) => Opened::Unreadable(format!(
-            "This link holds a run of {}, which has no text here: open it in Play.",
+            "This link uses the built-in protocol {}. To view the run, open it in Play.",
             link.scenario.info().name
         )),
         Err(why) => Opened::Unreadable(format!("The link cannot be opened: {why}.")),
@@ -67,6 +66,15 @@ pub fn of(link: &Link) -> Option<String> {
 /// Returns the Lab's URL for a `#/play/` link, the form that reports use.
 pub fn of_play_link(link: &str) -> String {
     format!("{LAB_PAGE}{LAB_ROUTE}{}", link.trim_start_matches(Screen::Play.route()))
+}
+
+/// Returns the Lab's URL for a fragment that only the Lab can open: a stage, a template or a run of a program.
+pub(crate) fn url_of(fragment: &str) -> Option<String> {
+    if fragment.starts_with(STAGE_ROUTE) {
+        return Some(format!("{LAB_PAGE}{fragment}"));
+    }
+    let run = fragment.strip_prefix(COMPARE_ROUTE).filter(|runs| !runs.contains(','));
+    other_page(run.unwrap_or(fragment)).filter(|url| url.starts_with(LAB_PAGE))
 }
 
 /// Returns the URL that opens a stage in the Lab.
@@ -119,6 +127,16 @@ mod tests {
             let Opened::Unreadable(why) = parse(address) else { panic!("{address} is read") };
             assert!(why.contains(says), "{why}");
         }
+    }
+
+    #[test]
+    fn only_programs_and_stages_redirect_to_the_lab() {
+        let code = link().code();
+        for route in [LAB_ROUTE, "#/play/", COMPARE_ROUTE] {
+            assert_eq!(url_of(&format!("{route}{code}")), Some(format!("lab.html#/lab/{code}")));
+        }
+        assert_eq!(url_of("#/stage/one"), Some(of_stage("one")));
+        assert_eq!(["", "#/play/2pc-commit", "#/compare/3pc"].map(url_of), [None, None, None]);
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! What is searched about the text of a protocol: whether it passes a stage of Learn, and which of its parts are needed.
+//! Checks Lab programs against a stage, and finds unreachable code and unnecessary log writes.
 
 use coordinator_core::{
     explore::{
@@ -26,7 +26,7 @@ fn remark(Span { at, start, end }: Span, words: String) -> Remark {
 /// What no schedule has reached of a program.
 pub(super) fn unreached(program: &Program, reached: &Reached) -> Vec<Remark> {
     let unreached = program.checked().unreached(reached).into_iter();
-    unreached.map(|span| remark(span, "No schedule of this check runs it.".into())).collect()
+    unreached.map(|span| remark(span, "This code never ran during the check.".into())).collect()
 }
 
 /// A protocol that is judged by a stage.

@@ -73,7 +73,7 @@ fn every_format_is_written_of_the_run_that_was_asked_for() {
     for format in Format::ALL {
         assert_eq!(write(format.info().id), Reply::Written(format.write(&trace)));
     }
-    assert_eq!(write("pdf"), Reply::Failed("there is no format `pdf`".into()));
+    assert_eq!(write("pdf"), Reply::Failed("unknown export format `pdf`".into()));
 }
 
 #[test]

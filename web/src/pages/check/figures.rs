@@ -1,4 +1,4 @@
-//! The figures of a search.
+//! Search statistics: states, transitions, depth and memory.
 
 use coordinator_worker::messages::Figures;
 use yew::prelude::*;
@@ -11,11 +11,11 @@ pub(crate) fn figures(figures: &Figures) -> Html {
     let each = bytes.checked_div(states.into()).unwrap_or(0);
     let memory = format!("{} MiB", tenths((bytes * 10) >> 20));
     let shown = [
-        ("States", grouped(states.into()), format!("{} a second", grouped(per_second.into()))),
+        ("States", grouped(states.into()), format!("{} per second", grouped(per_second.into()))),
         ("Transitions", grouped(transitions), String::new()),
         ("Depth", depth.to_string(), "steps".into()),
         ("Queue", grouped(frontier.into()), "unexplored states".into()),
-        ("Memory", memory, format!("{} bytes a state", grouped(each))),
+        ("Memory", memory, format!("{} bytes per state", grouped(each))),
     ];
     html! {
         <dl class="figures">

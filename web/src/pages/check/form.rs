@@ -75,7 +75,7 @@ pub(crate) fn CheckForm(props: &CheckFormProps) -> Html {
             { faults(&ask) }
             { schedules(&ask) }
             <section>
-                <h2>{ format!("Options of {}", run.protocol()) }</h2>
+                <h2>{ format!("{} options", run.protocol()) }</h2>
                 { options(&choices) }
             </section>
         </form>
@@ -168,7 +168,7 @@ fn searched_votes(ask: &Asking, choices: &Choices) -> Html {
     let scopes = [(true, "every combination"), (false, "this run’s votes")];
     html! {
         <>
-            { field(("votes", "Votes"), "Which votes, or results of a saga’s steps, are searched", None,
+            { field(("votes", "Votes"), "The votes, or saga step results, that the search tries", None,
                 ask.choice("votes", all_votes, scopes, |settings, it| settings.budget.all_votes = it)) }
             if !all_votes {
                 { votes(choices) }
@@ -209,7 +209,7 @@ fn expression(ask: &Asking, words: Option<GoalWords>) -> Html {
     html! {
         <>
             { field(("expression", "Expression"),
-                "Conditions on a state, with and, or, not and parentheses, as in blocked(p1) and up(C)",
+                "Combine conditions using and, or, not and parentheses. Example: blocked(p1) and up(C)",
                 error, control) }
             if let Some(said) = said {
                 <p class="about">{ format!("A state in which {said}.") }</p>
@@ -225,7 +225,7 @@ fn sought(ask: &Asking, words: Option<GoalWords>) -> Html {
             { field(("goal", "Goal"), "What the search looks for", None,
                 goals(ask)) }
             { expression(ask, words) }
-            { ask.number(("memory", "Memory, MiB", "The search ends when its states take more"),
+            { ask.number(("memory", "Memory limit (MiB)", "The search stops when it reaches this limit"),
                 ask.settings.memory, SearchSettings::MEMORY, |settings, memory| settings.memory = memory) }
         </section>
     }
@@ -257,7 +257,7 @@ fn faults(ask: &Asking) -> Html {
             <details class="more-faults">
                 <summary>{ labels::more_faults(&ask.settings.budget, rare) }</summary>
                 <div class="counts">{ for rare.iter().map(&count) }</div>
-                { ask.tick(("partial-cuts", "Partial cuts"),
+                { ask.tick(("partial-cuts", "Partial partitions"),
                     html! { <>{ term("network-partition", "partitions") }{ " may be one-way, and may overlap" }</> },
                     ask.settings.budget.partial_cuts, |settings, is_so| settings.budget.partial_cuts = is_so) }
             </details>
@@ -287,10 +287,10 @@ fn schedules(ask: &Asking) -> Html {
             <p class="about">
                 { match timing {
                     Timing::Synchronous => {
-                        "A timer fires only if what it waits for cannot arrive any more: its sender is down or cut off, and nothing is in flight."
+                        "A timer fires only when the expected message can no longer arrive: the sender is down or unreachable, and nothing is in flight."
                     }
                     Timing::Asynchronous => {
-                        "A timer may fire whenever it is armed: a slow process and a dead one look alike."
+                        "A running timer may fire at any moment, so a slow process is indistinguishable from a crashed one."
                     }
                 } }
             </p>
@@ -298,10 +298,10 @@ fn schedules(ask: &Asking) -> Html {
                 ask.choice("timeouts", budget.timeouts, timeouts, |settings, it| {
                     settings.budget.timeouts = it;
                 })) }
-            { field(("grain", "Crash granularity"), "Between which two transitions a crash may fall", None,
+            { field(("grain", "Crash granularity"), "The points at which a process may crash", None,
                 ask.choice("grain", grain, grains, |settings, it| settings.grain = it)) }
             { ask.tick(("symmetry", "Symmetry reduction"),
-                html! { <>{ term("symmetry-reduction", "alike participants are one") }{ "; not for blocked processes" }</> }, symmetry,
+                html! { <>{ term("symmetry-reduction", "treats identical participants as interchangeable") }{ "; unavailable when checking for blocking" }</> }, symmetry,
                 |settings, is_so| settings.symmetry = is_so) }
         </section>
     }

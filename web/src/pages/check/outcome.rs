@@ -1,4 +1,4 @@
-//! The result of a search: a sentence, the run that was found, and what was covered.
+//! Displays the progress or result of a search, with its bounds.
 
 use coordinator_worker::messages::{Checked, SmallerCase};
 use yew::prelude::*;
@@ -42,13 +42,13 @@ pub(crate) fn outcome(
                 }
                 if !is_current {
                     <p class="about">
-                        { "The form has changed since: stop this search and start again to search for that." }
+                        { "The form has changed since this search started. Stop and restart it to use the new settings." }
                     </p>
                 }
                 <h2 class="answer">
                     { match so_far {
                         Some(figures) if figures.backwards => {
-                            "Backward pass: which blocked processes can still be freed…"
+                            "Checking which waiting processes can still finish…"
                         }
                         _ => "Searching every schedule…",
                     } }
@@ -60,7 +60,7 @@ pub(crate) fn outcome(
         },
         Stage::Failed(why) => html! {
             <>
-                { answer("wrong", Icon::Warning, "This cannot be searched") }
+                { answer("wrong", Icon::Warning, "The check could not run") }
                 <p role="alert">{ labels::sentence(why) }</p>
             </>
         },
@@ -85,7 +85,7 @@ pub(crate) fn said(search: &SearchState) -> String {
         Stage::Failed(why) => labels::sentence(why),
         Stage::Done(checked) => {
             let result = search.result().unwrap_or_default();
-            let more = if search.is_too_large() { " A smaller case can be searched." } else { "" };
+            let more = if search.is_too_large() { " You can try a smaller case." } else { "" };
             format!("{result} {}{more}", checked.report.covered)
         }
     }
@@ -94,15 +94,13 @@ pub(crate) fn said(search: &SearchState) -> String {
 fn idle() -> Html {
     html! {
         <>
-            <h2 class="answer">{ "Every schedule, not just one" }</h2>
+            <h2 class="answer">{ "Check every possible order of events" }</h2>
             <p>
-                { "A run shows one order of events. Here " }{ term("schedule", "all of them") }
-                { " are tried: whatever may be delivered, written or time out next, and every fault \
-                   within the budget, at every step." }
+                { "Play shows a single run. The model checker explores " }{ term("schedule", "every schedule") }
+                { ": all orderings of messages, log writes and timeouts, with faults injected at each step, up to the fault budget." }
             </p>
             <p>
-                { "What is found is a run, as short as the search can tell, and opens in Play. If nothing \
-                   is found, that holds for exactly what is stated to have been searched." }
+                { "Choose a question to start. If the checker finds a problem, it gives you a short run to replay. If it finds none, the result applies only within the bounds listed with it." }
             </p>
         </>
     }
@@ -154,9 +152,9 @@ fn scope(search: &SearchState) -> Html {
         return html! {};
     }
     let words = match &search.stage {
-        Stage::Done(_) if search.holds_for_less() => "This holds for a smaller case",
-        Stage::Done(_) => "A smaller case was searched",
-        _ => "A smaller case is searched",
+        Stage::Done(_) if search.holds_for_less() => "This result applies only to a smaller case",
+        Stage::Done(_) => "Searched a smaller case",
+        _ => "Searching a smaller case",
     };
     html! { <p class="scope">{ format!("{words}, with {}.", search.differences()) }</p> }
 }
@@ -170,7 +168,7 @@ fn offer(search: &SearchHandle, case: &SmallerCase) -> Html {
     html! {
         <div class="smaller-case">
             <button type="button" {onclick}>{ "Search a smaller case" }</button>
-            <p class="about">{ format!("It has fewer states, with {}.", differences(&case.changes)) }</p>
+            <p class="about">{ format!("Repeats the search with {}.", differences(&case.changes)) }</p>
         </div>
     }
 }

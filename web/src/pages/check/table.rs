@@ -65,9 +65,9 @@ pub(crate) fn TruthTable(props: &TruthTableProps) -> Html {
     html! {
         <>
             <p class="about">
-                { "Each cell is a search of every schedule under a " }
+                { "Each cell checks every schedule under one " }
                 { term("fault-class", "class of faults") }
-                { ", made here and now with one or two participants, and compared with the literature. " }
+                { ", with one or two participants. The checks run in your browser, and their results are compared with published ones. " }
                 { "“Safe” means that the " }{ term("safety-vs-liveness", "safety properties") }
                 { " hold when every participant votes YES." }
             </p>
@@ -81,12 +81,12 @@ pub(crate) fn TruthTable(props: &TruthTableProps) -> Html {
                             }
                         </tr>
                     </thead>
-                    <tbody>{ for (0..ROWS.len()).map(row) }</tbody>
+                    <tbody>{ for FaultMatrix::display_order().into_iter().map(row) }</tbody>
                 </table>
             </div>
             <p class="covered table-detail" aria-live="polite">{ detail(&matrix.table, *chosen) }</p>
             <details class="how-to-read">
-                <summary>{ "How to read it" }</summary>
+                <summary>{ "Legend" }</summary>
                 { legend() }
                 <dl class="classes">
                     for class in FaultClass::ALL {
@@ -127,20 +127,20 @@ fn legend() -> Html {
             "blocking",
             Icon::Lock,
             term("blocking", "blocking"),
-            "safe, but a process can be blocked; opens such a run",
+            "safe, but a process can be blocked; select the cell to see an example",
         ),
         (
             "unsafe",
             Icon::Cross,
             term("safety-vs-liveness", "unsafe"),
-            "a safety property can be violated; opens such a run",
+            "a safety property can be violated; select the cell to see an example",
         ),
         ("unchecked", Icon::Check, term("safety-vs-liveness", "safe"), "blocking was not checked"),
         (
             "odd",
             Icon::Warning,
             term("inconclusive", "?"),
-            "a limit ended a search; ≠: not as published",
+            "the search reached a limit; ≠: differs from the published result",
         ),
     ];
     html! {
@@ -170,7 +170,7 @@ fn cell(
         },
         Filled::Searching(states) => html! {
             <td key={place} class={classes!("searching", chosen)}>
-                { if *states == 0 { "…".into() } else { labels::grouped((*states).into()) } }
+                { "Checking…" }<br />{ format!("{} states", labels::grouped((*states).into())) }
             </td>
         },
         Filled::Failed(why) => html! {
@@ -183,8 +183,8 @@ fn cell(
                 None => choose.clone(),
             };
             let pressed = cell.link.is_none().then(|| is_chosen.to_string());
-            let does = if cell.link.is_some() { "open such a run" } else { "what was searched" };
-            let odd = if cell.as_published { "" } else { ", not as published" };
+            let does = if cell.link.is_some() { "open an example run" } else { "show the bounds" };
+            let odd = if cell.as_published { "" } else { ", differs from the published result" };
             html! {
                 <td key={place} class={chosen}>
                     <button type="button" class={classes!("sign", class)} {onclick}
@@ -217,12 +217,14 @@ fn unchecked(
         choose.emit(event);
         matrix.start_one(place);
     });
-    let title =
-        failed.map_or_else(|| "Check this cell".into(), |why| format!("{why}: check it again"));
+    let title = failed.map_or_else(
+        || "Check this cell".into(),
+        |why| format!("Check failed: {why}. Select to retry."),
+    );
     html! {
         <button type="button" class={classes!("sign", failed.map(|_| "failed"))} {disabled} {onclick} {title}
             aria-label={format!("{about}: not checked; check it")}>
-            if failed.is_some() { { icon(Icon::Warning) } } else { { "·" } }
+            if failed.is_some() { { icon(Icon::Warning) } } else { { "not checked" } }
         </button>
     }
 }
@@ -254,14 +256,15 @@ fn sign(cell: &CellReport) -> Sign {
 /// What was searched for a cell.
 fn detail(table: &FaultMatrix, chosen: Option<usize>) -> String {
     let Some(place) = chosen else {
-        return "Choose a cell to check it, or to see what was searched.".into();
+        return "Select a cell to check it. Select it again to see its bounds or an example run."
+            .into();
     };
     let (row, class) = FaultMatrix::place(place);
     let start = format!("{} under {}", row.variant, class.name());
     match &table.cells[place] {
         Filled::Done(cell) => {
             let limited = if cell.limited {
-                " A limit ended a search: what was not found is inconclusive."
+                " The search reached a limit, so it may have missed a problem."
             } else {
                 ""
             };
@@ -277,7 +280,7 @@ fn detail(table: &FaultMatrix, chosen: Option<usize>) -> String {
         }
         Filled::Failed(why) => format!("{start}: {}", labels::sentence(why)),
         Filled::Not => format!("{start}: not checked yet."),
-        Filled::Searching(_) => format!("{start}: being checked."),
+        Filled::Searching(_) => format!("{start}: checking…"),
     }
 }
 

@@ -1,4 +1,4 @@
-//! The run that a search found, to be read where it is found: in words, and event by event.
+//! Displays the run that a search found, with its faults and events.
 
 use std::rc::Rc;
 
@@ -54,7 +54,7 @@ pub(super) fn witness(
                     <p>{ why }</p>
                 }
                 if faults.is_empty() {
-                    <p class="about">{ "Happens without any fault." }</p>
+                    <p class="about">{ "This happens even without faults." }</p>
                 } else {
                     { listed(&faults, "Faults") }
                 }
@@ -65,8 +65,8 @@ pub(super) fn witness(
                     </button>
                     if !found.faults.is_empty() {
                         <button type="button" onclick={another}
-                            title="Looks for a run whose last fault falls elsewhere">
-                            { "Another" }
+                            title="Find a run whose last fault occurs at a different point">
+                            { "Find another" }
                         </button>
                     }
                     <button type="button" onclick={copy_link(link, dispatch)}>{ "Copy link" }</button>
@@ -122,8 +122,8 @@ fn FoundEvents(props: &FoundEventsProps) -> Html {
     });
     html! {
         <section class="found-events" {onkeydown}>
-            <h3>{ "Events of this run" }</h3>
-            <p class="about">{ "Choose one to open the run there." }</p>
+            <h3>{ "Events in this run" }</h3>
+            <p class="about">{ "Select an event to open the run at that point." }</p>
             <EventList run={run.clone()} cursor={at} dispatch={Dispatch::Pane(act)} />
         </section>
     }
@@ -152,9 +152,9 @@ fn copy_link(link: &str, dispatch: &Dispatch) -> Callback<MouseEvent> {
         let dispatch = dispatch.clone();
         let told = Callback::from(move |copied| {
             let words = if copied {
-                "A link to the run that was found is on the clipboard."
+                "Copied a link to this run."
             } else {
-                "The browser does not let the page copy: open the run in Play, and the address bar holds its link."
+                "The browser blocked clipboard access. Open the run in Play and copy the URL from the address bar."
             };
             dispatch.dispatch(Action::Say(words.into()));
         });

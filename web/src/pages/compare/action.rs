@@ -1,4 +1,4 @@
-//! Everything that may be done on the page.
+//! The actions of the Compare page.
 
 use coordinator_core::compare::Lock;
 

@@ -1,4 +1,4 @@
-//! Many runs of what is compared: each protocol is played with the same seeds under chance faults, and counted.
+//! Simulates each protocol many times with the same seeds and random faults.
 
 mod form;
 pub mod histogram;
@@ -46,7 +46,7 @@ pub(super) fn ManyRuns(props: &ManyRunsProps) -> Html {
     let is_current = counts.settings == Some(settings)
         && counts.protocols.iter().map(|it| &it.like).eq(like.iter().map(|it| &it.scenario));
     let note = (!is_current && counts.settings.is_some())
-        .then_some("The comparison has changed since these runs were played: play them again.");
+        .then_some("The comparison has changed. Simulate the runs again to update these results.");
     let (words, onclick) = if counts.running {
         let batch = batch.clone();
         ("Stop".into(), Callback::from(move |_: MouseEvent| batch.stop()))
@@ -56,14 +56,13 @@ pub(super) fn ManyRuns(props: &ManyRunsProps) -> Html {
             dispatch.dispatch(Action::Batch(settings));
             batch.start(settings, &like);
         });
-        (format!("Play {} runs of each", grouped(settings.runs.into())), start)
+        (format!("Simulate {} runs of each", grouped(settings.runs.into())), start)
     };
     html! {
         <section class="batch" aria-labelledby="many-runs">
             <h2 id="many-runs" tabindex="-1">{ "Many runs" }</h2>
             <p class="about">
-                { "Each run has its own seed, and with it other latencies and faults by chance. All protocols get the \
-                   same seeds, and the faults of the runs above." }
+                { "Each run uses a different seed to generate random latencies and faults. All protocols use the same seeds, and also get the faults shown above." }
             </p>
             { form(&like[0].scenario, settings, &wrong, &dispatch) }
             <div class="batch-run">
@@ -92,10 +91,10 @@ fn progress(counts: &Counts) -> Html {
     html! {
         <>
             if counts.running {
-                <progress aria-label="Runs played" value={done.to_string()} max={all.to_string()} />
+                <progress aria-label="Runs completed" value={done.to_string()} max={all.to_string()} />
             }
             <span class="about">
-                { format!("{} of {} runs, {} a second", grouped(done.into()), grouped(all.into()), grouped(counts.per_second())) }
+                { format!("{} of {} runs, {} per second", grouped(done.into()), grouped(all.into()), grouped(counts.per_second())) }
             </span>
         </>
     }
@@ -105,7 +104,7 @@ fn progress(counts: &Counts) -> Html {
 fn said(counts: &Counts) -> String {
     match counts.settings {
         Some(_) if !counts.running => {
-            format!("{} runs were played.", grouped(counts.done().into()))
+            format!("{} runs completed.", grouped(counts.done().into()))
         }
         _ => String::new(),
     }

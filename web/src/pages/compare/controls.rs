@@ -1,4 +1,4 @@
-//! The bars of the page, and comparisons to begin with.
+//! The header, playback bar and example links of the Compare page.
 
 use coordinator_core::{compare::Lock, scenario::Link};
 use wasm_bindgen::JsCast;
@@ -15,8 +15,9 @@ use crate::{
     routes::{comparison, theme::Theme},
     run::store::{Action as RunAction, Dispatch},
     widgets::controls::{
-        brand::brand,
+        exports::present_button,
         field::SelectField,
+        header::header,
         icon::{Icon, IconButton, icon},
         screens::screens,
     },
@@ -40,10 +41,10 @@ pub(super) fn top_bar(
             let in_all = in_all.clone();
             let told = Callback::from(move |copied: bool| {
                 in_all.dispatch(if copied {
-                    RunAction::Say("A link to this comparison is on the clipboard.".into())
+                    RunAction::Say("Copied a link to this comparison.".into())
                 } else {
                     RunAction::Complain(
-                        "The browser does not let the page copy: the address bar holds the same link."
+                        "The browser blocked clipboard access. Copy the URL from the address bar instead."
                             .into(),
                     )
                 });
@@ -53,22 +54,18 @@ pub(super) fn top_bar(
     };
     let first = state.lineup.faults_of();
     let code = Link::new(first.clone()).code();
-    html! {
-        <header class="top-bar">
-            { brand() }
-            { screens(("Compare", &state.address().url()), &code) }
-            <nav class="tools" aria-label="Tools">
-                <IconButton icon={Icon::Undo} name="Undo" hint="Ctrl+Z" disabled={!state.can_undo()}
-                    onclick={act(Action::All(RunAction::Undo))} />
-                <button type="button" class="share" onclick={share} title="Copy a link to this comparison">
-                    { icon(Icon::Link) }<span>{ "Share" }</span>
-                </button>
-                <Showing state={state.clone()} dispatch={in_all.clone()} {theme} on_theme={on_theme.clone()} />
-                <IconButton icon={Icon::Theme} name={format!("Colours: {}", theme.name())} class="wide-only"
-                    onclick={on_theme.reform(|_| ())} />
-            </nav>
-        </header>
-    }
+    let tools = html! {
+        <nav class="tools" aria-label="Tools">
+            <IconButton icon={Icon::Undo} name="Undo" hint="Ctrl+Z"
+                disabled={!state.can_undo()} onclick={act(Action::All(RunAction::Undo))} />
+            <button type="button" class="share" onclick={share} title="Copy a link to this comparison">
+                { icon(Icon::Link) }<span>{ "Share" }</span>
+            </button>
+            { present_button(in_all) }
+            <Showing state={state.clone()} dispatch={in_all.clone()} />
+        </nav>
+    };
+    header(screens(("Compare", &state.address().url()), &code), tools, theme, on_theme)
 }
 
 /// The bar at the bottom: one for all runs. `more` stands at its end.
@@ -80,16 +77,16 @@ pub(super) fn transport(state: &State, in_all: &Dispatch, more: Html) -> Html {
     let (at_start, at_end) = (state.row == 0, state.row == state.end());
     let (shape, name) = if state.playing { (Icon::Pause, "Pause") } else { (Icon::Play, "Play") };
     html! {
-        <footer class="transport" aria-label="Transport">
+        <footer class="transport" aria-label="Playback">
             <div class="transport-row">
                 <div class="buttons">
                     <IconButton icon={Icon::Previous} name="Previous key event" hint="Shift+←"
                         disabled={at_start} onclick={act(RunAction::PrevMarker)} />
-                    <IconButton icon={Icon::Back} name="One step back" hint="←"
+                    <IconButton icon={Icon::Back} name="Previous event" hint="←"
                         disabled={at_start} onclick={act(RunAction::StepBack)} />
                     <button type="button" class="play-button" title={format!("{name} (Space)")}
                         aria-label={name} onclick={act(RunAction::TogglePlay)}>{ icon(shape) }</button>
-                    <IconButton icon={Icon::On} name="One step on" hint="→"
+                    <IconButton icon={Icon::On} name="Next event" hint="→"
                         disabled={at_end} onclick={act(RunAction::StepOn)} />
                     <IconButton icon={Icon::Next} name="Next key event" hint="Shift+→"
                         disabled={at_end} onclick={act(RunAction::NextMarker)} />
@@ -142,7 +139,7 @@ pub(super) fn choices(state: &UseReducerHandle<State>) -> Html {
             dispatch.dispatch(Action::Lock(Lock::ALL.get(place).copied().unwrap_or_default()));
         })
     };
-    let drawings = ["stages", "diagrams"].map(AttrValue::from).to_vec();
+    let drawings = ["network view", "sequence diagram"].map(AttrValue::from).to_vec();
     let ondrawing = {
         let dispatch = dispatch.clone();
         Callback::from(move |place: usize| dispatch.dispatch(Action::Diagram(place == 1)))
@@ -150,7 +147,7 @@ pub(super) fn choices(state: &UseReducerHandle<State>) -> Html {
     let add = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Add));
     html! {
         <div class="choices">
-            <label class="visually-hidden" for="lock">{ "Keep the runs at the" }</label>
+            <label class="visually-hidden" for="lock">{ "Run alignment" }</label>
             <SelectField id="lock" choices={locks} {chosen} onchange={onlock} />
             <label class="visually-hidden" for="drawing">{ "Show" }</label>
             <SelectField id="drawing" choices={drawings} chosen={usize::from(state.diagram)} onchange={ondrawing} />
@@ -166,13 +163,13 @@ pub(super) fn presets() -> Html {
             "2PC, 3PC and Paxos Commit: the coordinator crashes after the votes",
             "2pc-coordinator-crash,3pc,paxos-commit",
         ),
-        ("Presumed abort beside presumed nothing: one participant votes NO", "2pc-abort,2pc-pa"),
+        ("Presumed abort and presumed nothing: one participant votes NO", "2pc-abort,2pc-pa"),
         (
-            "A saga with an orchestrator and without: the last step is refused",
+            "Orchestrated and choreographed sagas: the last step is refused",
             "saga-refused-late,saga-choreographed",
         ),
         (
-            "Checkout over two-phase commit and as a saga: the payment is down",
+            "Checkout with 2PC and with a saga: the payment service is down",
             "checkout-2pc-payment-down,checkout",
         ),
     ];
@@ -182,8 +179,8 @@ pub(super) fn presets() -> Html {
         focus::show_first(".panes");
     });
     html! {
-        <nav class="presets" aria-label="Comparisons to begin with">
-            <h2>{ "Comparisons to begin with" }</h2>
+        <nav class="presets" aria-label="Example comparisons">
+            <h2>{ "Example comparisons" }</h2>
             <ul>
                 for (title, runs) in all {
                     <li key={title}>

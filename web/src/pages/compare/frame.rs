@@ -1,4 +1,4 @@
-//! A comparison in a frame of somebody else's page: it can be played and not be changed, and leads back to its own page.
+//! A read-only comparison for embedding in another page.
 
 use std::rc::Rc;
 
@@ -107,7 +107,7 @@ mod tests {
         for action in [RunAction::StepOn, RunAction::Play, RunAction::Tick(2), RunAction::Dismiss] {
             frame = frame.reduce(Action::All(action));
             let notice = frame.0.notice.as_ref().expect("it is told");
-            assert!(notice.words.starts_with("“rubbish” is left out"), "{}", notice.words);
+            assert!(notice.words.starts_with("“rubbish” was skipped"), "{}", notice.words);
         }
     }
 

@@ -1,4 +1,4 @@
-//! What ties the state to the browser: address, keys, time.
+//! Connects the comparison to the URL, browser history and playback timer.
 
 use gloo_timers::callback::Timeout;
 use wasm_bindgen::JsValue;
@@ -7,9 +7,13 @@ use yew::prelude::*;
 
 use super::state::{Action, State};
 use crate::{
-    hooks::{use_address::of_link, use_hash_change::use_hash_change},
+    hooks::{
+        use_address::of_link,
+        use_hash_change::use_hash_change,
+        use_pasted_link::{follow, use_pasted_link},
+    },
     platform::page,
-    routes::compare::Address,
+    routes::{compare::Address, lab},
     run::store::{Action as RunAction, Dispatch},
 };
 
@@ -32,14 +36,27 @@ pub(super) fn whole_address(state: &State) -> String {
 #[hook]
 pub(super) fn use_address(state: &UseReducerHandle<State>) {
     let dispatcher = state.dispatcher();
-    use_hash_change(move |fragment| dispatcher.dispatch(Action::Open(fragment)));
+    use_hash_change(move |fragment| {
+        if !redirect_to_lab(&fragment) {
+            dispatcher.dispatch(Action::Open(fragment));
+        }
+    });
+    use_effect_with((), |()| {
+        redirect_to_lab(&page::fragment());
+    });
+    use_pasted_link(follow);
     use_way_back(state);
     // What could not be read stays in the address bar until something else is done.
     let settled = !state.playing && state.notice.is_none();
     let address = settled.then(|| whole_address(state));
     use_effect_with(address, |address| {
         let timer = address.clone().map(|address| {
-            Timeout::new(REST_MS, move || write(History::replace_state_with_url, &address))
+            Timeout::new(REST_MS, move || {
+                // Rewriting the URL could cancel a redirect that is still loading.
+                if lab::url_of(&page::fragment()).is_none() {
+                    write(History::replace_state_with_url, &address);
+                }
+            })
         });
         move || drop(timer)
     });
@@ -52,6 +69,11 @@ pub(super) fn use_address(state: &UseReducerHandle<State>) {
             document.set_title(&format!("{title} · Coordinator"));
         }
     });
+}
+
+/// Redirects to the Lab if the fragment is a Lab link, and returns whether it is.
+fn redirect_to_lab(fragment: &str) -> bool {
+    lab::url_of(fragment).inspect(|url| page::go_on_to(url)).is_some()
 }
 
 /// Makes a presentation a place of its own: the browser's way back leads out of it, to the page where it began.

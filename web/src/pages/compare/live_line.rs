@@ -1,4 +1,4 @@
-//! What screen readers hear of the runs.
+//! Announces each step of a comparison to screen readers.
 
 use coordinator_core::analysis::narrate;
 use yew::prelude::*;

@@ -1,4 +1,4 @@
-//! One of the runs that are compared: its stage or its diagram, and what is different in it.
+//! One pane of a comparison: a run with its counters, faults and first difference.
 
 use coordinator_core::{
     compare::{FaultFate, ListedFault, Parting},
@@ -6,6 +6,7 @@ use coordinator_core::{
     protocol::Variant,
     protocols::ProtocolId,
 };
+use coordinator_worker::messages::CONVENTION;
 use yew::prelude::*;
 
 use super::{
@@ -24,6 +25,7 @@ use crate::{
             icon::{Icon, IconButton, icon},
             ordering::ordering,
         },
+        counters::Counters,
         menu::ActionMenu,
         outcome_line::outcome,
         parting,
@@ -71,29 +73,32 @@ pub(super) fn PaneView(props: &PaneProps) -> Html {
     let past = PastOf::shown(state);
     let name = name_of(&pane);
     html! {
-        <section class={classes!("pane", props.in_front.then_some("in-front"))} aria-label={name}>
-            { head(props) }
-            <div class="pane-outcome">{ outcome(&at) }</div>
-            <div class="pane-drawing">
-                if props.diagram {
-                    <SpaceTime run={run.clone()} {cursor} selection={state.selection}
-                        over={past.as_ref().map(causal_past::over)} dispatch={on_run.clone()} />
-                } else {
-                    <Stage at={at.clone()} playing={state.playing}
-                        speed_percent={state.speed.percent()} selection={state.selection}
-                        dispatch={on_run.clone()} />
+        <section class={classes!("pane", props.in_front.then_some("in-front"))} aria-label={name}
+            style={format!("--column:{}", place + 1)}>
+            <div class="pane-live">
+                { head(props) }
+                <div class="pane-outcome">{ outcome(&at) }</div>
+                <div class="pane-drawing">
+                    if props.diagram {
+                        <SpaceTime run={run.clone()} {cursor} selection={state.selection}
+                            over={past.as_ref().map(causal_past::over)} dispatch={on_run.clone()} />
+                    } else {
+                        <Stage at={at.clone()} playing={state.playing}
+                            speed_percent={state.speed.percent()} selection={state.selection}
+                            dispatch={on_run.clone()} />
+                    }
+                </div>
+                if let Some(past) = &past {
+                    { causal_past::words(past, &on_run) }
                 }
+                <Counters at={at.clone()} convention={CONVENTION} />
+                <p class="pane-now">
+                    <span>{ at.sentence() }</span>
+                    <small>{ format!("step {cursor} of {}", run.end()) }</small>
+                </p>
+                { said(props) }
             </div>
-            if let Some(past) = &past {
-                { causal_past::words(past, &on_run) }
-            }
-            <p class="pane-now">
-                <span>{ at.sentence() }</span>
-                <small>{ format!("step {cursor} of {}", run.end()) }</small>
-            </p>
-            { said(props) }
-            { parted(props) }
-            { faults(props) }
+            <div class="pane-details">{ parted(props) }{ faults(props) }</div>
             if let Some(request) = state.menu {
                 <ActionMenu run={run.clone()} {cursor} {request} past_of={state.past_of} dispatch={on_run} />
             }
@@ -127,7 +132,7 @@ fn head(props: &PaneProps) -> Html {
             <SelectField {id} {choices} {chosen} {onchange} />
             <a href={pane.state.address()} title="Open this run in Play">{ "Play" }</a>
             if props.removable {
-                <IconButton icon={Icon::Cross} name={format!("Leave out {}", variant.name)} onclick={remove} />
+                <IconButton icon={Icon::Cross} name={format!("Remove {}", variant.name)} onclick={remove} />
             }
         </header>
     }
@@ -144,7 +149,7 @@ fn parted(props: &PaneProps) -> Html {
         })
     };
     let what = format!("Step {cursor}: {sentence}");
-    parting::button(html! { what }, " The first difference".into(), seen, onclick)
+    parting::button(html! { what }, " First difference".into(), seen, onclick)
 }
 
 /// What the author of the run says of it, and at this step.
@@ -165,7 +170,7 @@ fn faults(props: &PaneProps) -> Html {
     let trace = &pane.state.run.trace;
     let fault = |(fault, fate): (&ListedFault, &FaultFate)| match fate {
         FaultFate::Absent(why) => html! {
-            <span><strong>{ "Does not happen here: " }</strong>{ format!("{} ({why}).", fault.words) }</span>
+            <span><strong>{ "Not applied to this run: " }</strong>{ format!("{} ({why}).", fault.words) }</span>
         },
         FaultFate::Happens(step) => {
             let (cursor, place, dispatch) = (step + 1, *place, dispatch.clone());

@@ -1,4 +1,4 @@
-//! The menu of ways to show a comparison to others: its title, the whole screen, a frame, a picture.
+//! The menu for naming, embedding and exporting a comparison.
 
 use coordinator_core::scenario::MAX_TITLE;
 use gloo_timers::callback::Timeout;
@@ -17,7 +17,7 @@ use crate::{
     widgets::{
         controls::{
             embed_dialog::{self, Embedded, colours_field},
-            exports::{colours, entry, files, presenting},
+            exports::{entry, files, presenting},
             saving,
         },
         picture, presentation,
@@ -35,8 +35,6 @@ pub(super) struct ShowingProps {
     pub(super) state: UseReducerHandle<State>,
     /// Acts on all runs.
     pub(super) dispatch: Dispatch,
-    pub(super) theme: Theme,
-    pub(super) on_theme: Callback<()>,
 }
 
 /// Where a picture goes.
@@ -45,7 +43,7 @@ type Drawn = Callback<Result<String, String>>;
 /// The menu.
 #[component]
 pub(super) fn Showing(props: &ShowingProps) -> Html {
-    let ShowingProps { state, dispatch, theme, on_theme } = props;
+    let ShowingProps { state, dispatch } = props;
     let is_embedding = use_state_eq(|| false);
     let [opened, closed] = [is_embedding.setter(), is_embedding.setter()];
     let embed = Callback::from(move |_: MouseEvent| opened.set(true));
@@ -69,20 +67,19 @@ pub(super) fn Showing(props: &ShowingProps) -> Html {
     let svg = saving::text(format!("{FILE}.svg"), "image/svg+xml", dispatch);
     let menu = html! {
         <>
-            <ul class="narrow-only">{ colours(*theme, on_theme) }</ul>
+            <ul class="narrow-only">{ presenting(dispatch) }</ul>
             <label class="file">
                 <span>{ "Title of this comparison" }</span>
                 <input type="text" maxlength={MAX_TITLE.to_string()} placeholder={state.title()}
                     value={state.lineup.title().to_owned()} {onchange} />
             </label>
             <ul>
-                { presenting(dispatch) }
                 { entry("Embed in a page", embed) }
             </ul>
             <h2>{ "Save this step as" }</h2>
             <ul>
-                { entry("PNG picture", draw(png)) }
-                { entry("SVG picture, for browsers", draw(svg)) }
+                { entry("PNG image", draw(png)) }
+                { entry("SVG image (for browsers)", draw(svg)) }
             </ul>
             <p class="about">
                 { "For another format, open one of the runs in Play." }
@@ -91,7 +88,7 @@ pub(super) fn Showing(props: &ShowingProps) -> Html {
     };
     html! {
         <>
-            { files("Present, embed, export", menu) }
+            { files("Export or embed this comparison", menu) }
             if *is_embedding {
                 <Embedding state={state.clone()} dispatch={dispatch.clone()} {onclose} />
             }
@@ -152,7 +149,7 @@ fn Sheet(props: &SheetProps) -> Html {
             let timer = Timeout::new(0, move || {
                 let sheet = sheet.cast::<Element>();
                 let picture = sheet.and_then(|it| picture::of_element(&it, &title, &address));
-                drawn.emit(picture.ok_or_else(|| "the browser did not draw it".into()));
+                drawn.emit(picture.ok_or_else(|| "the browser could not render the image".into()));
                 done.emit(());
             });
             move || drop(timer)

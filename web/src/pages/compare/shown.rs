@@ -1,4 +1,4 @@
-//! The runs for an audience or a picture: their names and stages, large, and what has happened in each.
+//! The large layout used in presentations, embeds and exported images.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! Everything that the page shows, and what each action does to it.
+//! The state and reducer of the Compare page.
 
 use std::rc::Rc;
 
@@ -251,7 +251,7 @@ impl State {
         self.replay(&before);
         if !lost.is_empty() {
             let words = format!(
-                "Left out of all runs, for this one has no place for it: {}. Undo brings it back.",
+                "These faults do not apply to this run and were removed from all runs: {}. Use Undo to restore them.",
                 lost.join("; ")
             );
             self.notice = Some(Notice::that_stays(words));
@@ -338,7 +338,7 @@ impl Reducible for State {
                 let mut refused = None;
                 next.change(|lineup| {
                     lineup.choose(place, variant).unwrap_or_else(|why| {
-                        let words = format!("That cannot be compared: {why}.");
+                        let words = format!("Cannot compare this protocol: {why}.");
                         refused = Some(Notice::that_stays(words));
                         vec![]
                     })

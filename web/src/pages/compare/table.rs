@@ -1,4 +1,4 @@
-//! What the runs came to and what they cost: differences in sight, the rest folded away.
+//! The table of final outcomes and costs. Values shared by all runs are collapsed.
 
 use coordinator_core::{
     compare::{FaultFate, Measure, Value},
@@ -18,7 +18,7 @@ pub(super) fn table(state: &State) -> Html {
     let (differ, same): (Vec<_>, Vec<_>) = state.measures.iter().partition(|it| it.differs);
     let alone = state.panes.len() == 1;
     html! {
-        <section class="measures" aria-label="Outcome and costs of the whole runs">
+        <section class="measures" aria-label="Final outcomes and costs">
             if !alone {
                 { differences(state, &differ) }
             }
@@ -26,7 +26,7 @@ pub(super) fn table(state: &State) -> Html {
             if !same.is_empty() {
                 <details>
                     <summary>
-                        { if alone { "Whole run".into() } else { format!("The same in all: {}", same.len()) } }
+                        { if alone { "Final results".into() } else { format!("Identical in all runs ({})", same.len()) } }
                     </summary>
                     <dl>
                         for measure in same {
@@ -66,7 +66,7 @@ fn head(pane: &Pane) -> Html {
         <th scope="col">
             { name_of(pane) }
             if absent > 0 {
-                <small>{ format!("without {absent} of {} faults", faults.len()) }</small>
+                <small>{ format!("{absent} of {} faults not applied", faults.len()) }</small>
             }
         </th>
     }
@@ -87,12 +87,12 @@ fn differences(state: &State, differ: &[&Measure]) -> Html {
     };
     html! {
         <>
-            <div class="measures-scroll" tabindex="0" role="group" aria-label="What differs">
+            <div class="measures-scroll" tabindex="0" role="group" aria-label="Differences">
                 <table>
-                    <caption>{ "Whole runs: what differs" }</caption>
+                    <caption class="visually-hidden">{ "Differences between the complete runs" }</caption>
                     <thead>
                         <tr>
-                            <td></td>
+                            <th scope="col">{ "Final results" }</th>
                             { for state.panes.iter().map(head) }
                         </tr>
                     </thead>
@@ -100,13 +100,13 @@ fn differences(state: &State, differ: &[&Measure]) -> Html {
                 </table>
             </div>
             if differ.is_empty() {
-                <p class="about">{ "Nothing: the runs come to the same and cost the same." }</p>
+                <p class="about">{ "All runs have the same outcome and the same costs." }</p>
             }
             if unended {
-                <p class="about">{ "+ means that the time goes on where the run is cut off." }</p>
+                <p class="about">{ "A + marks a duration that was still growing when the simulation stopped." }</p>
             }
             if state.parted.is_none() {
-                <p class="about">{ "The same becomes of all processes." }</p>
+                <p class="about">{ "Each process has the same outcome in every run." }</p>
             }
         </>
     }

@@ -1,4 +1,4 @@
-//! What the keys do in all runs at once.
+//! Applies playback and keyboard actions to all runs at once.
 
 use std::rc::Rc;
 

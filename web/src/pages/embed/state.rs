@@ -1,4 +1,4 @@
-//! A run that can be looked at and not be changed, from one of its steps to another.
+//! The state of a read-only run, limited to a range of steps.
 
 use std::rc::Rc;
 

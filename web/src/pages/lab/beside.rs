@@ -1,4 +1,4 @@
-//! The run of the text above that of a model answer, each with the first thing that the other does not do.
+//! Shows the user's run above the model answer's run and marks their first difference.
 
 use coordinator_core::{compare::Parting, fault::Nature};
 use yew::prelude::*;
@@ -44,7 +44,7 @@ pub(super) fn diagram(
     let past = PastOf::shown(state);
     let (head, over) = extra.unzip();
     html! {
-        <section class="diagram-zone" aria-label="Space-time diagram">
+        <section class="diagram-zone" aria-label="Sequence diagram">
             { head }
             if let Some(past) = &past {
                 { causal_past::words(past, dispatch) }
@@ -75,14 +75,14 @@ pub(super) fn model(state: &UseReducerHandle<Autosaved>) -> Html {
             }
         }))
     };
-    let label = format!("The same run of {}", both.name);
+    let label = format!("The same run with {}", both.name);
     html! {
         <section class="diagram-zone" aria-label={label}>
             { parted(state, both.name, both, 1) }
             for (nth, (fault, why)) in both.absent.iter().enumerate() {
                 <p class="absent" key={nth}>
                     { icon(Icon::Warning) }
-                    <span>{ format!("Does not happen with {}: {fault} ({why}).", both.name) }</span>
+                    <span>{ format!("Not applied to {}: {fault} ({why}).", both.name) }</span>
                 </p>
             }
             <SpaceTime run={both.run.clone()} cursor={both.cursors[1]} selection={Selection::None}
@@ -95,7 +95,7 @@ pub(super) fn model(state: &UseReducerHandle<Autosaved>) -> Html {
 fn parted(state: &UseReducerHandle<Autosaved>, name: &str, both: &ModelRun, place: usize) -> Html {
     let name = html! { <strong>{ labels::capitalized(name) }{ ": " }</strong> };
     let Some(parted) = &both.parted else {
-        return html! { <p class="parting">{ name }{ "Every process does the same in both runs." }</p> };
+        return html! { <p class="parting">{ name }{ "Every process behaves the same way in both runs." }</p> };
     };
     let Parting { cursor, sentence } = &parted[place];
     let later = both.came_to.as_ref().map(|came_to| {

@@ -1,4 +1,4 @@
-//! The search of every schedule of the text: what is asked, and what came of it.
+//! The form that configures and starts a model check of the program.
 
 use coordinator_core::{
     explore::{Budget, Condition, Goal, SearchSettings, Timing},
@@ -115,9 +115,12 @@ fn timing(state: &UseReducerHandle<Autosaved>) -> Html {
 type Switch = (&'static str, &'static str, &'static str, fn(&mut Budget) -> &mut bool);
 
 const SWITCHES: [Switch; 2] = [
-    ("lab-partial-cuts", "Partial cuts", "Partitions may be one-way, and may overlap", |it| {
-        &mut it.partial_cuts
-    }),
+    (
+        "lab-partial-cuts",
+        "Partial partitions",
+        "Partitions may be one-way, and may overlap",
+        |it| &mut it.partial_cuts,
+    ),
     ("lab-total-failure", "Total failure", "Every process may crash", |it| &mut it.total_failure),
 ];
 
@@ -173,7 +176,7 @@ pub(super) fn unanswered(
 ) -> Option<Html> {
     Some(match &job.job.progress {
         _ if state.document.program.is_none() => {
-            html! { <p class="about">{ "A text with errors cannot be checked." }</p> }
+            html! { <p class="about">{ "Fix the errors before checking the program." }</p> }
         }
         Progress::Running(figures) => {
             let states = labels::grouped(figures.states.into());
@@ -181,7 +184,7 @@ pub(super) fn unanswered(
         }
         Progress::Failed(why) => html! { <p class="error">{ labels::sentence(why) }</p> },
         Progress::Done(_) if job.job.answer(request).is_none() => html! {
-            <p class="about">{ "Something has changed since the last search: check again." }</p>
+            <p class="about">{ "The program or settings have changed. Run the check again." }</p>
         },
         Progress::Done(_) | Progress::Idle => return None,
     })

@@ -1,4 +1,4 @@
-//! The words that may be meant by what one types, and where they are shown.
+//! Code completion for the editor.
 
 use coordinator_core::lab::completions;
 

@@ -1,4 +1,4 @@
-//! The text in the editor, what the language says of it, and the versions of it that are kept.
+//! The source in the editor, with its diagnostics and earlier versions.
 
 use std::rc::Rc;
 

@@ -1,13 +1,15 @@
-//! The field in which a protocol is written. The browser's own field takes the text; under it lies the same text in
-//! colours.
+//! The source editor: a transparent text area on top of a syntax-highlighted copy.
 
 use core::ops::Range;
 use std::rc::Rc;
 
-use coordinator_core::lab::{Class, Severity};
+use coordinator_core::{
+    lab::{Class, Severity},
+    num::bounded,
+};
 use coordinator_worker::messages::Remark;
 use wasm_bindgen::JsCast;
-use web_sys::HtmlTextAreaElement;
+use web_sys::{HtmlElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
 use super::{
@@ -36,6 +38,8 @@ pub(super) struct EditorProps {
     pub(super) acting: Option<u32>,
     /// The digest of that run.
     pub(super) run: u32,
+    /// The one-based line that the open stage asks the learner to edit.
+    pub(super) to_edit: Option<u32>,
     /// What searches say of places in the text.
     pub(super) remarks: Rc<[Remark]>,
     /// Takes the text at every change.
@@ -115,11 +119,11 @@ pub(super) fn Editor(props: &EditorProps) -> Html {
                 <div class="layer" aria-hidden="true">
                     for (number, pieces) in (1_u32..).zip(lines.iter()) {
                         <LayerLine key={number} {number} pieces={pieces.clone()}
-                            acts={props.acting == Some(number)}
+                            acts={props.acting == Some(number)} to_edit={props.to_edit == Some(number)}
                             has_remark={props.remarks.iter().any(|remark| remark.line == number)} />
                     }
                 </div>
-                <textarea id={FIELD} aria-label="Protocol" aria-describedby={HINT} readonly={read_only}
+                <textarea id={FIELD} data-opens-links="" aria-label="Protocol" aria-describedby={HINT} readonly={read_only}
                     value={text.to_string()} wrap="off" spellcheck="false" autocapitalize="off"
                     autocomplete="off" aria-autocomplete="list" aria-controls={offer.as_ref().map(|_| OFFER)}
                     aria-activedescendant={chosen} {oninput} {onkeydown} {onblur} {onpointerdown} />
@@ -135,12 +139,12 @@ pub(super) fn Editor(props: &EditorProps) -> Html {
 /// What Tab does now.
 fn hint(read_only: bool, leaves: bool, offer: Option<&(Completion, Option<usize>)>) -> String {
     match offer {
-        _ if read_only => "This text can only be read.".into(),
+        _ if read_only => "This program is read-only.".into(),
         Some((completion, chosen)) => {
-            format!("Tab writes {}.", completion.words[chosen.unwrap_or(0)])
+            format!("Press Tab to insert {}.", completion.words[chosen.unwrap_or(0)])
         }
-        None if leaves => "Tab now goes on to the next control.".into(),
-        None => "Tab indents. Escape, then Tab, goes on to the next control.".into(),
+        None if leaves => "Tab now moves to the next control.".into(),
+        None => "Tab indents. To leave the editor, press Escape and then Tab.".into(),
     }
 }
 
@@ -165,7 +169,7 @@ fn offered(completion: &Completion, chosen: Option<usize>) -> Html {
     };
     let style = format!("--line:{};--column:{}", completion.line, completion.column);
     html! {
-        <ul id={OFFER} class="offered" role="listbox" aria-label="Words" {style}>
+        <ul id={OFFER} class="offered" role="listbox" aria-label="Completions" {style}>
             { for completion.words.iter().enumerate().map(word) }
         </ul>
     }
@@ -186,6 +190,7 @@ struct LayerLineProps {
     pieces: Rc<[Piece]>,
     /// Whether it acted last in the run.
     acts: bool,
+    to_edit: bool,
     /// Whether a search says something of it.
     has_remark: bool,
 }
@@ -200,6 +205,7 @@ fn LayerLine(props: &LayerLineProps) -> Html {
     let class = classes!(
         "line",
         props.acts.then_some("acts"),
+        props.to_edit.then_some("to-edit"),
         props.has_remark.then_some("has-remark"),
         worst.map(mark_class)
     );
@@ -306,6 +312,21 @@ pub(super) fn show_line(text: &str, line: u32) {
     let start = before.map(str::len).sum::<usize>();
     let length = text[start..].lines().next().map_or(0, str::len);
     show(text, start..start + length, line);
+}
+
+/// Centres a one-based line and puts the caret at its end, without taking focus. Returns `false` if the editor is hidden.
+pub(super) fn reveal(text: &str, line: u32) -> bool {
+    let find = |selector: &str| focus::stops(selector).pop()?.dyn_into::<HtmlElement>().ok();
+    let row = find(&format!(".layer .line:nth-child({line})"));
+    let (Some(field), Some(editor), Some(row)) = (field(), find(".editor"), row) else {
+        return false;
+    };
+    let end: usize = text.lines().take(line as usize).map(|line| line.len() + 1).sum();
+    let caret = bounded(in_units(text, end.saturating_sub(1)));
+    // A text area always accepts a selection.
+    let _ = field.set_selection_range(caret, caret);
+    editor.set_scroll_top(row.offset_top() - editor.client_height() / 2);
+    editor.client_height() > 0
 }
 
 fn field() -> Option<HtmlTextAreaElement> {

@@ -1,4 +1,4 @@
-//! What ties the state to the browser: the URL, and the pause after which a text is played.
+//! Connects the Lab's state to the URL, stage downloads and the editor.
 
 use std::rc::Rc;
 
@@ -8,9 +8,18 @@ use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
-use super::{state::Action, storage::Autosaved};
+use super::{
+    document::Document,
+    editor,
+    guidance::{WarningFilter, line_to_edit},
+    state::{Action, State},
+    storage::Autosaved,
+};
 use crate::{
-    hooks::use_hash_change::use_hash_change,
+    hooks::{
+        use_hash_change::use_hash_change,
+        use_pasted_link::{follow, use_pasted_link},
+    },
     platform::{files, page},
     routes::{
         self, LAB_PAGE,
@@ -26,6 +35,14 @@ const REST_MS: u32 = 250;
 pub(super) fn use_address(state: &UseReducerHandle<Autosaved>) {
     let dispatcher = state.dispatcher();
     use_hash_change(move |fragment| dispatcher.dispatch(Action::Open(lab::parse(&fragment))));
+    let dispatcher = state.dispatcher();
+    use_pasted_link(move |link| {
+        if lab::url_of(link).is_some() {
+            dispatcher.dispatch(Action::Open(lab::parse(link)));
+        } else {
+            follow(link);
+        }
+    });
     let begins = state.stage.as_ref().is_some_and(|open| open.begins);
     let fragment = page::fragment();
     use_effect_with(state.document.is_read_only() || begins, move |is_needed| {
@@ -79,9 +96,12 @@ pub(super) fn use_stage(state: &UseReducerHandle<Autosaved>) {
 
 async fn fetched(name: &str) -> Result<Rc<Stage>, String> {
     let text = files::fetch(&(page::root() + &routes::learn::stage_data(name))).await;
-    let text = text.ok_or_else(|| format!("The stage “{name}” did not come: are you offline?"))?;
-    let stage: Stage = serde_json::from_str(&text)
-        .map_err(|error| format!("The stage “{name}” cannot be read, reload the page: {error}."))?;
+    let text = text.ok_or_else(|| {
+        format!("Could not load the stage “{name}”. Check the URL and your connection.")
+    })?;
+    let stage: Stage = serde_json::from_str(&text).map_err(|error| {
+        format!("Could not read the stage “{name}”: {error}. Try reloading the page.")
+    })?;
     Ok(Rc::new(stage))
 }
 
@@ -94,4 +114,33 @@ pub(super) fn use_found(state: &UseReducerHandle<Autosaved>, found: Option<Strin
             dispatcher.dispatch(Action::ShowFound(link));
         }
     });
+}
+
+/// Returns the document without the warnings that are irrelevant to the open stage.
+#[hook]
+pub(super) fn use_filtered_document(state: &State) -> Document {
+    let filter =
+        use_memo(state.open_stage().cloned(), |stage| stage.as_deref().map(WarningFilter::new));
+    let mut document = state.document.clone();
+    if let Some(filter) = &*filter {
+        document.problems = filter.apply(&document.problems);
+    }
+    document
+}
+
+/// Scrolls to the line to edit when a stage opens. Returns that line while the starter code is unchanged.
+#[hook]
+pub(super) fn use_line_to_edit(state: &State) -> Option<u32> {
+    let (stage, source) = (state.open_stage().cloned(), state.document.text.clone());
+    let is_starter = stage.as_ref().is_some_and(|stage| *stage.start == *source);
+    let line =
+        *use_memo((stage.clone(), is_starter), |(stage, _)| line_to_edit(stage.as_ref()?, &source));
+    let revealed = use_mut_ref(|| None);
+    // On a phone, the editor cannot scroll until its tab is selected.
+    use_effect_with((stage, state.front), move |(stage, _)| {
+        if *revealed.borrow() != *stage && line.is_none_or(|line| editor::reveal(&source, line)) {
+            revealed.borrow_mut().clone_from(stage);
+        }
+    });
+    line.filter(|_| is_starter)
 }

@@ -1,4 +1,4 @@
-//! The coloured text under the field in which one types: lines of pieces, each with its class and its mark.
+//! Splits the source into lines of highlighted tokens.
 
 use std::rc::Rc;
 

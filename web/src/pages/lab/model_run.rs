@@ -1,4 +1,4 @@
-//! The run of a model answer beside that of the text: with the same votes and faults, and where the two part.
+//! Runs a model answer with the user's votes and faults, and finds where the two runs diverge.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! What is wrong with the text, as a list that leads to each place.
+//! Lists errors, warnings and notes, each linked to its location in the source.
 
 use core::ops::Range;
 
@@ -20,7 +20,7 @@ use crate::{
 };
 
 /// The errors or the warnings of a text, or that it has none; and what searches say of places in it.
-pub(super) fn problems(document: &Document, remarks: &[Remark]) -> Html {
+pub(super) fn problems(document: &Document, hidden: usize, remarks: &[Remark]) -> Html {
     let problems = &document.problems;
     let is_wrong = document.program.is_none();
     let count = match (problems.len(), is_wrong) {
@@ -30,8 +30,8 @@ pub(super) fn problems(document: &Document, remarks: &[Remark]) -> Html {
     };
     let about = match (problems.is_empty(), is_wrong) {
         (true, _) => "",
-        (false, true) => "It runs once all is mended.",
-        (false, false) => "It runs all the same: play it, or check it, to see what happens.",
+        (false, true) => "Fix the errors to run the program.",
+        (false, false) => "You can still run and check the program.",
     };
     html! {
         <section class="problems" aria-label="Errors and warnings">
@@ -39,6 +39,11 @@ pub(super) fn problems(document: &Document, remarks: &[Remark]) -> Html {
                 { icon(if problems.is_empty() { Icon::Check } else { Icon::Warning }) }
                 <strong>{ count }</strong>
                 <span class="about">{ about }</span>
+                if hidden > 0 {
+                    <span class="about" title="You can solve this stage without fixing these warnings. Leave the stage to see them.">
+                        { format!("({} hidden in this stage)", labels::count(hidden, "warning", "warnings")) }
+                    </span>
+                }
             </p>
             if !problems.is_empty() || !remarks.is_empty() {
                 <ol>
@@ -57,7 +62,7 @@ fn remark(document: &Document, Remark { line, start, end, words }: &Remark) -> H
     let code = code.unwrap_or_default().trim_end_matches([' ', '{']);
     html! {
         <li key={format!("{start}{words}")} class="has-remark">
-            { place(document, "Remark", (*line, part), &format!("`{code}` {words}")) }
+            { place(document, "Note", (*line, part), &format!("`{code}` {words}")) }
         </li>
     }
 }
@@ -80,11 +85,8 @@ fn item(document: &Document, (nth, problem): (usize, &Diagnostic)) -> Html {
     let text = document.text.clone();
     let part = span.start as usize..span.end as usize;
     let mend = fix.clone().filter(|_| !document.is_read_only()).map(|fix| {
-        let name = if fix.text.is_empty() {
-            "Take it out".into()
-        } else {
-            format!("Write {}", fix.text.trim())
-        };
+        let name =
+            if fix.text.is_empty() { "Remove".into() } else { format!("Use {}", fix.text.trim()) };
         let onclick = Callback::from(move |_: MouseEvent| {
             editor::write_over(&text, fix.span.start as usize..fix.span.end as usize, &fix.text);
         });

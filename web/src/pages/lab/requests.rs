@@ -1,4 +1,4 @@
-//! What can be asked of a worker about the text as it stands, and what the answers say of places in it.
+//! Builds the worker requests for the current program and collects source annotations from the replies.
 
 use coordinator_core::{
     explore::{Budget, SearchSettings},

@@ -1,4 +1,4 @@
-//! The stage of Learn that the text is written for: what it asks, whether the text passes, and help.
+//! The panel of the open stage: instructions, requirements, results and hints.
 
 use std::rc::Rc;
 
@@ -60,7 +60,7 @@ pub(super) fn StagePanel(props: &StagePanelProps) -> Html {
     // What the hints are for that were asked for, and how many.
     let seen: Seen = use_state_eq(|| (None, 0));
     let Some(stage) = &open.stage else {
-        return html! { <p role="status">{ "The stage is on its way…" }</p> };
+        return html! { <p role="status">{ "Loading the stage…" }</p> };
     };
     let leave = {
         let dispatch = state.dispatcher();
@@ -70,17 +70,17 @@ pub(super) fn StagePanel(props: &StagePanelProps) -> Html {
         <>
             <header class="stage-head">
                 <h2>{ &stage.title }</h2>
-                <a href={routes::learn::page("stages", &open.name)}>{ "Its page" }</a>
+                <a href={routes::learn::page("stages", &open.name)}>{ "Lesson" }</a>
                 <IconButton icon={Icon::Cross} name="Leave this stage" onclick={leave} />
             </header>
             if let Some(text) = state.text_before_stage() {
                 { resume(state, text) }
             }
             <details open={job.job.progress == Progress::Idle} key={&*open.name}>
-                <summary>{ "What it is about" }</summary>
+                <summary>{ "Instructions" }</summary>
                 <div class="purpose">{ rich(&stage.purpose) }</div>
             </details>
-            <ol class="stage-checks" aria-label="Judged in every schedule">
+            <ol class="stage-checks" aria-label="Requirements">
                 { for stage.checks.iter().enumerate().map(|(place, check)| item(place, &check.say, judged)) }
             </ol>
             <form onsubmit={on_submit(request.as_ref(), job)}>
@@ -128,8 +128,8 @@ fn resume(state: &UseReducerHandle<Autosaved>, text: &str) -> Html {
         Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Resume(js_sys::Date::now())));
     html! {
         <p class="welcome">
-            { format!("The stage has put its text in the place of “{}”, which stays under Texts. ", summary(text)) }
-            <button type="button" class="plain" {onclick}>{ "Continue with my text" }</button>
+            { format!("Your previous program ({}) is saved under Files. ", summary(text)) }
+            <button type="button" class="plain" {onclick}>{ "Use it for this stage" }</button>
         </p>
     }
 }
@@ -148,9 +148,9 @@ fn item(place: usize, say: &str, judged: Option<&Judged>) -> Html {
     let failing = judged.map(|judged| judged.failure.as_ref().map(|failure| failure.check));
     let (class, shape, word) = match failing {
         None => ("open", Icon::Open, ""),
-        Some(Some(failing)) if failing == place => ("fails", Icon::Cross, "Does not hold: "),
+        Some(Some(failing)) if failing == place => ("fails", Icon::Cross, "Failed: "),
         Some(Some(failing)) if failing < place => ("open", Icon::Open, "Not checked yet: "),
-        Some(_) => ("holds", Icon::Check, "Holds: "),
+        Some(_) => ("holds", Icon::Check, "Passed: "),
     };
     html! {
         <li key={place} {class}>
@@ -166,7 +166,7 @@ fn answer(state: &UseReducerHandle<Autosaved>, stage: &Stage, judged: &Judged) -
     html! {
         <>
             <p class="answer found">
-                { icon(Icon::Warning) }<strong>{ "One check does not hold." }</strong>
+                { icon(Icon::Warning) }<strong>{ "A check failed." }</strong>
                 { show(state, failure.run.as_ref()) }
             </p>
             <p>{ &failure.why }</p>
@@ -187,7 +187,7 @@ fn passed(state: &UseReducerHandle<Autosaved>, stage: &Stage) -> Html {
     html! {
         <>
             <p class={classes!("answer", if violated.is_some() { "limit" } else { "none" })}>
-                { icon(Icon::Check) }<strong>{ format!("Solved: every check holds, with {}.", sizes(stage)) }</strong>
+                { icon(Icon::Check) }<strong>{ format!("Solved: all checks pass with {}.", sizes(stage)) }</strong>
             </p>
             if let Some(words) = violated {
                 <p class="told">{ words }</p>
@@ -198,7 +198,7 @@ fn passed(state: &UseReducerHandle<Autosaved>, stage: &Stage) -> Html {
             if let Some(next) = &stage.next {
                 <p><button type="button" class="primary" onclick={go_on}>{ format!("Next: {}", next.title) }</button></p>
             } else {
-                <p><a href={routes::LEARN_PAGE}>{ "On with Learn" }</a></p>
+                <p><a href={routes::LEARN_PAGE}>{ "Back to the course" }</a></p>
             }
         </>
     }
@@ -233,7 +233,7 @@ fn next_hint(stage: &Stage, failure: &Failure, seen: &Seen) -> Option<Html> {
         let (seen, topic) = (seen.clone(), topic(failure));
         let onclick =
             Callback::from(move |_: MouseEvent| seen.set((Some(topic.clone()), count + 1)));
-        let name = if count == 0 { "A hint" } else { "Another hint" };
+        let name = if count == 0 { "Show a hint" } else { "Another hint" };
         html! { <button type="button" {onclick}>{ name }</button> }
     })
 }
@@ -248,7 +248,7 @@ fn texts(state: &UseReducerHandle<Autosaved>, stage: &Rc<Stage>) -> Html {
     html! {
         <details>
             <summary>{ "Start over, or see an answer" }</summary>
-            <p class="about">{ "Either takes the place of your text, which stays under Texts." }</p>
+            <p class="about">{ "Both replace your solution. You can restore it from Files." }</p>
             <div class="actions">
                 <button type="button" onclick={write(|stage| &stage.start)}>{ "Start over" }</button>
                 <button type="button" onclick={write(|stage| &stage.answer)}>{ "Show an answer" }</button>

@@ -1,4 +1,4 @@
-//! Everything that the page shows, and what each action does to it.
+//! The Lab's state, actions and reducer.
 
 use std::rc::Rc;
 
@@ -189,11 +189,12 @@ impl State {
     /// If the text has errors, or is too long.
     pub fn address(&self) -> Result<String, &'static str> {
         if self.document.program.is_none() {
-            return Err("A text with errors has no link: mend it, or save it as a file.");
+            return Err("Fix the errors to share a link, or save the program as a file.");
         }
         let mut now = self.clone();
         now.replay();
-        lab::of(&now.run.link()).ok_or("This text is too long for a link: save it as a file.")
+        lab::of(&now.run.link())
+            .ok_or("This program is too long for a link. Save it as a file instead.")
     }
 
     /// Plays the text as it stands, if it has no errors. Votes, faults and the cursor stay as far as they can.
@@ -239,58 +240,13 @@ impl State {
         self.replay();
     }
 
-    /// Takes what a stage brings. The visitor's text before it stays as a version.
-    fn begin(&mut self, name: &str, came: Result<Rc<Stage>, String>, now: f64) {
-        let Some(open) = self.stage.as_mut().filter(|open| *open.name == *name) else { return };
-        match came {
-            Ok(stage) => {
-                if core::mem::take(&mut open.begins) {
-                    let before = &self.document.text;
-                    let is_own = !TEMPLATES.iter().any(|template| *template.source == **before);
-                    open.before = (is_own && **before != *stage.start).then(|| before.clone());
-                    self.document.read(&stage.start);
-                    self.document.adopt(now);
-                    self.front = Part::Check;
-                }
-                open.stage = Some(stage);
-                self.replay();
-            }
-            Err(why) => {
-                self.stage = None;
-                self.notice = Some(why.into());
-            }
-        }
-    }
-
-    /// The visitor's text whose place the stage's took, until that is changed.
-    pub fn text_before_stage(&self) -> Option<&Rc<str>> {
-        let is_new = self.open_stage().is_some_and(|stage| *stage.start == *self.document.text);
-        self.stage.as_ref().filter(|_| is_new)?.before.as_ref()
-    }
-
-    /// Goes on with that text.
-    fn resume(&mut self, now: f64) {
-        if let Some(text) = self.text_before_stage().cloned() {
-            self.document.type_in(&text, now);
-            self.replay();
-        }
-    }
-
-    /// Goes on to the next stage, with the same text if that is what it begins with.
-    fn go_on(&mut self) {
-        let stage = self.stage.as_ref().and_then(|open| open.stage.as_ref());
-        if let Some(next) = stage.and_then(|stage| stage.next.as_ref()) {
-            let (name, begins) = (next.name.as_str().into(), !next.goes_on);
-            self.stage = Some(OpenStage { name, stage: None, begins, before: None });
-        }
-    }
-
     /// Shows a run that was found where it shows what was looked for.
     fn show_found(&mut self, link: &str) {
         let Ok(link) = Link::parse(link) else { return };
         if self.document.program.is_none() || link.scenario.program != self.document.program {
-            self.notice =
-                Some("The text has changed since this run was found: check it again.".into());
+            self.notice = Some(
+                "The program has changed since this run was found. Run the check again.".into(),
+            );
             return;
         }
         let cursor = link.cursor;
@@ -353,7 +309,11 @@ impl Reducible for State {
             Action::Type(..) => {}
             Action::Keep(text, now) => next.document.keep(&text, now),
             Action::Open(opened) => next.open(opened),
-            Action::Adopt(now) => next.document.adopt(now),
+            Action::Adopt(now) => {
+                // A shared program must not replace the solution of the stage that was open.
+                next.stage = None;
+                next.document.adopt(now);
+            }
             Action::PutAway => next.open(Opened::Nothing),
             Action::Begin(name, came, now) => next.begin(&name, came, now),
             Action::Resume(now) => next.resume(now),
@@ -389,5 +349,6 @@ impl Reducible for State {
 }
 
 mod beside;
+mod stages;
 #[cfg(test)]
 mod tests;

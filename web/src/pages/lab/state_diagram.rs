@@ -1,5 +1,4 @@
-//! The state diagram of each role, drawn from the handlers: a state is a column, a transition an arrow in a row of its
-//! own. So nothing crosses a label, however many there are.
+//! Draws a state diagram for each role. States are columns and each transition has its own row, so labels never overlap.
 
 use coordinator_core::{
     lab,
@@ -146,7 +145,7 @@ fn one(diagram: &StateDiagram, on_line: Option<&Callback<u32>>) -> Html {
         }
     };
     html! {
-        <section class="state-diagram" aria-label={format!("States of a {}", diagram.role)} {style}>
+        <section class="state-diagram" aria-label={format!("States of the {}", diagram.role)} {style}>
             <h2>{ diagram.role }</h2>
             <ul class="states"><li class="role-state"><small>{ "restart" }</small></li>{ for diagram.states.iter().enumerate().map(state) }</ul>
             <ul class="transitions">{ for diagram.transitions.iter().enumerate().map(arrow) }</ul>

@@ -1,7 +1,8 @@
-//! Saves the Lab's text, its stage and its earlier versions in `localStorage`.
+//! Saves the open program, its earlier versions and one solution per stage in `localStorage`.
 
 use std::{ops::Deref, rc::Rc};
 
+use coordinator_learn::stage::Stage;
 use yew::Reducible;
 
 use super::{
@@ -19,12 +20,21 @@ const VERSIONS: &str = "coordinator-lab-versions";
 /// The stage of Learn that the text is written for; empty if there is none.
 const STAGE: &str = "coordinator-lab-stage";
 
+/// Each solution has its own key, so that tabs on different stages never overwrite each other.
+fn solution_key(stage: &str) -> String {
+    format!("coordinator-lab-solution-{stage}")
+}
+
 /// A [`State`] that saves itself while an action is dispatched. An effect might not run before the page is closed.
 #[derive(Clone, PartialEq)]
 pub(super) struct Autosaved {
     state: Rc<State>,
     /// The text that this tab last read or wrote. Any other stored text comes from another tab.
     stored: Option<Rc<str>>,
+    /// The key and source of the solution that this tab last read or wrote.
+    solution: Option<(String, Rc<str>)>,
+    /// The stage being loaded, if it continues from the source in the editor.
+    carried_to: Option<Rc<str>>,
     is_saved: bool,
 }
 
@@ -34,6 +44,13 @@ impl Autosaved {
         let stored = storage::read(TEXT).map(Rc::from);
         let document = Document::new(stored.as_deref(), stored_versions());
         let name = storage::read(STAGE).filter(|name| !name.is_empty());
+        let solution = name.as_deref().map(solution_key).zip(stored.clone());
+        // Earlier releases saved only the open program and its stage.
+        if let Some((key, source)) = &solution
+            && storage::read(key).is_none()
+        {
+            storage::keep(key, source);
+        }
         let stage = name.map(|name| OpenStage {
             name: name.into(),
             stage: None,
@@ -42,7 +59,7 @@ impl Autosaved {
         });
         let state = Rc::new(State { stage, ..State::new(document) });
         let state = state.reduce(Action::Open(routes::lab::parse(&page::fragment())));
-        Self { state, stored, is_saved: true }
+        Self { state, stored, solution, carried_to: None, is_saved: true }
     }
 
     /// Returns `false` if the browser refused the last write.
@@ -50,16 +67,84 @@ impl Autosaved {
         self.is_saved
     }
 
+    /// Applies an action, restoring the saved solution if it opens a stage.
+    fn apply(&mut self, action: Action) {
+        if let Action::Begin(name, Ok(stage), now) = &action
+            && self.stage.as_ref().is_some_and(|open| open.begins && open.name == *name)
+        {
+            self.restore(name, stage, *now);
+        }
+        let is_next = matches!(action, Action::GoOn);
+        self.state = self.state.clone().reduce(action);
+        // The next stage may already have a solution, which the source in the editor must not replace.
+        if is_next
+            && let Some(open) = &mut Rc::make_mut(&mut self.state).stage
+            && open.stage.is_none()
+            && !open.begins
+        {
+            open.begins = true;
+            self.carried_to = Some(open.name.clone());
+        }
+    }
+
+    /// Loads a stage's saved solution, or else the source carried over from the previous stage, or else its starter code.
+    fn restore(&mut self, name: &str, stage: &Stage, now: f64) {
+        let current = self.document.to_save().clone();
+        let is_solution = self
+            .solution
+            .as_ref()
+            .is_some_and(|(key, _)| storage::read(key).as_deref() == Some(&*current));
+        let is_carried = self.carried_to.take().is_some_and(|to| *to == *name);
+        let saved = storage::read(&solution_key(name));
+        let source = match &saved {
+            Some(saved) if *saved != stage.start => saved.as_str(),
+            _ if is_carried => &current,
+            _ if is_solution => &stage.start,
+            // `Action::Begin` loads the starter code and offers to keep the program that it replaces.
+            _ => return,
+        };
+        let state = Rc::make_mut(&mut self.state);
+        // Saved solutions stay out of the version list, where they would evict the user's other programs.
+        if !is_solution && *source != *current {
+            state.document.keep(&current, now);
+        }
+        state.begin_with(source);
+        self.solution = saved.map(|saved| (solution_key(name), saved.into()));
+    }
+
+    /// Saves the solution of the open stage, if any. Returns whether it succeeded.
+    fn save_solution(&mut self) -> bool {
+        let (source, stage) = text_and_stage(&self.state);
+        if stage.is_empty() {
+            return true;
+        }
+        let (key, source) = (solution_key(stage), source.clone());
+        let known = self.solution.as_ref().filter(|(known, _)| *known == key).map(|(_, it)| &**it);
+        let other = storage::read(&key).filter(|it| **it != *source && known != Some(it));
+        if other.is_some_and(|other| !self.save_version(&other)) || !storage::keep(&key, &source) {
+            return false;
+        }
+        self.solution = Some((key, source));
+        true
+    }
+
+    /// Saves another tab's source as a version. Returns whether it succeeded.
+    fn save_version(&mut self, source: &str) -> bool {
+        Rc::make_mut(&mut self.state).document.keep(source, js_sys::Date::now());
+        self.save_versions()
+    }
+
     /// Always writes both, so that storage does not pair this tab's text with another tab's stage.
     fn save_text_and_stage(&mut self, is_edit: bool) {
         if let Some(other) = storage::read(TEXT).filter(|text| self.stored.as_deref() != Some(text))
         {
-            // Only an edit replaces another tab's text, and only once that text is saved as a version.
+            // Only an edit replaces another tab's text, and only once that text is saved elsewhere.
             if !is_edit {
                 return;
             }
-            self.state = self.state.clone().reduce(Action::Keep(other.into(), js_sys::Date::now()));
-            self.is_saved = self.save_versions();
+            let solution =
+                storage::read(STAGE).and_then(|stage| storage::read(&solution_key(&stage)));
+            self.is_saved = solution.as_ref() == Some(&other) || self.save_version(&other);
             if !self.is_saved {
                 return;
             }
@@ -94,13 +179,15 @@ impl Reducible for Autosaved {
     type Action = Action;
 
     fn reduce(self: Rc<Self>, action: Action) -> Rc<Self> {
-        let state = self.state.clone().reduce(action);
-        if Rc::ptr_eq(&state, &self.state) {
+        let mut next = (*self).clone();
+        next.apply(action);
+        if Rc::ptr_eq(&next.state, &self.state) {
             return self;
         }
-        let mut next = Self { state, ..(*self).clone() };
         if text_and_stage(&next) != text_and_stage(&self) {
+            let is_saved = next.save_solution();
             next.save_text_and_stage(next.document.to_save() != self.document.to_save());
+            next.is_saved &= is_saved;
         }
         if next.document.versions != self.document.versions {
             next.is_saved &= next.save_versions();

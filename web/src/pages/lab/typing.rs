@@ -1,4 +1,4 @@
-//! What the keys of an editor put into a text: Tab, Enter and a closing brace.
+//! Automatic indentation for Tab, Enter and closing braces.
 
 use core::ops::Range;
 

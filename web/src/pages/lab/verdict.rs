@@ -44,8 +44,7 @@ pub(super) fn verdict(
                     <Headline state={state.clone()} checked={checked.clone()} {is_same_run} />
                 } else {
                     <p class="about">
-                        { "Tries every order of events, every vote, and these faults at every step. What it finds is played \
-                           here." }
+                        { "The checker tries every order of events and every combination of votes, injecting these faults at each step. Any run it finds opens in the player." }
                     </p>
                 }
             </div>

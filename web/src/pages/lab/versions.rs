@@ -1,4 +1,4 @@
-//! What a text was before: a short list, the newest first.
+//! A bounded history of replaced programs, newest first.
 
 use serde::{Deserialize, Serialize};
 
@@ -81,7 +81,7 @@ pub fn file_name(text: &str) -> String {
 
 /// The name of a text's protocol, and how many lines it has: enough to tell versions apart.
 pub fn summary(text: &str) -> String {
-    let name = name_of(text).unwrap_or("Without a name");
+    let name = name_of(text).unwrap_or("Untitled");
     match text.lines().count() {
         1 => format!("{name}, 1 line"),
         lines => format!("{name}, {lines} lines"),
@@ -132,7 +132,7 @@ mod tests {
     #[test]
     fn a_version_is_called_by_its_protocol() {
         assert_eq!(summary("lab 1\nprotocol \"Mine\"\n"), "Mine, 2 lines");
-        assert_eq!(summary("lab 1"), "Without a name, 1 line");
+        assert_eq!(summary("lab 1"), "Untitled, 1 line");
         assert_eq!(file_name("protocol \"2PC, presumed abort\""), "2pc-presumed-abort.lab");
         assert_eq!(file_name("protocol \"…\""), "protocol.lab");
     }

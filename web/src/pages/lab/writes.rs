@@ -1,4 +1,4 @@
-//! Which log writes of the text are needed.
+//! The control that tests whether each log write is necessary.
 
 use coordinator_worker::messages::{Reply, Request, Weighed};
 use yew::prelude::*;
@@ -22,7 +22,7 @@ pub(super) fn writes(request: Option<&Request>, job: &JobHandle) -> Html {
     let said = match (&job.job.progress, job.job.answer(request)) {
         (Progress::Running(figures), _) => {
             let states = labels::grouped(figures.states.into());
-            format!("Leaving out one after the other: {states} states…")
+            format!("Testing each log write: {states} states…")
         }
         (Progress::Failed(why), _) => labels::sentence(why),
         (_, Some(Reply::Weighed(weighed))) => words(weighed),
@@ -31,7 +31,7 @@ pub(super) fn writes(request: Option<&Request>, job: &JobHandle) -> Html {
     html! {
         <div class="lab-writes">
             <button type="button" class="plain" disabled={!is_running && request.is_none()} {onclick}
-                title="Leaves out each log write in turn, and searches every schedule again">
+                title="Removes one log write at a time and repeats the check">
                 { if is_running { "Stop" } else { "Is each log write needed?" } }
             </button>
             <span role="status">{ said }</span>
@@ -41,15 +41,17 @@ pub(super) fn writes(request: Option<&Request>, job: &JobHandle) -> Html {
 
 fn words(Weighed { writes, unknown, covered, remarks }: &Weighed) -> String {
     let answer = match (writes, remarks.len()) {
-        (0, _) => return "The text writes no log.".into(),
-        (_, 0) if *unknown == 0 => "Yes, each.".into(),
+        (0, _) => return "The program has no log writes.".into(),
+        (_, 0) if *unknown == 0 => "Yes, all of them.".into(),
         (_, needless) => {
-            format!("{needless} of {writes} could cost less: see the marks in the text.")
+            format!(
+                "{needless} of {writes} could be removed or made lazy. See the notes below the editor."
+            )
         }
     };
     let unknown = match unknown {
         0 => String::new(),
-        unknown => format!(" {unknown} are not judged yet."),
+        unknown => format!(" There is no result for {unknown} of them."),
     };
     format!("{answer}{unknown} {covered}")
 }

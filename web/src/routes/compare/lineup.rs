@@ -1,4 +1,4 @@
-//! What is compared: runs, of which one has the faults of all.
+//! The runs in a comparison, one of which supplies the shared fault list.
 
 use coordinator_core::{
     compare::{MOST_RUNS, Under, as_variant},

@@ -1,4 +1,4 @@
-//! What many runs have in common, and the same as text in the address of a comparison:
+//! Batch settings and their URL encoding:
 //! `runs=1000&latency=exponential-10&slow=2x10&crash=50&recover=300&loss=10`.
 
 use core::fmt::{self, Display, Formatter};

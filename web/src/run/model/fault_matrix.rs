@@ -47,6 +47,15 @@ impl FaultMatrix {
         (&ROWS[number / classes], FaultClass::ALL[number % classes])
     }
 
+    /// Returns the row indices with the main protocols first. Cells keep their numbers, which saved results refer to.
+    pub(crate) fn display_order() -> Vec<usize> {
+        const MAIN: [&str; 5] =
+            ["2pc", "3pc", "paxos-commit", "saga-orchestrated", "saga-choreographed"];
+        let (main, variants): (Vec<_>, Vec<_>) =
+            (0..ROWS.len()).partition(|row| MAIN.contains(&ROWS[*row].variant));
+        [main, variants].concat()
+    }
+
     /// How many cells are searched.
     pub fn done(&self) -> usize {
         self.cells.iter().filter(|cell| matches!(cell, Filled::Done(_))).count()

@@ -1,4 +1,4 @@
-//! The state of a model check, as far as the page knows it.
+//! The progress and result of a model check, as reported by the worker.
 
 use std::rc::Rc;
 
@@ -61,7 +61,8 @@ impl SearchState {
         let Stage::Done(Checked { report, .. }) = &self.stage else {
             return None;
         };
-        let scope = if self.holds_for_less() { " This holds for a smaller case." } else { "" };
+        let scope =
+            if self.holds_for_less() { " This result applies only to a smaller case." } else { "" };
         Some(format!("{}{scope}", report.sentence))
     }
 
@@ -213,7 +214,7 @@ mod tests {
         assert_eq!(state.differences(), "participants: 1 instead of 3");
         let state = state.reduce(checked(SearchResult::None));
         let result = state.result().unwrap();
-        assert_eq!(result, "A sentence. This holds for a smaller case.");
+        assert_eq!(result, "A sentence. This result applies only to a smaller case.");
         assert_eq!(state.reduce(asked("4")).changes, []);
     }
 

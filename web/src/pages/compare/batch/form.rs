@@ -1,4 +1,4 @@
-//! What many runs have in common, to be chosen.
+//! The settings form for a batch of runs.
 
 use coordinator_core::{
     num::bounded,
@@ -68,7 +68,7 @@ pub(super) fn form(
     let onruns = edit("runs").reform(move |runs| Ok(Settings { runs, ..settings }));
     html! {
         <div class="batch-form">
-            <div>{ segments(("runs", "Runs of each protocol"), &runs, settings.runs, &onruns) }</div>
+            <div>{ segments(("runs", "Runs per protocol"), &runs, settings.runs, &onruns) }</div>
             <div>
                 { latency_fields(settings.latency, &error_at, &|id| {
                     edit(id).reform(move |typed: Result<_, String>| {
@@ -82,14 +82,14 @@ pub(super) fn form(
                 }) }
             </div>
             <div>
-                { number("crashed", "Crashes, of 1,000 processes", "Each process crashes at most once, at a random time",
+                { number("crashed", "Crashes per 1,000 processes", "Each process crashes at most once, at a random time",
                     rates.crashed.into(), ALL.into(), |it, rate| it.rates.crashed = bounded(rate)) }
-                { number("recover-after", "Restart after … ticks, 0 for never", "",
+                { number("recover-after", "Restart delay in ticks (0 = never)", "",
                     rates.recover_after.unwrap_or(0), MAX_TICK,
                     |it, ticks| it.rates.recover_after = (ticks > 0).then_some(ticks)) }
             </div>
             <div>
-                { number("lost", "Lost, of 1,000 messages", "", rates.lost.into(), ALL.into(),
+                { number("lost", "Losses per 1,000 messages", "", rates.lost.into(), ALL.into(),
                     |it, rate| it.rates.lost = bounded(rate)) }
             </div>
         </div>

@@ -1,4 +1,4 @@
-//! Bars of runs by value, on a scale that several distributions have in common.
+//! Builds histograms that share one scale.
 
 use coordinator_core::{
     batch::{Distribution, Group, precision},

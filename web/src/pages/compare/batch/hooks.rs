@@ -1,4 +1,4 @@
-//! What ties many runs to the workers that play them.
+//! Distributes a batch of runs over the worker pool.
 
 use std::{collections::VecDeque, rc::Rc};
 

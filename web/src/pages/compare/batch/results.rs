@@ -1,4 +1,4 @@
-//! What came of many runs: how often they ended how, and how their costs are distributed.
+//! Displays the outcome frequencies and cost distributions of a batch.
 
 use std::{borrow::Cow, collections::BTreeSet};
 
@@ -24,9 +24,9 @@ pub(super) fn results(counts: &Counts) -> Html {
     let costs: BTreeSet<&Quantity> =
         protocols.iter().flat_map(|it| it.tally.costs.keys()).collect();
     html! {
-        <div class="measures-scroll" tabindex="0" role="group" aria-label="What came of the runs">
+        <div class="measures-scroll" tabindex="0" role="group" aria-label="Simulation results">
             <table>
-                <caption>{ "What came of the runs" }</caption>
+                <caption>{ "Simulation results" }</caption>
                 <thead>
                     <tr>
                         <td></td>
@@ -37,7 +37,7 @@ pub(super) fn results(counts: &Counts) -> Html {
                     { for shares(protocols) }
                     if !counts.running {
                         <tr>
-                            <th scope="row">{ "every schedule, searched" }</th>
+                            <th scope="row">{ "exhaustive search" }</th>
                             for (place, it) in protocols.iter().enumerate() {
                                 <td key={place}><EverySchedule link={it.link.clone()} {rates} /></td>
                             }
@@ -67,16 +67,17 @@ fn shares(protocols: &[Counted]) -> Vec<Html> {
     let ending = |it: Ending| row(it.name(ended).into(), &|tally| tally.endings.get(&it).copied());
     let mut rows: Vec<Html> = Ending::ALL.into_iter().map(ending).collect();
     rows.push(row("blocked at the end".into(), &|tally| tally.blocked));
+    let title = |id: &str| {
+        protocols.iter().find_map(|it| it.runs.property_title(id)).unwrap_or_else(|| id.into())
+    };
     let violated: BTreeSet<&Cow<'static, str>> =
         protocols.iter().flat_map(|it| it.tally.violated.keys()).collect();
     if violated.is_empty() {
-        rows.push(row("a property violated".into(), &|_| None));
+        rows.push(row("property violations".into(), &|_| None));
     }
-    rows.extend(
-        violated
-            .into_iter()
-            .map(|id| row(format!("{id} violated"), &|tally| tally.violated.get(id).copied())),
-    );
+    rows.extend(violated.into_iter().map(|id| {
+        row(format!("{} violated", title(id)), &|tally| tally.violated.get(id).copied())
+    }));
     rows
 }
 
@@ -96,7 +97,7 @@ fn share(protocol: &Counted, group: Option<Group>) -> Html {
 
 /// A link to the run of a seed; `about` says which it is.
 fn run(runs: &Runs, seed: u32, words: impl Into<AttrValue>, about: &str) -> Html {
-    let title = format!("{about}; opens the one of seed {seed}");
+    let title = format!("{about}. Opens the run with seed {seed}.");
     html! { <a href={runs.address(seed)} {title}>{ words.into() }</a> }
 }
 
@@ -120,7 +121,7 @@ fn cost(quantity: &Quantity, protocols: &[Counted]) -> Option<Html> {
     let histograms = Histograms::of(&all)?;
     let cells = protocols.iter().zip(&all).zip(&histograms.bars);
     let cells = cells.map(|((protocol, distribution), bars)| match distribution {
-        None => html! { <td>{ "none known" }</td> },
+        None => html! { <td>{ "no data" }</td> },
         Some(distribution) => html! {
             <td>
                 { histogram(protocol, &histograms, bars) }
@@ -147,11 +148,11 @@ fn histogram(protocol: &Counted, histograms: &Histograms, bars: &[Option<Group>]
             <a key={place} href={protocol.runs.address(seed)}
                 style={format!("--share:{}", thousandths(runs, most))}
                 tabindex={if first == Some(place) { "0" } else { "-1" }}
-                title={format!("{words}; opens the one of seed {seed}")} aria-label={words}></a>
+                title={format!("{words}. Opens the run with seed {seed}.")} aria-label={words}></a>
         }
     };
     html! {
-        <div class="histogram" role="group" aria-label="Runs by value" onkeydown={Callback::from(|event| walk(&event))}>
+        <div class="histogram" role="group" aria-label="Histogram of runs" onkeydown={Callback::from(|event| walk(&event))}>
             { for bars.iter().enumerate().map(bar) }
         </div>
     }
@@ -181,9 +182,9 @@ fn extremes(protocol: &Counted, distribution: &Distribution) -> Html {
         |(value, seed): (u32, u32), about| run(&protocol.runs, seed, grouped(value.into()), about);
     html! {
         <dl class="extremes">
-            <div><dt>{ "least" }</dt><dd>{ extreme(least, "The least") }</dd></div>
+            <div><dt>{ "min" }</dt><dd>{ extreme(least, "Minimum") }</dd></div>
             <div><dt>{ "median" }</dt><dd>{ grouped(distribution.quantile(500).into()) }</dd></div>
-            <div><dt>{ "greatest" }</dt><dd>{ extreme(greatest, "The greatest") }</dd></div>
+            <div><dt>{ "max" }</dt><dd>{ extreme(greatest, "Maximum") }</dd></div>
         </dl>
     }
 }

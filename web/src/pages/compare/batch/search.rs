@@ -1,4 +1,4 @@
-//! What a search of every schedule says, beside what runs by chance have shown.
+//! Offers an exhaustive search alongside the results of random runs.
 
 use coordinator_core::{
     batch::FaultRates,

@@ -1,8 +1,13 @@
-//! Many runs of the protocols that are compared, as far as they are counted.
+//! The progress and accumulated results of a batch.
 
-use std::{cell::RefCell, collections::BTreeMap, rc::Rc};
+use std::{
+    cell::{OnceCell, RefCell},
+    collections::BTreeMap,
+    rc::Rc,
+};
 
 use coordinator_core::{
+    analysis::verdict::Verdict,
     batch::{Batch, Tally},
     scenario::{Link, Scenario},
 };
@@ -44,6 +49,8 @@ pub struct Counted {
 #[derive(Debug)]
 pub struct Runs {
     batch: Batch,
+    /// The verdict of one run, which lists the properties of this protocol.
+    verdict: OnceCell<Verdict>,
     /// Those that were asked for; a seed stands for many runs, so that there are few.
     addresses: RefCell<BTreeMap<u32, AttrValue>>,
 }
@@ -73,7 +80,7 @@ impl Counted {
         let run = settings.apply(&like).expect("form and address keep the latency possible");
         let batch = Batch::new(&run, settings.rates, CONVENTION);
         let batch = batch.expect("form and address keep the rates within their bounds");
-        let runs = Rc::new(Runs { batch, addresses: RefCell::default() });
+        let runs = Rc::new(Runs { batch, verdict: OnceCell::new(), addresses: RefCell::default() });
         let link = Link::new(run).code();
         Self { like, link, runs, tally: Tally::default(), failed: None }
     }
@@ -85,6 +92,15 @@ impl Counted {
 }
 
 impl Runs {
+    /// Returns the name and code of a property, if this protocol has it.
+    pub(super) fn property_title(&self, id: &str) -> Option<String> {
+        let verdict = self.verdict.get_or_init(|| {
+            let trace = self.batch.run(0);
+            Verdict::at(&trace, trace.len())
+        });
+        verdict.property(id).map(|property| format!("{} ({id})", property.name))
+    }
+
     /// Opens the run of a seed in Play.
     pub fn address(&self, seed: u32) -> AttrValue {
         let mut known = self.addresses.borrow_mut();

@@ -1,4 +1,4 @@
-//! The run of a model answer, as long as it is drawn beside that of the text.
+//! Keeps the model answer's run in sync with the user's run.
 
 use coordinator_core::lab::TEMPLATES;
 

@@ -1,0 +1,100 @@
+// Saved solutions, stage guidance, exports and pasted links in the Lab.
+import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
+import { assertAccessible } from './harness/axe.mjs';
+import { eventually } from './harness/patience.mjs';
+import { button, link } from './harness/play.mjs';
+import { suite } from './harness/suite.mjs';
+
+const STILL = { reducedMotion: 'reduce' };
+const STAGES = ['collect-votes', 'survive-a-participant'];
+const editor = (page) => page.getByRole('textbox', { name: 'Protocol', exact: true });
+const hasSource = (page, pattern) => eventually(async () => assert.match(await editor(page).inputValue(), pattern));
+const paste = (target, text) =>
+  target.evaluate((element, text) => {
+    const clipboardData = new DataTransfer();
+    clipboardData.setData('text/plain', text);
+    element.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true, cancelable: true }));
+  }, text);
+
+async function openStage(page, open, number) {
+  await open(`lab.html#/stage/${STAGES[number - 1]}`);
+  await page.getByRole('heading', { name: new RegExp(`^${number}\\. `) }).waitFor();
+}
+
+suite('work in the Lab', (test) => {
+  test('each stage restores its solution, even after Next, a template or a shared link', async ({ page, open }) => {
+    const answer = await readFile(new URL('../../docs/stages/votes-counted.lab', import.meta.url), 'utf8');
+    for (const number of [1, 2]) {
+      await openStage(page, open, number);
+      await editor(page).fill(`${answer}// solution ${number}`);
+    }
+    await page.goto('about:blank');
+    await openStage(page, open, 1);
+    await hasSource(page, /solution 1$/);
+    await button(page, 'Check').click();
+    await page.getByRole('button', { name: /^Next: 2/ }).click();
+    await hasSource(page, /solution 2$/);
+    assert.equal(await page.evaluate(() => localStorage.getItem('coordinator-lab-versions')), null);
+
+    await button(page, 'Files').click();
+    await button(page, 'Three-phase commit').click();
+    await hasSource(page, /"Three-phase commit"/);
+    await openStage(page, open, 2);
+    await open('lab.html#/lab/3pc');
+    await button(page, 'Edit a copy').click();
+    await openStage(page, open, 2);
+    await hasSource(page, /solution 2$/);
+  }, STILL);
+
+  test('the source and stage saved by an earlier release become a solution', async ({ page, open }) => {
+    await page.addInitScript(() => {
+      if (localStorage.length === 0) Object.assign(localStorage, { 'coordinator-lab': 'old work', 'coordinator-lab-stage': 'collect-votes' });
+    });
+    await openStage(page, open, 2);
+    await openStage(page, open, 1);
+    await hasSource(page, /^old work$/);
+  }, STILL);
+
+  test('a stage opens at the line to edit, with only its own warnings', async ({ page, open }) => {
+    await openStage(page, open, 1);
+    await eventually(async () => {
+      const line = await page.locator('.line.to-edit').boundingBox();
+      const box = await page.locator('.editor').boundingBox();
+      assert.ok(line.y > box.y && line.y + line.height < box.y + box.height && box.height >= 20 * line.height);
+    });
+    const aboutLogging = page.getByRole('button', { name: /^Warning.*force/ });
+    assert.equal(await aboutLogging.count(), 0);
+    await openStage(page, open, 2);
+    await aboutLogging.first().waitFor();
+  }, { ...STILL, viewport: { width: 1280, height: 720 } });
+
+  test('Export and the Check tab use the program in the editor', async ({ page, open }) => {
+    await open('lab.html#/lab/3pc');
+    for (const [name, content] of [[/^Mermaid/, /PRE-?COMMIT/], [/^PNG/, /^.PNG/]]) {
+      await button(page, 'Export').click();
+      const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name }).first().click()]);
+      assert.match(await readFile(await download.path(), 'latin1'), content);
+    }
+    await open('lab.html#/lab/2pc');
+    await link(page, 'Check').click();
+    await assertAccessible(page);
+    await button(page, 'Check my program').click();
+    await page.getByRole('table', { name: 'Properties' }).waitFor();
+    await link(page, 'Play').click();
+    await button(page, 'Play my program').click();
+    await button(page, 'Pause').waitFor();
+  }, STILL);
+
+  test('a Lab link opens when pasted into Compare, its address bar or the editor', async ({ page, open, url }) => {
+    await open('compare.html');
+    await paste(page.getByRole('main'), `${url}lab.html#/lab/3pc`);
+    await hasSource(page, /"Three-phase commit"/);
+    await page.goto(`${url}compare.html#/lab/2pc`, { waitUntil: 'commit' });
+    await button(page, 'Edit a copy').click();
+    await editor(page).fill('my work');
+    await paste(editor(page), `${url}lab.html#/lab/3pc`);
+    await button(page, 'Back to my program').click();
+    await hasSource(page, /^my work$/);
+  }, STILL);
+});

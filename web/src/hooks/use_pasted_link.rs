@@ -1,0 +1,43 @@
+//! Opens links to this application that are pasted into the Lab or Compare.
+
+use wasm_bindgen::JsCast;
+use web_sys::{ClipboardEvent, Element, EventTarget};
+use yew::prelude::*;
+
+use super::use_listener::use_listener;
+use crate::routes;
+
+/// Calls `open` with the fragment of a pasted link. Text fields receive the paste as usual, except that a field marked
+/// `data-opens-links` opens Lab links.
+#[hook]
+pub(crate) fn use_pasted_link(open: impl Fn(&str) + 'static) {
+    let on_paste = use_callback((), move |event: Event, ()| {
+        if let Some(fragment) = pasted_fragment(&event) {
+            event.prevent_default();
+            open(&fragment);
+        }
+    });
+    use_listener(|| web_sys::window().map(EventTarget::from), "paste", on_paste);
+}
+
+fn pasted_fragment(event: &Event) -> Option<String> {
+    let text = event.dyn_ref::<ClipboardEvent>()?.clipboard_data()?.get_data("text/plain").ok()?;
+    let link = Some(text.trim()).filter(|text| routes::is_link(text))?;
+    let fragment = &link[link.find('#')?..];
+    let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
+    let field =
+        target.and_then(|it| it.closest("input:not([type=range]), textarea").ok().flatten());
+    field
+        .is_none_or(|it| {
+            it.has_attribute("data-opens-links") && routes::lab::url_of(fragment).is_some()
+        })
+        .then(|| fragment.into())
+}
+
+/// Navigates to the page of this site that opens a fragment. The host of the pasted link is never used.
+pub(crate) fn follow(fragment: &str) {
+    let url = routes::lab::url_of(fragment).or_else(|| routes::other_page(fragment));
+    let url = url.unwrap_or_else(|| format!("{}{fragment}", routes::PLAY_PAGE));
+    // If the browser refuses, the current page stays usable.
+    let _ = web_sys::window().map(|window| window.location().assign(&url));
+}
