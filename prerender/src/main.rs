@@ -1,12 +1,11 @@
-//! Draws the page of a first visit when the page is built, by the page's own views, and prints it: a visitor on a
-//! slow line sees the run before the program has come that plays it.
+//! Renders the first screen to HTML at build time, so that it is visible before the wasm module has loaded.
 //!
-//! How large the window will be is not known. So there are two stages, of which the style sheet shows one, and on
-//! each the processes stand where the page itself would put them, at any size of such a window.
+//! The window size is unknown, so the output has a wide and a narrow network view, and CSS shows one of them. Process
+//! positions are interpolated to match the live layout.
 
 use std::rc::Rc;
 
-use anyhow::{Context as _, Result, ensure};
+use anyhow::{Result, ensure};
 use coordinator_web::{
     pages::play::Play,
     platform::worker::WorkerHandle,
@@ -43,9 +42,16 @@ fn main() -> Result<()> {
     Ok(())
 }
 
-/// Disables everything but the links to other pages, since no event handler is attached yet.
+/// Disables the run's controls, since no event handler is attached yet. Links to other pages keep working.
 fn inert(page: String) -> Result<String> {
-    let tags = [r#"<div class="picker""#, r#"<nav aria-label="Tools""#, "<main ", "<footer "];
+    let tags = [
+        r#"<div class="page-tools""#,
+        r#"<section aria-label="Network view""#,
+        r#"<section aria-label="Sequence diagram""#,
+        r#"<section aria-label="Counters and faults""#,
+        r#"<section aria-label="Inspector""#,
+        "<footer ",
+    ];
     tags.iter().try_fold(page, |page, tag| exchanged(&page, tag, &tag.replacen(' ', " inert ", 1)))
 }
 
@@ -55,13 +61,7 @@ async fn page() -> Result<String> {
     let stage = |room| drawn::<FirstStage>(FirstStageProps { room });
     let [wide, narrow] = [stage(WIDE.rooms[0]).await, stage(NARROW.rooms[0]).await];
     let stages = WIDE.placed(&wide)? + &NARROW.placed(&narrow)?;
-    let page = exchanged(&page, &wide, &stages)?;
-    // What to watch for is open where there is room.
-    let open = part(&page, "<details", "</details>")?;
-    let of =
-        |windows: &Windows| exchanged(open, "watch-for", &format!("watch-for {}", windows.class));
-    let closed = exchanged(&of(&NARROW)?, r#" open="open""#, "")?;
-    exchanged(&page, open, &(of(&WIDE)? + &closed))
+    exchanged(&page, &wide, &stages)
 }
 
 async fn drawn<Component: BaseComponent>(props: Component::Properties) -> String {
@@ -129,11 +129,4 @@ fn exchanged(text: &str, part: &str, other: &str) -> Result<String> {
     let count = text.matches(part).count();
     ensure!(count == 1, "the page has this {count} times, not once: {part}");
     Ok(text.replacen(part, other, 1))
-}
-
-/// What stands between two words, with these.
-fn part<'a>(text: &'a str, start: &str, end: &str) -> Result<&'a str> {
-    let from = text.find(start).with_context(|| format!("the page has no {start}"))?;
-    let length = text[from..].find(end).with_context(|| format!("the page has no {end}"))?;
-    Ok(&text[from..from + length + end.len()])
 }

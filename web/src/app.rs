@@ -1,4 +1,4 @@
-//! The root component: the state, the hooks that tie it to the browser, and the screen.
+//! The root component, which owns the state and selects the screen.
 
 pub mod later;
 pub mod unseen;
@@ -58,7 +58,7 @@ pub fn App(props: &AppProps) -> Html {
         let dispatch = dispatch.clone();
         move |arrival| {
             if *arrival == Arrival::Missing {
-                let words = "A part of the page did not come: reload the page.";
+                let words = "Part of the page failed to load. Reload the page.";
                 dispatch.dispatch(Action::Complain(words.into()));
             }
         }

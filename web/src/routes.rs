@@ -216,7 +216,12 @@ impl Display for Route {
 /// pages of their own.
 pub fn other_page(address: &str) -> Option<String> {
     let behind = |route: &str| address.split_once(route).map(|(_, rest)| rest);
-    let pages = [(COMPARE_PAGE, COMPARE_ROUTE), (EMBED_PAGE, EMBED_ROUTE), (LAB_PAGE, LAB_ROUTE)];
+    let pages = [
+        (COMPARE_PAGE, COMPARE_ROUTE),
+        (EMBED_PAGE, EMBED_ROUTE),
+        (LAB_PAGE, LAB_ROUTE),
+        (LAB_PAGE, STAGE_ROUTE),
+    ];
     behind("#/task/")
         .map(|code| format!("learn/{}", learn::task(code)))
         .or_else(|| {

@@ -5,6 +5,7 @@
 pub mod causal_past;
 pub mod controls;
 pub mod counters;
+pub mod dashboard;
 pub(crate) mod lazy;
 pub mod menu;
 pub mod outcome_line;

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { eventually, settled } from './patience.mjs';
 
-export const stage = (page) => page.getByRole('region', { name: 'Stage' });
+export const stage = (page) => page.getByRole('region', { name: 'Network view' });
 export const slider = (page) => page.getByRole('slider', { name: 'Position in the run' });
 export const button = (page, name) => page.getByRole('button', { name, exact: true });
 export const link = (page, name) => page.getByRole('link', { name, exact: true });
@@ -14,6 +14,21 @@ export const invitation = (page) => page.getByRole('region', { name: 'What next'
 export const process = (page, name) => stage(page).getByRole('button', { name: new RegExp(`^Process ${name}, `) });
 export const message = (page, name, from, to) =>
   stage(page).getByRole('button', { name: new RegExp(`^Message ${name} from ${from} to ${to}`) });
+
+const TAB_OF = { Diagram: 'Events', Saga: 'State', Processes: 'State', Verdict: 'Results', Cost: 'Results', 'Cost by N': 'Results', Notes: 'Setup' };
+
+/** The button that selects a panel within its tab. */
+export const panelButton = (page, name) => button(page.getByRole('group', { name: 'View', exact: true }), name);
+
+/** Opens a tab, or a panel within a tab. */
+export async function showPanel(page, name) {
+  const parent = TAB_OF[name] ?? name;
+  await tab(page, parent).click();
+  await page.getByRole('tabpanel', { name: parent }).waitFor();
+  // The State tab has no switch unless the run is a saga.
+  if (parent === name || (name === 'Processes' && !(await panelButton(page, name).count()))) return;
+  await panelButton(page, name).click();
+}
 
 /** Longer than any run of the library plays. */
 const WHOLE_RUN_MS = 60_000;

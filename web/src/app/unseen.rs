@@ -1,5 +1,4 @@
-//! What the page does without being asked: it keeps its address, keeps the runs that a reader makes, and opens those that
-//! are dropped on it or pasted.
+//! Background work: updates the URL, saves recent runs, and opens dropped or pasted runs.
 
 use yew::prelude::*;
 
@@ -21,7 +20,7 @@ use crate::{
 /// A dot at the way to Check, in the bar at the top and where that is a menu.
 const DOT: &str = r#".screens a[data-screen="Check"], .screens-button { position: relative; }
 .screens a[data-screen="Check"]::after, .screens-button::after {
-  content: "" / "a search goes on"; position: absolute; inset: 5px 4px auto auto; width: 7px; height: 7px;
+  content: "" / "a check is running"; position: absolute; inset: 5px 4px auto auto; width: 7px; height: 7px;
   border-radius: 50%; background: var(--accent);
 }"#;
 

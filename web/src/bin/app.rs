@@ -1,5 +1,4 @@
-//! Mounts what the page is for: the playground, which may go on to another page that its address means, the page that
-//! compares runs, the Lab, or what makes a page of Learn live.
+//! The entry point. Mounts the playground, Compare, the Lab or Learn's widgets, depending on the page.
 use std::rc::Rc;
 
 use coordinator_web::{

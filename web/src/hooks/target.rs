@@ -1,5 +1,4 @@
-//! The process, message or link that an element of a drawing shows, as an attribute of the element: one
-//! listener on the whole drawing then knows what was hit.
+//! Tags elements with the process, message or link they show, so that one listener can serve a whole drawing.
 
 use coordinator_core::{
     event::MessageId,

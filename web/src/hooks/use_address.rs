@@ -1,4 +1,4 @@
-//! The address bar holds the run, the step and the view; a pasted address opens what it holds.
+//! Synchronises the URL with the current run, step and view.
 
 use std::{cell::RefCell, rc::Rc};
 
@@ -10,7 +10,7 @@ use yew::prelude::*;
 
 use super::use_listener::use_listener;
 use crate::{
-    platform::page,
+    platform::{page, storage},
     routes::{self, Screen},
     run::{model::run::Run, opening, store::State},
 };
@@ -20,6 +20,9 @@ use crate::{
 const REST_MS: u32 = 250;
 /// The same while the run plays: to write it takes the browser half a frame.
 const REST_PLAYING_MS: u32 = 1_000;
+
+/// The session storage key of the run that [`routes::RESUME_ROUTE`] opens.
+const LAST_RUN: &str = "coordinator-last-run";
 
 /// The whole address of the page as it is.
 pub fn whole_address(state: &State) -> String {
@@ -46,6 +49,9 @@ pub fn use_address(state: &UseReducerHandle<State>, opened: &str) {
     let writer = use_memo((), |()| Writer::new(opened));
     let hearer = writer.clone();
     let hear = use_callback((), move |(): (), ()| {
+        if let Some(other) = routes::other_page(&page::fragment()) {
+            return page::go_on_to(&other);
+        }
         hearer.seen.replace(page::fragment());
         let received = received();
         if !received.is_empty() {
@@ -162,11 +168,16 @@ fn write(state: &State, opened: bool) {
     } else {
         page::write_address(&address);
     }
+    storage::keep_in_tab(LAST_RUN, &routes::Route::parse(&page::decoded_fragment()).run);
 }
 
 /// What stands behind the `#`, decoded; empty if there is nothing.
 pub fn received() -> String {
     let text = page::decoded_fragment();
+    if text == routes::RESUME_ROUTE {
+        return storage::read_in_tab(LAST_RUN)
+            .unwrap_or_else(|| routes::first_run(Screen::Play, 0));
+    }
     if routes::is_blank(&text) { String::new() } else { text }
 }
 

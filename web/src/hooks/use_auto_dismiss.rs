@@ -1,4 +1,4 @@
-//! Notices that go by themselves.
+//! Dismisses temporary notices after a delay.
 
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;

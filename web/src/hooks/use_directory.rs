@@ -1,4 +1,4 @@
-//! The list of all that can be found. It is a file, which is fetched when something is first looked for.
+//! Fetches the search index on first use.
 
 use std::{cell::RefCell, rc::Rc};
 
@@ -32,8 +32,9 @@ pub fn use_directory(is_wanted: bool) -> Option<Result<Rc<Directory>, AttrValue>
 
 async fn fetch() -> Result<Rc<Directory>, AttrValue> {
     let text = files::fetch(&format!("{}{DIRECTORY}", page::root())).await;
-    let text = text.ok_or("The list of texts did not come: are you offline?")?;
-    let directory = Directory::parse(&text).map_err(|error| format!("It cannot be read: {error}."));
+    let text = text.ok_or("The search index failed to load. Check your connection.")?;
+    let directory =
+        Directory::parse(&text).map_err(|error| format!("The search index is invalid: {error}."));
     let directory = Rc::new(directory?);
     FETCHED.set(Some(directory.clone()));
     Ok(directory)

@@ -1,4 +1,4 @@
-//! The room that an element has.
+//! Tracks the size of an element.
 
 use wasm_bindgen::{JsCast as _, closure::Closure};
 use web_sys::{Element, ResizeObserver};

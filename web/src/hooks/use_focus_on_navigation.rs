@@ -1,4 +1,4 @@
-//! The focus after a navigation: into what was navigated to.
+//! Moves the focus to the new content after navigation.
 
 use yew::prelude::*;
 

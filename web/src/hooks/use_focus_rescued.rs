@@ -1,4 +1,4 @@
-//! The focus, where the element that had it is gone.
+//! Restores the focus when the focused element is removed.
 
 use web_sys::Element;
 use yew::prelude::*;

@@ -1,4 +1,4 @@
-//! Changes of the address that the page did not make itself: a link, a pasted address, the browser's history.
+//! Listens for URL changes caused by links, the address bar or the browser's history.
 
 use web_sys::{Event, EventTarget};
 use yew::prelude::*;

@@ -1,4 +1,4 @@
-//! Keeps for this tab what a reload would lose: undo and branches, and the cells of the fault matrix that were searched.
+//! Saves the undo history, branches and fault matrix results in session storage.
 
 use coordinator_worker::messages::Reply;
 use yew::prelude::*;

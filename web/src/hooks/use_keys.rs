@@ -1,4 +1,4 @@
-//! The keys of the page. Never captured while the user types; Space never scrolls.
+//! Global keyboard shortcuts. They are disabled while the user types in a field.
 
 use wasm_bindgen::JsCast;
 use web_sys::{Event, EventTarget, HtmlInputElement, KeyboardEvent};

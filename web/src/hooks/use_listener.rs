@@ -1,4 +1,4 @@
-//! Events that Yew does not deliver: those of the window, and those that do not bubble.
+//! Listens for window events and non-bubbling events, which Yew does not deliver.
 
 use gloo_events::{EventListener, EventListenerOptions};
 use web_sys::{Event, EventTarget};

@@ -1,4 +1,4 @@
-//! Plays a run: one timeout a step, and no work while nothing plays.
+//! Drives playback with one timer per step.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! Whether a popover is open: what stands in it is drawn only then.
+//! Tracks whether a popover is open, so that its content can be rendered on demand.
 
 use web_sys::{Event, EventTarget};
 use yew::prelude::*;

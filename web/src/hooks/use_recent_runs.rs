@@ -1,4 +1,4 @@
-//! Keeps the runs that a reader made, in the browser's storage.
+//! Saves the user's recent runs in local storage.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! Whether the reader asks for less motion, followed as it changes.
+//! Tracks the reduced-motion preference.
 
 use web_sys::{Event, EventTarget};
 use yew::prelude::*;

@@ -1,4 +1,4 @@
-//! Light or dark: as the system says, unless the reader chose.
+//! Applies and saves the colour theme.
 
 use yew::prelude::*;
 

@@ -1,4 +1,4 @@
-//! The title of the window names the run, for tabs, bookmarks and the browser's history.
+//! Sets the document title to the name of the run.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! The worker that reads and writes files and shrinks runs.
+//! Provides the worker that imports, exports and minimises runs.
 
 use yew::prelude::*;
 

@@ -1,10 +1,11 @@
-//! The screen on which a run is played, looked at and broken.
+//! The Play screen, where the user steps through a run and injects faults.
 
+use coordinator_core::scenario::FIRST;
 use yew::prelude::*;
 
 use crate::{
     platform::worker::WorkerHandle,
-    routes::theme::Theme,
+    routes::{self, theme::Theme},
     run::{
         model::{at_cursor::AtCursor, panel::Panel},
         store::{Dispatch, State},
@@ -15,6 +16,7 @@ use crate::{
             embed_dialog::DialogProps, help::Help, live_line::live_line, top_bar::top_bar,
             transport::transport,
         },
+        dashboard::dashboard,
         lazy::{Lazy, lazy},
         menu::ActionMenuProps,
         panels::inspector::inspector,
@@ -43,6 +45,8 @@ pub fn Play(props: &PlayProps) -> Html {
     let dispatch = Dispatch::from(state.dispatcher());
     let (run, cursor) = (&state.run, state.cursor);
     let at = use_memo((run.clone(), cursor), |(run, cursor)| AtCursor::new(run, *cursor));
+    // Editing the run must not remove the introduction, or the controls below it would move.
+    let is_home = use_memo(state.opened, |_| run.entry.is_some_and(|entry| entry.id == FIRST.id));
     let past = PastOf::shown(state);
     let over =
         past.clone().map(|past| Callback::from(move |sheet| causal_past::layer(&past, &sheet)));
@@ -51,7 +55,7 @@ pub fn Play(props: &PlayProps) -> Html {
             { top_bar(state, *theme, on_theme, worker) }
             <main class="play" tabindex="-1">
                 { scene(state, &at, &dispatch, Place::Page) }
-                <section class="diagram-zone" aria-label="Space-time diagram">
+                <section class="diagram-zone" aria-label="Sequence diagram">
                     if let Some(past) = &past {
                         { causal_past::words(past, &dispatch) }
                     }
@@ -63,17 +67,33 @@ pub fn Play(props: &PlayProps) -> Html {
                         dispatch={dispatch.clone()}
                     />
                 </section>
-                { inspector(state, &at, &dispatch, worker) }
+                <div class="play-side">
+                    if *is_home {
+                        <Intro />
+                    }
+                    { dashboard(&at, state.view.convention, &dispatch) }
+                    { inspector(state, &at, &dispatch, worker) }
+                </div>
             </main>
             { transport(state, &at, (0, run.end()), &dispatch) }
             { live_line(&at, state.playing, state.notice.as_ref().map(|it| &*it.words)) }
             if let Some(request) = state.menu {
-                { lazy(Lazy::Menu(ActionMenuProps { run: run.clone(), cursor, request, may: None, past_of: state.past_of, dispatch })) }
+                { lazy(Lazy::Menu(ActionMenuProps { run: run.clone(), cursor, request, may: None, button: state.fault_button, past_of: state.past_of, dispatch })) }
             }
             <Help />
             if let Some(open) = state.dialog {
                 { lazy(Lazy::Dialog(open, DialogProps { state: state.clone() })) }
             }
+        </div>
+    }
+}
+
+#[component]
+fn Intro() -> Html {
+    html! {
+        <div class="play-intro">
+            <p>{ "See how two-phase commit (2PC) and sagas keep several databases consistent, then break them." }</p>
+            <a href={routes::learn::page("tasks", "two-phase-commit")}>{ "Start the course" }</a>
         </div>
     }
 }

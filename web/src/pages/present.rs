@@ -1,4 +1,4 @@
-//! A run for an audience: its stage, large, and what happens or what its author says of it.
+//! The presentation screen: a large network view with captions.
 
 use yew::prelude::*;
 

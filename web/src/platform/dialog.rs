@@ -1,4 +1,4 @@
-//! Dialogs and popovers: the browser keeps the focus in them and closes them on Escape.
+//! Opens and closes native dialogs and popovers.
 
 use wasm_bindgen::JsCast;
 use web_sys::{Document, HtmlDialogElement, HtmlElement};

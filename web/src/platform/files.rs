@@ -1,4 +1,4 @@
-//! Files: text that is saved, or read as a run.
+//! Downloads and reads files.
 
 use js_sys::Array;
 use wasm_bindgen::{JsCast as _, JsValue};
@@ -46,9 +46,8 @@ pub async fn fetch(address: &str) -> Option<String> {
 /// Reads a file as text, or says in a sentence why not.
 pub fn read(file: File, done: Callback<Result<String, String>>) {
     if file.size() > MOST_BYTES {
-        return done.emit(Err(
-            "The file is larger than 4 MB, which is more than this page writes.".into(),
-        ));
+        return done
+            .emit(Err("The file is larger than 4 MB, the maximum size for an import.".into()));
     }
     spawn_local(async move {
         // Unlike `File.text()`, a `FileReader` honours the byte order mark of UTF-16.

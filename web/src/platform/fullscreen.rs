@@ -1,4 +1,4 @@
-//! The whole screen.
+//! Enters and leaves full-screen mode.
 
 use web_sys::{Document, Element};
 

@@ -1,4 +1,4 @@
-//! Whether the reader asks for less motion.
+//! Reads the reduced-motion preference.
 
 use web_sys::MediaQueryList;
 

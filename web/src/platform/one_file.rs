@@ -1,4 +1,4 @@
-//! A run as one HTML file, which plays wherever a browser opens it: the page of the frame with its program in it.
+//! Exports a run as a standalone HTML file that includes the player's wasm module.
 
 use gloo_file::{Blob, futures::read_as_data_url};
 use wasm_bindgen::JsCast as _;

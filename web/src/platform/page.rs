@@ -1,4 +1,4 @@
-//! Where this page lies.
+//! Reads and changes the page's URL, and reads its root attributes.
 
 use wasm_bindgen::JsValue;
 
@@ -34,6 +34,12 @@ pub fn decoded_fragment() -> String {
 pub fn go_on_to(address: &str) {
     // A browser that refuses stays where it is.
     let _ = web_sys::window().map(|window| window.location().replace(address));
+}
+
+/// Navigates to a URL and adds it to the browser's history.
+pub fn navigate(url: &str) {
+    // If the browser refuses, the current page remains usable.
+    let _ = web_sys::window().map(|window| window.location().assign(url));
 }
 
 /// Writes the whole address of this page. The browser's way back stays what it is.

@@ -1,4 +1,4 @@
-//! The banner that a panic shows: without it the page would just no longer answer.
+//! Shows a banner after a panic, so that the page does not freeze silently.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -27,8 +27,8 @@ pub fn show() {
     let (Some(body), Ok(told)) = (document.body(), document.create_element("p")) else { return };
     told.set_class_name("broken");
     told.set_text_content(Some(
-        "The page has stopped working, which is a defect of it: reload it to go on. The address still holds your run; \
-         the browser's console says what happened.",
+        "The page has stopped working because of a bug. Reload it to continue. Your run is saved in \
+                 the URL, and the browser console has the details.",
     ));
     // A failure here has no place left to be shown.
     let _ = told.set_attribute("role", "alert");

@@ -1,4 +1,4 @@
-//! What the browser keeps for this page between visits, a text a key. It may keep nothing: then every key is empty.
+//! Local and session storage. If storage is unavailable, every key reads as missing.
 
 use web_sys::Storage;
 

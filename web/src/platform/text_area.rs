@@ -1,4 +1,4 @@
-//! A field for a text of many lines: its selection, and changes that the browser can undo.
+//! Reads a text area's selection and makes edits that the browser can undo.
 
 use core::ops::Range;
 

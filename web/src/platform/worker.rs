@@ -1,4 +1,4 @@
-//! The page's side of a worker: started by the first request, ended with the last handle.
+//! A handle to a web worker. The worker starts on the first request and stops when the last handle is dropped.
 
 pub mod pool;
 
@@ -18,11 +18,11 @@ use crate::platform::page;
 /// The file of the worker, beside the playground's page.
 const FILE: &str = "worker_loader.js";
 /// The error if it does not start.
-const NO_START: &str = "the browser could not start the worker of this page: reload the page, or \
-                        open it in a browser that has module workers";
+const NO_START: &str = "the browser could not start the background worker. Reload the page, or use a browser that \
+                 supports module workers";
 /// The error if it stops.
-const STOPPED: &str = "the worker of this page stopped: try it once more, or reload the page; the \
-                       address bar holds the run";
+const STOPPED: &str =
+    "the background worker stopped. Try again or reload the page; your run is saved in the URL";
 
 /// The worker's reply to a request, or a sentence about why there is none.
 pub type Answer = Result<Reply, String>;

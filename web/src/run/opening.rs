@@ -1,5 +1,6 @@
-//! What an address opens. This knows every protocol and every named run, and comes in a file of its own: an address that
-//! names nothing opens the first run, which needs neither.
+//! Resolves a URL to a run or another page.
+//!
+//! This module refers to every protocol and library run, so it is loaded as a separate chunk.
 
 use coordinator_core::{
     explore::SearchSettings,
@@ -92,7 +93,7 @@ pub fn action(received: &str, play: bool) -> Action {
 fn unread(received: &str, error: &LinkError) -> Problem {
     let why = match error {
         LinkError::Protocol(id) if id == "lab" => {
-            "a protocol that is written as a text is played in the Lab, not here".into()
+            "this link contains a program, so it must be opened in the Lab".into()
         }
         error => error.to_string(),
     };

@@ -1,11 +1,11 @@
-//! The state of the page and the one pure function that changes it.
+//! The page's state and its pure reducer.
 //!
-//! Nothing here touches the browser: the hooks do. A user's act never changes the past; it makes a
-//! new scenario, of which a new run is derived by replay.
+//! This module does not use browser APIs. Each edit creates a new scenario, which is simulated from the start.
 
 mod action;
 mod acts;
 mod edit;
+mod fault_button;
 mod notice;
 mod reduce;
 mod state;
@@ -16,6 +16,7 @@ use yew::{Callback, UseReducerDispatcher};
 
 pub use action::Action;
 pub use acts::Acts;
+pub use fault_button::FaultButton;
 pub use notice::Notice;
 pub use state::{Dialog, Invitation, MenuRequest, Problem, Selection, Speed, State};
 

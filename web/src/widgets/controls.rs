@@ -1,4 +1,4 @@
-//! Buttons, fields and bars: what the screens share.
+//! Buttons, fields and toolbars shared by the screens.
 
 pub mod branch_list;
 pub mod branches;

@@ -1,6 +1,7 @@
-//! The menu of acts: the same one by click, Enter, right click and long press.
+//! The action menu of a process, message, link or fault button.
 
 mod entries;
+mod of_button;
 mod of_link;
 mod of_message;
 mod of_process;
@@ -17,10 +18,10 @@ pub use entries::{Act, Entry, Group, Page, groups, on_page, only};
 
 use crate::{
     hooks::target,
-    platform::focus,
+    platform::{focus, media::reduced_motion},
     run::{
         model::run::Run,
-        store::{Action, Dispatch, MenuRequest, Selection},
+        store::{Action, Dispatch, FaultButton, MenuRequest, Selection},
     },
     widgets::{
         controls::icon::{Icon, IconButton},
@@ -45,6 +46,9 @@ pub struct ActionMenuProps {
     /// The kinds of faults on offer, and votes, by their ids; without it, all.
     #[prop_or_default]
     pub may: Option<Vec<String>>,
+    /// The fault button whose menu to show instead of the target's.
+    #[prop_or_default]
+    pub button: Option<FaultButton>,
 }
 
 /// The menu of acts on a process, a message or a link.
@@ -53,13 +57,7 @@ pub fn ActionMenu(props: &ActionMenuProps) -> Html {
     let root = use_node_ref();
     let page = use_state_eq(|| Page::Root);
     use_focus_kept(&root, *page, props.request.target);
-    let groups = groups(&props.run, props.cursor, props.request, *page, props.past_of);
-    let groups = match &props.may {
-        Some(may) => only(groups, may),
-        None => groups,
-    };
-    let groups = on_page(groups, *page);
-    let title = target::name(&props.run.trace, props.request.target);
+    let (title, groups) = contents(props, *page);
 
     let close = {
         let dispatch = props.dispatch.clone();
@@ -100,7 +98,7 @@ pub fn ActionMenu(props: &ActionMenuProps) -> Html {
     };
     let swallow = Callback::from(|event: MouseEvent| event.prevent_default());
     html! {
-        <section class="menu-layer" aria-label="What may happen here" oncontextmenu={swallow}>
+        <section class="menu-layer" aria-label="Available actions" oncontextmenu={swallow}>
             <div class="menu-backdrop" onpointerdown={close}></div>
             { close_button(&props.dispatch) }
             <div ref={root} class="menu" role="menu" aria-label={title.clone()}
@@ -120,6 +118,23 @@ pub fn ActionMenu(props: &ActionMenuProps) -> Html {
             </div>
         </section>
     }
+}
+
+/// Returns the menu's title and the entries on `page`.
+fn contents(props: &ActionMenuProps, page: Page) -> (String, Vec<Group>) {
+    let ActionMenuProps { run, cursor, request, .. } = props;
+    let groups = match (props.button, page) {
+        (Some(button), Page::Root) => of_button::groups(run, *cursor, button, !reduced_motion()),
+        _ => groups(run, *cursor, *request, page, props.past_of),
+    };
+    let groups = match &props.may {
+        Some(may) => only(groups, may),
+        None => groups,
+    };
+    let title = props
+        .button
+        .map_or_else(|| target::name(&run.trace, request.target), |it| it.title().into());
+    (title, on_page(groups, page))
 }
 
 /// Above a sheet on a phone, which has no Escape.

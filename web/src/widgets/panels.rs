@@ -1,4 +1,4 @@
-//! The panels beside the stage, one tab each.
+//! The side panels.
 
 pub mod cost_chart;
 pub mod cost_table;
@@ -10,4 +10,5 @@ pub mod notes;
 pub mod saga;
 pub mod selection;
 pub mod setup;
+mod tabs;
 pub mod verdict;

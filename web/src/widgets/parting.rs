@@ -1,4 +1,4 @@
-//! What happens in one of several runs where they part.
+//! The button that jumps to the first difference between compared runs.
 
 use yew::prelude::*;
 

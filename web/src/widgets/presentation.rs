@@ -1,5 +1,4 @@
-//! The whole screen for an audience, moved by keys, such as those of a remote control, or by clicks. What is shown is
-//! a run, or several beside each other.
+//! The full-screen frame for presenting a run or a comparison with a keyboard, clicker or touch screen.
 
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, EventTarget, KeyboardEvent};
@@ -22,11 +21,14 @@ pub const STYLE: &str = include_str!("presentation.css");
 /// What is told of the keys until one is pressed, or the screen clicked.
 const fn keys(has_notes: bool) -> [(&'static str, &'static str); 5] {
     [
-        ("← →", "step by step"),
-        ("Page ↑ ↓", if has_notes { "from note to note" } else { "from key event to key event" }),
+        ("← →", "previous or next event"),
+        (
+            "Page ↑ ↓",
+            if has_notes { "previous or next note" } else { "previous or next key event" },
+        ),
         ("Space", "play"),
         ("[ ]", "slower, faster"),
-        ("Esc", "end"),
+        ("Esc", "exit"),
     ]
 }
 
@@ -134,7 +136,7 @@ pub fn Presentation(props: &PresentationProps) -> Html {
                 <p class="present-keys">
                     { for keys(progress.has_notes).map(|(key, what)| html! { <span><kbd>{ key }</kbd>{ what }</span> }) }
                 </p>
-                <p class="present-keys of-touch">{ "Tap to go on; tap the left third to go back." }</p>
+                <p class="present-keys of-touch">{ "Tap to continue. Tap the left side to go back." }</p>
             }
         </main>
     }

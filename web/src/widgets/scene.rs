@@ -1,4 +1,4 @@
-//! The stage, the line of outcomes above it, and what lies over it for a while.
+//! The network view with its outcome line, caption and overlays.
 
 use std::rc::Rc;
 
@@ -25,7 +25,7 @@ pub enum Place {
 /// The stage, and what belongs to it.
 pub fn scene(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch, place: Place) -> Html {
     html! {
-        <section class="scene" aria-label="Stage" role={(place == Place::Text).then_some("group")}>
+        <section class="scene" aria-label="Network view" role={(place == Place::Text).then_some("group")}>
             { outcome(at) }
             <div class="stage-slot">
                 <Stage

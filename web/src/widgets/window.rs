@@ -1,5 +1,4 @@
-//! The window's size, and the room that it most likely leaves for the drawings: with it they are right when they are
-//! first painted, before they are measured.
+//! Estimates the size of the drawings from the window size, for the first paint before they can be measured.
 
 use crate::run::diagram::{Size, round};
 

@@ -1,4 +1,4 @@
-//! Workers that take requests one after the other, as many at once as the machine has cores.
+//! A worker pool, sized by the number of cores.
 
 use std::{
     cell::RefCell,

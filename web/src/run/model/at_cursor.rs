@@ -1,4 +1,4 @@
-//! What a run is at a cursor: computed once for all panels that show it, and only if one does.
+//! The state of a run at one step, computed lazily and shared between panels.
 
 use std::{
     cell::{OnceCell, RefCell},

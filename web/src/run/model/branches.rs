@@ -1,4 +1,4 @@
-//! What the runs of a visit are called, so that each is known from the others.
+//! Gives each branch a distinct label.
 
 use coordinator_core::{
     analysis::narrate,

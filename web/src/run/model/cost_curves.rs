@@ -1,5 +1,4 @@
-//! What protocols cost as the participants grow in number: the published formulas, and what
-//! simulated runs come to.
+//! Published and simulated costs as a function of the number of participants.
 
 use coordinator_core::{
     analysis::costs::MeasuredCosts,

@@ -1,4 +1,4 @@
-//! Undo, redo, and the branches of a visit.
+//! Undo, redo and branch history.
 
 mod kept;
 

@@ -1,4 +1,4 @@
-//! The key events of a run: what the scrubber paints and jumps to.
+//! Finds the key events that are marked on the slider.
 
 use coordinator_core::{
     analysis::verdict::Verdict,

@@ -1,4 +1,4 @@
-//! The notes of a run, as a form edits them.
+//! Edits the notes of a run.
 
 use coordinator_core::scenario::{Note, Notes};
 

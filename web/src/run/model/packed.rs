@@ -1,4 +1,4 @@
-//! Plain data as a text that a browser's storage takes: its bytes, a character each.
+//! Encodes binary data for browser storage, one character per byte.
 
 use serde::{Serialize, de::DeserializeOwned};
 

@@ -1,4 +1,4 @@
-//! The panels of the inspector, by their numbers in links.
+//! The side panels, their tabs and their numbers in URLs.
 
 use coordinator_core::protocol::ProtocolFamily;
 
@@ -66,14 +66,24 @@ impl Panel {
         }
     }
 
-    /// The word on the tab.
+    /// Returns the tab that contains this panel.
+    pub const fn tab(self) -> Tab {
+        match self {
+            Self::Events | Self::Diagram => Tab::Events,
+            Self::Saga | Self::Processes => Tab::State,
+            Self::Verdict | Self::Costs | Self::CostChart => Tab::Results,
+            Self::Setup | Self::Notes => Tab::Setup,
+        }
+    }
+
+    /// Returns the panel's label within its tab.
     pub const fn name(self) -> &'static str {
         match self {
-            Self::Events => "Events",
+            Self::Events => "List",
             Self::Processes => "Processes",
             Self::Verdict => "Verdict",
             Self::Costs => "Cost",
-            Self::Setup => "Setup",
+            Self::Setup => "Options",
             Self::Diagram => "Diagram",
             Self::CostChart => "Cost by N",
             Self::Saga => "Saga",
@@ -93,6 +103,49 @@ impl Panel {
             Self::CostChart => "counters",
             Self::Saga => "saga",
             Self::Notes => "notes",
+        }
+    }
+}
+
+/// A side tab, which groups related panels.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Tab {
+    /// The event list, and on narrow screens the sequence diagram.
+    Events,
+    /// The state of each process and saga.
+    State,
+    /// The verdict and the costs.
+    Results,
+    /// The run's options and notes.
+    Setup,
+}
+
+impl Tab {
+    /// All tabs, in display order.
+    pub const ALL: [Self; 4] = [Self::Events, Self::State, Self::Results, Self::Setup];
+
+    /// Returns the tab's panels for a protocol family. The first is the default.
+    pub fn panels(self, family: ProtocolFamily) -> impl Iterator<Item = Panel> {
+        Panel::of(family).filter(move |panel| panel.tab() == self)
+    }
+
+    /// Returns the tab's label.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Events => "Events",
+            Self::State => "State",
+            Self::Results => "Results",
+            Self::Setup => "Setup",
+        }
+    }
+
+    /// Returns the ID of the tab's element.
+    pub const fn id(self) -> &'static str {
+        match self {
+            Self::Events => "tab-events",
+            Self::State => "tab-state",
+            Self::Results => "tab-results",
+            Self::Setup => "tab-setup",
         }
     }
 }

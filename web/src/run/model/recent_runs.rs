@@ -1,4 +1,4 @@
-//! The runs that a reader made lately, newest first.
+//! The user's recent runs, newest first.
 
 /// How many are kept.
 const MOST: usize = 12;

@@ -1,4 +1,4 @@
-//! A run as the page holds it: the trace, and what is derived from it once.
+//! A simulated run: its trace and the data derived from it.
 
 use coordinator_core::{
     analysis::narrate,

@@ -1,4 +1,4 @@
-//! Everything that may be done on the page.
+//! The actions that the reducer accepts.
 
 use std::rc::Rc;
 
@@ -9,7 +9,7 @@ use coordinator_core::{
 };
 
 use super::{
-    Acts,
+    Acts, FaultButton,
     state::{Dialog, MenuRequest, Problem, Selection},
 };
 use crate::routes::Screen;
@@ -36,6 +36,15 @@ pub enum Action {
     Edit(Box<Scenario>, Rc<[LeftOut]>),
     /// Lets something happen now, at the cursor. What was done by hand from here on is dropped.
     Intervene(Fault),
+    /// Moves to a step and injects a fault there.
+    InjectAt {
+        /// The step.
+        cursor: u32,
+        /// The fault.
+        fault: Fault,
+        /// Whether playback resumes afterwards.
+        play: bool,
+    },
     /// Lets something happen when its trigger comes, such as before the next write.
     Plan(Trigger, Fault),
     /// Changes the vote of a participant that has not cast it yet.
@@ -107,7 +116,9 @@ pub enum Action {
     Follow,
     /// Opens a menu of acts.
     OpenMenu(MenuRequest),
-    /// Closes it.
+    /// Opens the menu of a fault button.
+    OpenFaultMenu(FaultButton, MenuRequest),
+    /// Closes the menu.
     CloseMenu,
     /// Closes what is open, else deselects.
     Dismiss,

@@ -1,6 +1,6 @@
-//! What knows every protocol and every named run: acts that make a new run, and what links call it.
+//! The store's functions that depend on every protocol and library run.
 //!
-//! The first run of a first visit needs nothing of it, so that it comes in a file of its own.
+//! They are called through function pointers, which keeps them out of the first load.
 
 use std::fmt::{self, Debug, Formatter};
 

@@ -1,4 +1,4 @@
-//! Acts: each makes a new scenario, and keeps the way back to the old one.
+//! Applies edits to the scenario and records them in the undo history.
 
 use std::rc::Rc;
 
@@ -19,6 +19,11 @@ impl State {
             Action::Open { link, play } => self.open(&link, play),
             Action::Edit(scenario, left_out) => self.edit(&scenario, &left_out),
             Action::Intervene(what) => self.intervene(Trigger::Step(self.cursor), what),
+            Action::InjectAt { cursor, fault, play } => {
+                self.go(cursor);
+                self.intervene(Trigger::Step(self.cursor), fault);
+                self.playing = play && self.cursor < self.run.end();
+            }
             Action::Plan(when, what) => self.intervene(when, what),
             Action::SetVote(process, vote) => self.set_vote(process, vote),
             Action::Shrunk { of, to, words } => self.shrunk(&of, &to, words),
@@ -79,23 +84,23 @@ impl State {
         let scenario = match draft.build() {
             // Anchored to an event it means the same after other edits.
             Ok(scenario) => anchored_at(&scenario, place),
-            Err(invalid) => return self.refuse(&format!("That cannot be done: {invalid}.")),
+            Err(invalid) => return self.refuse(&format!("Cannot apply this change: {invalid}.")),
         };
         let run = Run::of(&scenario);
         let Some(step) = run.step_of(place) else {
             let mut refused = run.trace.refused.iter();
             let why = refused.find(|refused| usize::from(refused.intervention) == place);
             let why = why.map_or_else(
-                || "it had no effect".into(),
+                || "it would have no effect".into(),
                 |refused| refused.why.words(&run.trace.setup),
             );
-            return self.refuse(&format!("That cannot be done: {why}."));
+            return self.refuse(&format!("Cannot apply this change: {why}."));
         };
         let done = scenario.interventions[place].clone();
         let what = narrate::intervention(&run.trace.setup, scenario.info(), &done);
         let now = step <= self.cursor.max(1);
         let cursor = if now { step + 1 } else { self.cursor };
-        let planned = format!("Planned for step {}, {what}.", step + 1);
+        let planned = format!("Scheduled for step {}, {what}.", step + 1);
         self.fork(run, cursor);
         let without_effect = without_effect(&scenario, &self.run, &[]);
         if without_effect.is_some() {
@@ -124,13 +129,15 @@ impl State {
         };
         if !self.run.may_change_vote(process, self.cursor) {
             let name = self.run.trace.setup.name(process);
-            return self.refuse(&format!("{name} has cast its vote: step back to before that."));
+            return self.refuse(&format!(
+                "{name} has already voted. Go back to an earlier step to change its vote."
+            ));
         }
         let mut draft = self.draft_up_to_here();
         draft.votes[place] = vote;
         match draft.build() {
             Ok(scenario) => self.fork(Run::of(&scenario), self.cursor),
-            Err(invalid) => self.refuse(&format!("That cannot be done: {invalid}.")),
+            Err(invalid) => self.refuse(&format!("Cannot apply this change: {invalid}.")),
         }
     }
 
@@ -140,7 +147,7 @@ impl State {
             self.edit(to, &[]);
             self.notice = Some(Notice::that_stays(words));
         } else {
-            self.refuse("The run was changed while its faults were tried out: it stays as it is.");
+            self.refuse("The run changed while it was being minimised. Choose Minimise again.");
         }
     }
 
@@ -162,7 +169,7 @@ impl State {
         }
         match draft.build() {
             Ok(scenario) => self.edit(&scenario, &[]),
-            Err(invalid) => self.refuse(&format!("That cannot be done: {invalid}.")),
+            Err(invalid) => self.refuse(&format!("Cannot apply this change: {invalid}.")),
         }
     }
 

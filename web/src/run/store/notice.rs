@@ -1,4 +1,4 @@
-//! Notices: sentences about the last action.
+//! Notices that report the result of the last action.
 
 use std::rc::Rc;
 
@@ -41,15 +41,16 @@ impl State {
     pub(super) fn mismatch(&self, link: &Link) -> Option<Notice> {
         let end = self.run.end();
         if let Some(step) = link.cursor.filter(|step| *step > end) {
-            let words =
-                format!("The link names step {step}. This run ends with step {end}, shown here.");
+            let words = format!(
+                "The link points to step {step}, but this run ends at step {end}. Showing the last step."
+            );
             return Some(Notice::that_stays(words));
         }
         let check = link.check?;
         (check != self.run.digest).then(|| {
             Notice::that_stays(
-                "This link was made by another version of Coordinator, which plays the same run \
-                 differently: what you see is not quite what its sender saw.",
+                "This link was created by another version of Coordinator. The run may differ from the one \
+                 that the sender saw.",
             )
         })
     }
@@ -69,7 +70,7 @@ impl State {
 /// What does not happen of the faults that a run had before an edit, or that it has; absent if all do.
 pub(super) fn without_effect(before: &Scenario, run: &Run, left_out: &[LeftOut]) -> Option<Notice> {
     let left = narrate::left_out(before, run.scenario(), left_out);
-    let left = left.map(|words| words + " Undo brings the run back.");
+    let left = left.map(|words| words + " Use Undo to restore the previous run.");
     let words: Vec<String> = left.into_iter().chain(narrate::without_effect(&run.trace)).collect();
     (!words.is_empty()).then(|| Notice::that_stays(words.join(" ")))
 }

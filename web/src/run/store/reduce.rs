@@ -1,11 +1,11 @@
-//! What each action does to the state.
+//! The reducer, which applies an action to the state.
 
 use std::rc::Rc;
 
 use coordinator_core::{event::Event, protocol::ProcessId};
 use yew::Reducible;
 
-use super::{Action, Selection, State};
+use super::{Action, FaultButton, MenuRequest, Selection, State};
 
 impl Reducible for State {
     type Action = Action;
@@ -36,6 +36,7 @@ impl State {
             Action::Open { .. }
             | Action::Edit(..)
             | Action::Intervene(_)
+            | Action::InjectAt { .. }
             | Action::Plan(..)
             | Action::SetVote(..)
             | Action::Shrunk { .. }
@@ -56,11 +57,8 @@ impl State {
             }
             Action::ShowPast(process) => self.past_of = process,
             Action::TogglePast => self.toggle_past(),
-            Action::OpenMenu(request) => {
-                self.playing = false;
-                self.selection = request.target;
-                self.menu = Some(request);
-            }
+            Action::OpenMenu(request) => self.open_menu(None, request),
+            Action::OpenFaultMenu(button, request) => self.open_menu(Some(button), request),
             Action::CloseMenu => self.menu = None,
             Action::Dismiss => self.dismiss(),
             Action::Count(convention) => self.view.convention = convention,
@@ -76,6 +74,13 @@ impl State {
             }
             walking => self.walk(&walking),
         }
+    }
+
+    fn open_menu(&mut self, button: Option<FaultButton>, request: MenuRequest) {
+        self.playing = false;
+        self.selection = request.target;
+        self.menu = Some(request);
+        self.fault_button = button;
     }
 
     fn make_run(&mut self, action: Action) {

@@ -1,4 +1,4 @@
-//! Everything that the page shows.
+//! The state of the playground.
 
 use std::rc::Rc;
 
@@ -9,7 +9,7 @@ use coordinator_core::{
     scenario::{Intervention, Link, View},
 };
 
-use super::{Acts, notice::Notice};
+use super::{Acts, FaultButton, notice::Notice};
 use crate::{
     routes::{self, Screen},
     run::model::{history::History, run::Run},
@@ -43,6 +43,8 @@ pub struct State {
     pub past_of: Option<ProcessId>,
     /// The open menu.
     pub menu: Option<MenuRequest>,
+    /// The fault button that opened the menu, if any.
+    pub fault_button: Option<FaultButton>,
     /// The dialog about the run that is open.
     pub dialog: Option<Dialog>,
     /// How the run is looked at; part of the address.
@@ -105,6 +107,7 @@ impl State {
             selection: Selection::None,
             past_of: None,
             menu: None,
+            fault_button: None,
             dialog: None,
             view: View::default(),
             history: Rc::new(history),

@@ -1,4 +1,4 @@
-//! What outlives a reload, beside the run that the address names.
+//! Saves and restores the session state that is not part of the URL.
 
 use std::rc::Rc;
 

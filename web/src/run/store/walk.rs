@@ -1,4 +1,4 @@
-//! Going through a run: nothing here changes it.
+//! Moves the cursor through a run.
 
 use coordinator_core::event::Event;
 

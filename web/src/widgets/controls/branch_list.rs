@@ -1,4 +1,4 @@
-//! The runs of this visit as a tree: each under the one that it left, with a small picture of it.
+//! Shows the session's branches as a tree with thumbnails.
 
 use coordinator_core::{scenario::Scenario, simulate::simulate};
 use yew::prelude::*;
@@ -39,7 +39,7 @@ pub fn branch_list(props: &BranchesProps) -> Html {
     html! {
         <>
             <style>{ STYLE }</style>
-            <h2>{ "Runs of this visit" }</h2>
+            <h2>{ "Runs in this session" }</h2>
             <ul class="branches">{ for history.branches().iter().map(item) }</ul>
         </>
     }

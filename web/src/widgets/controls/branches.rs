@@ -1,4 +1,4 @@
-//! The way to the runs of this visit: a button, and the list that opens under it.
+//! The Branches button and its popover.
 
 use std::rc::Rc;
 
@@ -37,7 +37,7 @@ pub fn Branches(props: &BranchesProps) -> Html {
     html! {
         <>
             <button type="button" class="icon-button wide-only" popovertarget={POPOVER}
-                aria-label="Branches" title="Branches: runs that were left">
+                aria-label="Branches" title="Branches: other versions of this run">
                 { icon(Icon::Branch) }
             </button>
             <div id={POPOVER} class="popover right" popover="auto">

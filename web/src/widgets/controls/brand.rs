@@ -1,4 +1,4 @@
-//! The mark and the name of the project, at the top of each of its pages.
+//! The logo, which links to the home page.
 
 use yew::prelude::*;
 

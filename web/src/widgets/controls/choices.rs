@@ -1,4 +1,4 @@
-//! Controls that edit a run: each gives a draft, or an error about what was typed.
+//! Turns form input into an edited scenario or a validation error.
 
 use std::rc::Rc;
 

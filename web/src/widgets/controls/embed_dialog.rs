@@ -1,4 +1,4 @@
-//! Puts a run into a page of one's own: what it shows, the text for that page, and how it looks there.
+//! The Embed dialog, with its options, HTML snippet and preview.
 
 use std::rc::Rc;
 
@@ -68,7 +68,7 @@ pub fn shell(title: &'static str, onclose: Callback<Event>, content: Html) -> Ht
                 <button class="icon-button" aria-label="Close">{ "✕" }</button>
             </form>
             <h2 id="embed-title">{ title }</h2>
-            <p>{ "In a page of yours it can be played and not be changed, and leads back to here." }</p>
+            <p>{ "Readers of your page can play the run and open it in Coordinator, but cannot edit it in place." }</p>
             { content }
         </dialog>
     }
@@ -123,24 +123,24 @@ pub fn Embedded(props: &EmbeddedProps) -> Html {
     };
     html! {
         <>
-            <label for="embed-snippet">{ "For the HTML of your page" }</label>
+            <label for="embed-snippet">{ "HTML to paste into your page" }</label>
             <textarea id="embed-snippet" rows="4" readonly=true spellcheck="false" value={snippet.clone()} />
             <div class="actions">
                 <button type="button" class="primary" onclick={copy}>{ "Copy" }</button>
                 <p role="status">
                     { match copied.as_ref().filter(|(text, _)| *text == snippet) {
                         None => "",
-                        Some((_, true)) => "It is on the clipboard.",
-                        Some((_, false)) => "The browser does not let the page copy: select the text.",
+                        Some((_, true)) => "Copied to the clipboard.",
+                        Some((_, false)) => "The browser blocked clipboard access. Select the text and copy it.",
                     } }
                 </p>
             </div>
-            <h3>{ "As one file" }</h3>
-            <p>{ "It plays without a network: for mail, a ticket or a course." }</p>
+            <h3>{ "Standalone file" }</h3>
+            <p>{ "The file works offline, so you can attach it to an email or a ticket." }</p>
             <div class="actions">
                 <button type="button" onclick={save}>{ "Save as HTML" }</button>
             </div>
-            <h3>{ "As it looks there" }</h3>
+            <h3>{ "Preview" }</h3>
             // Another address is another page: a frame that only gets another fragment would add to the way back.
             <iframe key={address.clone()} src={address} title="Preview" height={height.to_string()} />
         </>
@@ -154,10 +154,10 @@ fn save_file(EmbeddedProps { title, file, address, dispatch }: EmbeddedProps) {
         let page = one_file(&address, &title, &use_address::beside("")).await;
         let saved = page.is_some_and(|page| files::download(&file, "text/html", &page));
         dispatch.dispatch(if saved {
-            Action::Say(format!("The file is saved as {file}.").into())
+            Action::Say(format!("Saved {file}.").into())
         } else {
             Action::Complain(
-                format!("The file {file} is not saved: the browser did not get its parts.").into(),
+                format!("Could not save {file} because the player failed to download. Check your connection.").into(),
             )
         });
     });
@@ -207,7 +207,7 @@ fn choices(chosen: &UseReducerHandle<Chosen>, end: u32) -> Html {
         let dispatcher = chosen.dispatcher();
         Callback::from(move |place: usize| dispatcher.dispatch(choice(place)))
     };
-    let shows = ["Stage", "Diagram", "Both"].map(AttrValue::from).to_vec();
+    let shows = ["Network view", "Sequence diagram", "Both"].map(AttrValue::from).to_vec();
     let show = Show::ALL.iter().position(|it| *it == embedding.show).unwrap_or(0);
     let theme = Theme::ALL.iter().position(|it| *it == embedding.theme).unwrap_or(0);
     html! {
@@ -224,9 +224,9 @@ fn choices(chosen: &UseReducerHandle<Chosen>, end: u32) -> Html {
 
 /// The colours of the frame, by their place in [`Theme::ALL`].
 pub fn colours_field(chosen: usize, onchange: Callback<usize>) -> Html {
-    let choices = ["As the system", "Light", "Dark"].map(AttrValue::from).to_vec();
+    let choices = ["System default", "Light", "Dark"].map(AttrValue::from).to_vec();
     field(
-        ("embed-theme", "Colours"),
+        ("embed-theme", "Theme"),
         "",
         None,
         html! {

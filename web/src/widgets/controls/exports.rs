@@ -1,4 +1,4 @@
-//! The menu of files: the ways out and in. What stands in it comes later.
+//! The Export and Present buttons. The menu's content is loaded lazily.
 
 use std::rc::Rc;
 

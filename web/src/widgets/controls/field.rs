@@ -1,4 +1,4 @@
-//! Form controls: a label, a control, a sentence about it, and its error.
+//! Form fields with labels, tooltips and error messages.
 
 use coordinator_core::num::bounded;
 use wasm_bindgen::JsCast;
@@ -89,7 +89,7 @@ pub fn number_field(
         onchange.emit(number.ok_or_else(|| {
             // A browser gives nothing for what is no number at all.
             let not = if typed.is_empty() { String::new() } else { format!(", not {typed}") };
-            format!("this takes a whole number from {least} to {greatest}{not}")
+            format!("enter a whole number from {least} to {greatest}{not}")
         }));
     });
     html! {

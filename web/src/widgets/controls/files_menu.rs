@@ -1,4 +1,4 @@
-//! What stands in the menu of files: the ways out and in.
+//! The content of Play's Export menu.
 
 use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
@@ -40,11 +40,11 @@ pub fn FilesMenu(props: &ExportsProps) -> Html {
                 <li><button type="button" onclick={act(Action::Redo)}>{ "Redo" }</button></li>
                 { presenting(dispatch) }
             </ul>
-            <h2>{ "Show this run" }</h2>
+            <h2>{ "Use this run" }</h2>
             <ul>
                 { entry("QR code of the link", act(Action::ShowDialog(Some(Dialog::QrCode)))) }
                 { entry("Embed in a page", act(Action::ShowDialog(Some(Dialog::Embed)))) }
-                <li><a href={task_builder(run.scenario())}>{ "Make a task of this run" }</a></li>
+                <li><a href={task_builder(run.scenario())}>{ "Create a task from this run" }</a></li>
                 <li><a href={many_runs(run.scenario())}>{ "Many runs…" }</a></li>
             </ul>
             <ExportFormats run={run.clone()} worker={worker.clone()} dispatch={dispatch.clone()} />
@@ -53,7 +53,7 @@ pub fn FilesMenu(props: &ExportsProps) -> Html {
                 <span>{ "JSON file" }</span>
                 <input type="file" accept=".json,application/json" {onchange} />
             </label>
-            <p class="about">{ "A file or a link can also be dropped on the page, or pasted." }</p>
+            <p class="about">{ "You can also paste a file or a link, or drop it on the page." }</p>
         </>
     }
 }

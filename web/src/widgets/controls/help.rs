@@ -1,4 +1,4 @@
-//! How to use the page: a dialog that the browser keeps the focus in.
+//! The Help dialog.
 
 use coordinator_core::protocol::{Decision, ProcessId};
 use yew::prelude::*;
@@ -6,21 +6,21 @@ use yew::prelude::*;
 use crate::{hooks::use_keys::HELP_DIALOG, run::model::markers::MarkerKind};
 
 const KEYS: [(&str, &str); 15] = [
-    ("Space or .", "play, pause"),
-    ("← →", "one event back, one event on"),
-    ("Shift ← →", "to the previous, to the next key event"),
-    ("P, Shift P", "to the next, to the previous phase"),
-    ("Home End", "to the beginning, to the end"),
-    ("[ ]", "slower, faster"),
-    ("F", "follow a message: to its arrival, or back to its sending"),
-    ("K", "show what the selected process can know, or the one that acted last"),
-    ("R", "restart; can be undone"),
-    ("Ctrl Z", "undo"),
-    ("Shift Ctrl Z", "redo"),
-    ("+ 0 -", "zoom the diagram in, back to normal, out"),
-    ("Tab, arrows", "from process to process, message to message"),
-    ("Enter", "on a process, a message or a link: what can be done to it"),
-    ("Esc", "close, or deselect"),
+    ("Space or .", "Play or pause"),
+    ("← →", "Previous or next event"),
+    ("Shift ← →", "Previous or next key event"),
+    ("P, Shift P", "Next or previous phase"),
+    ("Home End", "Go to the start or the end"),
+    ("[ ]", "Slow down or speed up"),
+    ("F", "Jump between the steps where a message is sent and received"),
+    ("K", "Highlight the events that the selected or last active process can know about"),
+    ("R", "Restart the run"),
+    ("Ctrl Z", "Undo"),
+    ("Shift Ctrl Z", "Redo"),
+    ("+ 0 -", "Zoom in, reset the zoom or zoom out"),
+    ("Tab, arrows", "Move between processes and messages"),
+    ("Enter", "Open the menu of the focused process, message or link"),
+    ("Esc", "Close the menu or clear the selection"),
 ];
 
 const ANY: ProcessId = ProcessId(0);
@@ -30,18 +30,18 @@ const MARKS: [(MarkerKind, &str); 9] = [
     (MarkerKind::Recovered(ANY), "a recovery"),
     (MarkerKind::TimedOut(ANY), "a timeout"),
     (MarkerKind::Cut, "a cut link"),
-    (MarkerKind::Healed, "cut links that work again"),
+    (MarkerKind::Healed, "a healed network"),
     (MarkerKind::Lost, "a lost message"),
     (MarkerKind::Violated, "a violated property"),
-    (MarkerKind::Noted, "a note: playing stops there"),
+    (MarkerKind::Noted, "a note (playback pauses here)"),
 ];
 
 /// What stands on the lanes of the diagram: as its style sheet has it, drawn, and in words.
 const LANES: [(&str, &str, &str); 5] = [
     ("st-span st-work", "M1 8H29", "local work"),
     ("st-span st-locks", "M1 8H29", "locks are held"),
-    ("st-span st-in-doubt", "M1 8H29", "in doubt: has voted YES and may not decide alone"),
-    ("st-span st-blocked", "M1 8H29", "blocked: only a repair can free it"),
+    ("st-span st-in-doubt", "M1 8H29", "in doubt: voted YES and cannot decide alone"),
+    ("st-span st-blocked", "M1 8H29", "blocked: cannot decide until a failure is repaired"),
     ("st-mark st-mark-forced", "M11 4h8v8h-8z", "a record forced to the log"),
 ];
 const MARKS_AND_ARROWS: [(&str, &str, &str); 5] = [
@@ -52,8 +52,8 @@ const MARKS_AND_ARROWS: [(&str, &str, &str); 5] = [
         "a vote, or the end of a step",
     ),
     ("st-mark st-mark-timeout", "M11 2h8L11 14h8z", "a timeout"),
-    ("st-arrow is-lost", "M1 8H25m-4-4l8 8m0-8l-8 8", "a message that is lost"),
-    ("st-arrow is-again", "M1 8H29", "a message that is sent again"),
+    ("st-arrow is-lost", "M1 8H25m-4-4l8 8m0-8l-8 8", "a lost message"),
+    ("st-arrow is-again", "M1 8H29", "a retried message"),
 ];
 
 /// What the stage and the diagram show.
@@ -71,17 +71,17 @@ fn pictures() -> Html {
     };
     html! {
         <>
-            <h3>{ "On the diagram" }</h3>
+            <h3>{ "Sequence diagram" }</h3>
             <ul class="legend picture-key">
                 { for LANES.into_iter().chain(MARKS_AND_ARROWS).map(sign) }
             </ul>
-            <h3>{ "On the stage" }</h3>
+            <h3>{ "Network view" }</h3>
             <p>
-                { "A card is a process: its name, its state, and the last records of its log, solid if \
-                   forced and dashed if not. Hatched is in doubt, with a thick frame blocked, dotted \
-                   and grey down; a padlock means that it holds locks. “2 pending” are effects that it \
-                   has yet to carry out, one a step, and between any two of them it can crash. A pill \
-                   is a message on its way, in the colour of its phase." }
+                { "Each card shows a process with its state and latest log records. Forced records have a \
+                 solid outline, and lazy records a dashed one. A card is hatched when the process is in \
+                 doubt, has a thick border when it is blocked, and turns grey when it is down. A padlock \
+                 means that the process holds locks. “2 pending” means that it has two actions left to \
+                 perform, and it can crash between them. The moving labels are messages, coloured by phase." }
             </p>
         </>
     }
@@ -97,12 +97,12 @@ pub fn Help() -> Html {
             </form>
             <h2 id="help-title">{ "How to use Coordinator" }</h2>
             <p>
-                { "A commit protocol really runs here, message by message. Play it, step through it, \
-                   and break it: click, right-click, long-press or press Enter on a process, a message \
-                   or a link. A fault happens at the current step, and everything on the page follows \
-                   from it." }
+                { "Coordinator simulates distributed transactions one message at a time. Take the course in \
+                 Learn, experiment in Play, search for bugs in Check, see protocols side by side in \
+                 Compare, or write your own in the Lab. To inject a fault in Play, use Crash, Drop, Delay \
+                 or Partition. For more choices, click a process, a message or a link." }
             </p>
-            <h3>{ "Keys" }</h3>
+            <h3>{ "Keyboard shortcuts for a run" }</h3>
             <dl class="keys">
                 for (key, does) in KEYS {
                     <div key={key}><dt><kbd>{ key }</kbd></dt><dd>{ does }</dd></div>
@@ -127,7 +127,7 @@ pub fn Help() -> Html {
                 </li>
             </ul>
             <p class="about">
-                { "The address bar always holds this very run and step: copy it to share what you see." }
+                { "In Play, the URL always points to the current run and step. Copy it to share them." }
             </p>
         </dialog>
     }

@@ -1,5 +1,4 @@
-//! Icons: one path each, drawn in the colour of the text. They never stand alone: a name or a word
-//! goes with each.
+//! Single-path icons in the current text colour. Every icon needs a label or an accessible name.
 
 use yew::prelude::*;
 

@@ -1,4 +1,4 @@
-//! Ways in for a run: a file that is picked, and a file or link that is dropped on the page or pasted into it.
+//! Imports a run from a selected, dropped or pasted file or link.
 
 use coordinator_worker::messages::{Reply, Request, Unread};
 use wasm_bindgen::JsCast;
@@ -8,7 +8,7 @@ use yew::prelude::*;
 use crate::{
     hooks::use_listener::use_listener,
     platform::{
-        files,
+        files, page,
         worker::{Answer, WorkerHandle},
     },
     routes,
@@ -28,7 +28,7 @@ pub fn open_file(file: File, dispatch: &Dispatch, worker: &WorkerHandle) {
     let (dispatch, worker) = (dispatch.clone(), worker.clone());
     let done = move |read: Result<String, String>| match read {
         Ok(text) if is_lab_source(&name, &text) => {
-            let why = "this is a Lab source, not a run: go to the Lab and choose “Open a file”";
+            let why = "this is the source of a Lab program. Open it from the Files menu in the Lab";
             dispatch.dispatch(refusal(text, &place, why));
         }
         Ok(text) => open_json(text, place.clone(), &dispatch, &worker),
@@ -50,12 +50,20 @@ fn open_json(text: String, place: String, dispatch: &Dispatch, worker: &WorkerHa
     let answered = move |answer: Answer| {
         let refuse = |why: &str| refusal(received.clone(), &place, why);
         dispatch.dispatch(match answer {
-            Ok(Reply::Read(link)) => opening::action(&link, false),
+            Ok(Reply::Read(link)) => return open_link(&link, &dispatch),
             Ok(Reply::Failed(why)) | Err(why) => refuse(&why),
             Ok(_) => refuse(&Unread::Garbled.to_string()),
         });
     };
     worker.ask(&Request::Read { text }, Callback::from(answered));
+}
+
+/// Opens a link here, or on the page that it belongs to, such as the Lab.
+fn open_link(link: &str, dispatch: &Dispatch) {
+    match routes::other_page(link) {
+        Some(url) => page::navigate(&url),
+        None => dispatch.dispatch(opening::action(link, false)),
+    }
 }
 
 fn refusal(received: String, place: &str, why: &str) -> Action {
@@ -97,11 +105,11 @@ fn open_transfer(transfer: &DataTransfer, how: &str, dispatch: &Dispatch, worker
     let text = transfer.get_data("text/plain").unwrap_or_default();
     let text = text.trim();
     match Kind::of(text) {
-        Kind::Address => dispatch.dispatch(opening::action(text, false)),
+        Kind::Address => open_link(text, dispatch),
         Kind::Json => open_json(text.to_owned(), format!("In the {how} text"), dispatch, worker),
         Kind::Other => {
             let words =
-                format!("What was {how} is neither a link to a run nor a JSON file of one.");
+                format!("The {how} text is neither a link to a run nor a run in JSON format.");
             dispatch.dispatch(Action::Complain(words.into()));
         }
     }
@@ -171,7 +179,7 @@ pub fn DropTarget(props: &DropTargetProps) -> Html {
     html! {
         if *is_over {
             <style>{ STYLE }</style>
-            <div class="drop-target">{ "Drop a link or a JSON file of a run to open it" }</div>
+            <div class="drop-target">{ "Drop a link or a JSON file to open the run" }</div>
         }
     }
 }

@@ -1,4 +1,4 @@
-//! How long messages take: a distribution with its numbers, and who is slower than the others.
+//! Fields for the latency distribution and the slow participant.
 
 use coordinator_core::{
     num::bounded,
@@ -13,8 +13,7 @@ const MOST_TICKS: u16 = 1_000;
 
 /// How much slower a participant is at first: not enough for the others to time out in an undisturbed run.
 const USUAL_TIMES: u8 = 2;
-const ABOUT_SLOW: &str =
-    "Messages to it and from it, its forced writes and its local work take longer";
+const ABOUT_SLOW: &str = "Slows down this participant's messages, forced writes and local work";
 
 /// The controls of a latency. For the id of each, `error_at` gives its error, and `edit` what takes the latency that was
 /// made with it, or why there is none.
@@ -85,7 +84,7 @@ pub fn slow_fields(
                 <SelectField id="slow" {choices} {chosen} {onchange} />
             }) }
             if let Some(slow) = slow {
-                { field(("slow-times", "… times slower"), ABOUT_SLOW, error_at("slow-times"), {
+                { field(("slow-times", "Slowdown factor"), ABOUT_SLOW, error_at("slow-times"), {
                     let onchange = edit("slow-times").reform(move |typed: Result<u32, String>| {
                         typed.map(|times| Some(Slow { times: bounded(times), ..slow }))
                     });

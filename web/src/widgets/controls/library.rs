@@ -1,4 +1,4 @@
-//! The library: every named run, with what to watch for.
+//! The searchable list of library runs.
 
 use coordinator_core::scenario::{Entry, LIBRARY, Link, View, entry};
 use coordinator_learn::directory::{self, Answer};
@@ -22,8 +22,8 @@ const STYLE: &str = include_str!("library.css");
 /// The id of the popover that holds it.
 pub(super) const POPOVER: &str = "picker";
 /// What the groups of a course are.
-const OF_A_COURSE: &str = "Tasks of a course on distributed systems: as it teaches them (“as taught”), and \
-                           as the papers have it.";
+const OF_A_COURSE: &str = "Exercises from a distributed systems course, both as the course teaches them and as the \
+                 original papers describe them.";
 /// The heading of runs that answer to a query.
 const FOUND: &str = "Best matches first";
 /// Where to type what is looked for.
@@ -96,7 +96,7 @@ pub fn Library(props: &LibraryProps) -> Html {
         <div {onkeydown}>
             <div class="library-head">
                 <input type="search" aria-label="Find a run"
-                    placeholder="Find a run: a symptom, a question, or a name such as x5"
+                    placeholder="Search by protocol, symptom or question"
                     value={(*query).clone()} {oninput} />
                 if !is_asked {
                     <div class="library-groups">{ for groups.iter().map(|(group, _)| chip(group)) }</div>
@@ -119,7 +119,7 @@ pub fn Library(props: &LibraryProps) -> Html {
                 </section>
             }
             if found.is_empty() && answer.is_some() {
-                <p class="about" role="status">{ "No run answers to that: try other words, or a name such as x5." }</p>
+                <p class="about" role="status">{ "No runs match. Try other words, such as “coordinator crash”." }</p>
             }
         </div>
     }
@@ -178,7 +178,7 @@ fn YourRuns(props: &LibraryProps) -> Html {
         });
         html! {
             <p class="about" role="status">
-                { "The run is removed. " }
+                { "Run removed. " }
                 <button type="button" class="plain" onclick={undo}>{ "Undo" }</button>
             </p>
         }
@@ -209,11 +209,11 @@ fn item(entry: &'static Entry, props: &LibraryProps) -> Html {
                 popovertarget={POPOVER}
                 popovertargetaction="hide"
                 aria-current={current.then_some("true")}
+                title={entry.id}
                 {onclick}
             >
                 <strong>{ entry.title }</strong>
                 <span>{ entry.watch_for }</span>
-                <code>{ entry.id }{ " " }{ entry.alias }</code>
             </button>
         </li>
     }

@@ -1,5 +1,5 @@
-//! The live line for screen readers: each step in a sentence, its note, and the notice about the last action. While the run
-//! plays, only what matters is said: a step would be cut short by the next.
+//! The live region for screen readers. During playback it announces only key events, because announcements of
+//! consecutive steps would interrupt each other.
 
 use yew::prelude::*;
 

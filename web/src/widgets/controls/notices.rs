@@ -1,5 +1,4 @@
-//! What lies over the stage for a while: what could not be opened, a sentence about the last act,
-//! the invitation of a first visit.
+//! Overlays on the network view: import errors, notices and the first-visit prompt.
 
 use coordinator_core::{
     report::legible,
@@ -10,7 +9,6 @@ use yew::prelude::*;
 use super::icon::{Icon, IconButton, icon};
 use crate::{
     platform::{focus, media::reduced_motion},
-    routes,
     run::{
         model::labels,
         store::{Action, Dispatch, Problem},
@@ -19,8 +17,6 @@ use crate::{
 
 /// The run that the first visit's suggestion opens.
 const SUGGESTION: &str = "2pc-coordinator-crash";
-/// The first task of Learn, which is about the same run.
-const FIRST_TASK: &str = "two-phase-commit";
 /// So much of what was received is shown.
 const MOST_SHOWN: usize = 600;
 
@@ -47,7 +43,7 @@ pub fn problem_panel(problem: &Problem, dispatch: &Dispatch) -> Html {
             <div>
                 <h2 id="problem-title">{ "This could not be opened" }</h2>
                 <p class="problem-why">{ quoting(&labels::sentence(&legible(&problem.why))) }</p>
-                <p class="about">{ format!("What was received, {length} characters:") }</p>
+                <p class="about">{ format!("Input ({length} characters):") }</p>
                 <pre class="received" tabindex="0">
                     { received }
                     if length > MOST_SHOWN { { "…" } }
@@ -55,7 +51,7 @@ pub fn problem_panel(problem: &Problem, dispatch: &Dispatch) -> Html {
                 <div class="actions">
                     { open }
                     <button type="button" class={go_on} onclick={dismiss}>
-                        { "Go on with the run on this page" }
+                        { "Keep the current run" }
                     </button>
                     <button type="button" popovertarget="picker">{ "Choose a run from the library" }</button>
                 </div>
@@ -106,7 +102,7 @@ pub fn invitation(dispatch: &Dispatch) -> Html {
         <section class="invitation" aria-label="What next">
             <p>
                 <strong>{ "That was a commit. Now break it: " }</strong>
-                { "choose a process, a message or a link." }
+                { "click a process, a message or a link." }
             </p>
             <div class="actions">
                 if let Some(suggestion) = suggestion {
@@ -114,8 +110,7 @@ pub fn invitation(dispatch: &Dispatch) -> Html {
                         { "Crash the coordinator" }
                     </button>
                 }
-                <button type="button" onclick={act(Action::Restart)}>{ "Watch it again from the start" }</button>
-                <a href={routes::learn::page("tasks", FIRST_TASK)}>{ "Or begin with the first task" }</a>
+                <button type="button" onclick={act(Action::Restart)}>{ "Replay" }</button>
             </div>
             <IconButton icon={Icon::Cross} name="Close this invitation" onclick={act(Action::Dismiss)} />
         </section>

@@ -1,4 +1,4 @@
-//! Interventions that only order events: no faults, so they stand folded away below those.
+//! The collapsed list of interventions that only set the order of events.
 
 use yew::prelude::*;
 
@@ -7,7 +7,7 @@ pub fn ordering(count: usize, list: Html) -> Html {
     html! {
         if count > 0 {
             <details class="ordering">
-                <summary title="Which event comes next, where several could: no fault is needed for it">
+                <summary title="These choices set the order of concurrent events. They are not faults.">
                     { format!("Order of events ({count})") }
                 </summary>
                 { list }

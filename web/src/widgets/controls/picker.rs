@@ -1,4 +1,4 @@
-//! The run that is open, and the way to another: the library opens under it.
+//! The button that names the current run and opens the library.
 
 use std::rc::Rc;
 

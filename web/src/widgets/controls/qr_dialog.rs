@@ -1,4 +1,4 @@
-//! The link of a run as a QR code, for an audience with phones.
+//! Shows the run's link as a QR code.
 
 use std::fmt::Write;
 
@@ -36,7 +36,7 @@ pub fn QrDialog(props: &DialogProps) -> Html {
             <form method="dialog">
                 <button class="icon-button" aria-label="Close">{ "✕" }</button>
             </form>
-            <h2 id="qr-title">{ "This run and step on a phone" }</h2>
+            <h2 id="qr-title">{ "Open this run on a phone" }</h2>
             if let Some((side, path)) = drawn {
                 <svg viewBox={format!("0 0 {side} {side}")} width="100%" role="img"
                     aria-label="QR code of the link" shape-rendering="crispEdges">
@@ -48,8 +48,8 @@ pub fn QrDialog(props: &DialogProps) -> Html {
             } else {
                 <p>
                     { format!(
-                        "The link has {length} characters. A phone reads a code of at most {LONGEST} from a screen that \
-                         is some metres away: send the link instead, or take out notes and faults.",
+                        "This link has {length} characters, but a QR code is hard to scan from a distance above \
+                 {LONGEST}. Send the link instead, or remove some notes or faults.",
                     ) }
                 </p>
             }

@@ -1,4 +1,4 @@
-//! Saves what was written or drawn as a file, and says whether that is done.
+//! Downloads an export and reports the result.
 
 use std::rc::Rc;
 
@@ -42,8 +42,8 @@ pub fn pixels(file: String, dispatch: &Dispatch) -> Callback<Result<String, Stri
 /// Says whether a file is saved: whether the browser took it, or why there is nothing to save.
 fn told(file: &str, saved: Result<bool, String>) -> Action {
     match saved {
-        Ok(true) => Action::Say(format!("The file is saved as {file}.").into()),
+        Ok(true) => Action::Say(format!("Saved {file}.").into()),
         Ok(false) => Action::Complain(format!("The browser did not save {file}.").into()),
-        Err(why) => Action::Complain(format!("The file {file} is not saved: {why}.").into()),
+        Err(why) => Action::Complain(format!("Could not save {file}: {why}.").into()),
     }
 }

@@ -1,4 +1,4 @@
-//! The slider over the steps of a run, with its marks painted on it.
+//! The step slider and its key-event markers.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! Sentences about a run, in which "step 23" leads to that step.
+//! Turns phrases such as "step 23" into links to that step.
 
 use yew::prelude::*;
 

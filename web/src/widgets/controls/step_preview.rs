@@ -1,4 +1,4 @@
-//! What happened at the step under the mouse, over the slider.
+//! The tooltip that describes the slider step under the pointer.
 
 use std::rc::Rc;
 

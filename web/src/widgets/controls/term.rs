@@ -1,4 +1,4 @@
-//! Terms that lead to their entry in the glossary.
+//! Links terms to the glossary.
 
 use yew::prelude::*;
 

@@ -1,4 +1,4 @@
-//! The bar at the top: which run this is, the way back, and the ways out.
+//! The header of Play and Check, with the run picker, Undo, Share, Present and Export.
 
 use yew::prelude::*;
 
@@ -81,7 +81,7 @@ fn screens(state: &UseReducerHandle<State>) -> Html {
                 { screen_link(screen.name(), state.screen.section() == screen, screen, state) }
             }
             <a href={comparison(&state.code())} title="Compare this run with another protocol">{ "Compare" }</a>
-            <a href={LAB_PAGE} title="Write a protocol of your own">{ "Lab" }</a>
+            <a href={LAB_PAGE} title="Write your own protocol">{ "Lab" }</a>
         </>
     };
     in_bar(state.screen.section().name(), links)
@@ -116,11 +116,11 @@ fn share(state: &UseReducerHandle<State>) {
         &address.clone(),
         Callback::from(move |copied: bool| {
             dispatch.dispatch(if copied {
-                let words = format!("A link to {shown} is on the clipboard ({length} characters).");
+                let words = format!("Copied a link to {shown} to the clipboard ({length} characters).");
                 Action::Say(words.into())
             } else {
                 let words =
-                    "The browser does not let the page copy: the address bar holds the same link.";
+                    "The browser blocked clipboard access. Copy the link from the address bar instead.";
                 Action::Complain(words.into())
             });
         }),

@@ -1,4 +1,4 @@
-//! The bar at the bottom: the place in the run, and every way to move through it.
+//! The playback controls.
 
 use coordinator_core::num::bounded;
 use yew::prelude::*;
@@ -40,7 +40,7 @@ pub fn transport(
                 <div class="buttons">
                     <IconButton icon={Icon::Previous} name="Previous key event" hint="Shift+←"
                         disabled={at_start} onclick={act(Action::PrevMarker)} />
-                    <IconButton icon={Icon::Back} name="One event back" hint="←"
+                    <IconButton icon={Icon::Back} name="Previous event" hint="←"
                         disabled={at_start} onclick={act(Action::StepBack)} />
                     <button
                         type="button"
@@ -51,7 +51,7 @@ pub fn transport(
                     >
                         { icon(shape) }
                     </button>
-                    <IconButton icon={Icon::On} name="One event on" hint="→"
+                    <IconButton icon={Icon::On} name="Next event" hint="→"
                         disabled={at_end} onclick={act(Action::StepOn)} />
                     <IconButton icon={Icon::Next} name="Next key event" hint="Shift+→"
                         disabled={at_end} onclick={act(Action::NextMarker)} />

@@ -1,4 +1,4 @@
-//! What a menu offers: plain data, derived from the run, the step and what was hit.
+//! Derives menu entries from the run, the step and the selected target.
 
 use std::borrow::Cow;
 
@@ -38,7 +38,9 @@ impl Act {
             Self::Turn(Page::Partition(_)) => FaultKind::Cut,
             Self::Turn(Page::Root | Page::More) => return None,
             Self::Do(action) => match &**action {
-                Action::Intervene(fault) | Action::Plan(_, fault) => fault.kind(),
+                Action::Intervene(fault)
+                | Action::Plan(_, fault)
+                | Action::InjectAt { fault, .. } => fault.kind(),
                 Action::SetVote(..) => return Some(VOTE),
                 _ => return None,
             },
@@ -223,12 +225,12 @@ impl Around<'_> {
     pub(super) fn busy(&self, id: ProcessId) -> Option<String> {
         let process = self.process(id)?;
         (process.up && !process.plan.is_empty())
-            .then(|| format!("{} is still carrying out what it decided before", self.name(id)))
+            .then(|| format!("{} must finish its pending actions first", self.name(id)))
     }
 
     /// Mends every cut.
     pub(super) fn heal(&self) -> Entry {
-        Entry::now("heal", "Heal every cut", Fault::Heal)
+        Entry::now("heal", "Heal the network", Fault::Heal)
             .unless(self.world.cuts.is_empty().then(|| "No link is cut".into()))
     }
 }
@@ -248,10 +250,11 @@ pub fn groups(
         (Page::Partition(side), Selection::Process(of) | Selection::Link(_, of)) => {
             vec![of_link::partition(&around, of, side)]
         }
+        (Page::Partition(side), _) => vec![of_link::partition(&around, ProcessId(0), side)],
         (Page::Root | Page::More, Selection::Process(id)) => of_process::groups(&around, id),
         (Page::Root | Page::More, Selection::Message(id)) => of_message::groups(&around, id),
         (Page::Root | Page::More, Selection::Link(a, b)) => of_link::groups(&around, a, b),
-        (Page::Root | Page::More, Selection::None) | (Page::Partition(_), _) => {
+        (Page::Root | Page::More, Selection::None) => {
             vec![Group::new("Network", vec![around.heal()])]
         }
     }

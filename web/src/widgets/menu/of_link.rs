@@ -1,4 +1,4 @@
-//! What can be done to a link, and how to cut the network in two.
+//! Menu entries for a link, and the partition editor.
 
 use coordinator_core::{
     event::Event,
@@ -9,12 +9,14 @@ use coordinator_core::{
 use super::entries::{Act, Around, Entry, Group, Page};
 
 pub(super) fn groups(around: &Around<'_>, a: ProcessId, b: ProcessId) -> Vec<Group> {
-    let local =
-        around.run.trace.setup.share_host(a, b).then(|| {
-            "They are on one machine, where nothing is cut and nothing is lost".to_string()
-        });
+    let local = around
+        .run
+        .trace
+        .setup
+        .share_host(a, b)
+        .then(|| "These processes share a machine, so their link cannot fail".to_string());
     let (name_a, name_b) = (around.name(a), around.name(b));
-    let already = |open: bool| (!open).then(|| "It is cut already".to_string());
+    let already = |open: bool| (!open).then(|| "The link is already cut".to_string());
     let (forth, back) = (around.world.connected(a, b), around.world.connected(b, a));
     let cut = |from, to, both_ways| Fault::Cut {
         from: ProcessSet::one(from),
@@ -29,13 +31,13 @@ pub(super) fn groups(around: &Around<'_>, a: ProcessId, b: ProcessId) -> Vec<Gro
         Entry::now("cut-back", format!("Cut from {name_b} to {name_a}"), cut(b, a, false))
             .unless(local.clone().or_else(|| already(back))),
         around.heal(),
-        Entry::turn("partition", "Cut the network in two…", Page::Partition(ProcessSet::one(b))),
+        Entry::turn("partition", "Partition the network…", Page::Partition(ProcessSet::one(b))),
     ];
     let drops = vec![
         drop_next(around, "drop-forth", a, b).unless(local.clone()),
         drop_next(around, "drop-back", b, a).unless(local),
     ];
-    vec![Group::new("This link", cuts), Group::new("Lose", drops)]
+    vec![Group::new("This link", cuts), Group::new("Message loss", drops)]
 }
 
 /// Drops the next message that is sent from one to the other.
@@ -79,15 +81,15 @@ pub(super) fn partition(around: &Around<'_>, of: ProcessId, side: ProcessSet) ->
         .collect();
     let one_sided = others
         .is_empty()
-        .then(|| format!("Leave at least one process apart from {}", around.name(of)));
+        .then(|| format!("At least one process must be separated from {}", around.name(of)));
     let cut = Fault::Cut { from: side, to: others, both_ways: true };
     entries.push(
-        Entry::now("partition-cut", "Cut here", cut)
+        Entry::now("partition-cut", "Create the partition", cut)
             .with_note(Some(format!("{}  |  {}", short(around, side), short(around, others))))
             .unless(one_sided),
     );
     debug_assert!(entries.iter().all(|entry| !matches!(entry.act, Some(Act::Turn(Page::Root)))));
-    Group::new(format!("Stays connected with {}", around.name(of)), entries)
+    Group::new(format!("On the same side as {}", around.name(of)), entries)
 }
 
 fn short(around: &Around<'_>, set: ProcessSet) -> String {

@@ -1,4 +1,4 @@
-//! What can be done to a message.
+//! Menu entries for a message.
 
 use coordinator_core::{
     event::MessageId,
@@ -35,12 +35,13 @@ fn in_flight(
 ) -> Group {
     let over = match (around.world.flight(id).is_some(), message.fate) {
         (true, _) => None,
-        (false, Fate::Lost(..)) => Some("It is lost at this step".to_string()),
-        (false, Fate::Received(_) | Fate::InFlight) => Some("It has arrived at this step".into()),
+        (false, Fate::Lost(..)) => Some("The message has already been lost".to_string()),
+        (false, Fate::Received(_) | Fate::InFlight) => {
+            Some("The message has already arrived".into())
+        }
     };
-    let stays = message
-        .local
-        .then(|| "It does not leave its machine, where nothing is lost or repeated".into());
+    let stays =
+        message.local.then(|| "Messages within one machine cannot be lost or duplicated".into());
     let busy = around.busy(message.to);
     let mut entries = vec![
         Entry::now("deliver", "Deliver now", Fault::Deliver(named))
@@ -63,17 +64,16 @@ fn in_flight(
 fn what_becomes(around: &Around<'_>, message: &MessageView) -> Option<String> {
     let name = around.name(message.to);
     if !message.local && !around.world.connected(message.from, message.to) {
-        return Some("The link is cut: it will be lost".into());
+        return Some("The link is cut, so the message will be lost".into());
     }
     let down = around.process(message.to).is_some_and(|process| !process.up);
-    down.then(|| format!("{name} is down: it will be lost"))
+    down.then(|| format!("{name} is down, so the message will be lost"))
 }
 
 /// It is not sent yet at this step.
 fn ahead(message: &MessageView, named: MessageRef) -> Group {
-    let stays = message
-        .local
-        .then(|| "It does not leave its machine, where nothing is lost or repeated".into());
+    let stays =
+        message.local.then(|| "Messages within one machine cannot be lost or duplicated".into());
     let sent = || Trigger::Sent(named);
     let mut entries = vec![
         Entry::plan("drop", "Drop when it is sent", sent(), Fault::Drop(named))
@@ -91,13 +91,15 @@ fn ahead(message: &MessageView, named: MessageRef) -> Group {
 
 fn go_to(around: &Around<'_>, message: &MessageView) -> Vec<Entry> {
     let sent = message.sent_in + 1;
-    let here = |cursor: u32| (around.cursor == cursor).then(|| "That is this step".to_string());
-    let mut entries =
-        vec![Entry::act("go-sent", "Its sending", Action::Seek(sent)).unless(here(sent))];
+    let here =
+        |cursor: u32| (around.cursor == cursor).then(|| "This is the current step".to_string());
+    let mut entries = vec![
+        Entry::act("go-sent", "The step where it is sent", Action::Seek(sent)).unless(here(sent)),
+    ];
     if let Some(step) = message.fate.step() {
         let label = match message.fate {
-            Fate::Lost(..) => "Its loss",
-            Fate::Received(_) | Fate::InFlight => "Its arrival",
+            Fate::Lost(..) => "The step where it is lost",
+            Fate::Received(_) | Fate::InFlight => "The step where it arrives",
         };
         entries.push(Entry::act("go-end", label, Action::Seek(step + 1)).unless(here(step + 1)));
     }

@@ -1,4 +1,4 @@
-//! What can be done to a process.
+//! Menu entries for a process.
 
 use std::iter;
 
@@ -35,7 +35,7 @@ pub(super) fn groups(around: &Around<'_>, id: ProcessId) -> Vec<Group> {
         groups.push(Group::new("Vote", votes(around, id)));
     }
     groups.push(Group::new("Network", network(around, id)));
-    groups.push(Group::new("Look", look(around, id)));
+    groups.push(Group::new("Inspect", look(around, id)));
     if around.run.vote_place(id).is_some() {
         groups.push(Group::rare("Local work", work(id, view)));
         groups.push(Group::rare("Locks", vec![rival(around, id, view)]));
@@ -49,8 +49,8 @@ fn look(around: &Around<'_>, id: ProcessId) -> Vec<Entry> {
     let select = Action::Select(Selection::Process(id));
     let is_shown = around.past_of == Some(id);
     let past = Action::ShowPast((!is_shown).then_some(id));
-    let label = if is_shown { "See what all processes did" } else { "See what it can know" };
-    vec![Entry::act("select", "See its state and log", select), Entry::act("past", label, past)]
+    let label = if is_shown { "Show all events" } else { "Show the events it can know about" };
+    vec![Entry::act("select", "Show its state and log", select), Entry::act("past", label, past)]
 }
 
 fn crash(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Vec<Entry> {
@@ -71,7 +71,7 @@ fn crash(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Vec<Entry> {
         (around.run.writes(id, around.cursor), around.run.sends(id, around.cursor));
     let machine = around.machine(id);
     let together = (machine.len() > 1)
-        .then(|| format!("One machine: {} crash together", around.names(machine)));
+        .then(|| format!("{} share a machine and crash together", around.names(machine)));
     let next_write = view.plan.iter().find_map(|planned| match planned {
         Planned::Write { name, .. } => Some(name.to_string()),
         Planned::Send { .. } | Planned::Work(_) => None,
@@ -136,13 +136,13 @@ pub(super) fn sends(around: &Around<'_>, id: ProcessId) -> Group {
 fn timers(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Vec<Entry> {
     let info = around.run.scenario().info();
     if view.timers.is_empty() {
-        let why = Some("No timer is armed".to_string());
+        let why = Some("No timer is running".to_string());
         let fire = Fault::Fire { process: id, timer: 0 };
-        return vec![Entry::now("fire", "Let a timer fire", fire).unless(why)];
+        return vec![Entry::now("fire", "Trigger a timeout", fire).unless(why)];
     }
     let fire = |timer: &coordinator_core::protocol::Timer| {
         let awaits = info.timers.get(usize::from(timer.kind)).map_or("something", |it| &it.awaits);
-        let label = format!("Time out: no longer wait for {awaits}");
+        let label = format!("Time out waiting for {awaits}");
         Entry::now("fire", label, Fault::Fire { process: id, timer: timer.kind })
             .unless(around.busy(id))
     };
@@ -155,7 +155,7 @@ fn votes(around: &Around<'_>, id: ProcessId) -> Vec<Entry> {
     let now = place.and_then(|place| around.run.scenario().votes.get(place)).copied();
     if !around.run.may_change_vote(id, around.cursor) {
         let vote = now.map_or("", |now| info.outcome(now));
-        let why = format!("{} has cast its vote: {vote}", around.name(id));
+        let why = format!("{} has already voted: {vote}", around.name(id));
         let vote = Action::SetVote(id, now.unwrap_or(WorkOutcome::Done));
         let entry = Entry::act("vote-no", "Change its vote", vote);
         return vec![entry.unless(Some(why))];
@@ -177,15 +177,16 @@ fn votes(around: &Around<'_>, id: ProcessId) -> Vec<Entry> {
 /// Work that fails has done nothing, and may be tried again.
 fn work(id: ProcessId, view: &ProcessView) -> Vec<Entry> {
     let fails = |times| {
-        let why = (view.failing == Some(times)).then(|| "It is going to fail already".to_string());
+        let why =
+            (view.failing == Some(times)).then(|| "This failure is already scheduled".to_string());
         (Fault::Fail { process: id, times }, why)
     };
     let (once, always) = (fails(1), fails(0));
-    let idle = view.work.is_empty().then(|| "No local work is going on".to_string());
+    let idle = view.work.is_empty().then(|| "No local work is in progress".to_string());
     vec![
-        Entry::now("fail-once", "Its next local work fails, once", once.0).unless(once.1),
-        Entry::now("fail-always", "Its local work fails from now on", always.0).unless(always.1),
-        Entry::now("finish", "Let its local work end now", Fault::Finish(id)).unless(idle),
+        Entry::now("fail-once", "Make its local work fail once", once.0).unless(once.1),
+        Entry::now("fail-always", "Make its local work fail every time", always.0).unless(always.1),
+        Entry::now("finish", "Finish its local work now", Fault::Finish(id)).unless(idle),
     ]
 }
 
@@ -194,10 +195,10 @@ fn rival(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Entry {
     let why = match (view.up, view.rival) {
         (false, _) => Some(format!("{name} is down")),
         (true, Rival::Absent) => None,
-        (true, Rival::Waiting) => Some("One waits already".into()),
-        (true, Rival::Wrote) => Some("One has written already".into()),
+        (true, Rival::Waiting) => Some("Another transaction is already waiting".into()),
+        (true, Rival::Wrote) => Some("Another transaction has already written these rows".into()),
     };
-    Entry::now("rival", "Another transaction asks for the same rows", Fault::Rival(id)).unless(why)
+    Entry::now("rival", "Start another transaction on the same rows", Fault::Rival(id)).unless(why)
 }
 
 /// A lazy write reaches the disk some time; here, now.
@@ -206,10 +207,10 @@ fn flush(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Entry {
         view.log.iter().filter(|it| !it.stable).map(|it| it.name.as_ref()).collect();
     let why = match (view.up, lazy.is_empty()) {
         (false, _) => Some(format!("{} is down", around.name(id))),
-        (true, true) => Some("All that it wrote is on its disk".into()),
+        (true, true) => Some("All its log records are already on disk".into()),
         (true, false) => None,
     };
-    Entry::now("flush", "Let its lazy writes reach the disk", Fault::Flush(id))
+    Entry::now("flush", "Flush its lazy writes to disk", Fault::Flush(id))
         .with_note(Some(lazy.join(", ")))
         .unless(why)
 }
@@ -228,7 +229,7 @@ fn disk(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Vec<Entry> {
                     Entry::plan(info.id, label, trigger, fault).with_note(Some(record))
                 }
                 None => Entry::now(info.id, label, fault)
-                    .unless(Some("It forces no write from here on".into())),
+                    .unless(Some("This process has no forced writes left".into())),
             }),
             _ => None,
         }
@@ -260,16 +261,16 @@ fn network(around: &Around<'_>, id: ProcessId) -> Vec<Entry> {
     let open =
         |other: ProcessId| around.world.connected(id, other) || around.world.connected(other, id);
     let why = if others.is_empty() {
-        Some("Everybody is on one machine".to_string())
+        Some("All processes share one machine".to_string())
     } else if others.into_iter().any(open) {
         None
     } else {
-        Some("It is cut off already".into())
+        Some("This process is already isolated".into())
     };
     let cut = Fault::Cut { from: near, to: others, both_ways: true };
     vec![
-        Entry::now("isolate", "Cut off from all others", cut).unless(why),
-        Entry::turn("partition", "Cut the network in two…", Page::Partition(near)),
+        Entry::now("isolate", "Isolate from all other processes", cut).unless(why),
+        Entry::turn("partition", "Partition the network…", Page::Partition(near)),
         around.heal(),
     ]
 }

@@ -1,4 +1,4 @@
-//! What menus offer, and that each act of a menu can be carried out.
+//! Tests that menus offer the right entries and that each entry works.
 
 use coordinator_core::{
     event::MessageId,

@@ -1,5 +1,4 @@
-//! How costs grow with the participants: a line a protocol, from the published formulas, and points
-//! of runs that were simulated for it.
+//! Charts each protocol's published and simulated costs against the number of participants.
 
 mod plot;
 

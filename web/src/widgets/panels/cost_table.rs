@@ -87,11 +87,10 @@ pub fn CostTable(props: &CostTableProps) -> Html {
 }
 
 /// What each cost counts.
-const MESSAGES: &str = "From machine to machine, repeats left out";
-const FORCED_WRITES: &str = "Log records that a process waits for until they are on disk";
-const WRITE_DELAYS: &str =
-    "Forced writes that wait for each other, on the longest chain to the outcome";
-const DELAYS: &str = "Messages that wait for each other, on the longest chain to the outcome";
+const MESSAGES: &str = "Messages between machines, excluding retries";
+const FORCED_WRITES: &str = "Log writes that must reach the disk before the process continues";
+const WRITE_DELAYS: &str = "The longest chain of forced writes that leads to the outcome";
+const DELAYS: &str = "The longest chain of messages that leads to the outcome";
 
 /// Message delays to the outcome: before it is known there are none to count.
 fn delays(
@@ -157,8 +156,8 @@ pub(super) fn conventions(family: ProtocolFamily, chosen: Convention, dispatch: 
     if !family.info().has_conventions {
         return html! {
             <p class="about">
-                { "The counting conventions do not differ here: they count final acknowledgements and \
-                   records of a known outcome differently, and a saga has neither." }
+                { "All counting conventions give the same result for sagas. They differ only in how they \
+                 count final acknowledgements and outcome records, and a saga has neither." }
             </p>
         };
     }
@@ -259,8 +258,7 @@ fn by_process(run: &Run, so_far: &MeasuredCosts) -> Html {
                     if has_steps {
                         <th
                             scope="col"
-                            title="From a step's effect to its compensation or the end of the saga: \
-                                   others see what may still be undone"
+                            title="The time during which other transactions can see a step that may still be compensated"
                         >
                             { "semantic lock" }
                         </th>

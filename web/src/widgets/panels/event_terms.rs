@@ -1,5 +1,5 @@
-//! The terms of the event at the cursor, and the run with which its library compares this one. A row of the list of events
-//! is one thing to choose, and holds no links.
+//! Glossary links for the current event, and a link to a related run. They appear below the event list because its
+//! rows cannot contain links.
 
 use coordinator_core::{
     event::Event,
@@ -34,7 +34,7 @@ pub fn event_terms(at: &AtCursor) -> Html {
     html! {
         <p class="event-terms">
             if !terms.is_empty() {
-                { "Explained: " }
+                { "Glossary: " }
             }
             for (nth, (concept, words)) in terms.into_iter().enumerate() {
                 <>{ if nth == 0 { "" } else { ", " } }{ term(concept, words.to_owned()) }</>

@@ -1,20 +1,20 @@
-//! The panels beside the stage: one is in front, the others are a tab away.
+//! The container of the side tabs and the selected panel.
 
 use std::rc::Rc;
 
-use coordinator_core::protocol::ProtocolFamily;
+use coordinator_core::scenario::FIRST;
 use yew::prelude::*;
 
 use super::{
     cost_chart::CostChart, cost_table::CostTable, event_list::EventList, node_cards::node_cards,
-    notes::NotesPanel, saga::saga_panel, selection::selection_strip, setup::SetupPanel,
+    notes::NotesPanel, saga::saga_panel, selection::selection_strip, setup::SetupPanel, tabs::Tabs,
     verdict::verdict_panel,
 };
 use crate::{
-    platform::{focus, worker::WorkerHandle},
+    platform::worker::WorkerHandle,
     run::{
         model::{at_cursor::AtCursor, panel::Panel, run::Run},
-        store::{Action, Dispatch, Selection, State},
+        store::{Dispatch, Selection, State},
     },
     widgets::{
         lazy::{Lazy, lazy},
@@ -43,7 +43,7 @@ pub fn inspector(
                 class="tab-panel"
                 id="panel"
                 role="tabpanel"
-                aria-labelledby={format!("tab-{}", panel.id())}
+                aria-labelledby={panel.tab().id()}
             >
                 if matches!(panel, Panel::Events | Panel::Diagram) {
                     { watch_for(run) }
@@ -78,80 +78,15 @@ pub fn panel(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch, worker: &Wor
     }
 }
 
-/// What to watch for in a run of the library.
+/// Renders the description of a library run. It starts collapsed on the first run, which has the introduction.
 fn watch_for(run: &Run) -> Html {
     match run.entry {
         None => html! {},
         Some(entry) => html! {
-            <details class="watch-for" open={window::is_wide()}>
+            <details class="watch-for" open={window::is_wide() && entry.id != FIRST.id}>
                 <summary>{ "What to watch for" }</summary>
                 <p>{ entry.watch_for }</p>
             </details>
         },
     }
-}
-
-#[derive(Clone, PartialEq, Properties)]
-struct TabsProps {
-    chosen: Panel,
-    family: ProtocolFamily,
-    dispatch: Dispatch,
-}
-
-#[component]
-fn Tabs(props: &TabsProps) -> Html {
-    let TabsProps { chosen, family, dispatch } = props;
-    let (chosen, family) = (*chosen, *family);
-    // Where there is little room the strip scrolls.
-    use_effect_with(chosen, |chosen| focus::show_first(&format!("#tab-{}", chosen.id())));
-    let show = |panel: Panel| {
-        let dispatch = dispatch.clone();
-        Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::ShowPanel(panel.number())))
-    };
-    let onkeydown = {
-        let dispatch = dispatch.clone();
-        Callback::from(move |event: KeyboardEvent| {
-            if let Some(panel) = beside(chosen, family, &event.key()) {
-                event.prevent_default();
-                dispatch.dispatch(Action::ShowPanel(panel.number()));
-                focus::give_first(&format!("#tab-{}", panel.id()));
-            }
-        })
-    };
-    // A click leaves the focus where it is, so that the arrow keys go on stepping through the run.
-    let onmousedown = |event: MouseEvent| event.prevent_default();
-    html! {
-        <div class="tabs" role="tablist" aria-label="Panels" {onkeydown} {onmousedown}>
-            for panel in Panel::of(family) {
-                <button
-                    key={panel.id()}
-                    type="button"
-                    id={format!("tab-{}", panel.id())}
-                    class={format!("tab tab-{}", panel.id())}
-                    role="tab"
-                    aria-controls="panel"
-                    aria-selected={(panel == chosen).to_string()}
-                    tabindex={if panel == chosen { "0" } else { "-1" }}
-                    onclick={show(panel)}
-                >
-                    { panel.name() }
-                </button>
-            }
-        </div>
-    }
-}
-
-/// The panel that a key goes to.
-fn beside(chosen: Panel, family: ProtocolFamily, key: &str) -> Option<Panel> {
-    let all: Vec<_> = Panel::of(family).collect();
-    let here = all.iter().position(|panel| *panel == chosen).unwrap_or(0);
-    let count = all.len();
-    let there = match key {
-        "ArrowLeft" => (here + count - 1) % count,
-        "ArrowRight" => (here + 1) % count,
-        "Home" => 0,
-        "End" => count - 1,
-        _ => return None,
-    };
-    Some(all[there])
 }

@@ -1,4 +1,4 @@
-//! What the author of a run says about it: its title, and a sentence at any step.
+//! The editor for a run's title and step notes.
 
 use std::rc::Rc;
 
@@ -50,8 +50,8 @@ pub fn NotesPanel(props: &NotesPanelProps) -> Html {
                 <h2 id="notes" tabindex="-1">{ "Notes in this run" }</h2>
                 if run.scenario().notes.list.is_empty() {
                     <p class="about">
-                        { "None. A note is shown under the stage at its step, and playing stops there. Title and \
-                           notes are part of the link." }
+                        { "No notes yet. Playback pauses at each note and shows it below the network view. The title \
+                 and notes are saved in the link." }
                     </p>
                 } else {
                     <ol>
@@ -148,7 +148,7 @@ fn row(
             if let Some((at, go)) = at.zip(go) {
                 <button type="button" class="plain" onclick={go}>{ format!("Step {at}") }</button>
             } else {
-                <span class="remark" title="What it stands at does not happen in this run">{ "not shown" }</span>
+                <span class="remark" title="The event that this note refers to does not occur in this run">{ "not shown" }</span>
             }
             <p>{ &text }</p>
             <IconButton icon={Icon::Cross} name={format!("Remove: {text}")} onclick={remove} />

@@ -1,4 +1,4 @@
-//! The selection in words, with a button that opens its menu.
+//! Describes the selection and offers a button that opens its menu.
 
 use coordinator_core::{
     event::{Loss, MessageId},

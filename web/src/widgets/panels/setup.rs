@@ -1,7 +1,7 @@
-//! Every choice of a run. A combination that is refused is explained beside the control, and changes
-//! nothing.
+//! The form that configures a run. Invalid input is reported next to its field and is not applied.
 
 mod faults;
+mod named_values;
 mod times;
 
 use std::rc::Rc;
@@ -25,6 +25,7 @@ use crate::{
     },
 };
 use faults::faults;
+use named_values::named_values;
 use times::times;
 
 /// The properties of a [`SetupPanel`].
@@ -83,7 +84,7 @@ pub fn variant(props: &Choices, carried: fn(&Draft, ProtocolId) -> Draft) -> Htm
     let chosen = info.variants.iter().position(|it| it.id == variant.id);
     let chosen = chosen.expect("a variant of the protocol");
     if !as_such {
-        variants.push(AttrValue::from("with other options"));
+        variants.push(AttrValue::from("Custom options"));
     }
     let chosen = if as_such { chosen } else { variants.len() - 1 };
     let set_protocol = props.edit("protocol", move |draft, place: usize| {
@@ -131,15 +132,19 @@ pub fn options(props: &Choices) -> Html {
 fn option(props: &Choices, place: usize, option: &'static OptionInfo) -> Html {
     let value = props.run.scenario().options.get(place);
     let error = props.error_at(option.id);
-    let control = match option.kind {
-        OptionKind::Choice(choices) => {
-            let onchange = props.edit(option.id, move |draft, chosen: usize| {
-                draft.options.set(place, bounded(chosen));
-            });
-            let choices: Vec<_> = choices.iter().map(|it| AttrValue::from(it.name)).collect();
-            html! { <SelectField id={option.id} {choices} chosen={usize::from(value)} {onchange} /> }
+    let select = |choices: Vec<AttrValue>| {
+        let onchange = props.edit(option.id, move |draft, chosen: usize| {
+            draft.options.set(place, bounded(chosen));
+        });
+        html! { <SelectField id={option.id} {choices} chosen={usize::from(value)} {onchange} /> }
+    };
+    let steps = props.run.scenario().votes.len().max(value.into());
+    let control = match (option.kind, named_values(option, steps)) {
+        (_, Some(names)) => select(names),
+        (OptionKind::Choice(choices), None) => {
+            select(choices.iter().map(|it| it.name.into()).collect())
         }
-        OptionKind::Number { least, greatest } => {
+        (OptionKind::Number { least, greatest }, None) => {
             let onchange = props.try_edit(option.id, move |draft, number: u32| {
                 draft.options.set(place, bounded(number));
             });

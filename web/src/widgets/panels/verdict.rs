@@ -1,4 +1,4 @@
-//! The properties, and whether each holds up to the cursor, with the reason.
+//! Shows whether each property holds at the current step, and why.
 
 use coordinator_core::{
     analysis::{
@@ -83,8 +83,8 @@ fn ruling(property: &Property, dispatch: &Dispatch) -> Html {
     };
     let heading = html! {
         <>
-            <span class="property-id">{ property.id }{ " " }</span>
-            { term(&of_property(property.id), property.name) }{ " " }
+            { term(&of_property(property.id), labels::capitalized(property.name)) }
+            <span class="property-id">{ format!(" ({}) ", property.id) }</span>
             <span class="ruling-word">
                 { match property.ruling {
                     Ruling::NotApplicable => term("not-applicable", property.ruling.name()),
@@ -122,12 +122,12 @@ fn details(at: &AtCursor, dispatch: &Dispatch) -> Html {
         let onclick = Callback::from(move |_| dispatch.dispatch(Action::Intervene(fault)));
         let name = match fault {
             Fault::Recover(process) => format!("Restart {}", setup.name(process)),
-            _ => "Heal all cuts".into(),
+            _ => "Heal the network".into(),
         };
         html! {
             <li key={name.clone()}>
                 <button type="button" {onclick}>{ name }</button>
-                { format!(" frees {}", setup.names(repair.frees)) }
+                { format!(" unblocks {}", setup.names(repair.frees)) }
             </li>
         }
     };
@@ -140,7 +140,7 @@ fn details(at: &AtCursor, dispatch: &Dispatch) -> Html {
                 }
             </ul>
             if repairs.is_empty() {
-                <p>{ "No single repair frees them." }</p>
+                <p>{ "No single repair unblocks these processes." }</p>
             } else {
                 <ul class="repairs">{ for repairs.iter().map(repair) }</ul>
             }

@@ -1,4 +1,4 @@
-//! The history as a text that outlives a reload: runs are in it as links have them.
+//! Serialises the history for session storage, with runs encoded as links.
 
 use coordinator_core::scenario::Scenario;
 use serde::{Deserialize, Serialize};

@@ -1,4 +1,4 @@
-//! Faults made by hand: where they stay, and what is said of those that do not happen.
+//! Tests how injected faults survive edits, and how ineffective faults are reported.
 
 use super::*;
 

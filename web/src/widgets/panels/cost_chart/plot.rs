@@ -1,4 +1,4 @@
-//! The chart, its key, and the same as a table.
+//! Renders the cost chart, its legend and its data table.
 
 use std::rc::Rc;
 
@@ -59,7 +59,7 @@ pub(super) fn Plot(props: &PlotProps) -> Html {
             </figure>
             { key(&curves, run, here.as_ref()) }
             <details>
-                <summary>{ "The numbers as a table" }</summary>
+                <summary>{ "Show as a table" }</summary>
                 { table(&title, &curves, &points, here.as_ref()) }
             </details>
         </>
@@ -148,7 +148,7 @@ fn chart(
     let heights = spread(&ends);
     let names = line_names(curves);
     html! {
-        <svg role="img" aria-label={format!("{title}. The table below says the same.")}
+        <svg role="img" aria-label={format!("{title}. The table below contains the same data.")}
             viewBox={format!("0 0 {} {}", SIZE.width, SIZE.height)}>
             { frame(axes, across) }
             for ((line, path, end), y) in lines.iter().zip(heights) {
@@ -226,11 +226,11 @@ fn key(curves: &[Curve], run: &Run, here: Option<&Here>) -> Html {
                 </li>
             }
             <li class="about">
-                { "Lines are published, points are simulated, of runs in which nothing fails. " }
+                { "Lines show the published formulas, and points show simulated failure-free runs. " }
                 { match here {
-                    Some(Here { value: Some(_), .. }) => "The diamond is this run.",
-                    Some(_) => "This run differs from them: only its number of participants is marked.",
-                    None => "This run is another kind, and not in the chart.",
+                    Some(Here { value: Some(_), .. }) => "The diamond marks this run.",
+                    Some(_) => "This run is not directly comparable, so only its number of participants is marked.",
+                    None => "This run uses a different kind of protocol and is not shown.",
                 } }
             </li>
         </ul>
@@ -255,7 +255,7 @@ fn table(title: &str, curves: &[Curve], points: &Points, here: Option<&Here>) ->
         }
     };
     html! {
-        <div class="wide" tabindex="0" role="group" aria-label="The numbers">
+        <div class="wide" tabindex="0" role="group" aria-label="Chart data">
             <table class="numbers">
                 <caption>{ title.to_owned() }</caption>
                 <thead>

@@ -1,4 +1,4 @@
-//! The interventions of the run: the faults, repairs and orders of events that were injected.
+//! Lists the run's injected faults, repairs and ordering choices.
 
 use coordinator_core::{
     analysis::narrate,
@@ -41,8 +41,7 @@ pub(crate) fn faults(run: &Run, dispatch: &Dispatch, worker: &WorkerHandle) -> H
             }
             if faults.is_empty() {
                 <p class="about">
-                    { "None. Click a process, a message or a link on the stage to add one at the current step." }
-                    <span class="narrow-only">{ "The stage stands above the panel Events." }</span>
+                    { "No faults yet. Add one with Crash, Drop, Delay or Partition." }
                 </p>
             } else {
                 { listed(&faults) }
@@ -51,12 +50,12 @@ pub(crate) fn faults(run: &Run, dispatch: &Dispatch, worker: &WorkerHandle) -> H
             <div class="actions">
                 if !all.is_empty() {
                     <button type="button" onclick={shrink(run, dispatch, worker)}
-                        title="Leaves out every intervention that the outcome does not need">
+                        title="Removes every fault that is not needed to produce the same outcome">
                         { "Minimise" }
                     </button>
                 }
                 <button type="button" onclick={check(dispatch)}
-                    title="Searches every schedule of this protocol, with these options and votes">
+                    title="Opens this protocol and its options in the model checker">
                     { "Check every schedule" }
                 </button>
             </div>
@@ -75,7 +74,7 @@ fn shrink(run: &Run, dispatch: &Dispatch, worker: &WorkerHandle) -> Callback<Mou
     Callback::from(move |_| {
         let request = Request::Shrink { link: Link::new(of.clone()).code() };
         let (of, dispatch) = (of.clone(), dispatch.clone());
-        dispatch.dispatch(Action::Say("Trying which faults can be left out…".into()));
+        dispatch.dispatch(Action::Say("Minimising the fault list…".into()));
         let answered = move |answer: Answer| dispatch.dispatch(shrunk(&of, answer));
         worker.ask(&request, Callback::from(answered));
     })

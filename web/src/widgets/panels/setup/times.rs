@@ -31,10 +31,10 @@ pub(crate) fn times(props: &Choices) -> Html {
                 |it, ticks| it.timeout_ticks = short(ticks)) }
             if let Some(ticks) = slower_answer(&environment) {
                 <p class="remark">
-                    { format!("An answer can take {ticks} ticks: timers can fire although nothing has failed.") }
+                    { format!("A reply can take up to {ticks} ticks, so a timeout can occur even when nothing has failed.") }
                 </p>
             }
-            { number(props, "patience-ticks", "Stop after … ticks without progress",
+            { number(props, "patience-ticks", "Maximum ticks without progress",
                 environment.patience_ticks, 1, 1_000_000, |it, ticks| it.patience_ticks = ticks) }
             { field(
                 ("seed", "Random seed"),

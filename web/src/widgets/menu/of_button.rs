@@ -1,0 +1,205 @@
+//! Menu entries for the Crash, Drop, Delay and Partition buttons.
+//!
+//! A fault has no visible effect after the run has ended, or on a message that is not in flight. In those cases an
+//! entry first moves to a step where it does.
+
+use coordinator_core::{
+    protocol::ProcessId,
+    scenario::Fault,
+    trace::{Fate, MessageView},
+};
+
+use super::entries::{Around, Entry, Group, Page};
+use crate::run::{
+    model::{markers::MarkerKind, panel::Panel, run::Run},
+    store::{Action, FaultButton},
+};
+
+const DELAY_TICKS: u32 = 100;
+/// The maximum number of earlier messages listed, and of later ones.
+const MAX_MESSAGES: usize = 12;
+
+/// Returns a button's menu, which is never empty. If `play` is set, its entries resume playback.
+pub(super) fn groups(run: &Run, cursor: u32, button: FaultButton, play: bool) -> Vec<Group> {
+    let at = |cursor| Builder {
+        around: Around { run, cursor, world: run.trace.snapshot(cursor), past_of: None },
+        play,
+    };
+    let (step, when) = if cursor < run.end() { (cursor, "Now".into()) } else { rewind(run) };
+    let mut groups = match button {
+        FaultButton::Crash => {
+            vec![
+                Group::new("Repair", at(cursor).recoveries()),
+                Group::new(when, at(step).crashes()),
+            ]
+        }
+        FaultButton::Partition => vec![
+            Group::new("Repair", at(cursor).heal()),
+            Group::new(when, at(step).partitions(step == cursor)),
+        ],
+        FaultButton::Drop | FaultButton::Delay => at(cursor).messages(button),
+    };
+    groups.retain(|group| !group.entries.is_empty());
+    if groups.is_empty() {
+        let setup = Entry::act(
+            "setup",
+            "Change the run in Setup",
+            Action::ShowPanel(Panel::Setup.number()),
+        );
+        groups.push(Group::new("This fault does not apply here", vec![setup]));
+    }
+    groups
+}
+
+/// Returns the step at which to break a finished run, and a heading that says so.
+fn rewind(run: &Run) -> (u32, String) {
+    let decision = run.markers.iter().find(|marker| matches!(marker.kind, MarkerKind::Decided(..)));
+    let (step, place) = match decision {
+        Some(marker) => (marker.step, "before the first decision"),
+        None => (run.end() / 2, "halfway through the run"),
+    };
+    (step, format!("Rewind to step {step}, {place}"))
+}
+
+struct Builder<'a> {
+    around: Around<'a>,
+    play: bool,
+}
+
+impl Builder<'_> {
+    fn entry(&self, label: String, cursor: u32, fault: Fault) -> Entry {
+        Entry::act(
+            fault.kind().info().id,
+            label,
+            Action::InjectAt { cursor, fault, play: self.play },
+        )
+    }
+
+    /// Returns the first process of each machine.
+    fn machines(&self) -> impl Iterator<Item = ProcessId> {
+        let is_first = |id: &ProcessId| self.around.machine(*id).into_iter().next() == Some(*id);
+        self.around.everybody().into_iter().filter(is_first)
+    }
+
+    fn is_up(&self, id: ProcessId) -> bool {
+        self.around.process(id).is_some_and(|process| process.up)
+    }
+
+    fn on_machine(&self, verb: &str, id: ProcessId, fault: Fault) -> Entry {
+        let names = self.around.names(self.around.machine(id));
+        self.entry(format!("{verb} {names}"), self.around.cursor, fault)
+    }
+
+    fn crashes(&self) -> Vec<Entry> {
+        let up = self.machines().filter(|id| self.is_up(*id));
+        up.map(|id| self.on_machine("Crash", id, Fault::Crash(id))).collect()
+    }
+
+    fn recoveries(&self) -> Vec<Entry> {
+        let down = self.machines().filter(|id| !self.is_up(*id));
+        down.map(|id| self.on_machine("Recover", id, Fault::Recover(id))).collect()
+    }
+
+    fn heal(&self) -> Vec<Entry> {
+        if self.around.world.cuts.is_empty() {
+            return vec![];
+        }
+        vec![self.entry("Heal the network".into(), self.around.cursor, Fault::Heal)]
+    }
+
+    fn partitions(&self, is_now: bool) -> Vec<Entry> {
+        let around = &self.around;
+        let isolate = |id| {
+            let from = around.machine(id);
+            let to = around.everybody().without(from);
+            let is_connected = to.into_iter().any(|other| around.world.connected(id, other));
+            is_connected
+                .then(|| self.on_machine("Isolate", id, Fault::Cut { from, to, both_ways: true }))
+        };
+        let mut entries: Vec<_> = self.machines().filter_map(isolate).collect();
+        if is_now && !entries.is_empty() {
+            let page = Page::Partition(around.machine(ProcessId(0)));
+            entries.push(Entry::turn("partition", "Choose the two sides…", page));
+        }
+        entries
+    }
+
+    fn messages(&self, button: FaultButton) -> Vec<Group> {
+        let Around { run, cursor, .. } = self.around;
+        let (mut now, mut later, mut earlier) = (vec![], vec![], vec![]);
+        for message in run.trace.messages.iter().filter(|message| !message.local) {
+            match message.fate {
+                Fate::Lost(..) => {}
+                _ if message.sent_in >= cursor => later.push(message),
+                fate if fate.step().is_some_and(|step| step < cursor) => earlier.push(message),
+                _ => now.push(self.message(button, message, cursor)),
+            }
+        }
+        let when_sent = |messages: Vec<&MessageView>| {
+            let listed = messages.into_iter().take(MAX_MESSAGES);
+            listed.map(|message| self.message(button, message, message.sent_in + 1)).collect()
+        };
+        vec![
+            Group::new("In flight now", now),
+            Group::new("Skip ahead to a later message", when_sent(later)),
+            Group::new("Rewind to an earlier message", when_sent(earlier)),
+        ]
+    }
+
+    fn message(&self, button: FaultButton, message: &MessageView, cursor: u32) -> Entry {
+        let (from, to) = (self.around.name(message.from), self.around.name(message.to));
+        let label = format!("{} from {from} to {to}", message.name);
+        let message = message.named();
+        if button == FaultButton::Drop {
+            return self.entry(label, cursor, Fault::Drop(message));
+        }
+        let delay = Fault::Delay { message, ticks: DELAY_TICKS };
+        self.entry(format!("{label}, by {DELAY_TICKS} ticks"), cursor, delay)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::rc::Rc;
+
+    use coordinator_core::scenario::{Link, entry};
+    use yew::Reducible as _;
+
+    use super::*;
+    use crate::{run::store::State, widgets::menu::Act};
+
+    #[test]
+    fn every_entry_changes_the_run_at_its_start_middle_and_end() {
+        for name in [
+            "2pc-commit",
+            "2pc-coordinator-crash",
+            "2pc-partition",
+            "paxos-commit-happy",
+            "saga-refused",
+        ] {
+            let start = Rc::new(State::new(&Link::new(entry(name).unwrap().scenario())));
+            for cursor in [0, start.run.end() / 3, start.run.end()] {
+                let state = start.clone().reduce(Action::Seek(cursor));
+                let menus =
+                    FaultButton::ALL.map(|button| groups(&state.run, cursor, button, false));
+                for entry in menus.into_iter().flatten().flat_map(|group| group.entries) {
+                    let Act::Do(action) = entry.act.expect("enabled") else { continue };
+                    let after = state.clone().reduce(*action);
+                    assert!(
+                        after.run != state.run,
+                        "{name}@{cursor}, {}: {:?}",
+                        entry.label,
+                        after.notice
+                    );
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn a_run_without_messages_leads_to_setup() {
+        let state =
+            Rc::new(State::first_run()).reduce(Action::Intervene(Fault::Crash(ProcessId(0))));
+        assert_eq!(groups(&state.run, 0, FaultButton::Drop, false)[0].entries[0].id, "setup");
+    }
+}

@@ -1,0 +1,78 @@
+//! The four side tabs, and the switch between the panels of one tab.
+
+use coordinator_core::protocol::ProtocolFamily;
+use yew::prelude::*;
+
+use crate::{
+    platform::focus,
+    run::{
+        model::panel::{Panel, Tab},
+        store::{Action, Dispatch},
+    },
+};
+
+#[derive(Clone, PartialEq, Properties)]
+pub(super) struct TabsProps {
+    pub(super) chosen: Panel,
+    pub(super) family: ProtocolFamily,
+    pub(super) dispatch: Dispatch,
+}
+
+#[component]
+pub(super) fn Tabs(props: &TabsProps) -> Html {
+    let TabsProps { chosen, family, dispatch } = props.clone();
+    let first = move |tab: Tab| tab.panels(family).next().unwrap_or(Panel::Events);
+    let show = Callback::from(move |panel: Panel| {
+        dispatch.dispatch(Action::ShowPanel(panel.number()));
+        // On a phone the panel may be partly scrolled out of view.
+        focus::show_first(".inspector");
+    });
+    let onkeydown = show.filter_reform(move |event: KeyboardEvent| {
+        let tab = neighbour(chosen.tab(), &event.key())?;
+        event.prevent_default();
+        focus::give_first(&format!("#{}", tab.id()));
+        Some(first(tab))
+    });
+    let onkeydown = move |event| {
+        onkeydown.emit(event);
+    };
+    // A click must not move the focus, so that the arrow keys still step through the run.
+    let onmousedown = |event: MouseEvent| event.prevent_default();
+    html! {
+        <div {onmousedown}>
+            <div class="tabs" role="tablist" aria-label="Panels" {onkeydown}>
+                for tab in Tab::ALL {
+                    <button key={tab.id()} type="button" id={tab.id()} class="tab" role="tab" aria-controls="panel"
+                        aria-selected={(tab == chosen.tab()).to_string()}
+                        tabindex={if tab == chosen.tab() { "0" } else { "-1" }}
+                        onclick={show.reform(move |_| first(tab))}>
+                        { tab.name() }
+                    </button>
+                }
+            </div>
+            if chosen.tab().panels(family).count() > 1 {
+                <div class="panel-switch" role="group" aria-label="View" data-tab={chosen.tab().id()}>
+                    for panel in chosen.tab().panels(family) {
+                        <button key={panel.id()} type="button" aria-pressed={(panel == chosen).to_string()}
+                            onclick={show.reform(move |_| panel)}>
+                            { panel.name() }
+                        </button>
+                    }
+                </div>
+            }
+        </div>
+    }
+}
+
+/// Returns the tab that a key selects.
+fn neighbour(chosen: Tab, key: &str) -> Option<Tab> {
+    let (here, count) = (chosen as usize, Tab::ALL.len());
+    let there = match key {
+        "ArrowLeft" => (here + count - 1) % count,
+        "ArrowRight" => (here + 1) % count,
+        "Home" => 0,
+        "End" => count - 1,
+        _ => return None,
+    };
+    Some(Tab::ALL[there])
+}
