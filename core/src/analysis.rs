@@ -1,6 +1,7 @@
-//! Readers of a trace: what a run cost, which properties it kept, and its steps in words.
+//! Analyses of a trace: costs, property verdicts and narration.
 
 pub mod causal_past;
+pub mod consequences;
 pub mod costs;
 pub mod doubt;
 pub mod formulas;

@@ -1,5 +1,5 @@
-//! A run as a file for other tools. [`Format`] is the table of what there is: command line, worker and page take ids,
-//! words, file extensions and functions from it. Of a protocol, [`tla()`] writes the TLA+ module.
+//! Exports a run for other tools. [`Format`] lists the available formats, and [`tla()`] exports a protocol as a
+//! TLA+ module.
 
 mod csv;
 mod mermaid;
@@ -91,7 +91,7 @@ formats! {
     PlantUml: "plantuml", "PlantUML sequence diagram", "puml", "text/plain", plantuml::plantuml;
     ShiViz: "shiviz", "ShiViz log with vector clocks", "log", "text/plain", shiviz::shiviz;
     Csv: "csv", "CSV table of the steps", "csv", "text/csv", csv::csv;
-    RustTest: "rust-test", "Rust test that holds its outcome", "rs", "text/plain", rust_test::rust_test;
+    RustTest: "rust-test", "Rust test that asserts the outcome", "rs", "text/plain", rust_test::rust_test;
     Json: "json", "JSON file of the run", "json", "application/json", |trace| trace.scenario.to_json();
 }
 

@@ -17,6 +17,7 @@ mod program;
 mod roles;
 mod script;
 mod status;
+mod story;
 mod timer;
 
 use alloc::{borrow::Cow, format, vec::Vec};
@@ -41,6 +42,7 @@ pub use roles::RoleMachine;
 pub(crate) use roles::roles;
 pub use script::{Operation, Script, ScriptError, ScriptInfo};
 pub use status::{Decision, Fact, FactValue, Note, OutcomeStatus, Status};
+pub use story::StoryRole;
 pub(crate) use timer::timers;
 pub use timer::{Timer, TimerKind};
 
@@ -125,6 +127,11 @@ pub trait Protocol: Machine<Config: Configuration> {
 
     /// Renames processes in what a record holds.
     fn rename_record(_record: &mut Self::Record, _names: &Names) {}
+
+    /// Returns the display names of the processes, if these options model a story such as a checkout.
+    fn story(_config: &Self::Config) -> &'static [StoryRole] {
+        &[]
+    }
 
     /// What a step of a saga, counted from 0, and its compensation are called.
     fn step_names(_config: &Self::Config, step: u8) -> (Cow<'static, str>, Cow<'static, str>) {

@@ -89,7 +89,8 @@ impl<P: Protocol> Registered for Of<P> {
 
     fn processes(&self, options: &Options, participants: u8) -> (Code, Configured, Vec<Process>) {
         let config = P::Config::of(options);
-        (Code::of::<P>(), Configured::new(config), P::processes(&config, participants))
+        let configured = Configured::new(config).with_story(P::story(&config));
+        (Code::of::<P>(), configured, P::processes(&config, participants))
     }
 }
 

@@ -1,4 +1,4 @@
-//! What happened in a run, with its causal order: the one thing that a reader of a run needs.
+//! The recorded events of a run and their causal order.
 
 use alloc::{borrow::Cow, vec::Vec};
 use core::ops::Range;

@@ -1,5 +1,4 @@
-//! What a process can know at a cursor: its causal past, the events that happened before by its own order and by
-//! messages (Lamport 1978). Whatever else has happened makes no difference to it yet.
+//! Computes the causal past of a process: the events that could have influenced it, locally or through messages.
 
 use alloc::{
     collections::BTreeMap,
@@ -76,11 +75,11 @@ impl CausalPast {
     /// What has happened of consequence and is not in the past, as a sentence: `p2 cannot know yet that C decided to
     /// commit.`
     pub fn told(&self, trace: &Trace) -> String {
-        let name = trace.setup.name(self.process);
+        let name = trace.setup.display_name(self.process);
         let clauses: Vec<String> =
             self.unknown(trace).into_iter().map(|(fact, who)| clause(trace, fact, who)).collect();
         match clauses.split_last() {
-            None => format!("{name} can know of every decision and every crash so far."),
+            None => format!("{name} could have heard about every decision and crash so far."),
             Some((only, [])) => format!("{name} cannot know yet {only}."),
             Some((last, rest)) => {
                 format!("{name} cannot know yet {} or {last}.", rest.join(", "))
@@ -143,11 +142,11 @@ impl Fact {
 
 fn clause(trace: &Trace, fact: Fact, who: ProcessSet) -> String {
     let info = trace.scenario.info();
-    let names = trace.setup.names(who);
+    let names = trace.setup.display_names(who);
     let steps = if who.len() == 1 { "its step" } else { "their steps" };
     let did = match fact {
         Fact::Decided(decision) if info.family.info().has_steps => {
-            return format!("that for {names} the saga is {}", decision.past_tense(info.family));
+            return format!("that {names} marked the saga as {}", decision.past_tense(info.family));
         }
         Fact::Decided(decision) => format!("decided to {}", decision.name()),
         Fact::Crashed => "crashed".to_string(),

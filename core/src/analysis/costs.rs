@@ -1,5 +1,4 @@
-//! What a run cost, counted from its trace: messages, delays, writes, and time under lock, in doubt
-//! and blocked.
+//! Measures the costs of a run: messages, message delays, log writes and waiting times.
 
 mod provisional;
 

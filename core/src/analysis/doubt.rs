@@ -1,4 +1,4 @@
-//! Those who are blocked, in detail: since when they are in doubt, what they lock, and who knows the outcome.
+//! Reports how long blocked processes have been in doubt, which locks they hold and who knows the outcome.
 
 use alloc::{format, string::String, vec, vec::Vec};
 

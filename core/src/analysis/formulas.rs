@@ -1,5 +1,4 @@
-//! What the literature says that a run costs: the formulas of its protocol, with the numbers of the
-//! run put in. They hold for failure-free runs only.
+//! Evaluates a protocol's published cost formulas for a run.
 
 use crate::{
     event::Event,
@@ -27,13 +26,11 @@ pub fn expected(trace: &Trace, convention: Convention) -> Costs {
     let turned =
         scenario.votes.iter().find(|it| matches!(it, WorkOutcome::Refused | WorkOutcome::Failed));
     let remark = if !scenario.is_undisturbed() {
-        Some("The formulas hold for failure-free runs, and something intervenes in this one.")
+        Some("The formulas apply to failure-free runs, but this run has injected events.")
     } else if trace.events.iter().any(unforeseen) {
-        Some("The formulas hold for failure-free runs, and in this one a timer fires.")
+        Some("The formulas apply to failure-free runs, but this run has a timeout.")
     } else if turned == Some(&WorkOutcome::Failed) {
-        Some(
-            "The formulas know steps that are done and steps that are refused, and one fails in this run.",
-        )
+        Some("The formulas cover steps that succeed or are refused, but a step fails in this run.")
     } else {
         None
     };

@@ -1,6 +1,7 @@
-//! A run in words: a sentence a step, a sentence an intervention.
+//! Describes the steps and interventions of a run in English.
 
 mod counted;
+mod records;
 mod saga;
 mod transactions;
 
@@ -11,6 +12,7 @@ use alloc::{
 };
 
 pub use counted::Counted;
+pub use records::record;
 
 use crate::{
     event::{Event, Loss, MessageId},
@@ -38,7 +40,7 @@ pub fn sentences(trace: &Trace, step: u32) -> Vec<String> {
         if let Event::Crashed { process, lost_records } = event {
             crashed.insert(*process);
             if *lost_records > 0 {
-                let name = trace.setup.name(*process);
+                let name = trace.setup.display_name(*process);
                 let records = if *lost_records == 1 { "record" } else { "records" };
                 sentences.push(format!("{name} loses {lost_records} non-forced {records}."));
             }
@@ -47,7 +49,7 @@ pub fn sentences(trace: &Trace, step: u32) -> Vec<String> {
     }
     if !crashed.is_empty() {
         let what = if crashed.len() == 1 { "crashes: its" } else { "crash: their" };
-        let names = trace.setup.names(crashed);
+        let names = trace.setup.display_names(crashed);
         sentences.insert(0, format!("{names} {what} volatile state is lost."));
     }
     sentences
@@ -55,15 +57,17 @@ pub fn sentences(trace: &Trace, step: u32) -> Vec<String> {
 
 /// An event as a sentence, if it is worth one.
 pub fn sentence(trace: &Trace, event: &Event) -> Option<String> {
-    let name = |process: &ProcessId| trace.setup.name(*process);
+    let name = |process: &ProcessId| trace.setup.display_name(*process);
     if let Some(sentence) = message_sentence(trace, event) {
         return Some(sentence);
     }
     Some(match event {
         Event::Began => beginning(trace),
-        Event::Wrote { process, name: record, forced, .. } => {
+        Event::Wrote { process, name: written, forced, .. } => {
             let how = if *forced { "force-writes" } else { "lazily writes" };
-            format!("{} {how} {record} to its log.", name(process))
+            let label = record(written);
+            let (open, close) = if label == *written { ("", "") } else { ("“", "”") };
+            format!("{} {how} {open}{label}{close} to its log.", name(process))
         }
         Event::WorkBegan { process, work } => match work {
             Work::Prepare => format!("{} prepares.", name(process)),
@@ -81,8 +85,8 @@ pub fn sentence(trace: &Trace, event: &Event) -> Option<String> {
         Event::Cut { from, to } => {
             format!(
                 "The network is cut: no message gets from {} to {}.",
-                trace.setup.names(*from),
-                trace.setup.names(*to)
+                trace.setup.display_names(*from),
+                trace.setup.display_names(*to)
             )
         }
         Event::Healed => "The network heals: every link works again.".into(),
@@ -90,7 +94,7 @@ pub fn sentence(trace: &Trace, event: &Event) -> Option<String> {
             return environment_sentence(trace, event);
         }
         Event::Noted { process, note: Note::Broken { line, column, why } } => {
-            format!("{} breaks at line {line}, column {column}. {why}", name(process))
+            format!("{} fails at line {line}, column {column}. {why}", name(process))
         }
         Event::Noted { note, .. } if trace.scenario.info().family.info().has_steps => {
             return saga::noted(trace, *note);
@@ -122,13 +126,13 @@ fn beginning(trace: &Trace) -> String {
 
 /// What the environment does to a process.
 fn environment_sentence(trace: &Trace, event: &Event) -> Option<String> {
-    let name = |process: &ProcessId| trace.setup.name(*process);
+    let name = |process: &ProcessId| trace.setup.display_name(*process);
     Some(match event {
         Event::RivalWaits { process } => {
-            format!("Another transaction requests the rows of {}.", name(process))
+            format!("Another transaction tries to lock {}'s rows.", name(process))
         }
         Event::RivalWrote { process } => {
-            format!("The other transaction writes the rows of {}.", name(process))
+            format!("The other transaction writes to {}'s rows.", name(process))
         }
         Event::Fault { process, fault: Fault::Flush(_) } => {
             format!("The lazy writes of {} reach stable storage.", name(process))
@@ -162,7 +166,7 @@ fn work_ended(name: &str, work: Work, outcome: WorkOutcome) -> String {
                 WorkOutcome::Refused | WorkOutcome::Failed => {
                     format!("{name} cannot prepare: it has to vote NO.")
                 }
-                WorkOutcome::ReadOnly => format!("{name} has only read: its vote is READ-ONLY."),
+                WorkOutcome::ReadOnly => format!("{name} made no changes, so it votes READ-ONLY."),
             };
         }
         Work::Step(step) => ("execute", "executed", step + 1),
@@ -177,7 +181,7 @@ fn work_ended(name: &str, work: Work, outcome: WorkOutcome) -> String {
 }
 
 fn message_sentence(trace: &Trace, event: &Event) -> Option<String> {
-    let name = |process: &ProcessId| trace.setup.name(*process);
+    let name = |process: &ProcessId| trace.setup.display_name(*process);
     Some(match event {
         Event::Sent { from, to, name: word, again, .. } => {
             let again = if *again { " again" } else { "" };
@@ -189,7 +193,7 @@ fn message_sentence(trace: &Trace, event: &Event) -> Option<String> {
         }
         Event::Lost { message, why } => {
             let reason = match why {
-                Loss::Dropped => "dropped on the way",
+                Loss::Dropped => "the network dropped it",
                 Loss::Cut => "the link is cut",
                 Loss::ReceiverDown => "the receiver is down",
             };
@@ -207,7 +211,7 @@ fn outcome_changed(trace: &Trace, name: &str, now: OutcomeStatus) -> Option<Stri
     let family = trace.scenario.info().family;
     match now {
         OutcomeStatus::Decided(decision) if family.info().has_steps => {
-            Some(format!("For {name} the saga is {}.", decision.past_tense(family)))
+            Some(format!("{name} marks the saga as {}.", decision.past_tense(family)))
         }
         OutcomeStatus::Decided(decision) => Some(format!("{name} decides {}.", decision.name())),
         OutcomeStatus::InDoubt => Some(format!("{name} is in doubt: it cannot decide alone.")),
@@ -226,7 +230,7 @@ fn word(trace: &Trace, message: MessageId) -> String {
 
 fn the_message(trace: &Trace, message: MessageId) -> String {
     let view = &trace.messages[message.index()];
-    let (from, to) = (trace.setup.name(view.from), trace.setup.name(view.to));
+    let (from, to) = (trace.setup.display_name(view.from), trace.setup.display_name(view.to));
     format!("{} from {from} to {to}", view.name)
 }
 
@@ -249,13 +253,13 @@ pub fn cut(setup: &Setup, cut: &Cut) -> String {
         if set.len() > MOST {
             return format!("{} processes", set.len());
         }
-        set.into_iter().map(|id| setup.name(id)).collect::<Vec<_>>().join(" ")
+        set.into_iter().map(|id| setup.display_name(id)).collect::<Vec<_>>().join(" ")
     };
     let between = if cut.both_ways { '|' } else { '→' };
     format!("cut {} {between} {}", names(cut.from), names(cut.to))
 }
 
-fn capitalized(words: &str) -> String {
+pub(super) fn capitalized(words: &str) -> String {
     let mut chars = words.chars();
     let first = chars.next().map_or_else(String::new, |first| first.to_uppercase().to_string());
     first + chars.as_str()
@@ -322,7 +326,7 @@ pub fn left_out(before: &Scenario, after: &Scenario, left_out: &[LeftOut]) -> Op
     let counted: Counted = left_out.iter().map(|it| &it.intervention).collect();
     let is = if count == 1 { "is" } else { "are" };
     let which = listed(&which.collect::<Vec<_>>(), count);
-    (count > 0).then(|| format!("{counted} of the run before {is} left out: {which}."))
+    (count > 0).then(|| format!("{counted} from the previous run {is} left out: {which}."))
 }
 
 /// Why an intervention has no place in a run of another protocol, as a clause. `before` has the names of the run
@@ -330,7 +334,7 @@ pub fn left_out(before: &Scenario, after: &Scenario, left_out: &[LeftOut]) -> Op
 pub fn no_place(before: &Setup, info: &ProtocolInfo, why: &NoPlace) -> String {
     match why {
         NoPlace::Process(process) => format!("{} has no {} here", info.name, before.name(*process)),
-        NoPlace::Timer => format!("{} has timers of its own", info.name),
+        NoPlace::Timer => format!("{} uses different timers", info.name),
         NoPlace::Senseless(why) => why.clone(),
     }
 }
@@ -349,9 +353,9 @@ fn listed(first: &[String], count: usize) -> String {
 pub fn end(trace: &Trace) -> String {
     let patience = trace.scenario.environment.patience_ticks;
     match trace.end {
-        End::Quiet => "The run ends: no event is left.".into(),
+        End::Quiet => "The run ends: no events remain.".into(),
         End::Patience => {
-            format!("The run is cut off: no progress for {patience} ticks, only retries are left.")
+            format!("The run is cut off: retries made no progress for {patience} ticks.")
         }
         End::StepLimit => "The run is cut off at the maximum number of steps.".into(),
     }

@@ -1,4 +1,4 @@
-//! A saga as a table: each step beside its compensation, read off a trace.
+//! Reports the progress of each saga step and its compensation.
 
 use alloc::{borrow::Cow, vec::Vec};
 

@@ -66,6 +66,13 @@ pub struct Property {
     pub why: String,
 }
 
+impl Property {
+    /// Returns the name followed by the id, such as `Agreement (AC1)`.
+    pub fn title(&self) -> String {
+        format!("{} ({})", super::narrate::capitalized(self.name), self.id)
+    }
+}
+
 /// Why a property is ruled on as it is.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(missing_docs, reason = "each is documented with its type")]
@@ -175,5 +182,5 @@ impl Verdict {
 
 /// A set as the subject of a clause, with its verb.
 fn subject(trace: &Trace, set: ProcessSet, one: &str, many: &str) -> String {
-    format!("{} {}", trace.setup.names(set), if set.len() == 1 { one } else { many })
+    format!("{} {}", trace.setup.display_names(set), if set.len() == 1 { one } else { many })
 }

@@ -13,8 +13,11 @@ pub(super) fn mermaid(trace: &Trace) -> String {
     if !title.is_empty() {
         put(&mut text, format_args!("title {}", plain(title)));
     }
-    for process in &trace.setup.processes {
-        put(&mut text, format_args!("participant {}", process.name));
+    for id in trace.setup.ids() {
+        match (trace.setup.name(id), trace.setup.display_name(id)) {
+            (name, shown) if name == shown => put(&mut text, format_args!("participant {name}")),
+            (name, shown) => put(&mut text, format_args!("participant {name} as {}", plain(shown))),
+        }
     }
     for line in lines(trace) {
         match line {

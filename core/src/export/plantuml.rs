@@ -16,8 +16,11 @@ pub(super) fn plantuml(trace: &Trace) -> String {
     if !title.is_empty() {
         put(format_args!("title {}", plain(title)));
     }
-    for process in &trace.setup.processes {
-        put(format_args!("participant {}", process.name));
+    for id in trace.setup.ids() {
+        match (trace.setup.name(id), trace.setup.display_name(id)) {
+            (name, shown) if name == shown => put(format_args!("participant {name}")),
+            (name, shown) => put(format_args!("participant \"{}\" as {name}", plain(shown))),
+        }
     }
     for line in lines(trace) {
         match line {

@@ -1,4 +1,4 @@
-//! A run as a Rust test over this crate, which holds what came of it: for a bug report, or for a suite of one's own.
+//! Exports a run as a Rust test that asserts its outcome, for bug reports and regression suites.
 
 use alloc::{format, string::String, vec::Vec};
 use core::fmt::Write;

@@ -1,8 +1,9 @@
-//! What a sequence diagram shows of a run, whatever language it is written in.
+//! The language-independent content of a sequence diagram.
 
 use alloc::{format, string::String, vec::Vec};
 
 use crate::{
+    analysis::{consequences, narrate},
     event::{Event, Loss},
     protocol::OutcomeStatus,
     trace::{Fate, MessageView, Trace},
@@ -31,6 +32,10 @@ pub(super) fn lines(trace: &Trace) -> Vec<Line<'_>> {
             lines.extend(over_all(trace, text.into()));
         }
         lines.extend(trace.events_of(cursor).iter().filter_map(|event| line(trace, event)));
+    }
+    for it in consequences::at_end(trace) {
+        let process = trace.setup.name(it.process);
+        lines.push(Line::Note { from: process, to: process, words: it.text });
     }
     lines
 }
@@ -77,13 +82,13 @@ fn line<'a>(trace: &'a Trace, event: &Event) -> Option<Line<'a>> {
             return Some(Line::Note { from, to, words: format!("{} is delayed", message.name) });
         }
         Event::Cut { from, to } => {
-            let (from, to) = (trace.setup.names(*from), trace.setup.names(*to));
-            return over_all(trace, format!("nothing passes from {from} to {to}"));
+            let (from, to) = (trace.setup.display_names(*from), trace.setup.display_names(*to));
+            return over_all(trace, format!("partition blocks messages from {from} to {to}"));
         }
-        Event::Healed => return over_all(trace, "every link lets messages through again".into()),
+        Event::Healed => return over_all(trace, "the network heals".into()),
         Event::Wrote { name: record, forced, .. } => {
-            let how = if *forced { "force" } else { "append" };
-            format!("{how} {record}")
+            let how = if *forced { "forced" } else { "lazy" };
+            format!("logs {} ({how})", narrate::record(record))
         }
         Event::Crashed { .. } => "crashes".into(),
         Event::Recovered { .. } => "recovers".into(),

@@ -1,6 +1,8 @@
-//! A run as a space-time diagram in SVG: a lane a process, time from left to right, in as many rows as fit a slide best.
+//! Draws a run as an SVG sequence diagram, with one lane per process and time running from left to right.
 
 mod animation;
+mod labels;
+mod legend;
 mod rows;
 mod spans;
 mod texts;
@@ -8,58 +10,55 @@ mod texts;
 use alloc::{format, string::String, vec, vec::Vec};
 use core::fmt::{Arguments, Write};
 
-use texts::{Escaped, around, width};
+use labels::Side;
+use rows::Rows;
+use texts::{Escaped, width};
 
 use crate::{
-    analysis::narrate,
+    analysis::{
+        consequences::{self, Consequence},
+        narrate,
+    },
     event::Event,
-    num::bounded,
     protocol::{Decision, OutcomeStatus, ProcessId},
-    trace::{Fate, Trace},
+    trace::{Fate, MessageView, Trace},
 };
 
 /// Where a step stands. Steps are apart by as much as they need to be read, not by their ticks.
-const STEP: u32 = 26;
-const LANE: u32 = 64;
+const STEP: u32 = 24;
+/// The distances between lanes to try, until every label has room.
+const PITCHES: [u32; 5] = [56, 68, 84, 104, 140];
 const LEFT: u32 = 70;
-const TOP: u32 = 44;
-/// The base line of the number of a step that is marked.
-const AT_LINE: u32 = 11;
-/// Where the bands of cuts begin; their labels stand above.
-const CUT_TOP: u32 = 14;
-/// Rows of labels on each side of a lane, and how far they are apart.
-const ROWS: usize = 2;
-const LINE: u32 = 11;
-/// Where on its arrow the label of a message may stand, in hundredths: the first that is free.
-const SPOTS: [u32; 9] = [50, 42, 58, 34, 66, 26, 74, 18, 82];
-/// What is left free behind a label.
+const TOP: u32 = 50;
+/// The baseline of the labels of cuts and marked steps.
+const AT_LINE: u32 = 12;
+/// The top of the band that marks a cut.
+const CUT_TOP: u32 = 16;
+/// The height of a label.
+const LINE: u32 = 14;
+/// The space after a label.
 const GAP: u32 = 6;
-/// Labels are looked up by stretches of this width.
-const STRETCH: u32 = 128;
-/// How long the head of an arrow is.
+/// The length of an arrowhead.
 const HEAD: u32 = 9;
-/// How far before the lane of its receiver a lost message ends.
+/// How far before its receiver's lane a lost message ends.
 const SHORT: u32 = 15;
-/// Where the lanes begin in each row; their names stand before.
+/// The left edge of the first row.
 const START: u32 = LEFT - 8;
-/// The proportions of a slide.
-const SLIDE: (u32, u32) = (16, 9);
-/// How wide a row is on a phone.
-const PHONE: u32 = 380;
-/// How far a row may end before its full width, so that its end cuts few labels.
-const LOOSE: u32 = 5;
-/// The height of a line of the texts around the diagram.
-const TEXT_LINE: u32 = 17;
+/// The space to the left and right of the text around the diagram.
+const MARGIN: u32 = 8;
+/// The line height of that text.
+const TEXT_LINE: u32 = 18;
 
-const STYLE: &str = "text{font:11px system-ui,sans-serif;fill:#1c2430}\
+const STYLE: &str = "text{font:12px system-ui,sans-serif;fill:#1c2430}\
 .lane{stroke:#9aa5b1;stroke-width:1.5}.down{stroke:#9aa5b1;stroke-width:1.5;stroke-dasharray:2 5}\
 .message{stroke:#2456a6;stroke-width:1.3;fill:none;marker-end:url(#head)}\
 .lost{stroke:#a33;stroke-width:1.3;stroke-dasharray:5 3}\
 .forced{fill:#1c2430}.lazy{fill:#fff;stroke:#1c2430}.name{font-weight:600}\
 .cut{fill:#a33;fill-opacity:.07;stroke:#a33;stroke-dasharray:2 4}\
 .doubt{fill:#b7791f;fill-opacity:.28}.blocked{fill:#8a5a00;fill-opacity:.75}\
-.title{font-size:16px;font-weight:600}.at{stroke:#c2410c;stroke-width:1.5;stroke-dasharray:4 3}.at-step{fill:#c2410c;font-weight:600;text-anchor:middle}\
-.label{font-size:9.5px;paint-order:stroke;stroke:#fff;stroke-width:3px}";
+.title{font-size:16px;font-weight:600}.at{stroke:#c2410c;stroke-width:1.5;stroke-dasharray:4 3}.at-step{fill:#c2410c;font-weight:600}\
+.sent{fill:#2456a6}.violation{fill:#a33;font-weight:700}.aside{fill:#52606d}.rule{stroke:#d9dee4}\
+.label{stroke-linejoin:round;paint-order:stroke;stroke:#fff;stroke-width:3px}";
 
 /// The run as a picture that stands alone.
 ///
@@ -110,88 +109,93 @@ enum Form {
 
 fn draw(trace: &Trace, cursor: Option<u32>, form: Form) -> String {
     let told = matches!(form, Form::Told | Form::Animated);
-    let lanes = trace.setup.processes.len();
-    let mut drawing = Drawing {
-        trace,
-        text: String::new(),
-        above: vec![[0; ROWS]; lanes],
-        below: vec![[0; ROWS]; lanes],
-        taken: vec![],
-        right: column(trace.len() + 2),
-    };
-    // Marks have their places, so the labels of messages make way; but marks lie above the arrows.
-    drawing.marks();
-    let marks = core::mem::take(&mut drawing.text);
     let notes = if told { trace.notes() } else { vec![] };
-    for cursor in cursor.into_iter().chain(notes.iter().map(|it| it.0)) {
-        drawing.line_at(cursor);
-    }
-    drawing.cuts();
-    drawing.lanes();
-    drawing.heads();
-    drawing.spans();
-    drawing.messages();
-    let strip = core::mem::take(&mut drawing.text) + &marks;
+    let cursors: Vec<u32> = cursor.into_iter().chain(notes.iter().map(|it| it.0)).collect();
+    let consequences = consequences::at_end(trace);
+    let rows = Rows::new(trace, form);
+    let attempt = |pitch| Drawing::new(trace, rows, pitch, &cursors, &consequences);
+    let [tighter @ .., widest] = PITCHES;
+    let complete = tighter.into_iter().map(attempt).find(|it| !it.is_crowded);
+    let mut drawing = complete.unwrap_or_else(|| attempt(widest));
+    let strip = core::mem::take(&mut drawing.text);
 
-    let height = drawing.height();
-    let (width, rows) = drawing.rows(form);
-    let (mut title, foot) = if told { around(trace, &notes, width) } else { (vec![], vec![]) };
-    if form == Form::Animated {
-        // The line of the step.
-        title.push(String::new());
+    let mut y = if told { drawing.heading(&consequences) } else { 0 };
+    y = if form == Form::Animated { drawing.animate(y) } else { drawing.draw_rows(y) };
+    y = drawing.legend(y, &strip);
+    for (cursor, text) in notes {
+        y = drawing.paragraph(y, &format!("Step {cursor}: {text}"));
     }
-    let top = TEXT_LINE * bounded::<u32>(title.len()) + if told { 14 } else { 0 };
-    let below = top + height * bounded::<u32>(rows.len());
-    let whole = below + TEXT_LINE * bounded::<u32>(foot.len());
+    let body = core::mem::take(&mut drawing.text);
+    let (width, height) = (rows.picture_width(), y + MARGIN);
     drawing.put(format_args!(
-        "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {whole}\" \
-         width=\"{width}\" height=\"{whole}\" role=\"img\">"
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" \
+         width=\"{width}\" height=\"{height}\" role=\"img\">"
     ));
     drawing.head(cursor);
     drawing.put(format_args!("<style>{STYLE}</style>"));
     drawing.put(format_args!(
         "<defs><marker id=\"head\" viewBox=\"0 0 8 8\" refX=\"7\" refY=\"4\" markerWidth=\"7\" \
-         markerHeight=\"7\" orient=\"auto\"><path d=\"M0 0 8 4 0 8z\" fill=\"#2456a6\"/></marker>"
+         markerHeight=\"7\" orient=\"auto\"><path d=\"M0 0 8 4 0 8z\" fill=\"#2456a6\"/></marker>\n\
+         <g id=\"run\">\n{strip}</g></defs><rect width=\"100%\" height=\"100%\" fill=\"#fff\"/>\n\
+         {body}</svg>"
     ));
-    drawing.put(format_args!("<g id=\"run\">"));
-    drawing.text += &strip;
-    drawing.put(format_args!("</g></defs><rect width=\"100%\" height=\"100%\" fill=\"#fff\"/>"));
-    drawing.lines(TEXT_LINE + 6, &title, " class=\"title\"");
-    for (nth, (from, to)) in (0..).zip(&rows) {
-        drawing.row(top + nth * height, *from, *to);
-    }
-    if form == Form::Animated {
-        drawing.animate(top, &rows);
-    }
-    drawing.lines(below + 4, &foot, "");
-    drawing.put(format_args!("</svg>"));
     drawing.text
 }
 
 struct Drawing<'a> {
     trace: &'a Trace,
+    rows: Rows,
+    /// The distance between lanes.
+    pitch: u32,
     text: String,
-    /// By lane and row: up to where the labels of records reach, and those of everything else.
-    above: Vec<[u32; ROWS]>,
-    below: Vec<[u32; ROWS]>,
-    /// The labels that touch each stretch: from where to where, and their base lines.
+    /// The markup of the labels, which are drawn last so that no line crosses them.
+    labels: String,
+    /// The left edge, right edge and baseline of each occupied box, bucketed by horizontal position.
     taken: Vec<Vec<(u32, u32, u32)>>,
-    /// Up to where anything reaches.
-    right: u32,
+    /// Whether a label was omitted for lack of room.
+    is_crowded: bool,
 }
 
-impl Drawing<'_> {
+impl<'a> Drawing<'a> {
+    /// Draws the run as one long strip, of which each row shows a part.
+    fn new(
+        trace: &'a Trace,
+        rows: Rows,
+        pitch: u32,
+        cursors: &[u32],
+        consequences: &[Consequence],
+    ) -> Self {
+        let (text, labels) = (String::new(), String::new());
+        let mut this = Self { trace, rows, pitch, text, labels, taken: vec![], is_crowded: false };
+        for cursor in cursors {
+            this.line_at(*cursor);
+        }
+        this.cuts();
+        this.lanes();
+        this.reserve_ends();
+        let background = core::mem::take(&mut this.text);
+        // Marks choose their label positions first, but are drawn over the arrows.
+        this.marks();
+        for it in consequences {
+            this.label_lane(it.process, trace.len(), Side::Below, " violation", &it.text);
+        }
+        let marks = core::mem::replace(&mut this.text, background);
+        this.spans();
+        this.messages();
+        this.text += &marks;
+        this.text += &this.labels;
+        this
+    }
+
+    fn lane(&self, id: ProcessId) -> u32 {
+        TOP + u32::from(id.0) * self.pitch
+    }
+
     /// A line between the last step that has happened and the next.
     fn line_at(&mut self, cursor: u32) {
-        let (x, height) = (column(cursor) + STEP / 2, self.height());
-        self.put(format_args!("<path class=\"at\" d=\"M{x} 14V{height}\"/>"));
-        let words = format!("step {cursor}");
-        if !self.is_taken(x - STEP, AT_LINE, &words) {
-            self.take(x - STEP, x + STEP, AT_LINE);
-            self.put(format_args!(
-                "<text class=\"at-step\" x=\"{x}\" y=\"{AT_LINE}\">{words}</text>"
-            ));
-        }
+        let (x, height) = (column(cursor.min(self.trace.len())) + STEP / 2, self.height());
+        self.put(format_args!("<path class=\"at\" d=\"M{x} {CUT_TOP}V{height}\"/>"));
+        self.try_label(x, (x - STEP, AT_LINE), " at-step", &format!("step {cursor}"));
     }
 
     fn put(&mut self, what: Arguments<'_>) {
@@ -212,9 +216,7 @@ impl Drawing<'_> {
                 self.height() - CUT_TOP - 4,
                 Escaped(&words),
             ));
-            if !self.is_taken(x, CUT_TOP - 4, &words) {
-                self.label(x, CUT_TOP - 4, &words);
-            }
+            self.try_label(x, (x, AT_LINE), "", &words);
         }
     }
 
@@ -230,7 +232,7 @@ impl Drawing<'_> {
         }
         let trace = self.trace;
         for (id, turns) in trace.setup.ids().zip(&turns) {
-            let y = lane(id);
+            let y = self.lane(id);
             for (place, from) in turns.iter().enumerate() {
                 let to = turns.get(place + 1).copied().unwrap_or(trace.len() + 1);
                 let class = if place % 2 == 0 { "lane" } else { "down" };
@@ -242,40 +244,37 @@ impl Drawing<'_> {
         }
     }
 
-    /// Keeps the heads of arrows free of labels.
-    fn heads(&mut self) {
+    /// Returns the start and end of a message's arrow.
+    fn arrow(&self, message: &MessageView) -> [(u32, u32); 2] {
+        let (x1, y1, y2) =
+            (column(message.sent_in + 1), self.lane(message.from), self.lane(message.to));
+        let x2 = column(message.fate.step().unwrap_or_else(|| self.trace.len()) + 1);
+        if !matches!(message.fate, Fate::Lost(..)) {
+            return [(x1, y1), (x2, y2)];
+        }
+        // If it ended halfway, a lost message could seem to reach another process.
+        let y = if y1 < y2 { y2 - SHORT } else { y2 + SHORT };
+        let distance = y.abs_diff(y1);
+        [(x1, y1), (x1 + (x2 - x1) * (100 * distance / y2.abs_diff(y1).max(distance)) / 100, y)]
+    }
+
+    /// Keeps labels off arrowheads and the crosses of lost messages.
+    fn reserve_ends(&mut self) {
         for message in &self.trace.messages {
-            if let Fate::Received(step) = message.fate {
-                let (x, y) = (column(step + 1), lane(message.to));
-                self.take(x - HEAD, x + 2, y + 3);
-            }
+            let [_, (x, y)] = self.arrow(message);
+            self.take(x - HEAD, x + 5, y + 4);
         }
     }
 
     fn messages(&mut self) {
-        let trace = self.trace;
-        for message in &trace.messages {
-            let (x1, y1, y2) = (column(message.sent_in + 1), lane(message.from), lane(message.to));
-            let x2 = column(message.fate.step().map_or(trace.len() + 1, |step| step + 1));
-            let name = &message.name;
-            if let Fate::Lost(..) = message.fate {
-                // It ends where no other lane is: halfway it would seem to reach another process.
-                let y = if y1 < y2 { y2 - SHORT } else { y2 + SHORT };
-                let x = x1 + (x2 - x1) * y.abs_diff(y1) / y2.abs_diff(y1).max(1);
-                self.take(x - 5, x + 5, y + 3);
-                self.put(format_args!(
-                    "<path class=\"lost\" d=\"M{x1} {y1} {x} {y}m-4-4 8 8m0-8-8 8\"/>"
-                ));
-            } else {
-                self.put(format_args!("<path class=\"message\" d=\"M{x1} {y1} {x2} {y2}\"/>"));
-            }
-            let spot = |part: u32| {
-                let between = |a: u32, b: u32| (a * (100 - part) + b * part) / 100;
-                (between(x1, x2) + 4, between(y1, y2) - 3)
+        for message in &self.trace.messages {
+            let ends @ [(x1, y1), (x2, y2)] = self.arrow(message);
+            let (class, cross) = match message.fate {
+                Fate::Lost(..) => ("lost", "m-4-4 8 8m0-8-8 8"),
+                _ => ("message", ""),
             };
-            let free = SPOTS.into_iter().map(spot).find(|(x, y)| !self.is_taken(*x, *y, name));
-            let (x, y) = free.unwrap_or_else(|| spot(SPOTS[0]));
-            self.label(x, y, name);
+            self.put(format_args!("<path class=\"{class}\" d=\"M{x1} {y1} {x2} {y2}{cross}\"/>"));
+            self.label_arrow(ends, &message.name);
         }
     }
 
@@ -292,7 +291,7 @@ impl Drawing<'_> {
                     Event::TimedOut { process, .. } => self.word(*process, step, "timeout"),
                     Event::Fault { process, fault } => {
                         if let Some(mark) = fault.kind().info().mark {
-                            self.above(*process, step, mark);
+                            self.label_lane(*process, step, Side::Above, "", mark);
                         }
                     }
                     Event::Changed { process, status, was } if status.outcome_status != *was => {
@@ -312,79 +311,24 @@ impl Drawing<'_> {
     }
 
     fn record(&mut self, process: ProcessId, step: u32, name: &str, forced: bool) {
-        let (x, y) = (column(step + 1), lane(process));
+        let (x, y) = (column(step + 1), self.lane(process));
         let class = if forced { "forced" } else { "lazy" };
         self.put(format_args!(
             "<rect class=\"{class}\" x=\"{}\" y=\"{}\" width=\"8\" height=\"8\"/>",
             x - 4,
             y - 4,
         ));
-        self.take(x - 5, x + 5, y + 3);
-        let how = if forced { format!("force {name}") } else { format!("append {name}") };
-        self.above(process, step, &how);
-    }
-
-    /// A label above a lane, where records have theirs.
-    fn above(&mut self, process: ProcessId, step: u32, words: &str) {
-        let (x, y) = (column(step + 1), lane(process));
-        let row = row(&mut self.above[process.index()], x, x + width(words));
-        self.label(x, y - 8 - row * LINE, words);
-    }
-
-    /// Whether a label stands where these words would.
-    fn is_taken(&self, x: u32, y: u32, words: &str) -> bool {
-        let end = x + width(words);
-        let stretches = self.taken.iter().take((end / STRETCH) as usize + 1);
-        stretches
-            .skip((x / STRETCH) as usize)
-            .flatten()
-            .any(|(from, to, line)| *from < end && x < *to && line.abs_diff(y) < LINE)
-    }
-
-    fn label(&mut self, x: u32, y: u32, words: &str) {
-        let end = x + width(words);
-        self.right = self.right.max(end);
-        self.take(x, end, y);
-        // As wide as its room is, whatever font there is.
-        self.put(format_args!(
-            "<text class=\"label\" x=\"{x}\" y=\"{y}\" textLength=\"{}\" lengthAdjust=\"spacingAndGlyphs\">{}</text>",
-            end - x - GAP,
-            Escaped(words)
-        ));
-    }
-
-    /// Keeps a line of a stretch free of other labels.
-    fn take(&mut self, x: u32, end: u32, y: u32) {
-        let last = (end / STRETCH) as usize;
-        if self.taken.len() <= last {
-            self.taken.resize(last + 1, vec![]);
-        }
-        for stretch in &mut self.taken[(x / STRETCH) as usize..=last] {
-            stretch.push((x, end, y));
-        }
+        self.take(x - 5, x + 5, y + 4);
+        self.label_lane(process, step, Side::Above, "", &format!("log: {}", narrate::record(name)));
     }
 
     fn word(&mut self, process: ProcessId, step: u32, word: &str) {
-        let (x, y) = (column(step + 1), lane(process));
-        let row = row(&mut self.below[process.index()], x, x + width(word));
-        self.label(x, y + 15 + row * LINE, word);
+        self.label_lane(process, step, Side::Below, "", word);
     }
-}
-
-/// The row in which a label fits, or hides the least; it is taken up to its end.
-fn row(rows: &mut [u32; ROWS], start: u32, end: u32) -> u32 {
-    let free = rows.iter().position(|taken| *taken <= start);
-    let place = free.unwrap_or_else(|| if rows[0] <= rows[ROWS - 1] { 0 } else { ROWS - 1 });
-    rows[place] = end;
-    bounded(place)
 }
 
 fn column(cursor: u32) -> u32 {
     LEFT + cursor * STEP
-}
-
-fn lane(id: ProcessId) -> u32 {
-    TOP + u32::from(id.0) * LANE
 }
 
 #[cfg(test)]

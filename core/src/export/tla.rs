@@ -35,20 +35,18 @@ pub struct Tla {
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum NoModule {
     /// None is written for the protocol.
-    #[error(
-        "there is no TLA+ module of {0}; there are modules of two-phase commit and Paxos Commit"
-    )]
+    #[error("there is no TLA+ module for {0}; modules exist for two-phase commit and Paxos Commit")]
     Protocol(&'static str),
     /// The modules make no mistakes.
-    #[error("there is no TLA+ module of {0} with a mistake: set `mistake` to `none`")]
+    #[error("there is no TLA+ module for {0} with a mistake: set `mistake` to `none`")]
     Mistake(&'static str),
     /// The program has something that is not written in TLA+.
-    #[error("there is no TLA+ module of this protocol. {0}")]
+    #[error("there is no TLA+ module for this protocol. {0}")]
     Program(String),
     /// No module can be called like this.
     #[error(
-        "a TLA+ module is called like its file, and `{0}` is no name of one: take letters, digits and \
-         _, with a letter among them"
+        "`{0}` is not a valid TLA+ module name; name the file using letters, digits and _, \
+         with at least one letter"
     )]
     Name(String),
 }

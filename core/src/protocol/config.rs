@@ -4,7 +4,7 @@
 use alloc::sync::Arc;
 use core::{any::Any, fmt, hash};
 
-use super::{Convention, Options};
+use super::{Convention, Options, StoryRole};
 
 /// The options of a protocol, typed. Made by `options!`.
 pub trait Configuration: Copy + Send + Sync + 'static {
@@ -57,17 +57,24 @@ impl OptionValue for bool {
 /// The typed options of a run, whichever protocol's they are. Equal to any other: the protocol and the
 /// [`Options`] that stand beside it in a setup say all that there is to compare.
 #[derive(Clone)]
-pub struct Configured(Arc<dyn Any + Send + Sync>);
+pub struct Configured {
+    config: Arc<dyn Any + Send + Sync>,
+    pub(super) story: &'static [StoryRole],
+}
 
 impl Configured {
     /// Keeps the options of a run.
     pub fn new<C: Configuration>(config: C) -> Self {
-        Self(Arc::new(config))
+        Self { config: Arc::new(config), story: &[] }
+    }
+
+    pub(crate) fn with_story(self, story: &'static [StoryRole]) -> Self {
+        Self { story, ..self }
     }
 
     /// The options of a run.
     pub(super) fn get<C: 'static>(&self) -> &C {
-        self.0.downcast_ref().expect("a setup holds the options of the machine that it names")
+        self.config.downcast_ref().expect("a setup holds the options of the machine that it names")
     }
 }
 

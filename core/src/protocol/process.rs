@@ -122,6 +122,7 @@ impl Setup {
         let word = word.strip_prefix("the ").unwrap_or(&word);
         let mut meant = self.ids().filter(|id| {
             self.name(*id).eq_ignore_ascii_case(word)
+                || self.display_name(*id).eq_ignore_ascii_case(word)
                 || self.processes[id.index()].role.name() == word
         });
         meant.next().filter(|_| meant.next().is_none())
@@ -143,12 +144,7 @@ impl Setup {
 
     /// The names of a set, to be read aloud: `p1`, `p1 and p2`, `p1, p2 and p3`.
     pub fn names(&self, set: ProcessSet) -> String {
-        let names: Vec<&str> = set.into_iter().map(|id| self.name(id)).collect();
-        match names.split_last() {
-            None => "nobody".into(),
-            Some((last, [])) => (*last).into(),
-            Some((last, rest)) => format!("{} and {last}", rest.join(", ")),
-        }
+        join_names(set, &|id| self.name(id))
     }
 
     /// Every process, in order.
@@ -173,6 +169,16 @@ impl Setup {
     /// Whether two processes run on one machine.
     pub fn share_host(&self, a: ProcessId, b: ProcessId) -> bool {
         self.processes[a.index()].host == self.processes[b.index()].host
+    }
+}
+
+/// Joins the names of a set with commas and a final "and".
+pub(super) fn join_names<'a>(set: ProcessSet, name: &dyn Fn(ProcessId) -> &'a str) -> String {
+    let names: Vec<&str> = set.into_iter().map(name).collect();
+    match names.split_last() {
+        None => "nobody".into(),
+        Some((last, [])) => (*last).into(),
+        Some((last, rest)) => format!("{} and {last}", rest.join(", ")),
     }
 }
 

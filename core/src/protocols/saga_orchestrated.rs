@@ -44,7 +44,7 @@ use service::Service;
 
 use crate::protocol::{
     Context, MessageInfo, Outbox, Phase, Process, ProcessId, Protocol, ProtocolInfo, Purpose,
-    RecordInfo, Role, roles, timers,
+    RecordInfo, Role, StoryRole, roles, timers,
 };
 
 #[doc(hidden)]
@@ -176,11 +176,24 @@ impl Protocol for SagaOrchestrated {
         (0..sagas).map(orchestrator).chain((0..participants).map(service)).collect()
     }
 
+    fn story(config: &Config) -> &'static [StoryRole] {
+        match config.business {
+            Business::Checkout => CHECKOUT_STORY,
+            Business::Steps => &[],
+        }
+    }
+
     fn step_names(config: &Config, step: u8) -> (Cow<'static, str>, Cow<'static, str>) {
         let name = |direction| name_of(config.business, step, direction);
         (name(Direction::Forward), name(Direction::Backward))
     }
 }
+
+const CHECKOUT_STORY: &[StoryRole] = &[
+    StoryRole::new("s1", "Inventory", ("reserved", "released")),
+    StoryRole::new("s2", "Payment", ("charged", "refunded")),
+    StoryRole::new("s3", "Shipping", ("shipped", "cancelled")),
+];
 
 /// The words of a shop: each step, and what undoes it.
 const CHECKOUT_NAMES: [(&str, &str); 3] = [

@@ -97,10 +97,7 @@ struct File {
 }
 
 #[derive(Serialize, Deserialize)]
-#[serde(
-    untagged,
-    expecting = "an option is set to a word, or to a whole number that is not negative and not huge"
-)]
+#[serde(untagged, expecting = "an option must be a string or a small non-negative integer")]
 enum Value {
     Word(String),
     Number(u32),
@@ -159,7 +156,7 @@ impl TryFrom<String> for Vote {
             Self::ALL.into_iter().find(|vote| vote.id().eq_ignore_ascii_case(&word)).map(Self);
         found.ok_or_else(|| {
             format!(
-                "`{word}` is no vote; there are {}",
+                "unknown vote `{word}`; expected one of {}",
                 listed(Self::ALL.map(WorkOutcome::id).into())
             )
         })

@@ -47,7 +47,7 @@ impl Default for View {
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum LinkError {
     /// There is nothing.
-    #[error("there is no run in this link: nothing stands where its code should be")]
+    #[error("there is no run in this link: its code is empty")]
     Empty,
     /// It looks like a name, and no library scenario has it.
     #[error("no run in the library is called `{name}`; the nearest name is `{nearest}`")]
@@ -58,7 +58,7 @@ pub enum LinkError {
         nearest: &'static str,
     },
     /// The same, and no name is near.
-    #[error("no run in the library is called `{0}`, nor anything like it")]
+    #[error("no run in the library is called `{0}` or anything similar")]
     NoName(String),
     /// It is the name of a protocol.
     #[error("`{name}` is a protocol, not a run; the library has a run of it called `{run}`")]
@@ -69,12 +69,12 @@ pub enum LinkError {
         run: &'static str,
     },
     /// What follows `@` is not a step.
-    #[error("`{0}` after the `@` is not the number of a step")]
+    #[error("`{0}` after the `@` is not a step number")]
     Step(String),
     /// It begins with a version that is not known.
     #[error(
-        "this link is of version `{version}`, and this Coordinator reads version `1`: open it \
-         where it was made, or with a newer Coordinator (received length: {length})"
+        "this link uses format version `{version}`, but only version `1` is supported: open \
+         it on the site that created it, or update Coordinator (received length: {length})"
     )]
     Version {
         /// The version's character.
@@ -84,8 +84,8 @@ pub enum LinkError {
     },
     /// It has a character that no code has.
     #[error(
-        "this link has the character `{found}` at place {place}, which no code has: copy the whole \
-         link once more (received length: {length})"
+        "this link has an invalid character `{found}` at position {place}: copy the whole \
+         link again (received length: {length})"
     )]
     Character {
         /// The first one that no code has.
@@ -97,8 +97,8 @@ pub enum LinkError {
     },
     /// The checksum is wrong.
     #[error(
-        "this link was cut or changed on its way, its checksum is wrong: ask for the link once more \
-         (received length: {length})"
+        "this link is incomplete or was changed (its checksum is wrong): ask for the link \
+         again (received length: {length})"
     )]
     Damaged {
         /// How long the code is.
@@ -106,28 +106,29 @@ pub enum LinkError {
     },
     /// The checksum is right and it cannot be read.
     #[error(
-        "this link is whole, but has something in it that this Coordinator does not know: it was \
-         made by a newer one; reload the page, or open the link where it was made \
-         (received length: {length})"
+        "this link needs a newer version of Coordinator: reload the page, or open the link on \
+         the site that created it (received length: {length})"
     )]
     Newer {
         /// How long the code is.
         length: usize,
     },
     /// The checksum is right and it contradicts itself.
-    #[error("this link was not made by a Coordinator: it contradicts itself")]
+    #[error("this link is invalid: its contents are inconsistent")]
     Malformed,
     /// It is an address, and none of a run.
-    #[error("this address is not that of a run: `#/play/` and a code are missing")]
+    #[error("this URL does not point to a run: expected `#/play/` followed by a code")]
     Address,
     /// Its protocol is not known.
-    #[error("this link is about the protocol `{0}`, which this Coordinator does not have")]
+    #[error(
+        "this link uses the protocol `{0}`, which this version of Coordinator does not support"
+    )]
     Protocol(String),
     /// A value in it is out of range.
-    #[error("this link was not made by a Coordinator: {0}")]
+    #[error("this link is invalid: {0}")]
     Invalid(#[from] Invalid),
     /// It is too long.
-    #[error("a link has at most {MAX_LENGTH} characters, and this one has {0}")]
+    #[error("a link can have at most {MAX_LENGTH} characters, but this one has {0}")]
     TooLong(usize),
 }
 

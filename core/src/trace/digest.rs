@@ -1,5 +1,5 @@
-//! A check value of what happened that is the same on every platform and for every compiler: what
-//! goes into it is written out here, and a test holds published values.
+//! A checksum of a run's events. The input is encoded explicitly, so the result is the same on every platform and
+//! compiler.
 
 use crate::{
     event::{Event, Loss, WorldFault},

@@ -1,4 +1,4 @@
-//! Where the event of a trigger stands in a run, and which trigger names an event.
+//! Converts between triggers and the events that they refer to.
 
 use alloc::vec::Vec;
 

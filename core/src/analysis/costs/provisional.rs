@@ -1,4 +1,4 @@
-//! For how long the effects of sagas stand while they may still be undone.
+//! Measures how long a saga's effects are visible while they can still be undone.
 
 use alloc::vec::Vec;
 

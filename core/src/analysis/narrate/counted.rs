@@ -1,4 +1,4 @@
-//! Interventions, counted: faults, repairs and changes of order apart.
+//! Counts interventions by kind: faults, repairs and reorderings.
 
 use alloc::{format, string::String, vec::Vec};
 

@@ -1,4 +1,4 @@
-//! The notes of a saga's services, in words.
+//! Describes the events that a saga's services report.
 
 use alloc::{format, string::String};
 
@@ -25,7 +25,7 @@ pub(super) fn noted(trace: &Trace, note: Note) -> Option<String> {
         }
         Note::Refused { saga, step } => {
             format!(
-                "Step {}{} is refused for good: it never takes effect.",
+                "Step {}{} is permanently refused and will never take effect.",
                 u16::from(step) + 1,
                 of(saga)
             )
@@ -34,7 +34,7 @@ pub(super) fn noted(trace: &Trace, note: Note) -> Option<String> {
             format!("Step {} holds a reservation.", u16::from(step) + 1)
         }
         Note::Unmarked { step, .. } if trace.setup.program.is_some() => {
-            format!("Step {} holds no reservation from now on.", u16::from(step) + 1)
+            format!("Step {} releases its reservation.", u16::from(step) + 1)
         }
         Note::Marked { saga, .. } if several => {
             format!("Its semantic lock excludes other sagas until saga {} has ended.", saga + 1)

@@ -1,4 +1,4 @@
-//! The notes of a transactional store, in words.
+//! Describes the events that a transactional store reports.
 
 use alloc::{format, string::String};
 
@@ -23,7 +23,12 @@ pub(super) fn noted(trace: &Trace, process: ProcessId, note: Note) -> Option<Str
             format!("{} reads its own write of {}.", name(transaction), key(at))
         }
         Note::Read { transaction, key: at, of: Some(writer) } => {
-            format!("{} reads {} as {} wrote it.", name(transaction), key(at), name(writer))
+            format!(
+                "{} reads the value of {} written by {}.",
+                name(transaction),
+                key(at),
+                name(writer)
+            )
         }
         Note::Wrote { transaction, key: at } => {
             format!("{} writes {}.", name(transaction), key(at))

@@ -51,7 +51,7 @@ impl Bound {
 
     pub(super) fn clause(self, trace: &Trace) -> String {
         format!(
-            "the option “{}” lets {} go no further, where the protocol has no such bound",
+            "the option “{}” stops {} here, although the real protocol has no such limit",
             self.option.name,
             trace.setup.name(self.process),
         )
@@ -94,9 +94,9 @@ impl Blocking {
             Self::Blocked { processes, fault, bound } => (processes, fault, bound),
         };
         let brings = if fault.is_none() && bound.is_none() {
-            "nothing that is still to come brings the outcome"
+            "no remaining event will reveal the outcome"
         } else {
-            "only a repair can bring the outcome"
+            "cannot learn the outcome until a failure is repaired"
         };
         let who = subject(trace, processes, "has", "have");
         let mut why = format!("{who} {prepared}, and {brings}");

@@ -1,4 +1,4 @@
-//! Whether a program runs without failing: what a program is judged by beside the properties of its family.
+//! Checks that a Lab program has no runtime errors.
 
 use alloc::{format, string::String};
 
@@ -44,11 +44,11 @@ impl ProgramReason {
     /// The reason as a sentence.
     pub fn sentence(&self, trace: &Trace) -> String {
         match self {
-            Self::Runs => "No process has asked for what cannot be.".into(),
+            Self::Runs => "No process has had a runtime error.".into(),
             Self::Broken { process, step, line, column, why } => {
                 let name = trace.setup.name(*process);
                 let step = step + 1;
-                format!("{name} breaks in step {step}, at line {line}, column {column}. {why}")
+                format!("{name} fails in step {step}, at line {line}, column {column}. {why}")
             }
         }
     }

@@ -28,7 +28,7 @@ pub(super) fn verdict(trace: &Trace, cursor: u32) -> Verdict {
     let (blocking, prepared) = match trace.scenario.info().family {
         ProtocolFamily::AtomicCommit => (blocked(), "voted YES and cannot decide alone"),
         ProtocolFamily::Transactions => {
-            (blocked(), "prepared a transaction and cannot decide it alone: the locks stay")
+            (blocked(), "prepared a transaction and cannot decide it or release its locks alone")
         }
         ProtocolFamily::Saga => (Blocking::Impossible, ""),
     };

@@ -83,7 +83,7 @@ impl Termination {
                 format!("{}, and {}.", fault.clause(trace), unfinished.clause(trace))
             }
             Self::BoundReached { bound, unfinished } => format!(
-                "Every failure is repaired, and {}; but {}.",
+                "Every failure was repaired, yet {}. However, {}.",
                 unfinished.clause(trace),
                 bound.clause(trace)
             ),
@@ -91,7 +91,7 @@ impl Termination {
                 "The saga never finishes, even though every failure was repaired.".into()
             }
             Self::Never(it) => {
-                format!("Every failure is repaired, and {} forever.", it.clause(trace))
+                format!("Even though every failure was repaired, {} forever.", it.clause(trace))
             }
             Self::CutOff(it) => {
                 format!("The run was cut off, and {}.", it.clause(trace))

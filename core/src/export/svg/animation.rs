@@ -1,11 +1,11 @@
-//! A run that draws itself: time passes from left to right, and a line says what happens. It is all CSS, so that it moves
-//! as an `<img>` too. The whole picture stands at once for whoever wants no motion or has a viewer that knows none.
+//! Animates a diagram using only CSS, so that it also plays in an `<img>`. Viewers that prefer reduced motion or
+//! lack animation show the complete diagram.
 
-use alloc::{format, string::String, vec};
+use alloc::{format, string::String, vec, vec::Vec};
 use core::fmt::{self, Display, Formatter};
 
-use super::{Drawing, Escaped, START, TEXT_LINE, column};
-use crate::analysis::narrate;
+use super::{Drawing, Escaped, MARGIN, START, TEXT_LINE, column, texts::wrapped};
+use crate::{analysis::narrate, num::bounded};
 
 /// How long a step takes, in milliseconds, and all of them at most.
 const STEP_MS: u32 = 600;
@@ -27,21 +27,25 @@ impl Display for Moment {
 }
 
 impl Drawing<'_> {
-    /// Covers the rows, which begin at `top`, and uncovers them step by step.
-    pub(super) fn animate(&mut self, top: u32, rows: &[(u32, u32)]) {
+    /// Draws the caption and the rows from `top` down, to be revealed step by step. Returns the bottom edge.
+    pub(super) fn animate(&mut self, top: u32) -> u32 {
+        let caption = self.sentences(top);
+        let top = top + caption;
+        let bottom = self.draw_rows(top);
         let draws = self.trace.len().saturating_mul(STEP_MS).clamp(STEP_MS, MOST_MS);
         let whole = draws + PAUSE_MS;
-        let (begin, end) = (START - EDGE, self.right);
+        let (begin, end) = (START - EDGE, self.rows.bounds(self.rows.count).0);
         let at = |x: u32| {
             let (way, all) = (u64::from(x - begin), u64::from(end - begin));
             Moment(10_000 * u64::from(draws) * way / (all * u64::from(whole)))
         };
-        let height = self.height();
+        let (height, gutter) = (self.height(), self.rows.gutter);
         let mut moves = vec![];
-        for (nth, (from, to)) in (0..).zip(rows) {
-            let (y, width) = (top + nth * height, to - from);
+        for nth in 0..self.rows.count {
+            let (from, to) = self.rows.bounds(nth);
+            let (y, width) = (top + self.row_offset(nth), to - from);
             self.put(format_args!(
-                "<svg class=\"moving\" x=\"{START}\" y=\"{y}\" width=\"{width}\" height=\"{height}\">\
+                "<svg class=\"moving\" x=\"{gutter}\" y=\"{y}\" width=\"{width}\" height=\"{height}\">\
                  <g style=\"animation-name:row{nth}\">\
                  <rect width=\"{EDGE}\" height=\"{height}\" fill=\"url(#edge)\"/>\
                  <rect x=\"{SOLID}\" width=\"{width}\" height=\"{height}\" fill=\"#fff\"/>\
@@ -51,17 +55,16 @@ impl Drawing<'_> {
                 "@keyframes row{nth}{{0%,{}{{transform:translateX(-{EDGE}px)}}\
                  {},to{{transform:translateX({width}px)}}}}",
                 at(from - EDGE),
-                at(*to),
+                at(to),
             ));
         }
-        self.sentences(top);
         let moves = moves.concat();
         let steps = self.trace.len();
         self.put(format_args!(
             "<linearGradient id=\"edge\"><stop stop-color=\"#fff\" stop-opacity=\"0\"/>\
              <stop offset=\"1\" stop-color=\"#fff\"/></linearGradient>\
              <style>.moving{{display:none}}.now{{stroke:#2456a6;stroke-width:1.5}}\
-             .step{{font-size:13px;font-weight:600}}\
+             .step{{font-weight:600}}\
              @media(prefers-reduced-motion:no-preference){{.moving{{display:inline}}\
              .moving g{{animation:{whole}ms linear infinite}}}}{moves}\
              @keyframes steps{{0%,{}{{transform:translateY(0);animation-timing-function:steps({})}}\
@@ -69,26 +72,36 @@ impl Drawing<'_> {
             at(column(0)),
             steps.max(1),
             at(column(steps)),
-            steps * TEXT_LINE,
+            steps * caption,
         ));
+        bottom
     }
 
-    /// A sentence for each step, one below the other, of which one is seen.
-    fn sentences(&mut self, top: u32) {
-        self.put(format_args!(
-            "<svg class=\"moving\" x=\"16\" y=\"{}\" width=\"100%\" height=\"{TEXT_LINE}\">\
-             <g style=\"animation-name:steps\">",
-            top - TEXT_LINE
-        ));
-        let mut words = String::new();
-        for step in 0..self.trace.len() {
-            // What is not worth a sentence leaves the one before.
+    /// Stacks the captions of all steps behind a window that shows one at a time. Returns the window's height.
+    fn sentences(&mut self, top: u32) -> u32 {
+        let mut text = String::new();
+        let caption = |step| {
+            // A step without a sentence keeps the previous caption.
             let now = narrate::step(self.trace, step);
-            words = if now.is_empty() { words } else { now };
-            let y = (step + 1) * TEXT_LINE + 13;
-            self.put(format_args!("<text class=\"step\" y=\"{y}\">{}</text>", Escaped(&words)));
+            if !now.is_empty() {
+                text = now;
+            }
+            wrapped(&text, self.rows.picture_width() * 9 / 10)
+        };
+        let captions: Vec<_> = (0..self.trace.len()).map(caption).collect();
+        let height = TEXT_LINE * bounded::<u32>(captions.iter().map(Vec::len).max().unwrap_or(1));
+        self.put(format_args!(
+            "<svg class=\"moving\" x=\"{MARGIN}\" y=\"{top}\" width=\"100%\" height=\"{height}\">\
+             <g style=\"animation-name:steps\">"
+        ));
+        for (cursor, lines) in (1..).zip(&captions) {
+            let lines: Vec<_> = lines.iter().map(|it| format!("{}", Escaped(it))).collect();
+            let lines = lines.join(&format!(" </tspan><tspan x=\"0\" dy=\"{TEXT_LINE}\">"));
+            let y = cursor * height + 13;
+            self.put(format_args!("<text class=\"step\" y=\"{y}\"><tspan>{lines}</tspan></text>"));
         }
         self.put(format_args!("</g></svg>"));
+        height
     }
 }
 

@@ -1,62 +1,105 @@
-//! A long run in several rows, as they fit a slide best.
+//! Wraps a long run into rows that fit a page, a phone or a slide.
 
-use alloc::{vec, vec::Vec};
+use super::{Drawing, Escaped, Form, MARGIN, PITCHES, START, STEP, TOP, texts::widest};
+use crate::{num::bounded, trace::Trace};
 
-use super::{Drawing, Escaped, Form, LANE, LOOSE, PHONE, SLIDE, START, STEP, STRETCH, TOP, lane};
-use crate::num::bounded;
+/// The maximum width of a figure on a phone.
+pub(super) const PHONE: u32 = 360;
+/// The width of a figure on a page, and the height beyond which it grows wider instead.
+const PAGE: (u32, u32) = (760, 1_900);
+/// The aspect ratio of a slide.
+const SLIDE: (u32, u32) = (16, 9);
+/// The fewest steps in a row, so that a long label fits.
+const MIN_STEPS: u32 = 10;
+/// The space below the last lane.
+const BOTTOM: u32 = 38;
+/// The space between rows, for the "continued" mark.
+const BETWEEN: u32 = 24;
 
-/// How wide the longest label is that a row repeats.
-const LONGEST: u32 = 7 * STEP;
+/// The division of a run into rows of equal width.
+#[derive(Clone, Copy)]
+pub(super) struct Rows {
+    /// The width of the column of process names.
+    pub(super) gutter: u32,
+    /// The width of a row, without the gutter.
+    pub(super) width: u32,
+    pub(super) count: u32,
+}
+
+impl Rows {
+    pub(super) fn new(trace: &Trace, form: Form) -> Self {
+        let names = trace.setup.ids().map(|id| widest(trace.setup.display_name(id)));
+        let gutter = MARGIN + names.max().unwrap_or(0);
+        let (steps, height) = (trace.len() + 2, height(trace, PITCHES[1]) + BETWEEN);
+        let within = |width: u32| steps.div_ceil((width.saturating_sub(gutter) / STEP).max(1));
+        let slide_size = |count: &u32| {
+            (SLIDE.1 * (gutter + steps * STEP / count)).max(count.saturating_mul(SLIDE.0 * height))
+        };
+        let on_slide = (1..=within(PAGE.0)).min_by_key(slide_size).unwrap_or(1);
+        let count = match form {
+            Form::Narrow => within(PHONE),
+            Form::Figure => within(PAGE.0).min(on_slide.max(PAGE.1 / height)),
+            Form::Told | Form::Animated => on_slide,
+        };
+        let per_row = steps.div_ceil(count).max(MIN_STEPS);
+        Self { gutter, width: per_row * STEP, count: steps.div_ceil(per_row) }
+    }
+
+    pub(super) const fn picture_width(self) -> u32 {
+        self.gutter + self.width
+    }
+
+    /// Returns the part of the strip that a row shows.
+    pub(super) const fn bounds(self, nth: u32) -> (u32, u32) {
+        (START + nth * self.width, START + (nth + 1) * self.width)
+    }
+
+    /// Returns the bounds of the row that shows `x`.
+    pub(super) const fn containing(self, x: u32) -> (u32, u32) {
+        self.bounds(x.saturating_sub(START) / self.width)
+    }
+}
+
+fn height(trace: &Trace, pitch: u32) -> u32 {
+    TOP + bounded::<u32>(trace.setup.processes.len().saturating_sub(1)) * pitch + BOTTOM
+}
 
 impl Drawing<'_> {
-    /// The height of a row.
+    /// Returns the height of a row.
     pub(super) fn height(&self) -> u32 {
-        TOP + bounded::<u32>(self.trace.setup.processes.len()) * LANE
+        height(self.trace, self.pitch)
     }
 
-    /// The width of the picture, and from where to where each of its rows goes: as many as make it largest on a slide, or
-    /// as a phone is wide. A label that the end of a row cuts is whole in the next.
-    pub(super) fn rows(&self, form: Form) -> (u32, Vec<(u32, u32)>) {
-        let whole = self.right - START;
-        let side = |rows: u32| if rows == 1 { whole } else { whole / rows + LOOSE * STEP };
-        let needed = |rows: &u32| {
-            (SLIDE.1 * (START + side(*rows))).max(SLIDE.0 * self.height().saturating_mul(*rows))
-        };
-        let most = whole / (2 * LOOSE * STEP);
-        let side = match form {
-            Form::Narrow => PHONE,
-            _ => side((1..=most.max(1)).min_by_key(needed).unwrap_or(1)),
-        };
-        let mut rows = vec![];
-        let mut from = START;
-        while from + side < self.right {
-            let ends = (0..LOOSE).map(|columns| from + side - columns * STEP);
-            let end = ends.min_by_key(|end| self.across(*end).count()).unwrap_or(from + side);
-            rows.push((from, end));
-            let again = self.across(end).min().unwrap_or(end);
-            from = again.max(end - LONGEST);
+    /// Returns the distance of a row from the first.
+    pub(super) fn row_offset(&self, nth: u32) -> u32 {
+        nth * (self.height() + BETWEEN)
+    }
+
+    /// Draws the rows from `top` down, and returns their bottom edge.
+    pub(super) fn draw_rows(&mut self, top: u32) -> u32 {
+        let (trace, height, Rows { gutter, width, count }) = (self.trace, self.height(), self.rows);
+        for nth in 0..count {
+            let (top, (from, _)) = (top + self.row_offset(nth), self.rows.bounds(nth));
+            if nth > 0 {
+                self.put(format_args!(
+                    "<path class=\"rule\" d=\"M{MARGIN} {}H{}\"/>\
+                     <text class=\"aside\" x=\"{MARGIN}\" y=\"{}\">… continued from above</text>",
+                    top + 2 - BETWEEN,
+                    gutter + width,
+                    top - 6,
+                ));
+            }
+            for id in trace.setup.ids() {
+                let (name, y) = (Escaped(trace.setup.display_name(id)), top + self.lane(id) + 4);
+                self.put(format_args!(
+                    "<text class=\"name\" x=\"{MARGIN}\" y=\"{y}\">{name}</text>"
+                ));
+            }
+            self.put(format_args!(
+                "<svg x=\"{gutter}\" y=\"{top}\" width=\"{width}\" height=\"{height}\" \
+                 viewBox=\"{from} 0 {width} {height}\"><use href=\"#run\"/></svg>"
+            ));
         }
-        rows.push((from, self.right));
-        let widest = rows.iter().map(|(from, to)| to - from).max().unwrap_or(side);
-        (START + widest, rows)
-    }
-
-    /// Where the labels begin that stand across a place.
-    fn across(&self, x: u32) -> impl Iterator<Item = u32> {
-        let there = self.taken.get((x / STRETCH) as usize).into_iter().flatten();
-        there.filter(move |(from, to, _)| *from < x && x < *to).map(|(from, ..)| *from)
-    }
-
-    /// A part of the diagram, with the names of the lanes.
-    pub(super) fn row(&mut self, top: u32, from: u32, to: u32) {
-        let (trace, height, width) = (self.trace, self.height(), to - from);
-        for id in trace.setup.ids() {
-            let (name, y) = (Escaped(trace.setup.name(id)), top + lane(id) + 4);
-            self.put(format_args!("<text class=\"name\" x=\"16\" y=\"{y}\">{name}</text>"));
-        }
-        self.put(format_args!(
-            "<svg x=\"{START}\" y=\"{top}\" width=\"{width}\" height=\"{height}\" \
-             viewBox=\"{from} 0 {width} {height}\"><use href=\"#run\"/></svg>"
-        ));
+        top + self.row_offset(count) - BETWEEN
     }
 }

@@ -1,8 +1,8 @@
-//! Who is in doubt or blocked, as bars on the lanes.
+//! Draws a bar on a lane while its process is in doubt or blocked.
 
 use alloc::vec;
 
-use super::{Drawing, GAP, STEP, column, lane, width};
+use super::{Drawing, GAP, STEP, column, width};
 use crate::protocol::ProcessId;
 
 /// How far apart the words of a long span are.
@@ -38,7 +38,7 @@ impl Drawing<'_> {
     }
 
     fn span(&mut self, process: ProcessId, (from, to): (u32, u32), class: &str, words: &str) {
-        let y = lane(process);
+        let y = self.lane(process);
         self.put(format_args!(
             "<rect class=\"{class}\" x=\"{from}\" y=\"{}\" width=\"{}\" height=\"6\"/>",
             y - 3,
@@ -46,12 +46,7 @@ impl Drawing<'_> {
         ));
         let mut x = from + GAP;
         while x + width(words) <= to {
-            if self.is_taken(x, y + 3, words) {
-                x += GAP;
-            } else {
-                self.label(x, y + 3, words);
-                x += AGAIN;
-            }
+            x += if self.try_label(x, (x, y + 4), "", words) { AGAIN } else { GAP };
         }
     }
 }

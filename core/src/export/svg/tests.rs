@@ -34,7 +34,7 @@ fn rows(picture: &str) -> Vec<(u32, u32)> {
 
 #[test]
 fn a_long_run_fits_a_slide() {
-    let of = |id| svg(&simulate(&entry(id).expect("it is in the library").scenario()));
+    let of = |id| told(&simulate(&entry(id).expect("it is in the library").scenario()));
     assert_eq!(rows(&of("2pc-coordinator-crash")).len(), 2);
     let size = |picture: &str, name: &str| -> u32 {
         let (_, rest) = picture.split_once(name).expect("it has a size");
@@ -52,20 +52,24 @@ fn on_a_phone_rows_are_narrow_and_have_the_whole_run() {
     for entry in LIBRARY {
         let trace = simulate(&entry.scenario());
         let narrow = rows(&svg_narrow(&trace, None));
-        assert!(narrow.iter().all(|(from, to)| to - from <= PHONE), "{}: {narrow:?}", entry.id);
-        assert!(narrow.windows(2).all(|two| two[1].0 <= two[0].1), "{}: {narrow:?}", entry.id);
-        let last = rows(&svg(&trace)).last().map(|row| row.1);
-        assert_eq!(narrow.last().map(|row| row.1), last, "{}", entry.id);
+        assert!(
+            narrow.iter().all(|(from, to)| to - from < rows::PHONE),
+            "{}: {narrow:?}",
+            entry.id
+        );
+        assert!(narrow.windows(2).all(|two| two[1].0 == two[0].1), "{}: {narrow:?}", entry.id);
+        assert!(narrow.last().is_some_and(|row| row.1 > column(trace.len() + 1)), "{}", entry.id);
     }
 }
 
 #[test]
 fn labels_leave_the_heads_of_arrows_free() {
     let trace = simulate(&entry("2pc-commit").expect("it is in the library").scenario());
-    let picture = svg(&trace);
-    let labels = labels(&picture);
+    let drawing = Drawing::new(&trace, Rows::new(&trace, Form::Figure), PITCHES[0], &[], &[]);
+    let labels = labels(&drawing.text);
     for message in &trace.messages {
-        let (x, y) = (column(message.fate.step().expect("it arrives") + 1), lane(message.to));
+        let (x, y) =
+            (column(message.fate.step().expect("it arrives") + 1), drawing.lane(message.to));
         let covers = |(left, line, words): &&(u32, u32, &str)| {
             *left < x && x - HEAD < left + width(words) - GAP && (line - LINE..*line).contains(&y)
         };
@@ -83,7 +87,7 @@ fn a_lost_message_ends_beside_no_other_process() {
     });
     let ends: Vec<u32> = ends.collect();
     assert!(!ends.is_empty());
-    assert!(ends.iter().all(|y| *y == lane(ProcessId(0)) + SHORT), "{ends:?}");
+    assert!(ends.iter().all(|y| *y == TOP + SHORT), "{ends:?}");
 }
 
 #[test]
@@ -118,9 +122,10 @@ fn a_name_cannot_leave_its_text() {
 
 /// Every label of a picture, with its left end and its base line.
 fn labels(picture: &str) -> Vec<(u32, u32, &str)> {
-    let texts = picture.lines().filter_map(|it| it.strip_prefix("<text class=\"label\" x=\""));
+    let texts = picture.lines().filter_map(|it| it.strip_prefix("<text class=\"label"));
     texts
         .map(|text| {
+            let (_, text) = text.split_once(" x=\"").expect("it has a place");
             let (x, rest) = text.split_once("\" y=\"").expect("it has a place");
             let (y, rest) = rest.split_once("\" textLength").expect("it has a width");
             let (_, words) = rest.split_once('>').expect("it has words");
@@ -132,8 +137,16 @@ fn labels(picture: &str) -> Vec<(u32, u32, &str)> {
 
 #[test]
 fn labels_can_be_read_and_stand_in_the_picture() {
-    for (entry, form) in LIBRARY.iter().flat_map(|it| [(it, Form::Figure), (it, Form::Narrow)]) {
-        let picture = draw(&simulate(&entry.scenario()), None, form);
+    for (entry, form) in LIBRARY
+        .iter()
+        .flat_map(|it| [Form::Figure, Form::Narrow, Form::Told].map(|form| (it, form)))
+    {
+        let trace = simulate(&entry.scenario());
+        let picture = draw(&trace, None, form);
+        let count = |text: &str| picture.matches(text).count();
+        assert_eq!(count("label sent"), trace.messages.len(), "{}", entry.id);
+        assert_eq!(count(">log: "), count("width=\"8\""), "{}", entry.id);
+        assert_eq!(count("continued from above") + 1, count("<use"), "{}", entry.id);
         let width_of = |words: &str| width(words) - GAP;
         let labels = labels(&picture);
         assert!(!labels.is_empty(), "{}", entry.id);
@@ -143,9 +156,20 @@ fn labels_can_be_read_and_stand_in_the_picture() {
             let is_whole = rows.iter().any(|(from, to)| from <= x && end <= *to);
             assert!(is_whole, "{}: {words} from {x} to {end}, in {rows:?}", entry.id);
             let hidden = labels[..nth].iter().find(|(other, line, hidden)| {
-                line.abs_diff(*y) < LINE - 3 && *other < end && *x < other + width_of(hidden)
+                line.abs_diff(*y) < LINE && *other < end && *x < other + width_of(hidden)
             });
             assert_eq!(hidden, None, "{}: {words} at {x},{y}", entry.id);
         }
     }
+}
+
+#[test]
+fn a_checkout_has_service_names_plain_records_and_a_legend() {
+    let of = |id| told(&simulate(&entry(id).expect("it is in the library").scenario()));
+    let picture = of("checkout-last-item");
+    for text in [">Payment<", ">log: payment declined<", ">forced log write<"] {
+        assert!(picture.contains(text), "{text}");
+    }
+    assert!(!picture.contains(">lost message<"));
+    assert!(of("x13-charged-twice").contains(">charged twice<"));
 }

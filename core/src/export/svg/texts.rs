@@ -1,39 +1,20 @@
-//! The texts of a picture: what stands around the diagram, and how much room words take.
+//! Measures, wraps and escapes the text of a diagram.
 
-use alloc::{format, string::String, vec, vec::Vec};
+use alloc::{string::String, vec, vec::Vec};
 use core::fmt::{self, Display, Formatter, Write as _};
 
-use super::{Drawing, GAP, TEXT_LINE};
+use super::{Drawing, GAP, MARGIN, TEXT_LINE};
 use crate::{
-    analysis::narrate,
+    analysis::{consequences::Consequence, narrate},
     scenario::{Link, entry_of},
-    trace::Trace,
 };
 
-/// The lines above the diagram and below it: what the run is called and how it ends; its notes.
-pub(super) fn around(
-    trace: &Trace,
-    notes: &[(u32, &str)],
-    width: u32,
-) -> (Vec<String>, Vec<String>) {
-    let scenario = &trace.scenario;
-    let protocol = scenario.info().variant_of(&scenario.options).name;
-    let own = &scenario.notes.title;
-    let entry = entry_of(scenario).map(|it| it.title);
-    let title = if own.is_empty() { entry.unwrap_or(protocol) } else { own };
-    let mut above = vec![title.into()];
-    above.extend(wrapped(&format!("{protocol}. {}", narrate::end(trace)), width));
-    let notes = notes.iter().map(|(cursor, text)| format!("Step {cursor}: {text}"));
-    (above, notes.flat_map(|note| wrapped(&note, width)).collect())
-}
-
-/// A text in lines that fit a picture.
-fn wrapped(text: &str, picture: u32) -> Vec<String> {
-    // Letters are larger here than in labels.
-    let most = picture.saturating_sub(40) * 4 / 5;
+/// Breaks a text into lines that fit the width of a picture.
+pub(super) fn wrapped(text: &str, picture: u32) -> Vec<String> {
+    let most = picture.saturating_sub(2 * MARGIN);
     let mut lines = vec![String::new()];
     for word in text.split_whitespace() {
-        let line = lines.last_mut().filter(|it| it.is_empty() || width(it) + width(word) <= most);
+        let line = lines.last_mut().filter(|it| it.is_empty() || widest(it) + widest(word) <= most);
         match line {
             Some(line) if line.is_empty() => line.push_str(word),
             Some(line) => {
@@ -47,13 +28,37 @@ fn wrapped(text: &str, picture: u32) -> Vec<String> {
 }
 
 impl Drawing<'_> {
-    /// Lines of text from a base line on, the first of them with an attribute.
-    pub(super) fn lines(&mut self, top: u32, lines: &[String], first: &str) {
-        for (nth, line) in (0..).zip(lines) {
-            let y = top + nth * TEXT_LINE;
-            let with = if nth == 0 { first } else { "" };
-            self.put(format_args!("<text{with} x=\"16\" y=\"{y}\">{}</text>", Escaped(line)));
+    /// Draws the title and outcome of the run, and returns their bottom edge.
+    pub(super) fn heading(&mut self, consequences: &[Consequence]) -> u32 {
+        let trace = self.trace;
+        let scenario = &trace.scenario;
+        let protocol = scenario.info().variant_of(&scenario.options).name;
+        let own = &scenario.notes.title;
+        let title =
+            if own.is_empty() { entry_of(scenario).map_or(protocol, |it| it.title) } else { own };
+        // The title is bold and a third larger than other text.
+        let title = wrapped(title, self.rows.picture_width() * 7 / 10);
+        let y = self.lines(6, &title, " class=\"title\"");
+        let mut summary = vec![protocol.into()];
+        summary.extend(consequences.iter().map(|it| it.label(&trace.setup)));
+        summary.push(narrate::end(trace));
+        self.paragraph(y + 2, &summary.join(". ")) + MARGIN
+    }
+
+    /// Draws wrapped text below `top`, and returns its last baseline.
+    pub(super) fn paragraph(&mut self, top: u32, text: &str) -> u32 {
+        self.lines(top, &wrapped(text, self.rows.picture_width()), "")
+    }
+
+    fn lines(&mut self, mut y: u32, lines: &[String], attribute: &str) -> u32 {
+        for line in lines {
+            y += TEXT_LINE;
+            self.put(format_args!(
+                "<text{attribute} x=\"{MARGIN}\" y=\"{y}\">{}</text>",
+                Escaped(line)
+            ));
         }
+        y
     }
 
     /// What a screen reader says of the picture, and the way back to its run: behind the address of any playground.
@@ -63,7 +68,7 @@ impl Drawing<'_> {
         let name = Escaped(scenario.info().variant_of(&scenario.options).name);
         let title = Escaped(&scenario.notes.title);
         let colon = if title.0.is_empty() { "" } else { ": " };
-        self.put(format_args!("<title>{title}{colon}{name}, a space-time diagram</title>"));
+        self.put(format_args!("<title>{title}{colon}{name}, a sequence diagram</title>"));
         let link = Link { cursor, ..Link::new(scenario.clone()) }.address();
         let end = narrate::end(trace);
         self.put(format_args!("<desc>{} {}</desc>", Escaped(&end), Escaped(&link)));
@@ -86,11 +91,16 @@ impl Display for Escaped<'_> {
 
 /// As wide as words are drawn, and the gap behind them.
 pub(super) fn width(words: &str) -> u32 {
-    words.chars().map(tenths).sum::<u32>().div_ceil(10) + GAP
+    words.chars().map(eighths).sum::<u32>().div_ceil(8) + GAP
 }
 
-/// About as wide as a character of a label is in the usual fonts, in tenths, so that none looks stretched.
-const fn tenths(char: char) -> u32 {
+/// Returns the width of a text in a wide font, for text that is drawn without `textLength`.
+pub(super) fn widest(text: &str) -> u32 {
+    width(text) * 5 / 4
+}
+
+/// About as wide as a character of a label is in the usual fonts, in eighths of a pixel, so that none looks stretched.
+const fn eighths(char: char) -> u32 {
     match char {
         'i' | 'j' | 'l' | 'I' | '.' | ',' | ':' | ';' | '\'' | '|' | ' ' => 27,
         'f' | 'r' | 't' | '-' | '(' | ')' | '/' => 36,

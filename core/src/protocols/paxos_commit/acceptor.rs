@@ -1,4 +1,4 @@
-//! An acceptor: promises, accepts, and forgets neither.
+//! The acceptor, which durably records its promises and the votes it accepts.
 
 use alloc::vec;
 

@@ -1,4 +1,4 @@
-//! What Gray and Lamport say that a failure-free commit costs.
+//! Gray and Lamport's cost formulas for a failure-free commit.
 
 use alloc::format;
 
@@ -9,12 +9,14 @@ use crate::protocol::{Case, Configuration, Convention, Costs, Formula, Initiator
 pub(super) fn costs(case: &Case) -> Costs {
     let config = Config::of(&case.options);
     if config.mistake.is_some() {
-        return Costs::without("No publication counts an implementation mistake.");
+        return Costs::without(
+            "There is no published formula for a protocol with an implementation \
+                        mistake.",
+        );
     }
     if case.convention != Convention::GrayLamport {
         return Costs::without(
-            "The literature counts Paxos Commit as Gray and Lamport do (gl06); in this convention \
-             there is no formula.",
+            "Formulas for Paxos Commit exist only in Gray and Lamport's counting convention.",
         );
     }
     if case.no_votes + case.read_only > 0 {
@@ -24,12 +26,12 @@ pub(super) fn costs(case: &Case) -> Costs {
     let mut costs = writes(case, config);
     if !by_participant {
         costs.remark = Some(
-            "GL06 counts the messages of runs that a participant initiates. Here all prepare at \
-             once, for which it gives two write delays.",
+            "Gray and Lamport count messages only for runs that a participant starts. When \
+             all participants prepare at once, as here, they give two write delays.",
         );
     } else if config.machines == Machines::Separate {
         costs.remark =
-            Some("GL06 counts runs in which the leader shares a machine with an acceptor.");
+            Some("Gray and Lamport assume that the leader shares a machine with an acceptor.");
     } else {
         costs.messages = Some(messages(case, config));
         costs.delays = Some(delays(case, config));

@@ -1,4 +1,4 @@
-//! What is to be known about Paxos Commit: options, variants, mistakes, assumptions.
+//! The description, variants and assumptions of Paxos Commit.
 
 use super::{
     Wait,
@@ -12,16 +12,16 @@ use crate::protocol::{
 pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     id: "paxos-commit",
     name: "Paxos Commit",
-    about: "Every participant's vote is agreed on by consensus among 2F+1 acceptors, so that no \
-            single process has to be up for the outcome to be known.",
+    about: "A group of 2F+1 acceptors reaches consensus on each participant's vote, so the \
+            outcome does not depend on any single process staying up.",
     source: "Gray, Lamport, \"Consensus on Transaction Commit\", ACM TODS 31(1), 2006",
-    assumptions: "Processes crash and restart from stable storage; messages may be lost, repeated, \
-                  delayed and reordered. Nothing is assumed about time for safety. To decide, F+1 \
-                  of the 2F+1 acceptors must be up and connected to a leader.",
-    how_it_fails: "It is never unsafe. It waits while no leader reaches F+1 acceptors, and a \
-                   participant that is cut off from every leader waits for the network. Leaders \
-                   that keep superseding each other decide nothing; nothing can rule that out \
-                   without a bound on time.",
+    assumptions: "Processes crash and restart from stable storage; messages may be lost, \
+                  repeated, delayed and reordered. Safety does not depend on timing. To \
+                  decide, F+1 of the 2F+1 acceptors must be up and connected to a leader.",
+    how_it_fails: "Paxos Commit is always safe, but it stalls while no leader can reach F+1 \
+                   acceptors. A participant that is cut off from every leader waits for the \
+                   network to heal. Competing leaders can also keep interrupting each other, \
+                   which only timing assumptions can rule out.",
     family: ProtocolFamily::AtomicCommit,
     independent: |_| false,
     options: Config::TABLE,

@@ -1,4 +1,4 @@
-//! What travels and what the logs hold.
+//! The messages and log records of Paxos Commit.
 
 use alloc::{borrow::Cow, format};
 

@@ -12,8 +12,9 @@ options! {
         learners: Learners = OptionInfo {
             id: "learners",
             name: "Acceptors tell",
-            about: "To whom the acceptors send their 2b: the leader, which announces the outcome, or \
-                    every participant, which saves a delay and costs messages.",
+            about: "Where acceptors send their 2b messages. Normally they go to the leader, \
+                    which announces the outcome. Sending them to every participant saves one \
+                    message delay but takes more messages.",
             kind: Learners::CHOICES,
             default: 0,
         };
@@ -30,8 +31,9 @@ options! {
         initiator: Initiator = OptionInfo {
             id: "initiator",
             name: "Who initiates",
-            about: "A participant that prepares first and tells the leader, as Gray and Lamport count, \
-                    or the leader, which asks all participants at once.",
+            about: "Who starts the commit. In Gray and Lamport's paper, one participant \
+                    prepares first and notifies the leader. Alternatively, the leader asks all \
+                    participants at once.",
             kind: OptionKind::Choice(&[
                 Choice { id: "coordinator", name: "the leader" },
                 Choice { id: "participant", name: "participant p1" },
@@ -52,9 +54,9 @@ options! {
         /// Whom a participant tells that aborts by itself.
         aborting: Aborting = OptionInfo {
             id: "abort",
-            name: "A participant that aborts tells",
-            about: "Whom a participant tells that aborts by itself: the leader, which announces it at \
-                    once, or the acceptors, as with every other vote.",
+            name: "Send NO votes to",
+            about: "Where a participant sends a NO vote: straight to the leader, which \
+                    announces the abort immediately, or to the acceptors like any other vote.",
             kind: Aborting::CHOICES,
             default: Aborting::ShortCut as u8,
         };
@@ -66,9 +68,9 @@ options! {
 /// The bound that the paper does not have.
 pub(super) const ROUNDS: OptionInfo = OptionInfo {
     id: "rounds",
-    name: "Ballots a leader",
-    about: "How many ballots each of the two leaders may begin; a bound, so that a search \
-            through all runs ends.",
+    name: "Ballots per leader",
+    about: "The maximum number of ballots that each of the two leaders can start. The limit \
+            keeps an exhaustive search finite.",
     kind: OptionKind::Number { least: 1, greatest: 16 },
     default: 3,
 };
@@ -90,7 +92,7 @@ choices! {
         Shared: "shared", "the leader with acceptor a1";
         /// GL06's co-location.
         Colocated: "colocated",
-            "the leader with p1, each acceptor of the normal case with a participant";
+            "the leader with p1, and each active acceptor with a participant";
         /// Every process has a machine of its own.
         Separate: "separate", "none";
     }
@@ -100,7 +102,7 @@ choices! {
     /// Whom a participant tells that aborts by itself.
     pub enum Aborting {
         /// The leader, which announces it without the acceptors.
-        ShortCut: "leader", "the leader (abort short cut)";
+        ShortCut: "leader", "the leader (faster abort)";
         /// The acceptors, as with every other vote.
         Acceptors: "acceptors", "the acceptors";
     }
@@ -110,7 +112,7 @@ mistakes! {
     IgnoresMbal {
         id: "M10",
         choice: "m10",
-        name: "M10: an acceptor accepts in a ballot below its promise",
+        name: "An acceptor accepts in a ballot below its promise (M10)",
         about: "An acceptor accepts in a ballot below the one that it has promised.",
         breaks: "AC1",
         scenario: "m10-ignores-mbal",
@@ -118,7 +120,7 @@ mistakes! {
     AnswersBeforeWrite {
         id: "M11",
         choice: "m11",
-        name: "M11: an acceptor answers before its write is on disk",
+        name: "An acceptor answers before its write is on disk (M11)",
         about: "An acceptor answers before its write is on disk.",
         breaks: "AC1",
         scenario: "m11-answer-before-force",
@@ -126,7 +128,7 @@ mistakes! {
     FreeIsPrepared {
         id: "M12",
         choice: "m12",
-        name: "M12: a new leader proposes prepared where it is free",
+        name: "A new leader proposes prepared for a missing vote (M12)",
         about: "A new leader proposes prepared for a participant that never prepared.",
         breaks: "AC3",
         scenario: "m12-free-choice-prepared",
@@ -148,8 +150,8 @@ impl Config {
     pub(super) fn check(self, participants: u8) -> Result<(), &'static str> {
         if self.machines == Machines::Colocated && participants <= self.faults {
             return Err(
-                "co-location puts each of F+1 acceptors on the machine of a participant of its \
-                    own: it needs at least F+1 participants",
+                "co-location needs at least F+1 participants, because each of F+1 acceptors \
+                 shares a machine with a different participant",
             );
         }
         Ok(())

@@ -1,4 +1,4 @@
-//! What instances of consensus have as their values.
+//! The values that the consensus instances decide on.
 
 use alloc::vec::Vec;
 

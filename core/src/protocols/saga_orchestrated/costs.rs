@@ -13,17 +13,20 @@ pub(super) fn costs(case: &Case) -> Costs {
     // Without its lock a checkout alone costs what any saga does.
     let lock = config.has_lock();
     if !matches!(config.mistake, None | Some(Mistake::NoSemanticLock)) {
-        return Costs::without("No publication counts an implementation mistake.");
+        return Costs::without(
+            "There is no published formula for a protocol with an implementation \
+                        mistake.",
+        );
     }
     if config.sagas != 1 {
-        return Costs::without("The formulas count one saga; here two run at once.");
+        return Costs::without("The formulas cover a single saga, but this run has two.");
     }
     let out_of_stock = (checkout && config.stock == 0).then_some(1);
     let declined = (checkout && config.declined == 1).then_some(2);
     let refused_at = [case.refused_at, out_of_stock, declined].into_iter().flatten().min();
     match refused_at {
         Some(k) if (1..=k).contains(&u32::from(config.retriable_from)) => {
-            Costs::without("A retriable step that is refused is tried for ever.")
+            Costs::without("A retriable step that is refused is retried forever.")
         }
         Some(k) => refused(k),
         None => completed(case.participants, lock),
@@ -38,8 +41,8 @@ fn completed(n: u32, lock: bool) -> Costs {
         forced_writes: Some(writes()),
         write_delays: Some(writes()),
         remark: Some(
-            "Every convention counts a saga the same: no message of it is a final acknowledgement, \
-             and every forced write is needed before its end is known.",
+            "All counting conventions agree on sagas: there are no final acknowledgements, \
+             and every forced write is needed to reach the outcome.",
         ),
     };
     if !lock {
@@ -49,8 +52,8 @@ fn completed(n: u32, lock: bool) -> Costs {
         messages: Some(Formula::new("2n + 2", format!("2·{n} + 2"), 2 * n + 2)),
         forced_writes: Some(Formula::new("n + (n+1) + 1", format!("{n} + ({n}+1) + 1"), 2 * n + 2)),
         remark: Some(
-            "The formulas of a saga, and the release of the semantic lock: a command, its reply and \
-             a local transaction, after the end is known. Every convention counts the same.",
+            "Releasing the semantic lock adds a command, a reply and a local transaction \
+             after the saga completes. All counting conventions agree on this.",
         ),
         ..plain
     }
@@ -62,8 +65,8 @@ fn refused(k: u32) -> Costs {
         messages: Some(messages()),
         delays: Some(messages()),
         remark: Some(
-            "The writes of a saga that turns round are counted nowhere. Every convention counts its \
-             messages the same.",
+            "There is no published formula for the writes of a saga that rolls back. All \
+             counting conventions agree on its messages.",
         ),
         ..Costs::default()
     }

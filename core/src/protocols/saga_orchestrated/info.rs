@@ -1,4 +1,4 @@
-//! What is to be known about orchestrated sagas: options, variants, mistakes, assumptions.
+//! The description, variants and assumptions of orchestrated sagas.
 
 use super::{
     Wait,
@@ -12,15 +12,16 @@ use crate::protocol::{
 pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     id: "saga-orchestrated",
     name: "Saga, orchestrated",
-    about: "An orchestrator has services carry out one local transaction after the other, and has \
-            those that took effect undone in reverse order if one cannot be done.",
+    about: "An orchestrator asks each service in turn to run a local transaction. If a step \
+            fails, it compensates the completed steps in reverse order.",
     source: "Garcia-Molina, Salem, SIGMOD 1987; Richardson, Microservices Patterns, 2018, chapter 4",
-    assumptions: "Processes crash and restart from stable storage; messages may be lost, repeated, \
-                  delayed and reordered. Nothing is assumed about time. Compensations succeed in \
-                  the end, or people are told.",
-    how_it_fails: "There is no isolation: each step is visible at once, and what others have read \
-                   may be undone. No lock outlives a local transaction and nobody is ever blocked, \
-                   but while the orchestrator or a service is gone the saga stays half done.",
+    assumptions: "Processes crash and restart from stable storage; messages may be lost, \
+                  repeated, delayed and reordered. There are no timing assumptions. Each \
+                  compensation eventually succeeds or is escalated to an operator.",
+    how_it_fails: "There is no isolation: each step is visible immediately, so others can \
+                   read data that is later undone. No lock outlives a local transaction and no \
+                   process is ever blocked, but the saga stays half done while the \
+                   orchestrator or a service is down.",
     family: ProtocolFamily::Saga,
     independent: |_| false,
     options: Config::TABLE,
@@ -33,7 +34,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
         },
         Variant {
             id: "checkout-no-lock",
-            name: "Checkout of two customers without a lock (a mistake)",
+            name: "Checkout with two customers and no lock (a mistake)",
             set: &[
                 ("business", Business::Checkout as u8),
                 ("sagas", 2),
@@ -60,7 +61,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     outcomes: &[
         WorkOutcomeInfo { outcome: WorkOutcome::Done, name: "succeeds" },
         WorkOutcomeInfo { outcome: WorkOutcome::Refused, name: "is refused" },
-        WorkOutcomeInfo { outcome: WorkOutcome::Failed, name: "fails for ever" },
+        WorkOutcomeInfo { outcome: WorkOutcome::Failed, name: "always fails" },
     ],
     script: None,
     participants: (1, 64),

@@ -12,26 +12,26 @@ options! {
         business: Business = OptionInfo {
             id: "business",
             name: "Steps",
-            about: "What the services do: plain steps, or the three of a checkout with stock, balances \
-                    and shipments.",
+            about: "Use abstract numbered steps, or a checkout with Inventory, Payment and \
+                    Shipping services.",
             kind: Business::CHOICES,
             default: 0,
         };
         /// How many sagas run over the same services.
         sagas: u8 = OptionInfo {
             id: "sagas",
-            name: "Sagas at once",
-            about: "How many sagas run over the same services, each with an orchestrator of its own; \
-                    in a checkout, how many customers there are.",
+            name: "Concurrent sagas",
+            about: "The number of sagas that share the services, each with its own \
+                    orchestrator. In a checkout, this is the number of customers.",
             kind: OptionKind::Number { least: 1, greatest: 2 },
             default: 1,
         };
         /// How often a step is asked for again before the saga turns round.
         retries: u8 = OptionInfo {
             id: "retries",
-            name: "Retries of a step",
-            about: "How often a step is asked for again before the saga turns round. The pivot and \
-                    retriable steps are asked for until they are answered.",
+            name: "Retries per step",
+            about: "How many times a step is retried before the saga rolls back. The pivot \
+                    and retriable steps are retried until the service replies.",
             kind: OptionKind::Number { least: 0, greatest: 8 },
             default: 2,
         };
@@ -39,7 +39,8 @@ options! {
         dead_letter: u8 = OptionInfo {
             id: "dead-letter",
             name: "Dead letter after",
-            about: "After how many attempts a compensation is handed to people; 0: never.",
+            about: "The number of attempts before a compensation is escalated to an operator. \
+                    Use 0 to retry forever.",
             kind: OptionKind::Number { least: 0, greatest: 8 },
             default: 0,
         };
@@ -47,8 +48,8 @@ options! {
         pivot: u8 = OptionInfo {
             id: "pivot",
             name: "Pivot",
-            about: "The step after which the saga only goes forward, and which cannot be undone; 0: \
-                    none.",
+            about: "The step that cannot be undone. Once it succeeds, the saga can only go \
+                    forward. Use 0 for no pivot.",
             kind: OptionKind::Number { least: 0, greatest: 64 },
             default: 0,
         };
@@ -56,8 +57,8 @@ options! {
         retriable_from: u8 = OptionInfo {
             id: "retriable-from",
             name: "Retriable from",
-            about: "From this step on every step succeeds in the end, and is tried until it does; 0: \
-                    none does.",
+            about: "This step and all later steps are retried until they succeed. Use 0 for \
+                    no retriable steps.",
             kind: OptionKind::Number { least: 0, greatest: 64 },
             default: 0,
         };
@@ -65,7 +66,7 @@ options! {
         stock: u8 = OptionInfo {
             id: "stock",
             name: "Items in stock",
-            about: "How many items a checkout finds in stock at the beginning.",
+            about: "The number of items in stock when the checkout starts.",
             kind: OptionKind::Number { least: 0, greatest: 9 },
             default: 2,
         };
@@ -73,7 +74,7 @@ options! {
         declined: u8 = OptionInfo {
             id: "declined",
             name: "Payment declined",
-            about: "Which customer of a checkout cannot pay; 0: both can.",
+            about: "The customer whose payment is declined. Use 0 to accept every payment.",
             kind: OptionKind::Number { least: 0, greatest: 2 },
             default: 0,
         };
@@ -88,7 +89,7 @@ choices! {
         /// The papers' steps: T1, C1.
         Steps: "steps", "T1, T2, …";
         /// Those of a shop.
-        Checkout: "checkout", "a checkout: stock, payment, shipment";
+        Checkout: "checkout", "checkout: inventory, payment, shipping";
     }
 }
 
@@ -96,23 +97,24 @@ mistakes! {
     NoKeys {
         id: "M14",
         choice: "m14",
-        name: "M14: commands have no key",
-        about: "Steps and compensations are not idempotent: a repeated command is done again.",
+        name: "Commands have no key (M14)",
+        about: "Steps and compensations are not idempotent: a repeated command takes effect again.",
         breaks: "S2",
         scenario: "m14-refunded-twice",
     }
     NoDirectionInKey {
         id: "M15",
         choice: "m15",
-        name: "M15: a step and its compensation share a key",
-        about: "The key of a command has no direction: a refund finds the reply to its charge.",
+        name: "A step and its compensation share a key (M15)",
+        about: "A step and its compensation use the same idempotency key, so a refund is \
+                mistaken for a repeated charge.",
         breaks: "S1",
         scenario: "m15-no-direction",
     }
     KeyAfterEffect {
         id: "M16",
         choice: "m16",
-        name: "M16: the key is stored after the effect",
+        name: "The key is stored after the effect (M16)",
         about: "The key is stored after the effect, not with it.",
         breaks: "S2",
         scenario: "m16-key-after-effect",
@@ -120,7 +122,7 @@ mistakes! {
     NoTombstone {
         id: "M17",
         choice: "m17",
-        name: "M17: no tombstone",
+        name: "No tombstone (M17)",
         about: "A compensation that finds nothing to undo leaves no tombstone for the late step.",
         breaks: "S4",
         scenario: "m17-no-tombstone",
@@ -128,15 +130,15 @@ mistakes! {
     NoReplyIsNoEffect {
         id: "M18",
         choice: "m18",
-        name: "M18: no reply is taken for no effect",
-        about: "A step that was not answered is taken as not executed.",
+        name: "An unanswered step is not compensated (M18)",
+        about: "The orchestrator assumes that a step with no reply was never executed.",
         breaks: "S1",
         scenario: "m18-unknown-not-undone",
     }
     ForwardOrder {
         id: "M19",
         choice: "m19",
-        name: "M19: compensations in forward order",
+        name: "Compensations in forward order (M19)",
         about: "Compensations run in forward order.",
         breaks: "S3",
         scenario: "m19-forward-order",
@@ -144,23 +146,23 @@ mistakes! {
     GivesUp {
         id: "M20",
         choice: "m20",
-        name: "M20: a compensation is given up silently",
-        about: "A compensation is given up after some retries, and nobody is told.",
+        name: "A compensation is silently abandoned (M20)",
+        about: "The orchestrator abandons a compensation after a few retries without alerting anyone.",
         breaks: "S1",
         scenario: "m20-gives-up",
     }
     NoSemanticLock {
         id: "M22",
         choice: "m22",
-        name: "M22: no semantic lock",
-        about: "What a saga has not ended with is open to others.",
+        name: "No semantic lock (M22)",
+        about: "Other sagas can read and change the data of an unfinished saga.",
         breaks: "ISO",
         scenario: "checkout-no-lock",
     }
     NoRetryAfterPivot {
         id: "M23",
         choice: "m23",
-        name: "M23: steps after the pivot are not retried",
+        name: "Steps after the pivot are not retried (M23)",
         about: "Work after the pivot is not retried.",
         breaks: "S1",
         scenario: "m23-after-the-pivot",
@@ -168,7 +170,7 @@ mistakes! {
     LogInMemory {
         id: "X16",
         choice: "x16",
-        name: "X16: the saga log is in memory",
+        name: "The saga log is in memory",
         about: "The saga log is kept in memory.",
         breaks: "S5",
         scenario: "x16-log-in-memory",
@@ -176,24 +178,24 @@ mistakes! {
     UndoOvertakesWork {
         id: "M28",
         choice: "m28",
-        name: "M28: a compensation does not wait for its step",
-        about: "A compensation does not wait for a step that is still at work.",
+        name: "A compensation does not wait for its step (M28)",
+        about: "A compensation does not wait for a step that is still running.",
         breaks: "S4",
         scenario: "m28-undo-overtakes-work",
     }
     UndoneSaysDone {
         id: "M29",
         choice: "m29",
-        name: "M29: a compensated step says done",
-        about: "A step that was compensated answers a repeated command with done.",
+        name: "A compensated step reports success (M29)",
+        about: "A step that was compensated reports success when its command is repeated.",
         breaks: "S1",
         scenario: "m29-undone-says-done",
     }
     LogNotResumed {
         id: "M30",
         choice: "m30",
-        name: "M30: the saga log is not resumed",
-        about: "The saga log is kept, and not resumed after a restart.",
+        name: "The saga log is not resumed (M30)",
+        about: "The orchestrator saves its log but does not resume the saga after a restart.",
         breaks: "S5",
         scenario: "m30-log-not-resumed",
     }
@@ -225,8 +227,7 @@ impl Config {
         }
         if checkout && (1..CHECKOUT_STEPS).contains(&retriable) {
             return Err(
-                "in a checkout only the shipment is sure to succeed in the end: set `retriable-from` to 3 \
-                 or to 0",
+                "in a checkout only the shipment can be retriable: set `retriable-from` to 3 or to 0",
             );
         }
         if pivot > participants {
@@ -241,19 +242,19 @@ impl Config {
         }
         if retriable != 0 && pivot > retriable {
             return Err(
-                "the pivot cannot come after a retriable step: what is retried until it succeeds leaves \
-                 no choice between going on and turning round",
+                "the pivot cannot come after a retriable step: a step that is retried until \
+                 it succeeds already commits the saga to going forward",
             );
         }
         if pivot != 0 && pivot < participants && !(1..=pivot + 1).contains(&retriable) {
             return Err(
-                "every step after the pivot has to be retriable, since the saga cannot turn round any \
-                 more: set `retriable-from` to the step after the pivot",
+                "every step after the pivot has to be retriable, since the saga can no longer \
+                 roll back: set `retriable-from` to the step after the pivot",
             );
         }
         match self.mistake {
             Some(Mistake::NoSemanticLock) if !checkout => {
-                Err("mistake M22 is one of the checkout: set `business` to checkout")
+                Err("mistake M22 applies only to the checkout: set `business` to checkout")
             }
             Some(Mistake::NoRetryAfterPivot) if pivot == 0 || pivot == participants => {
                 Err("mistake M23 needs a step after the pivot: set `pivot` and `retriable-from`")

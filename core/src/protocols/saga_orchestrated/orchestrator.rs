@@ -1,5 +1,4 @@
-//! The orchestrator: writes down what it is going to ask for, asks until it is answered, and turns
-//! round if a step does not get done.
+//! The orchestrator, which logs each command before sending it, retries it, and rolls back if a step fails.
 
 use alloc::{vec, vec::Vec};
 

@@ -1,4 +1,4 @@
-//! Why a text is no scenario file, and where in it.
+//! Errors in a scenario file, with their locations.
 
 use alloc::{format, string::String};
 
@@ -19,10 +19,10 @@ pub enum FileError {
         why: String,
     },
     /// It is of another version.
-    #[error("this file is of version {0}, and this Coordinator reads version {VERSION}")]
+    #[error("this file uses format version {0}, but only version {VERSION} is supported")]
     Version(u32),
     /// Its protocol is not known.
-    #[error("`protocol`: there is no protocol `{found}`; there are {known}")]
+    #[error("`protocol`: there is no protocol `{found}`; expected one of {known}")]
     Protocol {
         /// What stands there.
         found: String,
@@ -50,7 +50,7 @@ pub enum FileError {
         known: String,
     },
     /// An intervention names a process that is not there.
-    #[error("`{path}`: there is no process `{found}`; there are {known}")]
+    #[error("`{path}`: there is no process `{found}`; expected one of {known}")]
     Process {
         /// The place of the name, as `interventions[0].what.crash`.
         path: String,
@@ -84,5 +84,9 @@ pub enum FileError {
 }
 
 fn at(path: &str) -> String {
-    if path.is_empty() { "this is no scenario file: ".into() } else { format!("`{path}`: ") }
+    if path.is_empty() {
+        "this is not a valid scenario file: ".into()
+    } else {
+        format!("`{path}`: ")
+    }
 }

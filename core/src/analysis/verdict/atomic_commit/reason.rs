@@ -1,4 +1,4 @@
-//! Why a condition of atomic commitment is ruled on as it is.
+//! The reasons for rulings on atomic commitment properties.
 
 use alloc::{format, string::String};
 
@@ -107,14 +107,14 @@ impl AtomicCommitReason {
                 committed(process, step),
             ),
             Self::FalseRead { process, step } => format!(
-                "{}, but its local work had not ended as read-only.",
+                "{}, but its local work was not read-only.",
                 did(process, "voted READ-ONLY", step)
             ),
             Self::Release(reason) => reason.sentence(trace, "No process holds locks."),
             Self::NoneCommitted => "No process has committed.".into(),
             Self::NonTriviality(reason) => reason.sentence(trace),
             Self::Termination(reason) => {
-                reason.sentence(trace, "Every process with a part in the outcome has decided.")
+                reason.sentence(trace, "Every process that needs to decide has decided.")
             }
             Self::WrittenInDoubt { process, step } => format!(
                 "Another transaction wrote the rows of {} in step {}, while it was in doubt.",
@@ -130,7 +130,7 @@ impl AtomicCommitReason {
                 subject(trace, in_doubt, "was", "were"),
             ),
             Self::Forgetting(reason) => {
-                reason.sentence(trace, "No coordinator waits for an acknowledgement.")
+                reason.sentence(trace, "No coordinator is waiting for an acknowledgement.")
             }
         }
     }

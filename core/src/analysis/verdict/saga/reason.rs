@@ -1,4 +1,4 @@
-//! Why a condition of a saga is ruled on as it is.
+//! The reasons for rulings on saga properties.
 
 use alloc::{borrow::Cow, format, string::String, vec::Vec};
 
@@ -91,7 +91,8 @@ impl SagaReason {
             Self::HalfDone(half_done) => names.half_done(half_done),
             Self::NoneEnded => "No saga has ended yet.".into(),
             Self::AllOrNone => {
-                "Every saga that has ended did all of its steps, or compensated all that it did."
+                "Every finished saga either completed all its steps or compensated the ones \
+                 it had executed."
                     .into()
             }
             Self::Repeated { place, compensation } => {
@@ -102,11 +103,13 @@ impl SagaReason {
             Self::OutOfOrder { place, later } => {
                 format!("{}.", names.out_of_order(place, later))
             }
-            Self::InOrder => "No compensation took effect before that of a later step.".into(),
+            Self::InOrder => "No step was compensated out of order.".into(),
             Self::Independent(first) => {
                 let first = first.map(|(place, later)| names.out_of_order(place, later));
                 let detail = first.map_or_else(String::new, |first| format!(": {first}"));
-                format!("The compensations are declared independent: any order is right{detail}.")
+                format!(
+                    "The compensations are declared independent, so any order is allowed{detail}."
+                )
             }
             Self::Late(place) => {
                 let (forward, backward) = names.step(place.step);
@@ -122,12 +125,12 @@ impl SagaReason {
                 format!("{} was parked for manual intervention (dead letter).", names.saga(saga))
             }
             Self::Termination(reason) => {
-                reason.sentence(trace, "Every saga that has begun has ended.")
+                reason.sentence(trace, "Every saga that started has finished.")
             }
             Self::Interference { dirty_read, lost_update } => {
                 Names::interference(dirty_read, lost_update)
             }
-            Self::Isolated => "No saga read or overwrote data of a saga that had not ended.".into(),
+            Self::Isolated => "No saga read or overwrote the data of an unfinished saga.".into(),
             Self::Reversed { saga, step } => {
                 format!("{} changed its outcome in step {}.", names.saga(saga), step + 1)
             }
@@ -159,7 +162,7 @@ impl Names<'_> {
     fn half_done(self, HalfDone { place, decision, counts }: HalfDone<u32>) -> String {
         let (forward, backward) = self.step(place.step);
         format!(
-            "{} ended as {}, and by step {} {forward} had taken effect {}, {backward} {}.",
+            "{} ended as {}, but by step {}, {forward} had {} and {backward} had {}.",
             self.saga(place.saga),
             decision.past_tense(self.trace.scenario.info().family),
             place.at + 1,
@@ -170,7 +173,7 @@ impl Names<'_> {
 
     fn out_of_order(self, place: Place<u32>, later: u8) -> String {
         format!(
-            "{}{} took effect in step {}, while the later {} was not compensated",
+            "{}{} took effect in step {}, before the later step {} had been compensated",
             self.step(place.step).1,
             self.of_saga(place.saga),
             place.at + 1,
@@ -184,8 +187,8 @@ impl Names<'_> {
     ) -> String {
         let dirty_read = dirty_read.map(|(reader, writer, at)| {
             format!(
-                "Dirty read: in step {}, saga {} read what saga {} had written and might still \
-                 compensate.",
+                "Dirty read: in step {}, saga {} read a value that saga {} had written and \
+                 could still undo.",
                 at + 1,
                 reader + 1,
                 writer + 1,
@@ -193,7 +196,7 @@ impl Names<'_> {
         });
         let lost_update = lost_update.map(|(writer, other, at)| {
             format!(
-                "Lost update: in step {}, saga {} overwrote what saga {} had written since it read.",
+                "Lost update: in step {}, saga {} overwrote a change by saga {} that it had not seen.",
                 at + 1,
                 writer + 1,
                 other + 1,
@@ -230,7 +233,7 @@ fn non_triviality(trace: &Trace, reason: NonTriviality) -> String {
     let end = match reason {
         NonTriviality::Failure(_) | NonTriviality::Timeout(_) => return reason.sentence(trace),
         NonTriviality::VotedNo(set) => {
-            return format!("{} refused a step.", trace.setup.names(set));
+            return format!("{} refused a step.", trace.setup.display_names(set));
         }
         NonTriviality::Aborted => "but the saga gave up",
         NonTriviality::EndedUndecided => "but the saga never completes",
@@ -242,9 +245,9 @@ fn non_triviality(trace: &Trace, reason: NonTriviality) -> String {
 
 fn times(count: u8) -> String {
     match count {
-        0 => "never".into(),
-        1 => "once".into(),
-        2 => "twice".into(),
-        more => format!("{more} times"),
+        0 => "never taken effect".into(),
+        1 => "taken effect once".into(),
+        2 => "taken effect twice".into(),
+        more => format!("taken effect {more} times"),
     }
 }

@@ -1,4 +1,4 @@
-//! Why a condition of concurrent transactions is ruled on as it is.
+//! The reasons for rulings on the properties of concurrent transactions.
 
 use alloc::{format, string::String, vec::Vec};
 
@@ -84,8 +84,8 @@ impl TransactionReason {
                     None => "is undecided",
                 };
                 format!(
-                    "{} read {} as {writer} had written it and committed in step {}, before {writer} \
-                     had committed: {writer} {end}.",
+                    "{} read the value of {} written by {writer} and committed in step {}, \
+                     before {writer} had committed: {writer} {end}.",
                     name(*reader),
                     key(trace, *at),
                     step + 1,

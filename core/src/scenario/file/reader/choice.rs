@@ -26,7 +26,7 @@ impl<V> Choice<'_, V> {
             return Ok(known);
         }
         let words = Listed(self.words, "and");
-        Err(E::custom(format_args!("there is no `{word}` here; there are {words}")))
+        Err(E::custom(format_args!("unexpected `{word}`; expected {words}")))
     }
 }
 
@@ -55,7 +55,7 @@ impl<'de, V: Visitor<'de>> Visitor<'de> for Choice<'_, V> {
         match entries.next_key::<String>()? {
             None => Ok(value),
             Some(other) => Err(A::Error::custom(format_args!(
-                "`{word}` stands alone in its object, without `{other}`"
+                "`{word}` must be the only key in its object; remove `{other}`"
             ))),
         }
     }
