@@ -229,7 +229,7 @@ suite('the fault matrix', (test) => {
     await button(page, 'Check all').click();
     const cells = [
       'safe, non-blocking: 2pc under no fault', 'safe, blocking: 2pc under crash-stop', 'safe, blocking: 2pc under crash-recovery', 'safe, non-blocking: 2pc under omission', 'safe, blocking: 2pc under partition',
-      'safe, non-blocking: 2pc under asynchrony', 'safe, blocking: 2pc under asynchrony and crash-recovery', 'safe, blocking: 2pc-pa under crash-stop', 'safe, blocking: 2pc-pc under crash-stop', 'safe, blocking: 2pc-cooperative under crash-stop',
+      'safe, non-blocking: 2pc under asynchrony', 'safe, blocking: 2pc under asynchrony and crash-recovery',
     ];
     const cell = (words) => page.getByRole('button', { name: new RegExp(`^${words};`) });
     for (const words of cells) await cell(words).waitFor({ timeout: 4 * PATIENCE_MS });

@@ -250,7 +250,7 @@ suite('runs beside each other', (test) => {
       await open(CRASH);
       await page.keyboard.press('End');
       await assertAccessible(page);
-      await page.getByRole('combobox', { name: 'Show' }).selectOption('sequence diagram');
+      await page.getByRole('combobox', { name: 'Show' }).selectOption('sequence');
       await assertAccessible(page);
     }, { ...options, reducedMotion: 'reduce' });
   }

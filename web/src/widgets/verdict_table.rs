@@ -61,7 +61,12 @@ pub struct Counterexamples {
 pub fn verdict_table(checked: &Checked, runs: &Counterexamples) -> Html {
     let Checked { properties, bounds, .. } = checked;
     let with = |result| properties.iter().filter(move |property| property.result == result);
-    let rows: Vec<&PropertyReport> = ORDER.into_iter().flat_map(with).collect();
+    let mut order = ORDER;
+    // A safety check always skips the liveness properties, which should not push its answer down.
+    if checked.report.goal == Goal::Safety {
+        order.swap(1, 2);
+    }
+    let rows: Vec<&PropertyReport> = order.into_iter().flat_map(with).collect();
     let groups = rows.chunk_by(|a, b| a.result == b.result && a.why == b.why);
     html! {
         <details class="verdict-table" open=true>

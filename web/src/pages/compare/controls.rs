@@ -139,7 +139,7 @@ pub(super) fn choices(state: &UseReducerHandle<State>) -> Html {
             dispatch.dispatch(Action::Lock(Lock::ALL.get(place).copied().unwrap_or_default()));
         })
     };
-    let drawings = ["network view", "sequence diagram"].map(AttrValue::from).to_vec();
+    let drawings = ["network", "sequence"].map(AttrValue::from).to_vec();
     let ondrawing = {
         let dispatch = dispatch.clone();
         Callback::from(move |place: usize| dispatch.dispatch(Action::Diagram(place == 1)))

@@ -27,7 +27,7 @@ pub(super) fn text_bar(state: &UseReducerHandle<Autosaved>, is_kept: bool) -> Ht
     let document = &state.document;
     let kept = match (document.is_read_only(), is_kept) {
         (true, _) => "Read-only",
-        (false, true) => "Autosaved in this browser",
+        (false, true) => "Saved locally",
         (false, false) => "Autosave failed. Use Files to save a copy.",
     };
     let arrange = {

@@ -31,6 +31,7 @@ pub(super) fn problems(document: &Document, hidden: usize, remarks: &[Remark]) -
     let about = match (problems.is_empty(), is_wrong) {
         (true, _) => "",
         (false, true) => "Fix the errors to run the program.",
+        (false, false) if hidden > 0 => "",
         (false, false) => "You can still run and check the program.",
     };
     html! {
@@ -41,7 +42,7 @@ pub(super) fn problems(document: &Document, hidden: usize, remarks: &[Remark]) -
                 <span class="about">{ about }</span>
                 if hidden > 0 {
                     <span class="about" title="You can solve this stage without fixing these warnings. Leave the stage to see them.">
-                        { format!("({} hidden in this stage)", labels::count(hidden, "warning", "warnings")) }
+                        { format!("({} hidden)", labels::count(hidden, "unrelated warning", "unrelated warnings")) }
                     </span>
                 }
             </p>
