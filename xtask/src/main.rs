@@ -11,6 +11,7 @@ mod js;
 mod npm;
 mod package;
 mod page;
+mod postgres;
 mod process;
 mod serve;
 mod setup;
@@ -29,16 +30,16 @@ use setup::Purpose;
 const USAGE: &str = "\
 cargo xtask setup [--for PURPOSE]      install the tools for serve, build or test (default: all, and Trunk)
 cargo xtask env [--shell SHELL]        print the sh or powershell command that adds the tools to the PATH
-cargo xtask build                      build the page for a static host: dist
+cargo xtask build                      build the site for a static host in dist
 cargo xtask serve [--port 8080] [--release]
                                        build the site and serve it locally; --release optimises it as `build` does
-cargo xtask js                         build the engine for JavaScript: js/pkg
+cargo xtask js                         build the JavaScript package in js/pkg
 cargo xtask package [--no-build]       build and test the crates, the npm tarball and an archive of the site:
                                        target/packages; --no-build reuses dist and js/pkg
 cargo xtask test [STEP...]             run every check, or only the named steps
-cargo xtask bench [page|checker]       measure the core and the page, or only the page that is built, or
-                                       the checker, beside stateright
-cargo xtask screens                    take pictures of the page that is built
+cargo xtask bench [page|checker]       benchmark the simulator and the site; `page` measures the existing
+                                       build only, and `checker` compares the checker with stateright
+cargo xtask screens                    take screenshots of the built site
 
 Every command accepts --yes (-y): install system packages with sudo without asking.";
 

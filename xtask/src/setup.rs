@@ -47,7 +47,7 @@ pub(crate) fn set_up_all(purposes: &[Purpose]) -> Result<Environment> {
 /// Returns whether every mandatory requirement of `purpose` is installed.
 pub(crate) fn is_ready(purpose: Purpose) -> bool {
     missing(&requirement::of(&[purpose]))
-        .is_ok_and(|missing| missing.iter().all(|it| *it == Requirement::OtherEngines))
+        .is_ok_and(|missing| missing.iter().all(Requirement::is_optional))
 }
 
 fn missing(requirements: &[Requirement]) -> Result<Vec<Requirement>> {
@@ -106,7 +106,7 @@ fn install_in_parallel(requirements: &[Requirement]) -> Result<()> {
 /// Returns whether every installation succeeded. A failure does not stop the later ones.
 fn install_each(requirements: &[Requirement]) -> bool {
     let mut complete = true;
-    for requirement in requirements.iter().filter(|it| **it != Requirement::OtherEngines) {
+    for requirement in requirements.iter().filter(|it| !it.is_optional()) {
         let start = Instant::now();
         let verb = if requirement.is_compiled() { "compiling" } else { "installing" };
         println!("set-up: {verb} {requirement}");

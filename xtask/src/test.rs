@@ -227,8 +227,7 @@ fn summary(done: &[Done]) -> String {
     }
     let bad: Vec<&str> = done.iter().filter(|it| it.outcome.is_bad()).map(|it| it.name).collect();
     if !bad.is_empty() {
-        let _ =
-            writeln!(text, "\nagain, only what did not pass: cargo xtask test {}", bad.join(" "));
+        let _ = writeln!(text, "\nto rerun the failed steps: cargo xtask test {}", bad.join(" "));
     }
     let passed = done.iter().filter(|it| it.outcome == Outcome::Passed).count();
     let skipped = done.len() - passed - bad.len();

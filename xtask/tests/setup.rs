@@ -199,3 +199,16 @@ fn the_target_folder_comes_from_cargo() {
     system.run("test fmt deny");
     assert!(system.folder.join("configured/xtask/fmt.txt").exists());
 }
+
+#[test]
+fn the_sql_step_installs_postgres_and_is_skipped_without_it() {
+    let system = System::new("postgres");
+    let folder = system.folder.to_str().unwrap().to_owned();
+    let variables = [("POSTGRES_BIN", folder.as_str())];
+    system.run_with("test sql", &variables).assert_printed("skipped: PostgreSQL was not found");
+
+    let system = system.with("apt-get", r#"cd "$HOME"; command -p touch initdb pg_ctl psql"#);
+    let run = system.run_with("test sql --yes", &variables);
+    assert!(run.calls.contains(" postgresql\n") && run.called("node --test"), "{}", run.calls);
+    assert!(!system.run_with("test sql --yes", &variables).called("apt-get"));
+}

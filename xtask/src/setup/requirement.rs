@@ -6,7 +6,7 @@ use anyhow::{Result, bail};
 use crate::files::which;
 use crate::toolchain::{self, BARE_METAL, BareMetal, Toolchain, WASM};
 use crate::tools::{self, Source, Tool};
-use crate::{apt, browser, debian, npm};
+use crate::{apt, browser, debian, npm, postgres};
 
 /// A task that needs more than Cargo.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -23,6 +23,8 @@ pub(crate) enum Purpose {
     Licences,
     /// Linting and type-checking JavaScript.
     Lint,
+    /// Running the lessons' SQL examples.
+    Sql,
     /// Running `trunk serve`.
     Trunk,
 }
@@ -36,8 +38,10 @@ pub(super) enum Requirement {
     /// The locked npm packages of a folder.
     Packages(&'static str),
     Chromium,
-    /// The only optional requirement: the `engines` step is skipped without it.
+    /// Optional: the `engines` step is skipped without it.
     OtherEngines,
+    /// Optional: the `sql` step is skipped without it.
+    Postgres,
 }
 
 const NODE: Requirement = Requirement::Tool(&tools::NODE);
@@ -55,7 +59,7 @@ pub(super) fn of(purposes: &[Purpose]) -> Vec<Requirement> {
 
 impl Purpose {
     fn requirements(self) -> Vec<Requirement> {
-        use Requirement::{Chromium, OtherEngines, Packages, Target, Tool};
+        use Requirement::{Chromium, OtherEngines, Packages, Postgres, Target, Tool};
         let extend = |base: Self, more: &[Requirement]| [&base.requirements(), more].concat();
         match self {
             Self::Serve => vec![Target(WASM), Tool(&tools::WASM_BINDGEN)],
@@ -77,6 +81,7 @@ impl Purpose {
             Self::Licences => vec![Tool(&tools::CARGO_DENY)],
             // The type check reads Workbox's declarations.
             Self::Lint => vec![NODE, Packages("tests/lint"), Packages("web/offline")],
+            Self::Sql => vec![NODE, Postgres],
             Self::Trunk => extend(Self::Serve, &[Tool(&tools::TRUNK)]),
         }
     }
@@ -91,6 +96,7 @@ impl Requirement {
             Self::Packages(folder) => npm::is_installed(folder),
             Self::Chromium => browser::chrome().is_some() && browser::chromedriver().is_some(),
             Self::OtherEngines => browser::missing_engine_packages().is_empty(),
+            Self::Postgres => postgres::programs().is_some(),
         })
     }
 
@@ -99,7 +105,7 @@ impl Requirement {
         match self {
             Self::Target(target) => toolchain::add_target(target),
             Self::Tool(tool) => tool.download(),
-            Self::Packages(_) | Self::Chromium | Self::OtherEngines => Ok(()),
+            Self::Packages(_) | Self::Chromium | Self::OtherEngines | Self::Postgres => Ok(()),
         }
     }
 
@@ -111,6 +117,7 @@ impl Requirement {
             // Not every release has the headless shell, which only makes the tests faster.
             Self::Chromium => vec![vec!["chromium", "chromium-driver"], vec![browser::HEADLESS]],
             Self::OtherEngines => vec![browser::missing_engine_packages()],
+            Self::Postgres => vec![vec!["postgresql"]],
             Self::Target(_) | Self::Tool(_) | Self::Packages(_) => Vec::new(),
         }
     }
@@ -130,13 +137,21 @@ impl Requirement {
                 "install Chrome or Chromium and its chromedriver, or set CHROME and CHROMEDRIVER"
                     .to_owned(),
             ),
-            Self::Target(_) | Self::Tool(_) | Self::Packages(_) | Self::OtherEngines => None,
+            Self::Target(_)
+            | Self::Tool(_)
+            | Self::Packages(_)
+            | Self::OtherEngines
+            | Self::Postgres => None,
         }
     }
 
     /// Returns whether system packages are known to be unable to meet this unmet requirement.
     pub(super) fn is_unavailable(&self) -> bool {
         *self == NODE && !apt_can_provide_node()
+    }
+
+    pub(super) fn is_optional(&self) -> bool {
+        matches!(self, Self::OtherEngines | Self::Postgres)
     }
 
     pub(super) fn is_compiled(&self) -> bool {
@@ -149,7 +164,9 @@ impl Requirement {
             Self::Target(_) => debian::set_up(),
             Self::Tool(tool) => tool.install(),
             Self::Packages(folder) => npm::install(folder),
-            Self::Chromium | Self::OtherEngines => bail!("browsers come from system packages"),
+            Self::Chromium | Self::OtherEngines | Self::Postgres => {
+                bail!("{self} must be installed from system packages")
+            }
         }
     }
 }
@@ -168,6 +185,7 @@ impl fmt::Display for Requirement {
             Self::Packages(folder) => write!(f, "the npm packages of {folder}"),
             Self::Chromium => f.write_str("Chromium and chromedriver"),
             Self::OtherEngines => f.write_str("the Firefox and WebKit tests (optional)"),
+            Self::Postgres => f.write_str("the SQL tests (optional)"),
         }
     }
 }

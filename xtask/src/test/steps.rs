@@ -9,12 +9,13 @@ use crate::browser;
 use crate::environment::Environment;
 use crate::js;
 use crate::page;
+use crate::postgres;
 use crate::process::{output_of, run};
 use crate::setup::Purpose;
 use crate::toolchain::{BARE_METAL, BareMetal};
 
 /// The cheapest first, in each lane.
-pub(super) const STEPS: [Step; 14] = [
+pub(super) const STEPS: [Step; 15] = [
     step("fmt", "the sources are formatted", Needs::Cargo, Lane::Native, fmt),
     step(
         "deny",
@@ -23,33 +24,34 @@ pub(super) const STEPS: [Step; 14] = [
         Lane::Native,
         deny,
     ),
-    step("tidy", "the house rules", Needs::Cargo, Lane::Native, tidy),
-    step("clippy", "no lint speaks up", Needs::Cargo, Lane::Native, clippy),
-    step(
-        "native",
-        "every test that needs no browser, the long ones too",
-        Needs::Cargo,
-        Lane::Native,
-        native,
-    ),
+    step("tidy", "the sources follow the project's conventions", Needs::Cargo, Lane::Native, tidy),
+    step("clippy", "Clippy reports no warnings", Needs::Cargo, Lane::Native, clippy),
+    step("native", "all native tests, including the slow ones", Needs::Cargo, Lane::Native, native),
     step("examples", "the examples in the documentation run", Needs::Cargo, Lane::Native, examples),
     step(
         "docs",
-        "the documentation builds and its links lead somewhere",
+        "the documentation builds and its links resolve",
         Needs::Cargo,
         Lane::Native,
         docs,
     ),
+    step(
+        "sql",
+        "the lessons' SQL examples run in PostgreSQL",
+        Needs::Only(Purpose::Sql),
+        Lane::Wasm,
+        sql,
+    ),
     step("no-std", "core and checker need no operating system", Needs::SetUp, Lane::Wasm, no_std),
-    step("browser", "the page's parts in a headless browser", Needs::SetUp, Lane::Wasm, in_browser),
+    step("browser", "component tests in a headless browser", Needs::SetUp, Lane::Wasm, in_browser),
     step(
         "page",
-        "the page builds as it ships, and is as light as it has to be",
+        "the release site builds within its size budget",
         Needs::SetUp,
         Lane::Page,
         build_page,
     ),
-    step("js", "the engine for JavaScript builds", Needs::SetUp, Lane::Page, javascript),
+    step("js", "the JavaScript package builds", Needs::SetUp, Lane::Page, javascript),
     Step {
         after: &["js"],
         ..step(
@@ -74,7 +76,7 @@ pub(super) const STEPS: [Step; 14] = [
         after: &["page"],
         ..step(
             "engines",
-            "a short visit with Firefox and with WebKit",
+            "smoke tests in Firefox and WebKit",
             Needs::Only(Purpose::OtherEngines),
             Lane::Page,
             other_engines,
@@ -106,6 +108,16 @@ fn deny(environment: &Environment) -> Result<Verdict> {
         "bans",
         "sources",
     ]))?;
+    Ok(Verdict::Passed)
+}
+
+fn sql(environment: &Environment) -> Result<Verdict> {
+    let Some(programs) = postgres::programs() else {
+        return Ok(Verdict::Skipped("PostgreSQL was not found; see docs/install.md"));
+    };
+    let mut command = environment.command("node")?;
+    command.args(["--test", "--test-reporter=spec", "tests/sql/lessons.test.mjs"]);
+    run(command.env(postgres::VARIABLE, programs))?;
     Ok(Verdict::Passed)
 }
 
@@ -204,7 +216,7 @@ fn end_to_end(environment: &Environment) -> Result<Verdict> {
         bail!("the page is not built: run the step `page` first");
     }
     if !js::is_built() {
-        bail!("the engine for JavaScript is not built: run the step `js` first");
+        bail!("the JavaScript package is not built: run the step `js` first");
     }
     let folder = browser::tests_folder();
     let files =

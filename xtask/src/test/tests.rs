@@ -97,7 +97,7 @@ fn the_summary_counts_and_says_what_to_run_again() {
          page             1 min 1 s  FAILED\n\
          e2e              1 min 1 s  NOT RUN, since page failed\n\
          \n\
-         again, only what did not pass: cargo xtask test page e2e\n\
+         to rerun the failed steps: cargo xtask test page e2e\n\
          \n\
          1 passed, 1 skipped, 2 failed"
     );
