@@ -1,4 +1,4 @@
-//! The pictures of the runs that pages show, each drawn once.
+//! Generates the figures of Learn pages, one file per distinct run.
 
 use std::collections::BTreeMap;
 
@@ -9,8 +9,8 @@ use crate::body::escaped;
 /// The longest run that is told in words; of a longer one, its beginning is.
 const MAX_STEPS: u32 = 80;
 
-/// The highest picture in narrow rows, about one and a half phones. What is higher scrolls to the side, in rows that are wide.
-const MOST_HEIGHT: u32 = 1_500;
+/// The highest picture in narrow rows, about two phone screens. What is higher scrolls to the side, in rows that are wide.
+const MOST_HEIGHT: u32 = 2_000;
 
 /// Pictures by their file names.
 #[derive(Debug, Default)]
@@ -37,7 +37,7 @@ impl Figures {
                 )
             }
         };
-        let alt = escaped(&format!("A run of {}, told below in words", trace.scenario.info().name));
+        let alt = escaped(&format!("Sequence diagram of {}. A text description follows.", trace.scenario.info().name));
         let tag = format!(
             r#"<picture>{source}<img src="../figures/{name}.svg" width="{width}" height="{height}" style="--wide:{width}px" loading="lazy" alt="{alt}"></picture>"#
         );
@@ -67,7 +67,7 @@ pub(crate) fn words(trace: &Trace) -> Vec<String> {
     let mut words: Vec<String> = (0..told).map(|step| narrate::step(trace, step)).collect();
     words.push(match trace.len() - told {
         0 => narrate::end(trace),
-        more => format!("… and {more} steps more."),
+        more => format!(… and {more} more steps."),
     });
     words
 }

@@ -5,7 +5,7 @@ import { eventually, settled } from './harness/patience.mjs';
 import { button, choose, process, tab } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
-const words = (page) => page.getByText(/^\w+ can(not)? know /);
+const words = (page) => page.getByText(/^\w+ (cannot know|could have heard) /);
 const tells = (page, expected) => eventually(async () => assert.equal(await words(page).textContent(), expected));
 /** The step at which a decision is made and no participant has heard of it. */
 const DECIDED = '#/play/2pc-commit@23';
@@ -26,7 +26,7 @@ suite('what a process can know', (test) => {
   test('is shown and closed by a key', async ({ page, open }) => {
     await open(DECIDED);
     await page.keyboard.press('k');
-    await tells(page, 'C can know of every decision and every crash so far.');
+    await tells(page, 'C could have heard about every decision and crash so far.');
     await page.keyboard.press('k');
     await words(page).waitFor({ state: 'detached' });
   });
@@ -36,7 +36,7 @@ suite('what a process can know', (test) => {
     await choose(page, process(page, 'p2'), 'See what it can know');
     await words(page).waitFor({ state: 'visible' });
     await eventually(async () => assert.equal(await tab(page, 'Diagram').getAttribute('aria-selected'), 'true'));
-    await button(page, 'See what all processes did').click();
+    await button(page, 'Show all events').click();
     await words(page).waitFor({ state: 'detached' });
   }, { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
 });

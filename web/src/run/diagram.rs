@@ -6,6 +6,7 @@ pub mod arrows;
 pub mod causal_past;
 pub mod chart;
 pub mod columns;
+pub mod free_space;
 pub mod links;
 pub mod marks;
 pub mod nodes;
@@ -111,5 +112,12 @@ pub(crate) fn round(pixels: f64) -> i32 {
 
 /// How many pixels a text of the given size takes, about.
 pub fn text_width(text: &str, font: i32) -> i32 {
-    bounded::<i32>(text.chars().count()) * font * 62 / 100
+    let percent = |letter| match letter {
+        'i' | 'j' | 'l' | 'I' | ' ' | ',' | '.' => 32,
+        'f' | 'r' | 't' | '-' | '(' | ')' => 42,
+        'm' | 'w' | 'M' | 'W' | '+' => 92,
+        'A'..='Z' => 72,
+        _ => 63,
+    };
+    bounded::<i32>(text.chars().map(percent).sum::<usize>()) * font / 100
 }

@@ -1,5 +1,4 @@
-//! What a process can know at the cursor: its causal past stays in the diagram, the rest is dimmed, and a sentence says
-//! what it cannot know yet.
+//! Highlights the causal past of a process, and lists the events that it cannot know about yet.
 
 use std::rc::Rc;
 
@@ -73,7 +72,7 @@ fn Words(props: &WordsProps) -> Html {
         <div class="causal-past">
             <style>{ STYLE }</style>
             <p aria-live="polite">{ of.past().told(&of.run.trace) }</p>
-            <IconButton icon={Icon::Cross} name="See what all processes did" hint="Esc" onclick={close} />
+            <IconButton icon={Icon::Cross} name="Show all events" hint="Esc" onclick={close} />
         </div>
     }
 }

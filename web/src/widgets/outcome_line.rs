@@ -1,6 +1,7 @@
 //! The state of the run at the cursor in one line: decided, in doubt, blocked, violated.
 
 use coordinator_core::{
+    analysis::verdict::Property,
     protocol::{Decision, OutcomeStatus, ProcessId, ProcessSet},
     snapshot::ProcessView,
 };
@@ -11,6 +12,9 @@ use super::controls::{
     term::{of_property, term},
 };
 use crate::run::model::{at_cursor::AtCursor, labels, markers::MarkerKind, run::Run};
+
+/// Further consequences appear only on the cards.
+const MAX_CONSEQUENCES: usize = 2;
 
 /// The state of the run, in one line of tags.
 pub fn outcome(at: &AtCursor) -> Html {
@@ -35,13 +39,20 @@ pub fn outcome(at: &AtCursor) -> Html {
         (Icon::Warning, "blocked", "blocked", Some("blocking"), blocked),
         (Icon::Bolt, "down", "down", None, which(&|view| !view.up)),
     ];
+    // In the corner, long tags or a full top row of cards would collide.
+    let is_row = setup.leaders().len() != 1
+        || setup.processes.len() > 5
+        || run.markers.iter().any(|it| it.kind == MarkerKind::Violated);
     let quiet = cursor == 0 || tags.iter().all(|(.., set)| set.is_empty());
     html! {
-        <div class="outcome">
-            if let Some((id, name)) = violated {
+        <div class={classes!("outcome", is_row.then_some("outcome-row"))}>
+            for it in at.consequences().iter().take(MAX_CONSEQUENCES) {
+                <span class="tag consequence">{ it.label(setup) }</span>
+            }
+            if let Some(property) = violated {
                 <span class="tag violation">
                     { icon(Icon::Cross) }
-                    <span>{ format!("{id} violated: ") }{ term(&of_property(id), name) }</span>
+                    <span>{ term(&of_property(property.id), property.title()) }{ " violated" }</span>
                 </span>
             }
             if quiet {
@@ -62,13 +73,10 @@ pub fn outcome(at: &AtCursor) -> Html {
     }
 }
 
-/// The property that is violated at the cursor.
-fn violated(at: &AtCursor) -> Option<(&'static str, &'static str)> {
-    let first = at.run.markers.iter().find(|marker| marker.kind == MarkerKind::Violated)?;
-    if at.cursor <= first.step {
-        return None;
-    }
-    at.verdict().violated().map(|it| (it.id, it.name))
+/// Returns the violated property that explains the first consequence, or else the first one violated.
+fn violated(at: &AtCursor) -> Option<&Property> {
+    let verdict = at.failed_verdict()?;
+    at.consequences().first().map_or_else(|| verdict.violated(), |it| verdict.property(it.property))
 }
 
 /// The names of a few, the number of many.
@@ -79,6 +87,6 @@ fn who(run: &Run, set: ProcessSet) -> String {
         return labels::names(setup, set);
     }
     let first: Vec<ProcessId> = set.into_iter().take(3).collect();
-    let names: Vec<&str> = first.into_iter().map(|id| setup.name(id)).collect();
+    let names: Vec<&str> = first.into_iter().map(|id| setup.display_name(id)).collect();
     format!("{} and {} more", names.join(", "), set.len() - 3)
 }

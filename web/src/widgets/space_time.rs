@@ -1,4 +1,4 @@
-//! The space-time diagram: a lane a process, time to the right.
+//! The sequence diagram: one lane per process, with time running to the right.
 //!
 //! The picture is laid out once for a run and a zoom, and drawn in chunks of which only those in
 //! the window exist. The cursor, what lies beyond it and the selection are thin layers above.
@@ -94,22 +94,21 @@ pub fn SpaceTime(props: &SpaceTimeProps) -> Html {
             }
         })
     };
-    let names = lane_names(props, &picture);
     let (width, height) = (picture.columns.width(), picture.lanes.height());
     let x = picture.columns.x(props.cursor);
     let last =
         props.cursor.checked_sub(1).and_then(|step| props.run.trace.steps.get(step as usize));
     let tick = last.map_or(0, |step| step.at.0);
     html! {
-        <div ref={root} class="space-time" role="group" aria-label="Space-time diagram">
+        <div ref={root} class="space-time" role="group" aria-label="Sequence diagram">
             <div ref={scroller} class="st-scroll" tabindex="0" role="group"
-                aria-label="A lane for each process, time to the right. The list of events says the \
-                            same in words."
+                aria-label="One lane per process, with time running to the right. The Events tab \
+                        has the same information as text."
                 {onclick} oncontextmenu={gestures.context_menu} onpointerdown={gestures.down}
                 onpointermove={gestures.moved} onpointerup={gestures.up.clone()}
                 onpointercancel={gestures.up}>
                 <div class="st-whole" style={format!("height:{height}px")}>
-                    { names }
+                    <LaneNames run={props.run.clone()} picture={picture.clone()} selection={props.selection} />
                     <div ref={sheet} class="st-sheet" style={format!("width:{width}px;height:{height}px")}>
                         <Lanes picture={picture.clone()} />
                         <Far picture={picture.clone()} first={chunks.start} end={chunks.end} />
@@ -151,7 +150,17 @@ fn click(event: &MouseEvent, picture: &Picture, sheet: &NodeRef) -> Option<Actio
     Some(Action::Seek(picture.columns.cursor_at(event.client_x() - left)))
 }
 
-fn lane_names(props: &SpaceTimeProps, picture: &Picture) -> Html {
+#[derive(PartialEq, Properties)]
+struct LaneNamesProps {
+    run: Rc<Run>,
+    picture: Rc<Picture>,
+    selection: Selection,
+}
+
+/// The process names. As a component, they are not rendered again when the cursor moves.
+#[component]
+fn LaneNames(props: &LaneNamesProps) -> Html {
+    let picture = &props.picture;
     let setup = &props.run.trace.setup;
     let top = picture.lanes.y(ProcessId(0)) - picture.lanes.pitch / 2;
     let name = |id: ProcessId| {
@@ -162,7 +171,7 @@ fn lane_names(props: &SpaceTimeProps, picture: &Picture) -> Html {
         html! {
             <button key={id.0} type="button" {class} tabindex="-1"
                 style={format!("height:{}px", picture.lanes.pitch)}
-                data-target={target::code(Selection::Process(id))}>{ setup.name(id) }</button>
+                data-target={target::code(Selection::Process(id))}>{ setup.display_name(id) }</button>
         }
     };
     html! {

@@ -1,4 +1,4 @@
-//! The stage: processes, links, and messages that travel between them.
+//! The network view: processes, links and messages in flight.
 //!
 //! Nothing is rendered from frame to frame. A step of the run renders what changed in it, and
 //! messages travel by animations that the browser runs on its own: see `travel`.
@@ -25,7 +25,11 @@ use crate::{
         use_reduced_motion::use_reduced_motion,
     },
     run::{
-        diagram::{Size, links::links, nodes::StageLayout},
+        diagram::{
+            Size,
+            links::{Pair, Severed, links},
+            nodes::StageLayout,
+        },
         model::{at_cursor::AtCursor, run::Run},
         store::{Action, Dispatch, MenuRequest, Selection},
     },
@@ -36,7 +40,7 @@ use keys::use_keys;
 use link::LinkLine;
 use node::NodeCard;
 use travel::{Beat, Choreography};
-use view_model::{StageInput, StageModel};
+use view_model::{LinkModel, StageInput, StageModel};
 
 /// The properties of [`Stage`].
 #[derive(Clone, PartialEq, Properties)]
@@ -106,27 +110,30 @@ pub fn Stage(props: &StageProps) -> Html {
         cursor: *cursor,
         snapshot,
         layout: &layout,
+        consequences: at.consequences(),
         selection: props.selection,
         tab_stop: keys.tab_stop,
         reduced,
         playing: props.playing,
     };
-    let stage = StageModel::of(&input, &pairs);
+    let stage = StageModel::of(&input);
+    let links = use_links(&input, &layout, &pairs);
     let class = classes!(
         "stage",
         format!("stage-{}", layout.density.name()),
-        props.playing.then_some("stage-playing")
+        props.playing.then_some("stage-playing"),
+        (pairs.len() > 2 * layout.cards.len()).then_some("stage-mesh")
     );
     html! {
         <div ref={frame} class="stage-frame">
             <div ref={root} {class} style={format!("min-height:{least}px")} role="group"
-                aria-label="Stage: processes, messages in flight and links. Arrow keys move among them, \
-                            Enter opens what can be done."
+                aria-label="Network view: processes, messages and links. Use the arrow keys to \
+                        move between them and Enter to open a menu."
                 {onclick} oncontextmenu={gestures.context_menu} onpointerdown={gestures.down}
                 onpointermove={gestures.moved} onpointerup={gestures.up.clone()}
                 onpointercancel={gestures.up} onkeydown={keys.down} onfocusin={keys.focus_in}
                 onfocusout={keys.focus_out}>
-                { backdrop(&layout, &stage) }
+                <Backdrop layout={layout.clone()} {links} />
                 <div class="stage-layer">
                     for (key, model) in stage.nodes.into_iter().map(|model| (model.id.0, model)) {
                         <NodeCard {key} {model} />
@@ -147,8 +154,27 @@ pub fn Stage(props: &StageProps) -> Html {
     }
 }
 
+/// Caches the links, which most steps leave unchanged.
+#[hook]
+fn use_links(
+    input: &StageInput<'_>,
+    layout: &Rc<StageLayout>,
+    pairs: &[Pair],
+) -> Rc<Vec<LinkModel>> {
+    let cuts: Vec<_> = pairs.iter().map(|pair| Severed::of(input.snapshot, *pair)).collect();
+    let key = (input.run.clone(), layout.clone(), cuts, input.selection, input.tab_stop);
+    use_memo(key, |_| pairs.iter().map(|pair| input.link(*pair)).collect())
+}
+
+#[derive(PartialEq, Properties)]
+struct BackdropProps {
+    layout: Rc<StageLayout>,
+    links: Rc<Vec<LinkModel>>,
+}
+
 /// Machines and links, below everything else.
-fn backdrop(layout: &StageLayout, stage: &StageModel) -> Html {
+#[component]
+fn Backdrop(BackdropProps { layout, links }: &BackdropProps) -> Html {
     let Size { width, height } = layout.size;
     html! {
         <svg class="stage-backdrop" width={width.to_string()} height={height.to_string()}
@@ -159,14 +185,14 @@ fn backdrop(layout: &StageLayout, stage: &StageModel) -> Html {
                         <rect x={frame.x.to_string()} y={frame.y.to_string()} rx="10"
                             width={frame.size.width.to_string()}
                             height={frame.size.height.to_string()} />
-                        <text x={(frame.x + 10).to_string()} y={(frame.y + 15).to_string()}>
+                        <text x={(frame.x + 6).to_string()} y={(frame.y + 15).to_string()}>
                             { "one machine" }
                         </text>
                     </g>
                 }
             </g>
             <g>
-                for model in &stage.links {
+                for model in links.iter() {
                     <LinkLine key={model.key.clone()} model={model.clone()} />
                 }
             </g>
@@ -187,7 +213,7 @@ fn use_layout(run: &Rc<Run>, measured: Size, whole: bool) -> (Rc<StageLayout>, i
 }
 
 /// Every target of the stage, in the order in which arrow keys visit them.
-fn targets(snapshot: &Snapshot, pairs: &[crate::run::diagram::links::Pair]) -> Vec<Selection> {
+fn targets(snapshot: &Snapshot, pairs: &[Pair]) -> Vec<Selection> {
     let processes = (0..bounded(snapshot.processes.len())).map(ProcessId).map(Selection::Process);
     let messages = snapshot.flights.iter().map(|flight| Selection::Message(flight.id));
     let links = pairs.iter().map(|pair| Selection::Link(pair.0, pair.1));

@@ -1,4 +1,4 @@
-//! Messages as arrows of the space-time diagram.
+//! Lays out messages as arrows in the sequence diagram.
 
 use std::borrow::Cow;
 
@@ -10,9 +10,9 @@ use coordinator_core::{
 use super::{
     Point,
     columns::Columns,
-    marks::{MARK_FONT, Mark},
+    marks::Mark,
     space_time::Lanes,
-    spans::Span,
+    spans::{Span, cuts},
     text_width,
 };
 
@@ -25,6 +25,17 @@ pub enum Ending {
     Cross(Loss),
     /// It is in flight when the run ends.
     Open,
+}
+
+impl Ending {
+    /// Returns the label for a lost message. A crashed receiver needs none, because its lane shows the crash.
+    pub const fn reason(self) -> Option<&'static str> {
+        match self {
+            Self::Cross(Loss::Dropped) => Some("dropped"),
+            Self::Cross(Loss::Cut) => Some("cut"),
+            Self::Cross(Loss::ReceiverDown) | Self::Arrow | Self::Open => None,
+        }
+    }
 }
 
 /// A message from lane to lane.
@@ -63,25 +74,38 @@ pub fn arrows(
     spans: &[Span],
 ) -> Vec<Arrow> {
     let room = if lanes.pitch < NARROW { 26 } else { 0 };
-    let words = words(spans, columns.width());
-    let mut labels = Labels { room, taken: vec![], marks, words };
-    let draw = |(message, place): (&MessageView, u32)| {
-        let mut arrow = arrow(trace, columns, lanes, message, MessageId(place));
-        arrow.label = labels.place(&arrow);
-        arrow
+    let draw = |(message, place)| arrow(trace, columns, lanes, message, MessageId(place));
+    let mut arrows: Vec<_> = trace.messages.iter().zip(0..).map(draw).collect();
+    let mut words = words(spans, columns.width());
+    let mut reserve = |x, y, text: &str| {
+        let half = text_width(text, LABEL_FONT + 1) / 2 + 4;
+        words.push((Point { x: x + half, y }, half));
     };
-    trace.messages.iter().zip(0..).map(draw).collect()
+    for arrow in &arrows {
+        if let Some(why) = arrow.ending.reason() {
+            reserve(arrow.to.x, arrow.to.y, why);
+        }
+    }
+    for band in cuts(trace, columns, lanes) {
+        if let Some((top, _)) = band.strips.first() {
+            reserve(band.from, top + 6, &band.words);
+        }
+    }
+    words.sort_by_key(|(at, _)| at.x);
+    let mut labels = Labels { room, width: columns.width(), taken: vec![], marks, words };
+    for arrow in &mut arrows {
+        arrow.label = labels.place(arrow);
+    }
+    arrows
 }
 
-/// Middle and half the width of every word of the spans, from left to right.
+/// Middle and half the width of every word of the spans.
 fn words(spans: &[Span], width: i32) -> Vec<(Point, i32)> {
     let words_of = |span: &Span| {
         let (y, half) = (span.y, text_width(span.kind.name(), LABEL_FONT) / 2);
         span.words(&(0..width)).map(move |x| (Point { x, y }, half))
     };
-    let mut words: Vec<_> = spans.iter().flat_map(words_of).collect();
-    words.sort_by_key(|(at, _)| at.x);
-    words
+    spans.iter().flat_map(words_of).collect()
 }
 
 fn arrow(
@@ -128,6 +152,8 @@ fn arrow(
 struct Labels<'a> {
     /// How far they keep from each other.
     room: i32,
+    /// The width of the diagram.
+    width: i32,
     /// Middle and half the width of the latest labels.
     taken: Vec<(Point, i32)>,
     /// What stands on the lanes, from left to right.
@@ -155,12 +181,15 @@ impl Labels<'_> {
                     || (spot.y - other.y).abs() >= LABEL_FONT + 2 + self.room
             })
         };
-        let spots = [38, 50, 62, 26, 74, 18, 82].map(|part| arrow.from.towards(arrow.to, part));
-        let spots = spots.into_iter().filter(|spot| free(*spot));
-        // Better over other words than nowhere.
+        let along = [38, 50, 62, 26, 74, 44, 56, 32, 68, 18, 82]
+            .map(|part| arrow.from.towards(arrow.to, part));
+        let shifted = |by: i32| {
+            along.map(|at| Point { x: (at.x + by).min(self.width - half).max(half), ..at })
+        };
         let hides = |spot: Point| self.hides_a_mark(spot, half) || self.hides_a_word(spot, half);
-        let clear = spots.clone().find(|spot| !hides(*spot));
-        let spot = clear.or_else(|| spots.clone().next())?;
+        // Crowded diagrams omit most labels anyway, so they skip the positions beside the arrow.
+        let shifts = [0, -half, half].into_iter().take(if self.room == 0 { 3 } else { 1 });
+        let spot = shifts.flat_map(shifted).find(|spot| free(*spot) && !hides(*spot))?;
         self.taken.push((spot, half));
         Some(spot)
     }
@@ -171,7 +200,7 @@ impl Labels<'_> {
         let first = self.marks.partition_point(|mark| mark.at.x < spot.x - WIDEST);
         let near = self.marks[first..].iter().take_while(|mark| mark.at.x < spot.x + WIDEST);
         near.filter_map(|mark| Some((mark, mark.label?))).any(|(mark, label)| {
-            let end = label.x + text_width(&mark.words, MARK_FONT);
+            let end = label.x + mark.label_width();
             let (left, right) = (spot.x - half, spot.x + half);
             left < end && label.x < right && (label.y - 3 - spot.y).abs() < LABEL_FONT + 1
         })
@@ -179,7 +208,7 @@ impl Labels<'_> {
 
     /// Whether a span says what it is where a label of this half width would stand.
     fn hides_a_word(&self, spot: Point, half: i32) -> bool {
-        const WIDEST: i32 = 40;
+        const WIDEST: i32 = 120;
         let first = self.words.partition_point(|(at, _)| at.x < spot.x - half - WIDEST);
         self.words[first..].iter().take_while(|(at, _)| at.x < spot.x + half + WIDEST).any(
             |(at, other_half)| {
@@ -194,13 +223,13 @@ mod tests {
     use coordinator_core::{
         protocol::ProcessId,
         protocols::ProtocolId,
-        scenario::{Draft, Fault, MessageRef, Scenario, Trigger, entry},
+        scenario::{Draft, Fault, LIBRARY, MessageRef, Scenario, Trigger, entry},
         simulate::simulate,
     };
 
     use super::*;
     use crate::run::{
-        diagram::{marks::marks, spans::spans},
+        diagram::{marks::marks, space_time::Picture, spans::spans},
         model::timeline::Timeline,
     };
 
@@ -229,6 +258,32 @@ mod tests {
                     (at.x - spot.x).abs() < half + other && (at.y - spot.y).abs() < LABEL_FONT
                 };
                 assert!(!words.iter().any(covers), "{} at {spot:?}, {height} px", arrow.name);
+            }
+        }
+    }
+
+    #[test]
+    fn no_label_is_clipped_or_covered_in_any_library_run() {
+        for entry in LIBRARY {
+            let trace = simulate(&entry.scenario());
+            for height in [180, 240, 320] {
+                let picture = Picture::new(&trace, &Timeline::of(&trace), 100, height);
+                let marks =
+                    picture.marks.iter().filter_map(|it| Some((it.label?, it.label_width())));
+                let arrows = picture.arrows.iter().filter_map(|it| {
+                    let (at, width) = (it.label?, text_width(&it.name, LABEL_FONT));
+                    Some((Point { x: at.x - width / 2, y: at.y + 3 }, width))
+                });
+                let labels: Vec<_> = marks.chain(arrows).collect();
+                for (nth, (at, width)) in labels.iter().enumerate() {
+                    let is_inside = at.x >= 0 && at.x + width <= picture.columns.width();
+                    let is_covered = labels[..nth].iter().any(|(other, wide)| {
+                        (at.y - other.y).abs() < LABEL_FONT
+                            && at.x < other.x + wide
+                            && other.x < at.x + width
+                    });
+                    assert!(is_inside && !is_covered, "{}, {height} px: {at:?}", entry.id);
+                }
             }
         }
     }

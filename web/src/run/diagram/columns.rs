@@ -1,4 +1,4 @@
-//! Where each cursor stands on the time axis of the space-time diagram.
+//! Maps cursors to positions on the time axis of the sequence diagram.
 
 use core::ops::Range;
 

@@ -1,4 +1,4 @@
-//! The links between processes, and the ways that messages take along them.
+//! The links between processes, and the paths that messages follow.
 
 use coordinator_core::{
     event::Loss,

@@ -1,8 +1,9 @@
-//! What happened at a process, as marks on its lane of the space-time diagram.
+//! Lays out the events of each process as marks on its lane.
 
 use std::borrow::Cow;
 
 use coordinator_core::{
+    analysis::narrate,
     event::Event,
     protocol::{Decision, OutcomeStatus, ProcessId, ProtocolFamily},
     trace::Trace,
@@ -93,7 +94,7 @@ pub struct Mark {
 }
 
 /// The size of the letters of a mark.
-pub const MARK_FONT: i32 = 9;
+pub const MARK_FONT: i32 = 10;
 /// The lowest lane that has room for labels.
 const ROOMY_LANE: i32 = 30;
 
@@ -122,30 +123,36 @@ pub fn marks(trace: &Trace, columns: &Columns, lanes: Lanes) -> Vec<Mark> {
         }
     }
     if lanes.pitch >= ROOMY_LANE {
-        label(&mut drawn, trace.setup.processes.len());
+        label(&mut drawn, trace.setup.processes.len(), lanes.pitch, columns.width());
     }
     drawn
 }
 
-/// Where labels find room: above the lane if the mark is no decision, else below.
-fn label(marks: &mut [Mark], processes: usize) {
-    let mut ends = vec![(i32::MIN, i32::MIN); processes];
+/// Labels each mark above or below its lane, where there is room. Decisions prefer the space below.
+fn label(marks: &mut [Mark], processes: usize, pitch: i32, right: i32) {
+    // Close lanes share the one line of text between them.
+    let lines_per_lane = if pitch < 27 + MARK_FONT { 1 } else { 2 };
+    let mut ends = vec![i32::MIN; 2 * processes];
     for mark in marks {
-        let width = text_width(&mark.words, MARK_FONT);
-        let (above, below) = &mut ends[mark.process.index()];
-        let left = mark.at.x - 4;
-        if matches!(mark.kind, MarkKind::Decision(_)) {
-            if left > *below {
-                *below = left + width + 4;
-                mark.label = Some(Point { x: left, y: mark.at.y + 17 });
-            }
-        } else if left > *above {
-            *above = left + width + 4;
-            mark.label = Some(Point { x: left, y: mark.at.y - 9 });
-        } else if left > *below {
-            *below = left + width + 4;
-            mark.label = Some(Point { x: left, y: mark.at.y + 17 });
+        let line = mark.process.index() * lines_per_lane;
+        let (above, below) = ((line, -9), (line + 1, 17));
+        let sides = if matches!(mark.kind, MarkKind::Decision(_)) {
+            [below, above]
+        } else {
+            [above, below]
+        };
+        let x = (mark.at.x - 4).min(right - mark.label_width());
+        if let Some((line, offset)) = sides.into_iter().find(|(line, _)| x > ends[*line]) {
+            ends[line] = x + mark.label_width() + 3;
+            mark.label = Some(Point { x, y: mark.at.y + offset });
         }
+    }
+}
+
+impl Mark {
+    pub(super) fn label_width(&self) -> i32 {
+        let is_bold = matches!(self.kind, MarkKind::Decision(_) | MarkKind::Crash);
+        text_width(&self.words, MARK_FONT + i32::from(is_bold))
     }
 }
 
@@ -157,7 +164,7 @@ fn read(
     let mark = match event {
         Event::Wrote { process, name, forced, .. } => {
             let kind = if *forced { MarkKind::Forced } else { MarkKind::Lazy };
-            (*process, kind, name.clone())
+            (*process, kind, narrate::record(name).into_owned().into())
         }
         Event::WorkEnded { process, work, outcome } => {
             (*process, MarkKind::Vote, labels::outcome(*work, *outcome))

@@ -1,9 +1,10 @@
-//! Where the processes of a run stand on the stage.
+//! Positions the processes in the network view.
 //!
 //! Machines are placed, and the processes inside them: who leads in the middle, the acceptors in rows
 //! below, the participants around. Few of these stand on an arc at the bottom, more on one to three
 //! rings, and what fits nowhere on a grid that grows downwards. The largest cards that fit are taken.
 
+mod by_role;
 mod plan;
 
 use coordinator_core::protocol::{ProcessId, Setup};
@@ -86,6 +87,10 @@ const CAPTION: i32 = 16;
 impl StageLayout {
     /// Places every process of a run within `room`, which grows downwards if it must.
     pub fn new(setup: &Setup, room: Size) -> Self {
+        if let Some(rows) = Density::ALL.into_iter().find_map(|it| by_role::layout(setup, room, it))
+        {
+            return rows;
+        }
         let plan = Plan::new(setup, room);
         let shapes: &[Shape] = if plan.around.len() <= 6 {
             &[Shape::Fan, Shape::Rings(1, 0)]
@@ -241,7 +246,8 @@ mod tests {
             let y =
                 |name: &str| layout.card(setup.named(name).expect("it is in the run")).center().y;
             assert_eq!(y("a2"), y("a3"), "in {width}x{height}");
-            assert!((y("L") - y("L2")).abs() < 130, "in {width}x{height}");
+            assert_eq!((y("L"), y("a1"), y("p1")), (y("L2"), y("a2"), y("p3")));
+            assert!(y("p1") > y("a1"), "in {width}x{height}");
             assert!(y("a2") > y("L2"), "in {width}x{height}");
         }
     }
@@ -291,9 +297,10 @@ mod tests {
         let protocol = ProtocolId::named("paxos-commit").expect("it is in the registry");
         let setup = Draft::new(protocol, 3).setup();
         // A third of a frame in a text.
-        let room = Size { width: 215, height: 326 };
+        let room = Size { width: 400, height: 200 };
         let least = |whole| StageLayout::least_height_in(&setup, room, whole);
-        assert_eq!((least(false), least(true)), (500, 326));
+        assert_eq!(least(true), 200);
+        assert!(StageLayout::least_height(&setup, room.width) > 200);
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! The space-time diagram: a lane a process, time to the right.
+//! The geometry of the sequence diagram: one lane per process, with time running to the right.
 //!
 //! The whole is laid out once for a run and a zoom. What is seen of it is drawn in chunks, so that
 //! a run of many thousand steps costs no more than what stands in the window.

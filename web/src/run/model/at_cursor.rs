@@ -7,6 +7,7 @@ use std::{
 
 use coordinator_core::{
     analysis::{
+        consequences::{self, Consequence},
         costs::MeasuredCosts,
         narrate,
         saga_progress::{self, SagaProgress},
@@ -17,7 +18,7 @@ use coordinator_core::{
     snapshot::Snapshot,
 };
 
-use super::run::Run;
+use super::{markers::MarkerKind, run::Run};
 
 /// A run after `cursor` of its steps. Hand it on as an `Rc`, so that what one panel asked for is there for
 /// the others.
@@ -31,6 +32,7 @@ pub struct AtCursor {
     pub snapshot: Snapshot,
     sentence: OnceCell<String>,
     verdict: OnceCell<Verdict>,
+    consequences: OnceCell<Vec<Consequence>>,
     sagas: OnceCell<Vec<SagaProgress>>,
     repairs: OnceCell<Vec<Repair>>,
     /// In the convention that was asked for last.
@@ -55,6 +57,7 @@ impl AtCursor {
             snapshot: run.trace.snapshot(cursor),
             sentence: OnceCell::new(),
             verdict: OnceCell::new(),
+            consequences: OnceCell::new(),
             sagas: OnceCell::new(),
             repairs: OnceCell::new(),
             costs: RefCell::default(),
@@ -99,6 +102,18 @@ impl AtCursor {
     /// The properties, and whether each was kept so far.
     pub fn verdict(&self) -> &Verdict {
         self.verdict.get_or_init(|| Verdict::at(&self.run.trace, self.cursor))
+    }
+
+    /// Returns the verdict if a property has been violated, without computing it otherwise.
+    pub fn failed_verdict(&self) -> Option<&Verdict> {
+        let first = self.run.markers.iter().find(|marker| marker.kind == MarkerKind::Violated)?;
+        (self.cursor > first.step).then(|| self.verdict())
+    }
+
+    /// Returns the effects of the violations so far, such as a double charge.
+    pub fn consequences(&self) -> &[Consequence] {
+        let Some(verdict) = self.failed_verdict() else { return &[] };
+        self.consequences.get_or_init(|| consequences::at(&self.run.trace, self.cursor, verdict))
     }
 
     /// How far each saga is; empty in a run without sagas.

@@ -1,9 +1,10 @@
-//! Words that several views use.
+//! Labels shared by several views.
 
 use std::borrow::Cow;
 
 pub use coordinator_core::report::grouped;
 use coordinator_core::{
+    analysis::narrate,
     event::Planned,
     fault::{Budget, BudgetInfo},
     protocol::{
@@ -17,7 +18,7 @@ pub fn names(setup: &Setup, set: ProcessSet) -> String {
     if set.is_empty() {
         return "none".into();
     }
-    set.into_iter().map(|id| setup.name(id)).collect::<Vec<_>>().join(", ")
+    set.into_iter().map(|id| setup.display_name(id)).collect::<Vec<_>>().join(", ")
 }
 
 /// The value of a fact.
@@ -63,9 +64,9 @@ pub const fn outcome_status_class(outcome_status: OutcomeStatus) -> &'static str
 /// An effect that is about to be carried out.
 pub fn planned(setup: &Setup, effect: &Planned) -> String {
     match effect {
-        Planned::Send { to, name } => format!("send {name} to {}", setup.name(*to)),
-        Planned::Write { name, forced: true } => format!("force-write {name}"),
-        Planned::Write { name, forced: false } => format!("lazily write {name}"),
+        Planned::Send { to, name } => format!("send {name} to {}", setup.display_name(*to)),
+        Planned::Write { name, forced: true } => format!("force-write {}", narrate::record(name)),
+        Planned::Write { name, forced: false } => format!("lazily write {}", narrate::record(name)),
         Planned::Work(it) => work(*it),
     }
 }
@@ -84,7 +85,7 @@ pub fn plan<'a>(setup: &Setup, effects: impl Iterator<Item = &'a Planned>) -> St
             && last == sent
         {
             words += ", ";
-            words += setup.name(*to);
+            words += setup.display_name(*to);
         } else {
             if !words.is_empty() {
                 words += ", then ";

@@ -1,5 +1,4 @@
-//! The run in words, a row a step. Only the rows in view exist, so that a run of ten thousand
-//! steps scrubs as smoothly as one of ten.
+//! The event list, with one row per step. Only visible rows are rendered, so long runs scroll smoothly.
 
 use std::rc::Rc;
 
@@ -19,6 +18,8 @@ use crate::{
 
 /// The height of a row, as the style sheet has it.
 const ROW: i32 = 44;
+/// The number of characters that fit in a row at the normal font size.
+const TWO_LINES: usize = 70;
 /// Rows beyond the edges of the view.
 const BEYOND: i32 = 6;
 /// The size of a view that has not been measured yet.
@@ -45,10 +46,11 @@ pub fn EventList(props: &EventListProps) -> Html {
     let top = use_mut_ref(|| 0);
     let scrolled = use_state_eq(|| 0);
     let moment = (props.run.clone(), props.cursor, height);
-    let goal = use_memo(moment.clone(), |(_, cursor, height)| {
+    let (goal, jumped_at) = *use_memo(moment, |(_, cursor, height)| {
         let mut top = top.borrow_mut();
-        *top = kept_in_view(*top, *cursor, *height);
-        *top
+        let before = *top;
+        *top = kept_in_view(before, *cursor, *height);
+        (*top, (*top != before).then_some(*cursor))
     });
     {
         let (list, top, scrolled) = (list.clone(), top.clone(), scrolled.setter());
@@ -62,9 +64,10 @@ pub fn EventList(props: &EventListProps) -> Html {
     }
     {
         let list = list.clone();
-        use_effect_with(moment, move |_| {
+        // Setting the scroll position forces a layout, so most steps skip it.
+        use_effect_with((props.run.clone(), height, jumped_at), move |_| {
             if let Some(element) = list.cast::<Element>() {
-                element.set_scroll_top(*goal);
+                element.set_scroll_top(goal);
             }
         });
     }
@@ -180,7 +183,7 @@ fn EventRow(props: &EventRowProps) -> Html {
             {onclick}
         >
             <span class="event-step">{ step + 1 }</span>
-            <span class="event-words">
+            <span class={classes!("event-words", (sentence.len() > TWO_LINES).then_some("is-long"))}>
                 if by_hand {
                     <span class="tag">{ icon(Icon::Hand) }{ "injected" }</span>
                 }

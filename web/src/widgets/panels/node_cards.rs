@@ -1,8 +1,9 @@
-//! A card a process: what it knows, what it is about to do, and what its log would bring back.
+//! One card per process, showing its state, pending actions and log.
 
 use std::{collections::VecDeque, rc::Rc};
 
 use coordinator_core::{
+    analysis::narrate,
     event::{Event, Planned},
     protocol::{OutcomeStatus, ProcessId},
     snapshot::{ProcessView, RecordView, Rival},
@@ -109,13 +110,17 @@ fn NodeCard(props: &NodeCardProps) -> Html {
             html! { words }
         }
     });
+    let mut role = process.role.name().to_owned();
+    if setup.display_name(*id) != process.name {
+        role = format!("{role} {}", process.name);
+    }
     let mut others = setup.on_host_of(*id);
     others.remove(*id);
     html! {
         <li {class}>
             <button type="button" class="card-head" aria-pressed={selected.to_string()} {onclick}>
-                <span class="card-name">{ setup.name(*id) }</span>
-                <span class="card-role">{ process.role.name() }</span>
+                <span class="card-name">{ setup.display_name(*id) }</span>
+                <span class="card-role">{ role }</span>
                 <span class={classes!("state", labels::outcome_status_class(view.status.outcome_status))}>
                     { view.status.state.clone() }
                 </span>
@@ -134,7 +139,7 @@ fn NodeCard(props: &NodeCardProps) -> Html {
                     <span class="tag blocked">{ icon(Icon::Warning) }{ term("blocking", "blocked") }</span>
                 }
                 if !others.is_empty() {
-                    <span class="tag">{ format!("on the machine of {}", labels::names(setup, others)) }</span>
+                    <span class="tag">{ format!("shares a machine with {}", labels::names(setup, others)) }</span>
                 }
             </p>
             { volatile(run, view, &lost.plan) }
@@ -168,7 +173,7 @@ fn volatile(run: &Run, view: &ProcessView, lost: &VecDeque<Planned>) -> Html {
                 { fact(if view.up { "about to" } else { "was about to" }.into(), plan) }
             }
             if !works.is_empty() {
-                { fact("at work".into(), works.join(", ")) }
+                { fact("working on".into(), works.join(", ")) }
             }
             if !timers.is_empty() {
                 { fact(term("timeout-handling", "timer"), timers.join("; ")) }
@@ -185,8 +190,8 @@ fn log(view: &ProcessView, lost: &[RecordView]) -> Html {
         let how = match (lost, record.forced, record.stable) {
             (true, ..) => "lazy, lost in the crash",
             (_, true, _) => "forced",
-            (_, false, true) => "lazy, stable by now",
-            (_, false, false) => "lazy, not stable yet",
+            (_, false, true) => "lazy, now on disk",
+            (_, false, false) => "lazy, not yet on disk",
         };
         let class = match (lost, record.stable) {
             (true, _) => "record gone",
@@ -194,7 +199,7 @@ fn log(view: &ProcessView, lost: &[RecordView]) -> Html {
             (_, false) => "record unstable",
         };
         html! {
-            <li {class}><b>{ record.name.clone() }</b><span>{ term("forced-write", how) }</span></li>
+            <li {class}><b>{ narrate::record(&record.name).into_owned() }</b><span>{ term("forced-write", how) }</span></li>
         }
     };
     html! {

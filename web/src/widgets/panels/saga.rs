@@ -26,7 +26,7 @@ pub fn saga_panel(at: &AtCursor) -> Html {
 }
 
 fn table(at: &AtCursor, view: &SagaProgress) -> Html {
-    let leader = at.run.trace.setup.name(view.leader);
+    let leader = at.run.trace.setup.display_name(view.leader);
     let (shape, class, state) = outcome_status(view);
     html! {
         <>
@@ -126,7 +126,7 @@ fn service(at: &AtCursor, id: ProcessId) -> Html {
     let value = |value: &FactValue| labels::fact(setup, value);
     html! {
         <>
-            <span class="saga-name">{ setup.name(id).to_owned() }</span>
+            <span class="saga-name">{ setup.display_name(id).to_owned() }</span>
             <span class="saga-state">{ if view.up { view.status.state.clone() } else { "down".into() } }</span>
             { for business.map(|it| html! { <small>{ format!("{}: {}", it.name, value(&it.value)) }</small> }) }
         </>

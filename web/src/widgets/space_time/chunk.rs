@@ -1,9 +1,8 @@
-//! A stretch of the space-time diagram, and what reaches over several of them.
+//! Draws one chunk of the sequence diagram, and the elements that span several chunks.
 
 use core::ops::Range;
 use std::rc::Rc;
 
-use coordinator_core::event::Loss;
 use yew::prelude::*;
 
 use super::SEEK;
@@ -135,17 +134,11 @@ pub(crate) fn arrow(arrow: &Arrow) -> Html {
         Ending::Cross(_) => format!("{line}M{} {}l8 8m0 -8l-8 8", to.x - 4, to.y - 4),
         Ending::Open => line.clone(),
     };
-    let why = match arrow.ending {
-        Ending::Cross(Loss::Dropped) => Some("dropped"),
-        Ending::Cross(Loss::Cut) => Some("cut"),
-        // That the receiver is down stands on its lane.
-        Ending::Cross(Loss::ReceiverDown) | Ending::Arrow | Ending::Open => None,
-    };
     html! {
         <g {class} data-target={target::code(Selection::Message(arrow.message))}>
             <path class="st-hit" d={line} />
             <path class="st-line" d={drawn} />
-            if let Some(why) = why {
+            if let Some(why) = arrow.ending.reason() {
                 <text class="st-why" x={(to.x + 7).to_string()} y={(to.y + 3).to_string()}>{ why }</text>
             }
             if let Some(spot) = arrow.label {

@@ -1,4 +1,4 @@
-//! Which part of the diagram is seen, and how it follows the cursor.
+//! Tracks the visible part of the sequence diagram and scrolls it to follow the cursor.
 
 use core::ops::Range;
 use std::rc::Rc;

@@ -88,13 +88,14 @@ fn words(model: &FlightModel) -> Html {
 
 /// A message that has just been lost: a cross and the reason.
 pub(super) fn ghost(key: String, model: &GhostModel) -> Html {
-    let class = classes!("ghost", model.fading.then_some("is-fading"));
+    let class =
+        classes!("ghost", model.fading.then_some("is-fading"), model.short.then_some("is-short"));
     html! {
         <div {key} {class} style={format!("transform:translate({}px,{}px)", model.at.x, model.at.y)}
             role="img" aria-label={format!("Message {} lost: {}", model.name, model.why)}>
             <span class="pill">
                 <span class="ghost-cross">{ "✕" }</span>
-                <s>{ &*model.name }</s>
+                if model.short { { &model.why } } else { <s>{ &*model.name }</s> }
             </span>
             <span class="ghost-why">{ &model.why }</span>
         </div>

@@ -30,6 +30,7 @@ pub(super) fn NodeCard(props: &NodeCardProps) -> Html {
         if model.up { model.outcome_class() } else { "is-down" },
         model.blocked.then_some("is-blocked"),
         model.selected.then_some("is-selected"),
+        model.consequence.is_some().then_some("is-violated"),
         model.news.map(news_class),
     );
     html! {
@@ -38,21 +39,29 @@ pub(super) fn NodeCard(props: &NodeCardProps) -> Html {
             data-target={target::code(Selection::Process(model.id))}
             tabindex={if model.tab_stop { "0" } else { "-1" }}>
             <div class="node-head">
-                <div class="node-name">{ &*model.name }{ " " }</div>
-                if model.density == Density::Full {
+                <div class={if model.title.is_some() { "node-id" } else { "node-name" }}>{ &*model.name }{ " " }</div>
+                if let Some(title) = &model.title {
+                    <div class="node-name">{ &**title }{ " " }</div>
+                } else if model.density == Density::Full {
                     <div class="node-role">{ model.role }{ " " }</div>
                 }
                 if model.locks && model.up {
                     { icon(Icon::Lock) }
                 }
             </div>
-            <div class="node-state">
-                { icon(outcome_icon(model)) }
-                if model.density <= Density::Dense {
-                    <div class={classes!("node-word", word_class(&word))}>{ word }{ " " }</div>
-                }
-            </div>
-            if roomy {
+            if let Some(votes) = &model.votes {
+                <div class="node-votes">{ votes }{ " " }</div>
+            } else {
+                <div class="node-state">
+                    { icon(outcome_icon(model)) }
+                    if model.density <= Density::Dense {
+                        <div class={classes!("node-word", word_class(&word))}>{ word }{ " " }</div>
+                    }
+                </div>
+            }
+            if let Some(consequence) = &model.consequence {
+                <div class="node-consequence">{ consequence }{ " " }</div>
+            } else if roomy {
                 <div class="node-notes">{ notes(model) }</div>
             } else if model.writing.is_some() {
                 <span class="node-busy">{ icon(Icon::Writing) }</span>
@@ -68,7 +77,7 @@ pub(super) fn NodeCard(props: &NodeCardProps) -> Html {
 const fn word_class(word: &str) -> Option<&'static str> {
     match word.len() {
         ..=6 => None,
-        7..=10 => Some("is-long"),
+        7..=9 => Some("is-long"),
         _ => Some("is-longest"),
     }
 }

@@ -1,5 +1,4 @@
-//! A process in words: what its card shows, and its accessible name, which holds the words of the card
-//! in their order.
+//! The notes on a process card, and its accessible name, which repeats the visible text in order.
 
 use coordinator_core::{protocol::OutcomeStatus, snapshot::Rival};
 
@@ -14,12 +13,16 @@ impl NodeModel {
     pub(super) fn label(&self) -> String {
         let mut words = vec![format!("Process {}", self.name)];
         let in_full = self.density == Density::Full;
-        words.extend(in_full.then(|| self.role.into()));
-        words.push(if self.up { self.state.to_string() } else { "down".into() });
+        words.extend(
+            self.title.as_deref().or_else(|| in_full.then_some(self.role)).map(String::from),
+        );
+        let state = if self.up { &self.state } else { "down" };
+        words.push(self.votes.as_deref().unwrap_or(state).into());
+        words.extend(self.consequence.clone());
         words.extend(self.notes().into_iter().map(|(_, _, words)| words));
         if in_full {
             words.extend((self.older > 0).then(|| format!("+{}", self.older)));
-            words.extend(self.log.iter().map(|(name, ..)| name.to_string()));
+            words.extend(self.log.iter().map(|(name, ..)| name.clone()));
         } else {
             words.push(self.role.into());
         }
@@ -32,6 +35,9 @@ impl NodeModel {
     /// What else is going on: the most important things that there is room for.
     pub(super) fn notes(&self) -> Vec<(&'static str, Option<Icon>, String)> {
         let mut notes: Vec<(&'static str, Option<Icon>, String)> = Vec::new();
+        if self.consequence.is_some() {
+            return notes;
+        }
         if !self.up {
             notes.push(("bad", None, format!("was {}", self.state)));
         }

@@ -1,10 +1,12 @@
-//! What the stage shows at a cursor, as plain data: whatever is equal is not rendered again.
+//! The content of the network view as plain data, so that unchanged parts are not rendered again.
 
 mod ghosts;
+mod votes;
 
 use std::{borrow::Cow, rc::Rc};
 
 use coordinator_core::{
+    analysis::{consequences::Consequence, narrate},
     event::{Event, MessageId, Planned},
     num::bounded,
     protocol::{Decision, OutcomeStatus, ProcessId, ProcessSet},
@@ -17,6 +19,7 @@ use super::{layout_flights::apart, travel::Journey};
 use crate::run::{
     diagram::{
         Point, Rect,
+        free_space::FreeSpace,
         links::{Pair, Severed, Way, flight_way, reach},
         nodes::{Density, StageLayout},
     },
@@ -30,6 +33,7 @@ pub(super) struct StageInput<'a> {
     pub(super) cursor: u32,
     pub(super) snapshot: &'a Snapshot,
     pub(super) layout: &'a StageLayout,
+    pub(super) consequences: &'a [Consequence],
     pub(super) selection: Selection,
     /// The one element that Tab enters.
     pub(super) tab_stop: Selection,
@@ -42,7 +46,6 @@ pub(super) struct StageInput<'a> {
 /// Everything on the stage.
 pub(super) struct StageModel {
     pub(super) nodes: Vec<NodeModel>,
-    pub(super) links: Vec<LinkModel>,
     pub(super) flights: Vec<FlightModel>,
     pub(super) ghosts: Vec<GhostModel>,
 }
@@ -53,6 +56,12 @@ pub(super) struct StageModel {
 pub(super) struct NodeModel {
     pub(super) id: ProcessId,
     pub(super) name: Rc<str>,
+    /// The display name, if the process has one and the card has room for it.
+    pub(super) title: Option<Rc<str>>,
+    /// The effect of a violation on this process, such as "charged twice".
+    pub(super) consequence: Option<String>,
+    /// The votes that an acceptor has accepted, shown in place of its state.
+    pub(super) votes: Option<String>,
     pub(super) role: &'static str,
     pub(super) card: Rect,
     pub(super) density: Density,
@@ -68,7 +77,7 @@ pub(super) struct NodeModel {
     pub(super) pending: usize,
     pub(super) rival: Rival,
     /// The latest records of its log: what they say, whether forced, whether stable.
-    pub(super) log: Vec<(Cow<'static, str>, bool, bool)>,
+    pub(super) log: Vec<(String, bool, bool)>,
     /// How many older ones there are.
     pub(super) older: usize,
     pub(super) news: Option<News>,
@@ -133,6 +142,8 @@ pub(super) struct GhostModel {
     pub(super) why: String,
     pub(super) at: Point,
     pub(super) fading: bool,
+    /// Whether there is room for the reason only.
+    pub(super) short: bool,
 }
 
 /// How long a lost message is shown, in display time.
@@ -141,30 +152,30 @@ const GHOST_MS: u32 = 1_100;
 const MOST_GHOSTS: usize = 12;
 /// How many records a card has room for, and how many letters they have together.
 const RECORDS: usize = 2;
-const RECORD_LETTERS: usize = 20;
+const RECORD_LETTERS: usize = 16;
 /// How many messages in flight show their words on a dense stage, and on the densest.
 const DENSE_WORDS: usize = 14;
 const MICRO_WORDS: usize = 6;
 
 impl StageModel {
-    pub(super) fn of(input: &StageInput<'_>, pairs: &[Pair]) -> Self {
+    pub(super) fn of(input: &StageInput<'_>) -> Self {
         let blocked = input.run.trace.blocked_at(input.cursor);
         let ids = input.run.trace.setup.ids();
         let mut nodes: Vec<_> = ids.map(|id| input.node(id, blocked)).collect();
         input.tell_news(&mut nodes);
         let flights = input.snapshot.flights.iter().filter_map(|it| input.flight(it));
-        let (mut flights, ghosts) = (flights.collect::<Vec<_>>(), input.ghosts());
+        let mut space = FreeSpace::new(input.layout);
+        let (mut flights, ghosts) = (flights.collect::<Vec<_>>(), input.ghosts(&mut space));
         if !input.playing {
-            apart(&mut flights, &ghosts);
+            apart(&mut flights, &mut space);
         }
-        let links = pairs.iter().map(|pair| input.link(*pair)).collect();
-        Self { nodes, links, flights, ghosts }
+        Self { nodes, flights, ghosts }
     }
 }
 
 impl StageInput<'_> {
     fn name(&self, id: ProcessId) -> Rc<str> {
-        self.run.trace.setup.name(id).into()
+        self.run.trace.setup.display_name(id).into()
     }
 
     fn node(&self, id: ProcessId, blocked: ProcessSet) -> NodeModel {
@@ -178,13 +189,20 @@ impl StageInput<'_> {
             *letters += record.name.chars().count();
             Some(*letters)
         });
-        // The last one in any case, cut if it must be.
+        // The newest record is always shown, on two lines if necessary.
         let shown = letters.enumerate().take_while(|(nth, it)| *nth == 0 || *it <= RECORD_LETTERS);
         let older = view.log.len() - shown.count();
-        let log = view.log[older..].iter();
+        let log = view.log[older..].iter().filter(|_| self.layout.density == Density::Full);
+        let setup = &self.run.trace.setup;
+        let has_title =
+            self.layout.density != Density::Micro && setup.display_name(id) != setup.name(id);
+        let consequence = self.consequences.iter().find(|it| it.process == id);
         NodeModel {
             id,
-            name: self.name(id),
+            name: setup.name(id).into(),
+            title: has_title.then(|| self.name(id)),
+            consequence: consequence.map(|it| it.text.clone()),
+            votes: self.votes(id),
             role: self.run.trace.setup.processes[id.index()].role.name(),
             card: self.layout.card(id),
             density: self.layout.density,
@@ -197,7 +215,9 @@ impl StageInput<'_> {
             working: !view.work.is_empty(),
             pending: view.plan.len(),
             rival: view.rival,
-            log: log.map(|it| (it.name.clone(), it.forced, it.stable)).collect(),
+            log: log
+                .map(|it| (narrate::record(&it.name).into_owned(), it.forced, it.stable))
+                .collect(),
             older,
             news: None,
             selected: self.selection == Selection::Process(id),
@@ -225,7 +245,7 @@ impl StageInput<'_> {
         }
     }
 
-    fn link(&self, pair: Pair) -> LinkModel {
+    pub(super) fn link(&self, pair: Pair) -> LinkModel {
         let target = Selection::Link(pair.0, pair.1);
         let way = Way::between(self.layout.card(pair.0), self.layout.card(pair.1));
         // Where there are many, curves would only add to the tangle.
@@ -273,8 +293,8 @@ impl StageInput<'_> {
             label: format!(
                 "Message {} from {} to {}, in flight{}{}",
                 message.name,
-                setup.name(message.from),
-                setup.name(message.to),
+                setup.display_name(message.from),
+                setup.display_name(message.to),
                 if message.copy > 0 { ", a copy" } else { "" },
                 if delayed { ", delayed" } else { "" },
             ),

@@ -1,4 +1,4 @@
-//! Where machines go: who leads, who remembers, who takes part.
+//! Arranges machines in a fan, in rings or in a grid around the leaders.
 
 use coordinator_core::{
     num::bounded,

@@ -7,16 +7,20 @@ use coordinator_core::{
 
 use super::{GHOST_MS, GhostModel, MOST_GHOSTS, StageInput, key};
 use crate::run::diagram::{
-    Point, Rect, Size,
-    links::{Way, flight_way, reach},
+    Size,
+    free_space::FreeSpace,
+    links::{flight_way, reach},
     text_width,
 };
 
 impl GhostModel {
-    /// The room of its pill, and of the reason below it.
-    pub(in crate::widgets::stage) fn room(&self, at: Point) -> Rect {
-        let width = (text_width(&self.name, 10) + 34).max(text_width(&self.why, 10) + 8);
-        Rect { x: at.x - width / 2, y: at.y - 11, size: Size { width, height: 37 } }
+    /// Returns the size of the label, including the reason.
+    pub(in crate::widgets::stage) fn size(&self) -> Size {
+        let why = text_width(&self.why, 11);
+        if self.short {
+            return Size { width: why + 30, height: 18 };
+        }
+        Size { width: (text_width(&self.name, 11) + 30).max(why + 8), height: 34 }
     }
 }
 
@@ -29,33 +33,8 @@ impl StageInput<'_> {
         }
     }
 
-    /// Where on its way a lost message is shown: where it was lost, unless that is on somebody's card or on another
-    /// lost message.
-    fn free_spot(
-        &self,
-        ghost: &GhostModel,
-        (way, reached): (Way, i32),
-        others: &[GhostModel],
-    ) -> Point {
-        let spot = |part: i32| way.from.towards(way.to, part);
-        let is_alone = |at: &Point| {
-            let room = ghost.room(*at);
-            !others.iter().any(|other| room.closer_than(other.room(other.at), 1))
-        };
-        let is_free = |at: &Point| {
-            let hides = |card: &Rect| {
-                let (near, far) = (card.x - 30, card.right() + 30);
-                (near..far).contains(&at.x) && (card.y - 8..card.bottom() + 8).contains(&at.y)
-            };
-            !self.layout.cards.iter().any(hides)
-        };
-        let spots = || (0..=reached / 6).map(|nth| spot(reached - nth * 6));
-        let free = || spots().filter(is_free);
-        free().find(is_alone).or_else(|| free().next()).unwrap_or_else(|| spot(reached))
-    }
-
     /// The messages that were lost in the step before.
-    pub(super) fn ghosts(&self) -> Vec<GhostModel> {
+    pub(super) fn ghosts(&self, space: &mut FreeSpace) -> Vec<GhostModel> {
         let (trace, timeline) = (&self.run.trace, &self.run.timeline);
         let now = timeline.at_ms(self.cursor);
         let mut ghosts = Vec::new();
@@ -74,10 +53,19 @@ impl StageInput<'_> {
                         key: key(message),
                         name: message.name.clone(),
                         why: self.reason(*why, message.to),
-                        at: way.to,
+                        at: way.from.towards(way.to, reach(message.fate)),
+                        short: false,
                         fading: age > GHOST_MS / 2,
                     };
-                    ghost.at = self.free_spot(&ghost, (way, reach(message.fate)), &ghosts);
+                    let free = space.reserve(ghost.size(), ghost.at, way).or_else(|| {
+                        ghost.short = true;
+                        space.reserve(ghost.size(), ghost.at, way)
+                    });
+                    // Older losses are omitted once the view is full; the event list still has them.
+                    if free.is_none() && !ghosts.is_empty() {
+                        return ghosts;
+                    }
+                    ghost.at = free.unwrap_or(ghost.at);
                     ghosts.push(ghost);
                 }
             }

@@ -1,0 +1,49 @@
+//! Finds room for message labels in the network view, clear of the cards and of each other.
+
+use super::{Point, Rect, Size, links::Way, nodes::StageLayout};
+
+/// How far a label moves sideways and vertically per attempt, and the number of attempts in each direction.
+const STRIDE: (i32, i32) = (14, 6);
+const REACH: i32 = 12;
+
+/// The occupied parts of the network view.
+#[derive(Debug)]
+pub struct FreeSpace {
+    size: Size,
+    taken: Vec<Rect>,
+}
+
+impl FreeSpace {
+    /// Starts with only the cards occupied.
+    pub fn new(layout: &StageLayout) -> Self {
+        Self { size: layout.size, taken: layout.cards.clone() }
+    }
+
+    /// Reserves a box near `wanted`, on `way` if possible, and returns its centre.
+    pub fn reserve(&mut self, size: Size, wanted: Point, way: Way) -> Option<Point> {
+        let is_free = |at: &Point| self.is_free(Rect::around(*at, size));
+        let nearest = |spots: &mut dyn Iterator<Item = Point>, to: Point| {
+            spots.filter(is_free).min_by_key(|at| (at.x - to.x).abs() + (at.y - to.y).abs())
+        };
+        let middle = way.middle();
+        let mut along = (0..=25).map(|nth| way.from.towards(way.to, nth * 4));
+        let mut beside = (-REACH..=REACH).flat_map(|x| {
+            (-REACH..=REACH)
+                .map(move |y| Point { x: middle.x + x * STRIDE.0, y: middle.y + y * STRIDE.1 })
+        });
+        let at = Some(wanted)
+            .filter(is_free)
+            .or_else(|| nearest(&mut along, wanted))
+            .or_else(|| nearest(&mut beside, middle))?;
+        self.taken.push(Rect::around(at, size));
+        Some(at)
+    }
+
+    fn is_free(&self, spot: Rect) -> bool {
+        spot.x >= 0
+            && spot.y >= 0
+            && spot.right() <= self.size.width
+            && spot.bottom() <= self.size.height
+            && !self.taken.iter().any(|other| spot.closer_than(*other, 0))
+    }
+}

@@ -1,0 +1,38 @@
+//! Summarises the votes that a Paxos acceptor has accepted.
+
+use coordinator_core::protocol::{FactValue, ProcessId, Role};
+
+use super::StageInput;
+use crate::run::diagram::nodes::Density;
+
+/// The most voters that are listed by name.
+const MAX_NAMES: u32 = 3;
+
+impl StageInput<'_> {
+    /// Returns one line per kind of vote, or `None` unless the process is a running acceptor.
+    pub(super) fn votes(&self, id: ProcessId) -> Option<String> {
+        let (setup, view) = (&self.run.trace.setup, &self.snapshot.processes[id.index()]);
+        if setup.processes[id.index()].role != Role::Acceptor || !view.up {
+            return None;
+        }
+        let is_tiny = self.layout.density == Density::Micro;
+        let lines = view.status.facts.iter().filter_map(|fact| {
+            let (vote, voters) = match (&*fact.name, &fact.value) {
+                ("accepted prepared", FactValue::Processes(set)) => ("YES", *set),
+                ("accepted aborted", FactValue::Processes(set)) => ("NO", *set),
+                _ => return None,
+            };
+            if is_tiny || voters.len() > MAX_NAMES {
+                return Some(format!("{} {vote}", voters.len()));
+            }
+            let names: Vec<_> = voters.into_iter().map(|id| setup.name(id)).collect();
+            Some(format!("{vote}: {}", names.join(" ")))
+        });
+        let mut lines: Vec<_> = lines.collect();
+        if is_tiny {
+            // Only one line fits, and a NO determines the outcome.
+            return lines.pop();
+        }
+        Some(if lines.is_empty() { "none accepted".into() } else { lines.join("\n") })
+    }
+}
