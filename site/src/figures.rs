@@ -37,7 +37,10 @@ impl Figures {
                 )
             }
         };
-        let alt = escaped(&format!("Sequence diagram of {}. A text description follows.", trace.scenario.info().name));
+        let alt = escaped(&format!(
+            "Sequence diagram of {}. A text description follows.",
+            trace.scenario.info().name
+        ));
         let tag = format!(
             r#"<picture>{source}<img src="../figures/{name}.svg" width="{width}" height="{height}" style="--wide:{width}px" loading="lazy" alt="{alt}"></picture>"#
         );
@@ -67,7 +70,7 @@ pub(crate) fn words(trace: &Trace) -> Vec<String> {
     let mut words: Vec<String> = (0..told).map(|step| narrate::step(trace, step)).collect();
     words.push(match trace.len() - told {
         0 => narrate::end(trace),
-        more => format!(… and {more} more steps."),
+        more => format!("… and {more} more steps."),
     });
     words
 }
