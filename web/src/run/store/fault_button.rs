@@ -32,7 +32,7 @@ impl FaultButton {
         match self {
             Self::Crash => "Crash a process",
             Self::Drop => "Drop a message",
-            Self::Delay => "Delay a message",
+            Self::Delay => "Delay a message by 100 ticks",
             Self::Partition => "Partition the network",
         }
     }

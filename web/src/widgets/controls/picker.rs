@@ -35,7 +35,7 @@ pub fn Picker(props: &PickerProps) -> Html {
     let (protocol, title) = (run.protocol(), run.title());
     html! {
         <div class="picker">
-            <button type="button" class="picker-button" popovertarget={POPOVER}
+            <button type="button" class="picker-button" popovertarget={POPOVER} title={title.clone()}
                 aria-label={format!("Run: {protocol} {title}. Choose another")}>
                 <span class="picker-run"><small>{ protocol }{ " " }</small><span>{ title }</span></span>
                 { icon(Icon::Down) }

@@ -3,7 +3,7 @@
 use yew::prelude::*;
 
 use super::icon::{Icon, icon};
-use crate::routes::{LAB_PAGE, LEARN_PAGE, RESUME_ROUTE, Screen, comparison};
+use crate::routes::{LAB_PAGE, LEARN_PAGE, Screen, comparison};
 
 /// The id of the links.
 pub const MENU: &str = "screens";
@@ -23,11 +23,9 @@ pub fn in_bar(here: &'static str, links: Html) -> Html {
 /// The same for a page that lies beside the playground. `here` is the name of this page's with its address, `run` the run that
 /// the others open: its code, or its name in the library.
 pub fn screens((here, address): (&'static str, &str), run: &str) -> Html {
-    // Play cannot open the Lab's run, so it returns to its own.
-    let play = if address == LAB_PAGE { RESUME_ROUTE.into() } else { Screen::Play.url(run) };
     let links = [
         ("Learn", LEARN_PAGE.into()),
-        (Screen::Play.name(), play),
+        (Screen::Play.name(), Screen::Play.url(run)),
         (Screen::Check.name(), Screen::Check.url(run)),
         ("Compare", comparison(run)),
         ("Lab", LAB_PAGE.into()),

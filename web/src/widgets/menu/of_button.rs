@@ -15,6 +15,7 @@ use crate::run::{
     store::{Action, FaultButton},
 };
 
+/// Also stated in [`FaultButton::title`].
 const DELAY_TICKS: u32 = 100;
 /// The maximum number of earlier messages listed, and of later ones.
 const MAX_MESSAGES: usize = 12;
@@ -154,7 +155,7 @@ impl Builder<'_> {
             return self.entry(label, cursor, Fault::Drop(message));
         }
         let delay = Fault::Delay { message, ticks: DELAY_TICKS };
-        self.entry(format!("{label}, by {DELAY_TICKS} ticks"), cursor, delay)
+        self.entry(label, cursor, delay)
     }
 }
 

@@ -102,7 +102,7 @@ fn what_is_planned_for_later_is_said_in_passing() {
     let when = Trigger::BeforeWrite { process: P1, nth: 1 };
     let state = after(open("2pc-commit"), [Action::Plan(when, Fault::Crash(P1))]);
     let words = state.notice.clone().expect("it is said").words;
-    assert!(words.starts_with("Planned for step "), "{words}");
+    assert!(words.starts_with("Scheduled for step "), "{words}");
     assert_eq!(after(state.clone(), [Action::Forget("else".into())]).notice, state.notice);
     assert_eq!(after(state, [Action::Forget(words)]).notice, None);
     let refused = after(open("2pc-commit"), [Action::Intervene(Fault::Recover(P1))]);
