@@ -108,7 +108,7 @@ pub(crate) fn give(answer: Result<Answer, Problem>) -> ExitCode {
         Err(problem) => return refuse(&problem.to_string()),
     };
     if let Err(why) = written {
-        return refuse(&Problem::new(format_args!("cannot write the answer: {why}")).to_string());
+        return refuse(&Problem::new(format_args!("cannot write the output: {why}")).to_string());
     }
     if let Some(note) = &answer.note {
         tell(&format!("{}\n", complaint(note)));

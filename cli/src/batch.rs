@@ -85,7 +85,7 @@ struct Cost {
 pub(crate) fn batch(args: &args::Batch, base: &BaseUrl) -> Result<Answer, Problem> {
     let count = args.runs.len();
     if count > MOST_RUNS {
-        return Err(Problem::new(format_args!("1 to {MOST_RUNS} runs can be played, not {count}")));
+        return Err(Problem::new(format_args!("expected 1 to {MOST_RUNS} runs, found {count}")));
     }
     let scenarios = args.runs.iter().map(|text| scenario(text, args));
     let scenarios: Vec<Scenario> = scenarios.collect::<Result<_, _>>()?;
@@ -112,8 +112,8 @@ pub(crate) fn batch(args: &args::Batch, base: &BaseUrl) -> Result<Answer, Proble
     let constant = |it: &Scenario| matches!(it.environment.latency, Latency::Constant(_));
     let alike = args.loss == 0 && args.crash == 0 && scenarios.iter().any(constant);
     let note = alike.then(|| {
-        "nothing is left to chance in a run whose latency is constant: try --latency 'exponential 10', --crash 50 or \
-         --loss 10"
+        "every seed gives the same run when latency is constant: try --latency 'exponential 10', --crash 50 or \
+            --loss 10"
             .into()
     });
     Ok(Answer { text, note, status })
@@ -186,11 +186,10 @@ impl Summary {
     fn to_open(&self) -> impl Iterator<Item = (String, &Share)> {
         let blocked = self.blocked.iter().map(|it| ("a process is blocked".to_owned(), it));
         let violated = self.violated.iter();
-        blocked.chain(
-            violated.map(|it| {
-                (format!("{} is violated", it.property.as_deref().unwrap_or_default()), it)
-            }),
-        )
+        blocked.chain(violated.map(|it| {
+            let id = it.property.as_deref().unwrap_or_default();
+            (format!("{} is violated", self.family.property_label(id)), it)
+        }))
     }
 
     /// How many of all, in percent.
@@ -252,7 +251,7 @@ impl Report {
             let cells = cells.iter().zip(&widths).map(|(cell, width)| format!("  {cell:width$}"));
             format!("  {title:name$}{}", cells.collect::<String>()).trim_end().to_owned()
         }));
-        lines.push("\nCosts: median / 99th percentile (least to greatest).".into());
+        lines.push("\nCosts: median / 99th percentile (minimum to maximum).".into());
         for (number, runs) in (1..).zip(&self.runs) {
             lines.extend(runs.to_open().map(|(what, it)| {
                 format!("{number}. {}, {what}, seed {}: {}", runs.protocol, it.seed, it.link)
@@ -276,12 +275,12 @@ impl Report {
                 .recover_after
                 .map_or_else(|| "stay down".into(), |ticks| format!("recover after {ticks} ticks"));
             said.push(format!(
-                "{} of 1000 processes crash at a random time and {after}.",
+                "{} in 1000 processes crash at a random time and {after}.",
                 self.crash
             ));
         }
         if self.loss > 0 {
-            said.push(format!("{} of 1000 messages are lost.", self.loss));
+            said.push(format!("{} in 1000 messages are lost.", self.loss));
         }
         said
     }
@@ -301,13 +300,13 @@ impl Report {
         rows.push(row("blocked at the end".into(), &|it| it.blocked));
         let violated: BTreeSet<&str> =
             self.runs.iter().flat_map(|it| it.tally.violated.keys().map(AsRef::as_ref)).collect();
-        rows.extend(
-            violated
-                .into_iter()
-                .map(|id| row(format!("{id} violated"), &|it| it.violated.get(id).copied())),
-        );
+        rows.extend(violated.into_iter().map(|id| {
+            row(format!("{} violated", first.property_label(id)), &|it| {
+                it.violated.get(id).copied()
+            })
+        }));
         if self.runs.iter().all(|it| it.violated.is_empty()) {
-            rows.push(row("a property violated".into(), &|_| None));
+            rows.push(row("any property violated".into(), &|_| None));
         }
         rows
     }

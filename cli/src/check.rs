@@ -28,8 +28,8 @@ pub(crate) struct Report {
 }
 
 #[cfg(not(feature = "stateright"))]
-const WITHOUT_STATERIGHT: &str = "this program was built without stateright: leave --engine out, or build it with \
-                                  `--features stateright`";
+const WITHOUT_STATERIGHT: &str = "this build does not include stateright: remove --engine, or rebuild with \
+`--features stateright`";
 
 /// Searches for what is asked.
 pub(crate) fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {

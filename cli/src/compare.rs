@@ -28,7 +28,7 @@ pub(crate) fn compare(args: &args::Compare, base: &BaseUrl) -> Result<Answer, Pr
     let count = args.runs.len();
     if !(2..=MOST_RUNS).contains(&count) {
         return Err(Problem::new(format_args!(
-            "2 to {MOST_RUNS} runs can be compared, not {count}"
+            "expected 2 to {MOST_RUNS} runs to compare, found {count}"
         )));
     }
     let operands: Vec<Operand<'_>> =
@@ -123,7 +123,7 @@ fn words(report: &Comparison) -> String {
         }));
     }
     if !same.is_empty() {
-        lines.push("\nThe same in all:".into());
+        lines.push("\nThe same in every run:".into());
         lines.extend(same.iter().map(|it| row(it.name, &[it.values[0].text.clone()])));
     }
     match &report.divergence {
@@ -133,7 +133,7 @@ fn words(report: &Comparison) -> String {
                 format!("  {number}. step {}, tick {}: {}", it.step, it.tick, it.sentence)
             }));
         }
-        None => lines.push("\nThe same becomes of all processes.".into()),
+        None => lines.push("\nThe processes have the same outcomes in every run.".into()),
     }
     lines.join("\n") + "\n"
 }

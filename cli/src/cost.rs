@@ -53,7 +53,7 @@ pub(crate) fn cost(args: &Cost, base: &BaseUrl) -> Result<Answer, Problem> {
 fn unknown(found: &str) -> Problem {
     let variants = ProtocolId::all().flat_map(|protocol| protocol.info().variants);
     let known: Vec<String> = variants.map(|variant| format!("`{}`", variant.id)).collect();
-    Problem::new(format_args!("there is no protocol `{found}`; there are {}", known.join(", ")))
+    Problem::new(format_args!("unknown protocol `{found}`; expected one of {}", known.join(", ")))
 }
 
 /// The failure-free run that the convention describes, with the votes that were asked for.
@@ -99,7 +99,7 @@ fn set_faults(
         }
         None if faults == 0 => Ok(()),
         None => Err(Problem::new(format_args!(
-            "--faults is {faults}, and {} cannot be told how many crashes to survive: leave it out",
+            "--faults {faults} does not apply to {}, whose fault tolerance is fixed: remove the option",
             info.name
         ))),
     }
@@ -110,18 +110,14 @@ fn set_faults(
 fn votes(args: &Cost) -> Result<Vec<WorkOutcome>, Problem> {
     let Cost { participants, no_votes, read_only, .. } = *args;
     if args.fail_at.is_some() && (no_votes, read_only) != (0, 0) {
-        return Err(Problem::new(
-            "--fail-at names the one participant whose work is refused: leave out --no-votes and \
-             --read-only",
-        ));
+        return Err(Problem::new("--fail-at cannot be combined with --no-votes or --read-only"));
     }
     let yes = no_votes
         .checked_add(read_only)
         .and_then(|others| participants.checked_sub(others))
         .ok_or_else(|| {
         Problem::new(format_args!(
-            "--no-votes {no_votes} and --read-only {read_only} are more votes than the \
-                 {participants} participants have"
+            "--no-votes {no_votes} and --read-only {read_only} add up to more than the {participants} participants"
         ))
     })?;
     let times = |count: u32, vote| (0..count).map(move |_| vote);
@@ -133,7 +129,7 @@ fn votes(args: &Cost) -> Result<Vec<WorkOutcome>, Problem> {
         let place = usize::try_from(fail_at).ok().and_then(|place| place.checked_sub(1));
         let vote = place.and_then(|place| votes.get_mut(place)).ok_or_else(|| {
             Problem::new(format_args!(
-                "--fail-at counts the {participants} participants from 1: it cannot be {fail_at}"
+                "--fail-at must be between 1 and {participants}, not {fail_at}"
             ))
         })?;
         *vote = WorkOutcome::Refused;
@@ -214,15 +210,15 @@ impl Report {
         let faults = self.faults.map(|faults| format!(", F = {faults}")).unwrap_or_default();
         let machines = if self.colocated { ", on shared machines" } else { "" };
         let votes = self.fail_at.map_or_else(
-            || format!("{} vote NO, {} only read", self.no_votes, self.read_only),
-            |fail_at| format!("the work of participant {fail_at} is refused"),
+            || format!("{} voting NO, {} read-only", self.no_votes, self.read_only),
+            |fail_at| format!("participant {fail_at} refuses its work"),
         );
         let mut lines = vec![
             format!(
                 "{} ({}), failure-free: N = {}{faults}, {votes}{machines}",
                 variant.name, variant.id, self.participants
             ),
-            format!("Counted as {name} ({id}) does: {about}."),
+            format!("Counting convention {name} ({id}): {about}."),
             String::new(),
             format!("  {:14}{:>8}  {}", "", "measured", "formula"),
         ];

@@ -43,7 +43,7 @@ pub(crate) fn export(args: &args::Export, base: &BaseUrl) -> Result<Answer, Prob
 fn module(scenario: &Scenario, path: &Path) -> Result<Answer, Problem> {
     if path.extension().is_none_or(|extension| extension != "tla") {
         return Err(Problem::new(format_args!(
-            "TLC reads files that end in .tla, and `{}` does not",
+            "TLC needs a file name that ends in .tla, not `{}`",
             path.display()
         )));
     }

@@ -44,7 +44,7 @@ pub(crate) fn run_or_protocol(text: &str) -> Result<(Link, Origin), Problem> {
 /// Returns the failure-free run of a protocol or variant.
 pub(crate) fn protocol(id: &str) -> Result<Scenario, Problem> {
     let (protocol, variant) = ProtocolId::variant(id)
-        .ok_or_else(|| Problem::new(format_args!("there is no protocol `{id}`")))?;
+        .ok_or_else(|| Problem::new(format_args!("unknown protocol `{id}`")))?;
     let options = protocol.info().options_of(variant);
     Draft { options, ..Draft::new(protocol, PARTICIPANTS) }.build().map_err(Problem::new)
 }
@@ -70,11 +70,12 @@ fn read_with_origin(text: &str) -> Result<(Link, Origin), Problem> {
         return from_file(format_args!("`{text}`"), file, is_file("lab"));
     }
     if text.starts_with('#') || text.contains("://") {
-        let missing = format!("there is no run in the link `{text}`: it has no `{ROUTE}` in it");
+        let missing =
+            format!("the link `{text}` does not point to a run: it must contain `{ROUTE}`");
         return Err(Problem::new(missing));
     }
     if is_file("json") || is_file("txt") || is_file("lab") || text.contains(is_separator) {
-        return Err(Problem::new(format_args!("there is no file `{text}`")));
+        return Err(Problem::new(format_args!("cannot find the file `{text}`")));
     }
     as_link()
 }
@@ -102,7 +103,7 @@ pub(crate) fn text(path: &str) -> Result<String, Problem> {
     match File::open(path) {
         Ok(file) => text_of(&name, file),
         Err(why) if why.kind() == ErrorKind::NotFound => {
-            Err(Problem::new(format_args!("there is no file {name}")))
+            Err(Problem::new(format_args!("cannot find the file {name}")))
         }
         Err(why) => Err(unreadable(name, &why)),
     }
@@ -113,7 +114,7 @@ fn text_of(name: &impl Display, file: impl Read) -> Result<String, Problem> {
     file.take(MAX_BYTES + 1).read_to_end(&mut bytes).map_err(|why| unreadable(name, &why))?;
     if bytes.len() as u64 > MAX_BYTES {
         return Err(Problem::new(format_args!(
-            "{name} is longer than {MAX_BYTES} bytes: no run and no protocol is"
+            "{name} is too large: the limit is {MAX_BYTES} bytes"
         )));
     }
     // Windows PowerShell writes UTF-16 with a byte order mark when output is redirected.
@@ -125,7 +126,7 @@ fn text_of(name: &impl Display, file: impl Read) -> Result<String, Problem> {
     let text = String::from_utf8(bytes).map_err(|error| {
         let place = error.utf8_error().valid_up_to() + 1;
         Problem::new(format_args!(
-            "{name} is not UTF-8 text: byte {place} is wrong; save it again as UTF-8"
+            "{name} is not UTF-8 text: byte {place} is invalid; save it again as UTF-8"
         ))
     })?;
     // A file without any line feed may end its lines with carriage returns alone.
@@ -151,7 +152,8 @@ fn from_file(name: impl Display, file: impl Read, is_lab: bool) -> Result<(Link,
     } else if text.trim().is_empty() {
         Err("it is empty; expected a scenario or a Lab source".into())
     } else {
-        Err("this is no scenario file or Lab source: it does not begin with `{`, `protocol:` or `lab 1`".into())
+        Err("not a scenario file or Lab source: it must begin with `{`, `protocol:` or `lab 1`"
+            .into())
     };
     if scenario.is_err() && (is_lab || is_program(&text)) {
         let program = lab::program(&name, &text)?;

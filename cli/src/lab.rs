@@ -173,7 +173,7 @@ impl Checked {
         match &self.unreached {
             None if self.coverage => {
                 text.push_str(
-                    "\nWhat never runs is known only where every schedule was searched.\n",
+                    "\nCoverage is available only when every schedule has been searched.\n",
                 );
             }
             None => {}
@@ -181,7 +181,7 @@ impl Checked {
                 text.push_str("\nEvery statement runs in some schedule.\n");
             }
             Some(unreached) => {
-                text.push_str("\nNo schedule runs\n");
+                text.push_str("\nNever executed in any schedule:\n");
                 for Unreached { line, column, text: what } in unreached {
                     let _ = writeln!(text, "{file}:{line}:{column}: {what}");
                 }
@@ -222,7 +222,7 @@ fn new(args: &args::New) -> Result<Answer, Problem> {
     };
     let template = TEMPLATES.iter().find(|it| it.id.eq_ignore_ascii_case(id)).ok_or_else(|| {
         let known: Vec<&str> = TEMPLATES.iter().map(|template| template.id).collect();
-        Problem::new(format_args!("there is no template `{id}`; there are {}", known.join(", ")))
+        Problem::new(format_args!("unknown template `{id}`; expected one of {}", known.join(", ")))
     })?;
     let Some(path) = &args.output else {
         return Ok(Answer::fine(template.source.into()));

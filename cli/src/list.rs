@@ -65,7 +65,7 @@ fn variants(protocol: ProtocolId) -> impl Iterator<Item = Protocol> {
 }
 
 fn all(list: &List) -> String {
-    let mut lines = vec!["Runs of the library, for `coordinator run`:".to_string()];
+    let mut lines = vec!["Library runs, for `coordinator run`:".to_string()];
     let width = list.width();
     let mut group = "";
     for scenario in &list.scenarios {
@@ -84,9 +84,9 @@ fn all(list: &List) -> String {
 
 fn best(list: &List) -> String {
     if list.scenarios.is_empty() {
-        return "No run of the library has these words.\n".into();
+        return "No library run matches these words.\n".into();
     }
-    let mut lines = vec!["Runs of the library, best match first:\n".to_string()];
+    let mut lines = vec!["Library runs, best match first:\n".to_string()];
     lines.extend(list.scenarios.iter().flat_map(|scenario| scenario.lines(list.width())));
     lines.join("\n") + "\n"
 }

@@ -69,7 +69,7 @@ fn explain(usage: &clap::Error) -> ExitCode {
         let commands = Args::command();
         let names: Vec<&str> = commands.get_subcommands().map(clap::Command::get_name).collect();
         let missing =
-            format!("no command is given: there are {}; `--help` says more", names.join(", "));
+            format!("missing command; expected one of {}; see `--help`", names.join(", "));
         return answer::refuse(&Problem::new(missing).to_string());
     }
     // What is wrong is its first paragraph; tips and usage follow, which `--help` has as well.
@@ -77,5 +77,5 @@ fn explain(usage: &clap::Error) -> ExitCode {
     let wrong = text.strip_prefix("error: ").unwrap_or(&text);
     let wrong = wrong.lines().take_while(|line| !line.is_empty()).map(str::trim);
     let sentence = wrong.collect::<Vec<_>>().join(" ");
-    answer::refuse(&Problem::new(format_args!("{sentence}; `--help` says more")).to_string())
+    answer::refuse(&Problem::new(format_args!("{sentence}; see `--help`")).to_string())
 }

@@ -61,8 +61,7 @@ pub(crate) fn judge(
         note: partial.then(|| {
             let all = played.trace.len();
             format!(
-                "this is after step {cursor} of {all}, where the link stands; --until {all} judges \
-                 the whole run"
+                "the link stops at step {cursor} of {all}; use --until {all} to evaluate the whole run"
             )
         }),
         status: Status::failed_if(if assertions.is_empty() {
@@ -76,7 +75,7 @@ pub(crate) fn judge(
 fn judged_after(until: u32, link: Link) -> Result<Played, Problem> {
     Played::until(link, until).map_err(|why| match why {
         Unplayable::Beyond { steps, .. } => {
-            Problem::new(format_args!("--until is {until}, and this run has {steps} steps"))
+            Problem::new(format_args!("--until is {until}, but this run has only {steps} steps"))
         }
         why => Problem::new(why),
     })
@@ -110,7 +109,7 @@ impl Words<'_> {
         }
         lines.push(match self.0.link.shareable() {
             Some(address) => format!("\nLink: {}\n", base.join(&address)),
-            None => "\nThe program is too long for a link: pass on its file.\n".into(),
+            None => "\nThe program is too long for a link: share the file instead.\n".into(),
         });
         lines.join("\n")
     }
@@ -179,7 +178,7 @@ impl Words<'_> {
         lines.push(if self.0.cursor == all {
             narrate::end(&self.0.trace)
         } else {
-            format!("Step {} of {all}: the run goes on.", self.0.cursor)
+            format!("Step {} of {all}: the run has not finished.", self.0.cursor)
         });
         lines
     }
@@ -202,7 +201,7 @@ impl Words<'_> {
                 other => other.name(),
             };
             let (id, name, why) = (property.id, property.name, &property.why);
-            lines.push(format!("  {ruling:14}  {id:3}  {name}: {why}"));
+            lines.push(format!("  {ruling:14}  {name} ({id}): {why}"));
         }
         lines.push(self.0.verdict.blocked_why.clone());
         lines
@@ -212,7 +211,7 @@ impl Words<'_> {
         let convention = self.0.measures.convention;
         let measured = Measured::of(&self.0.measures);
         let mut lines = vec![format!(
-            "Measures, counted as {} ({}) does: {}.",
+            "Costs, using the convention {} ({}): {}.",
             convention.name(),
             convention.id(),
             convention.about()

@@ -42,7 +42,7 @@ fn instance(args: &Spec) -> Result<Instance, Problem> {
         let known = Specification::ALL.map(|it| format!("`{}`", it.name())).join(", ");
         let found = &args.specification;
         return Err(Problem::new(format_args!(
-            "there is no specification `{found}`; there are {known}"
+            "unknown specification `{found}`; expected one of {known}"
         )));
     };
     let given = [("acceptors", args.acceptors), ("max-ballot", args.max_ballot)];
@@ -51,7 +51,7 @@ fn instance(args: &Spec) -> Result<Instance, Problem> {
     {
         let name = specification.name();
         return Err(Problem::new(format_args!(
-            "--{option} is for PaxosCommit, and {name} has none: leave it out"
+            "--{option} applies only to PaxosCommit, not {name}: remove it"
         )));
     }
     let published = Instance::of(specification);
@@ -67,9 +67,8 @@ fn instance(args: &Spec) -> Result<Instance, Problem> {
 fn too_little_memory(mebibytes: u32, progress: &Progress) -> Answer {
     let Progress { states, complete_depth, .. } = progress;
     Answer::inconclusive(format_args!(
-        "inconclusive: {mebibytes} MiB are not enough: the search ended after {states} states and has all of them \
-         only up to depth {complete_depth}, which proves nothing about the rest; give it more with \
-         --memory, or take --symmetry or smaller numbers"
+        "inconclusive: the search reached its memory limit of {mebibytes} MiB after {states} states, and is \
+            complete only to depth {complete_depth}; raise --memory, add --symmetry or use a smaller model"
     ))
 }
 
@@ -135,7 +134,7 @@ impl Report {
             head.push(format!("ballots 0 to {max_ballot}"));
         }
         if self.symmetry {
-            head.push("names left out of account".to_string());
+            head.push("symmetry reduction".to_string());
         }
         let mut lines = vec![
             head.join(", "),
@@ -143,16 +142,14 @@ impl Report {
             format!("  transitions      {:>12}", self.transitions),
             format!("  depth            {:>12}", self.depth),
             format!("  seconds          {:>12.3}", self.seconds),
-            format!("  bytes a state    {:>12}", self.bytes_per_state),
+            format!("  bytes per state  {:>12}", self.bytes_per_state),
         ];
         match &self.counterexample {
             None => lines.push("TCConsistent holds in every state.".to_string()),
             Some(steps) => {
-                lines.push(
-                    "TCConsistent does not hold. A shortest run to where it does not:".into(),
-                );
+                lines.push("TCConsistent is violated. Shortest counterexample:".into());
                 lines.extend(steps.iter().map(|Step { action, state }| {
-                    format!("  {}\n      {state}", action.as_deref().unwrap_or("at first"))
+                    format!("  {}\n      {state}", action.as_deref().unwrap_or("initial state"))
                 }));
             }
         }

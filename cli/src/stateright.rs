@@ -17,12 +17,12 @@ use crate::{answer::Problem, args::search::Schedules, worlds::Worlds};
 pub(crate) fn check(query: &Query, args: &Schedules) -> Result<Check, Problem> {
     if args.participants.all_votes() == Some(true) {
         return Err(Problem::new(
-            "stateright searches one set of votes: list them in --votes, or leave --engine out",
+            "stateright searches one set of votes: list them in --votes, or remove --engine",
         ));
     }
     if query.budget.partial_cuts {
         return Err(Problem::new(
-            "stateright does not search partial cuts: leave --engine or --partial-cuts out",
+            "stateright does not search partial cuts: remove --engine or --partial-cuts",
         ));
     }
     let mut query = query.clone();
@@ -31,7 +31,7 @@ pub(crate) fn check(query: &Query, args: &Schedules) -> Result<Check, Problem> {
         Target::Violated => query.goal = Goal::Safety,
         Target::Properties(_) => {
             return Err(Problem::new(
-                "stateright does not check a single property: use `--goal safety`, or leave --engine out",
+                "stateright does not check a single property: use `--goal safety`, or remove --engine",
             ));
         }
         _ => {}
@@ -56,16 +56,16 @@ fn searched(query: &Query) -> Result<(QueryResult, Progress), Problem> {
     query.check().map_err(Problem::new)?;
     if query.target().map_err(Problem::new)?.is_about_blocking() {
         return Err(Problem::new(
-            "stateright cannot tell who is blocked, which takes the whole graph: leave --engine out",
+            "stateright cannot detect blocking, which needs the whole state graph: remove --engine",
         ));
     }
     if query.symmetry {
         return Err(Problem::new(
-            "stateright's symmetry keeps more than one of each kind: leave --engine or --symmetry out",
+            "stateright does not merge all symmetric states: remove --engine or --symmetry",
         ));
     }
     if query.skip > 0 {
-        return Err(Problem::new("stateright finds one run: leave --engine or --skip out"));
+        return Err(Problem::new("stateright finds only one run: remove --engine or --skip"));
     }
     query.scenario.protocol.with(Search(query))
 }

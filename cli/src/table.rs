@@ -24,7 +24,7 @@ pub(crate) fn table(args: &args::Table, base: &BaseUrl) -> Result<Answer, Proble
     {
         let known: Vec<&str> = ROWS.iter().map(|row| row.variant).collect();
         return Err(Problem::new(format_args!(
-            "the table has no protocol `{asked}`; it has {}",
+            "the table has no protocol `{asked}`; expected one of {}",
             known.join(", ")
         )));
     }
@@ -59,7 +59,7 @@ fn words(entries: &[CellReport]) -> String {
         .map(|class| format!("{}  {}: {}", class.id(), class.name(), class.about()))
         .collect();
     lines.push(
-        "S safe, U unsafe; NB blocks nobody, B can block, - not asked; ? not known: a limit ended the search"
+        "S safe, U unsafe; NB non-blocking, B can block, - not checked; ? inconclusive: the search reached a limit"
             .into(),
     );
     lines.push(String::new());

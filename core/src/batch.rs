@@ -74,10 +74,10 @@ impl FaultRates {
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum BadRates {
     /// More than all.
-    #[error("a fault rate is at most {THOUSAND} of a thousand, not {0}")]
+    #[error("a fault rate must be between 0 and {THOUSAND}, not {0}")]
     Rate(u16),
     /// Beyond every run.
-    #[error("a process recovers after 1 to {MAX_TICK} ticks, not {0}")]
+    #[error("the recovery delay must be 1 to {MAX_TICK} ticks, not {0}")]
     RecoverAfter(u32),
 }
 

@@ -36,83 +36,81 @@ pub use crate::compat::items::fault::*;
 /// The latest time that an intervention may name, and the longest delay, in ticks.
 pub const MAX_TICK: u32 = 10_000_000;
 
-/// What an intervention does. `P` names a process, `S` a set of them and `M` a message.
+/// The action that an intervention performs. `P` identifies a process, `S` a set of processes and `M` a message.
 ///
-/// The order of the variants is part of every link: append only. Their names are keys of the scenario
-/// file.
+/// Links encode the variant order, so only append new variants. The variant names are scenario file keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(
     test,
     derive(schemars::JsonSchema),
-    schemars(description = "What an intervention does.")
+    schemars(description = "The action that an intervention performs.")
 )]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", rename_all_fields = "kebab-case")]
 pub enum Fault<P = ProcessId, S = ProcessSet, M = MessageRef<P>> {
-    /// A message arrives now, before others that would have come earlier.
+    /// Delivers a message now, ahead of messages that were due earlier.
     Deliver(M),
-    /// A message is lost.
+    /// Drops a message.
     Drop(M),
-    /// A message arrives twice.
+    /// Duplicates a message.
     Duplicate(M),
-    /// A message arrives later.
+    /// Delays a message.
     Delay {
-        /// The message that arrives later.
+        /// The message to delay.
         message: M,
-        /// How much later.
+        /// The extra delay, in ticks.
         ticks: u32,
     },
-    /// A process stops, and with it every process of its machine.
+    /// Crashes a process and all other processes on its machine.
     Crash(P),
-    /// A process that is down starts again from its log, and with it every process of its machine.
+    /// Restarts a crashed process, and all other processes on its machine, from their logs.
     Recover(P),
-    /// An armed timer fires now.
+    /// Fires an armed timer now.
     Fire {
-        /// The process whose timer it is.
+        /// The process that owns the timer.
         process: P,
-        /// Its place among the protocol's timers.
+        /// The index of the timer in the protocol's list of timers.
         timer: u8,
     },
-    /// Links let nothing through any more.
+    /// Cuts the network links between two groups of processes.
     Cut {
-        /// From any of these processes,
+        /// The senders whose messages are blocked.
         from: S,
-        /// to any of these.
+        /// The receivers that they can no longer reach.
         to: S,
-        /// Whether nothing gets back either.
+        /// Whether the opposite direction is also cut.
         both_ways: bool,
     },
-    /// Every link lets messages through again.
+    /// Restores all network links.
     Heal,
-    /// Another transaction asks a process for the same rows: it waits while they are locked.
+    /// Starts a rival transaction that requests the same rows and waits while they are locked.
     Rival(P),
-    /// What a process wrote without waiting reaches stable storage.
+    /// Flushes a process's unforced writes to stable storage.
     Flush(P),
-    /// The next pieces of local work of a process fail: nothing is done, and it may be tried again.
+    /// Makes a process's next attempts at local work fail. A failed attempt has no effect and can be retried.
     Fail {
-        /// The process whose work it is.
+        /// The process whose work fails.
         process: P,
-        /// How many pieces; 0: all from now on.
+        /// The number of attempts that fail, or 0 for all future attempts.
         times: u16,
     },
-    /// A process carries out its next effect now, before others that would have done so earlier.
+    /// Executes a process's next effect now, ahead of effects that were due earlier.
     Advance(P),
-    /// The local work that a process began first ends now.
+    /// Finishes a process's oldest pending local work now.
     Finish(P),
-    /// The stable log of a process that is down is lost: it restarts as one that knows nothing.
+    /// Erases the log of a crashed process, so that it restarts with no records.
     LoseLog(P),
-    /// The stable log of a process that is down is set back to an earlier state, as by a restored
-    /// backup.
+    /// Truncates the log of a crashed process, as if an older backup had been restored.
     SetBackLog {
-        /// The process whose log it is.
+        /// The process that owns the log.
         process: P,
-        /// How many of its first records are left.
+        /// The number of records to keep, from the start of the log.
         records: u16,
     },
-    /// The forced write that a process is about to carry out fails, and the process stops.
+    /// Fails the forced write that a process is about to perform, which crashes the process.
     FailWrite(P),
-    /// The forced write that a process is about to carry out is reported failed, so that the process
-    /// stops, and the record is there when it restarts.
+    /// Reports a pending forced write as failed although it reaches the disk. The process crashes and finds the
+    /// record when it restarts.
     UncertainWrite(P),
 }
 

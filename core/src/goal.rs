@@ -33,7 +33,7 @@
 //! let goal = Expression::parse("blocked(p1, p2) and not up(C)", &run)?;
 //! let trace = simulate(&run);
 //! assert!(goal.holds(&TraceCursor::at_end(&trace)));
-//! assert_eq!(goal.sentence(&trace.setup), "p1 and p2 are blocked, and it is not so that C is up");
+//! assert_eq!(goal.sentence(&trace.setup), "p1 and p2 are blocked, and C is not up");
 //! # Ok::<(), coordinator_core::goal::ParseError>(())
 //! ```
 

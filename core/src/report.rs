@@ -55,8 +55,8 @@ pub struct Played {
 pub enum Unplayable {
     /// It plays differently here.
     #[error(
-        "this Coordinator plays the run differently from the one that made the link (check value \
-         {there:08x} there, {here:08x} here): open it where it was made"
+        "this version of Coordinator simulates the run differently from the version that created the link (checksum \
+            {here:08x}, expected {there:08x}): open the link on the site that created it"
     )]
     Differs {
         /// The check value of the link.
@@ -65,7 +65,7 @@ pub enum Unplayable {
         here: u32,
     },
     /// It ends before the step at which it is to be judged.
-    #[error("the link stands at step {cursor}, and this run has {steps} steps")]
+    #[error("the link points to step {cursor}, but this run has only {steps} steps")]
     Beyond {
         /// Where the link stands.
         cursor: u32,
@@ -82,8 +82,8 @@ fn several(sentences: &[String]) -> String {
     let first = sentences.first().map_or("", |first| first.trim_end_matches('.'));
     match sentences.len() {
         0 | 1 => format!("{first}."),
-        2 => format!("{first}; 1 more intervention has no effect either."),
-        all => format!("{first}; {} more interventions have no effect either.", all - 1),
+        2 => format!("{first}; 1 other intervention also has no effect."),
+        all => format!("{first}; {} other interventions also have no effect.", all - 1),
     }
 }
 

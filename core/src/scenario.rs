@@ -80,21 +80,21 @@ pub struct Draft {
     pub notes: Notes,
 }
 
-/// Something that the protocol and the environment would not have let happen.
+/// A fault or scheduling choice injected into a run.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
 #[serde(deny_unknown_fields)]
 pub struct Intervention<P = ProcessId, S = ProcessSet, M = MessageRef<P>> {
-    /// The event, step or tick at which it happens.
+    /// The event, step or tick that triggers the intervention.
     #[serde(rename = "when")]
     pub trigger: Trigger<P, M>,
-    /// What it does to the run.
+    /// The action to perform.
     #[serde(rename = "what")]
     pub fault: Fault<P, S, M>,
 }
 
-/// When an intervention happens. The order of the variants is part of every link: append only.
+/// The point at which an intervention happens. Links encode the variant order, so only append new variants.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(
     test,
@@ -104,75 +104,75 @@ pub struct Intervention<P = ProcessId, S = ProcessSet, M = MessageRef<P>> {
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", rename_all_fields = "kebab-case")]
 pub enum Trigger<P = ProcessId, M = MessageRef<P>> {
-    /// After this number of steps; the first step, in which the transaction begins, comes before all.
+    /// After this number of steps. The first step, which begins the transaction, precedes all interventions.
     Step(u32),
-    /// When this much simulated time has passed, before anything else at that tick.
+    /// At this simulated time, before any other event at the same tick.
     Tick(u32),
-    /// When a process is about to carry out its nth log write, forced or not.
+    /// Just before a process's nth log write, forced or not.
     BeforeWrite {
-        /// Whose log write.
+        /// The process that writes.
         process: P,
-        /// Its number among the log writes of the process, counted from 1.
+        /// The number of the log write, starting at 1.
         nth: u16,
     },
-    /// When a process has just carried out its nth log write.
+    /// Just after a process's nth log write.
     AfterWrite {
-        /// Whose log write.
+        /// The process that writes.
         process: P,
-        /// Its number among the log writes of the process, counted from 1.
+        /// The number of the log write, starting at 1.
         nth: u16,
     },
-    /// When a process has just sent its nth message.
+    /// Just after a process sends its nth message.
     AfterSend {
         /// The sender.
         process: P,
-        /// Its number among the messages of the process, counted from 1.
+        /// The number of the message, starting at 1.
         nth: u16,
     },
-    /// When a message has just been put in flight.
+    /// Just after a message is sent.
     Sent(M),
-    /// When a message has just been taken in by its receiver.
+    /// Just after a message is received.
     Received(M),
-    /// When a process has just taken in its nth vote.
+    /// Just after a process receives its nth vote.
     AfterVote {
         /// The process that counts votes.
         process: P,
-        /// The number of the vote, counted from 1.
+        /// The number of the vote, starting at 1.
         nth: u16,
     },
-    /// When a process has just begun its nth local work.
+    /// Just after a process starts its nth unit of local work.
     AfterWorkStart {
         /// The process that does the work.
         process: P,
-        /// The number of the work, counted from 1.
+        /// The number of the unit of work, starting at 1.
         nth: u16,
     },
-    /// When the nth local work of a process has just ended.
+    /// Just after a process finishes its nth unit of local work.
     AfterWorkEnd {
         /// The process that does the work.
         process: P,
-        /// The number of the work, counted from 1.
+        /// The number of the unit of work, starting at 1.
         nth: u16,
     },
-    /// When a timer of a process has just fired for the nth time, whichever it is.
+    /// Just after a process's nth timeout, counting all of its timers.
     AfterTimeout {
-        /// The process whose timer it is.
+        /// The process that owns the timer.
         process: P,
-        /// How many timeouts of the process there have been with this one.
+        /// The number of the timeout, starting at 1.
         nth: u16,
     },
-    /// When a process has just crashed for the nth time.
+    /// Just after a process's nth crash.
     AfterCrash {
         /// The process that crashes.
         process: P,
-        /// How many crashes of it there have been with this one.
+        /// The number of the crash, starting at 1.
         nth: u16,
     },
-    /// When a process has just restarted for the nth time.
+    /// Just after a process's nth restart.
     AfterRecovery {
         /// The process that restarts.
         process: P,
-        /// How many restarts of it there have been with this one.
+        /// The number of the restart, starting at 1.
         nth: u16,
     },
 }
@@ -181,7 +181,7 @@ pub enum Trigger<P = ProcessId, M = MessageRef<P>> {
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum Invalid {
     /// The number of participants.
-    #[error("{protocol} takes {least} to {greatest} participants, not {found}")]
+    #[error("{protocol} supports {least} to {greatest} participants, not {found}")]
     Participants {
         /// The protocol's name.
         protocol: &'static str,
@@ -201,7 +201,7 @@ pub enum Invalid {
         id: String,
     },
     /// An option has a value that it does not have.
-    #[error("the option `{option}` of {protocol} has no value number {value}")]
+    #[error("value {value} is out of range for the option `{option}` of {protocol}")]
     Option {
         /// The protocol's name.
         protocol: &'static str,
@@ -211,7 +211,7 @@ pub enum Invalid {
         value: u8,
     },
     /// Local work cannot end so in this protocol.
-    #[error("the work of participant {participant} cannot end as `{found}` in {protocol}")]
+    #[error("participant {participant} cannot vote `{found}` in {protocol}")]
     WorkOutcome {
         /// The protocol's name.
         protocol: &'static str,
@@ -221,7 +221,7 @@ pub enum Invalid {
         found: &'static str,
     },
     /// What the transactions do.
-    #[error("the script: {0}")]
+    #[error("invalid script: {0}")]
     Script(#[from] ScriptError),
     /// It is about a program, and there is none or it cannot be read; or it has one and is not about it.
     #[error("{0}")]
@@ -242,7 +242,7 @@ pub enum Invalid {
         found: u32,
     },
     /// A range of latencies ends before it begins.
-    #[error("`latency`: its greatest, {greatest}, is less than its least, {least}")]
+    #[error("`latency`: the maximum ({greatest}) is less than the minimum ({least})")]
     Latency {
         /// The least.
         least: u16,
@@ -250,7 +250,7 @@ pub enum Invalid {
         greatest: u16,
     },
     /// There are too many interventions.
-    #[error("a run takes at most {MAX_INTERVENTIONS} interventions, not {0}")]
+    #[error("a run can have at most {MAX_INTERVENTIONS} interventions, not {0}")]
     TooMany(usize),
     /// What its author says is too long, or stands at what no run has.
     #[error("{0}")]

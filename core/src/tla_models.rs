@@ -88,7 +88,7 @@ impl Instance {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Invalid {
     /// Too few resource managers, or too many.
-    #[error("{specification} takes 1 to {greatest} resource managers, not {found}")]
+    #[error("{specification} supports 1 to {greatest} resource managers, not {found}")]
     ResourceManagers {
         /// The module's name.
         specification: &'static str,
@@ -98,7 +98,7 @@ pub enum Invalid {
         found: u32,
     },
     /// Too few acceptors, or too many.
-    #[error("PaxosCommit takes 1 to {greatest} acceptors, not {found}")]
+    #[error("PaxosCommit supports 1 to {greatest} acceptors, not {found}")]
     Acceptors {
         /// The most that are allowed.
         greatest: u32,
@@ -106,7 +106,7 @@ pub enum Invalid {
         found: u32,
     },
     /// Too many ballots.
-    #[error("PaxosCommit takes a highest ballot of 0 to {greatest}, not {found}")]
+    #[error("the highest ballot of PaxosCommit must be 0 to {greatest}, not {found}")]
     MaxBallot {
         /// The highest that is allowed.
         greatest: u32,
@@ -115,8 +115,8 @@ pub enum Invalid {
     },
     /// Each is allowed, all together are too many.
     #[error(
-        "PaxosCommit with {resource_managers} resource managers, {acceptors} acceptors and ballots up \
-         to {max_ballot} has states of {bits} bits, and there is room for 64: take fewer"
+        "PaxosCommit with {resource_managers} resource managers, {acceptors} acceptors and ballots up to \
+            {max_ballot} needs {bits} bits per state, but the limit is 64: use a smaller model"
     )]
     TooWide {
         /// How many resource managers were given.

@@ -123,7 +123,7 @@ impl Search {
     pub fn advance(&mut self, states: f64) -> Result<JsValue, JsError> {
         let slice = limits::whole(states).filter(|states| *states > 0).ok_or_else(|| {
             JsError::new(&format!(
-                "`states` is a whole number from 1 to {}, not {states}",
+                "`states` must be a whole number from 1 to {}, not {states}",
                 u32::MAX
             ))
         })?;

@@ -193,8 +193,7 @@ pub(crate) fn query(
     let asked = read(limits).map_err(|why| JsError::new(&why))?;
     let memory = asked.memory.map_or(MEMORY, |memory| memory.0);
     if memory > MOST_MEMORY {
-        let why =
-            format!("`memory` is {memory}, and a search in a page takes at most {MOST_MEMORY}");
+        let why = format!("`memory` is {memory}, but the limit in WebAssembly is {MOST_MEMORY}");
         return Err(JsError::new(&why));
     }
     let all_votes = asked.votes.as_ref().map_or(is_protocol, |votes| matches!(votes, Votes::All));
@@ -221,8 +220,8 @@ pub(crate) fn query(
 
 fn read(limits: &JsValue) -> Result<Asked, String> {
     let settings =
-        settings(limits).ok_or("the limits of a search are an object, as in { crashes: 1 }")?;
-    settings.map_err(|why| format!("the limits of the search cannot be read: {why}"))
+        settings(limits).ok_or("the search limits must be an object, such as { crashes: 1 }")?;
+    settings.map_err(|why| format!("invalid search limits: {why}"))
 }
 
 /// Reads an optional object of settings. Returns `None` if the value is of another type.

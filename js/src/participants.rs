@@ -60,8 +60,8 @@ impl Participants {
     /// Reads the options of `simulate`.
     pub(crate) fn read(options: &JsValue) -> Result<Self, String> {
         let options = settings(options)
-            .ok_or("the options of a run are an object, as in { participants: 2 }")?;
-        options.map_err(|why| format!("the options of the run cannot be read: {why}"))
+            .ok_or("the run options must be an object, such as { participants: 2 }")?;
+        options.map_err(|why| format!("invalid run options: {why}"))
     }
 
     /// Returns the link to play. Its interventions must still name existing processes.

@@ -35,8 +35,8 @@ pub(crate) fn read(scenario: &JsValue) -> Result<Link, JsError> {
     let file = given.or_else(|| scenario.is_object().then(|| text(scenario)).flatten());
     let file = file.ok_or_else(|| {
         JsError::new(
-            "a scenario is a link, a code, the name of a library run or a protocol, or an object in the \
-             shape of a scenario file",
+            "a scenario must be a link, a code, the name of a library run or a protocol, or an object in the shape \
+                of a scenario file",
         )
     })?;
     Ok(Link::new(Scenario::from_json(&file)?))

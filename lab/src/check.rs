@@ -47,13 +47,14 @@ pub(crate) struct Checked {
 pub(crate) fn check(protocol: &Protocol<'_>, errors: &mut Vec<Diagnostic>) -> Checked {
     let mut missing = |text: &str, message: &str| {
         let span = Span { at: Position { line: 1, column: 1 }, ..Span::default() };
-        errors.push(Diagnostic::error(span, format!("The text lacks a line `{text}`: {message}.")));
+        errors
+            .push(Diagnostic::error(span, format!("Missing `{text}` line: add it to {message}.")));
     };
     if protocol.name.is_none() {
-        missing("protocol \"…\"", "what the protocol is called");
+        missing("protocol \"…\"", "name the protocol");
     }
     if protocol.judge.is_none() {
-        missing("judge commit", "what it claims to be, which may be a `saga`, too");
+        missing("judge commit", "choose the properties to check, or use `judge saga` for a saga");
     }
     let (judge, judge_span) = protocol.judge.unwrap_or_default();
     let mut checker = Checker {
@@ -114,15 +115,18 @@ impl Checker<'_> {
         let mut seen = BTreeSet::new();
         for name in names {
             if name.text.chars().count() > MAX_NAME {
-                self.complain(name.span, format!("A name has at most {MAX_NAME} characters."));
+                self.complain(name.span, format!("A name can have at most {MAX_NAME} characters."));
             }
             if !seen.insert(name.text) {
-                self.complain(name.span, format!("There is a {what} `{}` already.", name.text));
+                self.complain(
+                    name.span,
+                    format!("The {what} `{}` is already declared.", name.text),
+                );
             }
             if seen.len() == MAX_DECLARATIONS + 1 {
                 self.complain(
                     name.span,
-                    format!("There is one {what} too many: at most {MAX_DECLARATIONS}."),
+                    format!("This {what} exceeds the limit of {MAX_DECLARATIONS}."),
                 );
                 return;
             }
@@ -132,7 +136,7 @@ impl Checker<'_> {
     /// Complains of a name that means something already where variables and functions are called by name.
     fn free(&mut self, name: Name<'_>) {
         if is_reserved(name.text) {
-            let message = format!("`{}` is a word of the language; take another name.", name.text);
+            let message = format!("`{}` is a reserved word. Choose another name.", name.text);
             self.complain(name.span, message);
         }
     }
@@ -142,7 +146,7 @@ impl Checker<'_> {
         if let Some(last) = parameters.get(MAX_PARAMETERS) {
             self.complain(
                 last.name.span,
-                format!("There is one value too many: at most {MAX_PARAMETERS}."),
+                format!("Too many values: the limit is {MAX_PARAMETERS}."),
             );
         }
     }
@@ -161,7 +165,7 @@ impl Checker<'_> {
         for MessageDeclaration { name, parameters, phase, vote } in messages {
             if EVENTS.contains(&name.text) {
                 let message =
-                    format!("`on {}` means something else; take another name.", name.text);
+                    format!("`on {}` is a built-in event. Choose another name.", name.text);
                 self.complain(name.span, message);
             }
             let parameters = self.parameters(parameters);
@@ -182,7 +186,7 @@ impl Checker<'_> {
             let step = parameters.first().is_some_and(|first| first.kind == Kind::Number);
             if purpose.is_of_a_step() && !step {
                 let message = format!(
-                    "`{0}` is about a step, so its first value is the step's number: `{0}(step: number)`.",
+                    "`{0}` refers to a saga step, so its first value must be the step number: `{0}(step: number)`.",
                     name.text,
                 );
                 self.complain(name.span, message);
@@ -207,8 +211,8 @@ impl Checker<'_> {
         };
         if !self.cast.contains(&works) {
             let message = match works {
-                Role::Service => "No role carries out the steps: describe `role service`.",
-                _ => "No role votes: describe `role participant`.",
+                Role::Service => "No role runs the steps: add `role service`.",
+                _ => "No role votes: add `role participant`.",
             };
             let start = Span { at: Position { line: 1, column: 1 }, ..Span::default() };
             let span = protocol.roles.last().map_or(start, |role| role.span);
@@ -256,11 +260,11 @@ impl Checker<'_> {
         if self.timers.len() + role.timers.len() > MAX_DECLARATIONS {
             self.complain(
                 role.span,
-                format!("There are too many timers: at most {MAX_DECLARATIONS} of all roles."),
+                format!("Too many timers: the limit is {MAX_DECLARATIONS} across all roles."),
             );
         }
         if role.states.is_empty() {
-            let message = "A role has states: `states { … }`. Each process begins in the first.";
+            let message = "This role has no states: add `states { … }`. Each process starts in the first state listed.";
             self.complain(role.span, message);
         }
         let states: Vec<StateInfo> = role.states.iter().map(|state| self.state(state)).collect();
@@ -306,8 +310,8 @@ impl Checker<'_> {
     fn state(&mut self, state: &StateDeclaration<'_>) -> StateInfo {
         if state.standing.is_none() && self.judge == Judge::AtomicCommit {
             let message = format!(
-                "What does `{}` know of the outcome? Say `undecided`, `in doubt`, `decided commit`, \
-                 `decided abort` or `not involved` behind a colon.",
+                "State `{}` needs an outcome. Add a colon followed by `undecided`, `in doubt`, `decided commit`, \
+                    `decided abort` or `not involved`.",
                 state.name.text,
             );
             self.complain(state.name.span, message);

@@ -83,7 +83,7 @@ impl Diagnostic {
         known: impl IntoIterator<Item = &'a str, IntoIter: Clone>,
     ) -> Self {
         let known = known.into_iter();
-        let message = format!("There is no {what} `{}`.", word.text);
+        let message = format!("Unknown {what} `{}`.", word.text);
         let same = |known: &&str| {
             known.eq_ignore_ascii_case(word.text) || ELSEWHERE.contains(&(word.text, known))
         };
@@ -95,7 +95,7 @@ impl Diagnostic {
         if known.is_empty() {
             Self::error(word.span, message)
         } else {
-            Self::error(word.span, format!("{message} Known: {}.", known.join(", ")))
+            Self::error(word.span, format!("{message} Expected one of: {}.", known.join(", ")))
         }
     }
 }

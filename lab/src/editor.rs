@@ -137,7 +137,7 @@ mod tests {
         assert_eq!(class("goto WAIT"), Some(Class::State));
         assert_eq!(class("force prepare"), Some(Class::Name));
         assert_eq!(class("perform prepare"), Some(Class::Keyword));
-        assert_eq!(class("// who"), Some(Class::Comment));
+        assert_eq!(class("// late"), Some(Class::Comment));
     }
 
     #[test]

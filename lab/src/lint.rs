@@ -98,13 +98,14 @@ impl<'a> Lints<'a, '_> {
                 Some(arms) if !handled => {
                     let span = arms.span;
                     let message = format!(
-                        "Nothing happens when `{0}` fires: `on timeout {0} {{ … }}`.",
+                        "Timer `{0}` has no handler: add `on timeout {0} {{ … }}`.",
                         timer.name
                     );
                     self.warn(span, message, "timeout-handling");
                 }
                 None => {
-                    let message = format!("Nothing arms `{}`, so it never fires.", timer.name);
+                    let message =
+                        format!("Timer `{}` is never armed, so it never fires.", timer.name);
                     self.warn(timer.span, message, "timeout-handling");
                 }
                 Some(_) => {}
@@ -115,7 +116,8 @@ impl<'a> Lints<'a, '_> {
     fn states(&mut self) {
         for (place, state) in self.info.states.iter().enumerate() {
             if self.reachable & (1 << place) == 0 {
-                let message = format!("No handler leads to `{}`.", state.name);
+                let message =
+                    format!("State `{}` is unreachable: no handler enters it.", state.name);
                 self.warn(state.span, message, "state-machine");
                 continue;
             }
@@ -129,16 +131,16 @@ impl<'a> Lints<'a, '_> {
             });
             if !waits {
                 let message = format!(
-                    "If the decision is lost, a process in `{0}` waits without end: arm a timer, and ask when it \
-                     fires in `{0}`.",
+                    "If the decision is lost, a process in `{0}` waits forever. Arm a timer, and ask for the \
+                        decision when it fires in `{0}`.",
                     state.name,
                 );
                 self.warn(state.span, message, "timeout-handling");
             }
             if !state.locks && self.info.role == Role::Participant {
                 let message = format!(
-                    "A process in doubt in `{}` may still have to commit: without `locks`, others change what it \
-                     wrote.",
+                    "A process in doubt in `{}` may still have to commit. Add `locks`, or other transactions can \
+                        overwrite its changes.",
                     state.name,
                 );
                 self.warn(state.span, message, "in-doubt");
@@ -162,15 +164,15 @@ impl<'a> Lints<'a, '_> {
                     match from.standing {
                         Standing::Decided(before) if before != decision => {
                             let message = format!(
-                                "A process in `{}` has decided, and a decision is never reversed.",
+                                "A process in `{}` has already decided and must not change its decision.",
                                 from.name
                             );
                             wrong.push((statement.span, message, "ac2"));
                         }
                         Standing::InDoubt if times_out && !settles => {
                             let message = format!(
-                                "A process in doubt in `{}` may not decide alone: the others may have decided \
-                                 otherwise.",
+                                "A process in doubt in `{}` must not decide alone, because the others may have \
+                                    decided differently.",
                                 from.name,
                             );
                             wrong.push((statement.span, message, "unilateral-abort"));

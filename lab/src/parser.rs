@@ -112,11 +112,11 @@ impl<'a> Parser<'a> {
         let ends_line = self.ends_line() && self.items.last() != Some(&span.start);
         let elsewhere = ELSEWHERE.iter().find(|(theirs, _)| *theirs == text && !ends_line);
         if let Some((_, ours)) = elsewhere {
-            let error = Diagnostic::error(span, format!("Write `{ours}` for `{text}`."));
+            let error = Diagnostic::error(span, format!("Write `{ours}` instead of `{text}`."));
             return self.fail(error.instead(*ours));
         }
         let (span, found) = match (ends_line, kind) {
-            (_, TokenKind::End) => (self.end_of_last(), "the end of the text".into()),
+            (_, TokenKind::End) => (self.end_of_last(), "the end of the source".into()),
             (true, _) => (self.end_of_last(), "the end of the line".into()),
             _ if text.len() > 40 => (span, "this".into()),
             _ => (span, format!("`{text}`")),
@@ -195,7 +195,8 @@ impl<'a> Parser<'a> {
         if let Some(number) = text.parse().ok().filter(|number| *number <= Program::MAX_NUMBER) {
             Ok(number)
         } else {
-            let message = format!("The greatest number is {}.", Program::MAX_NUMBER);
+            let message =
+                format!("This number is too large: the maximum is {}.", Program::MAX_NUMBER);
             self.fail(Diagnostic::error(span, message))
         }
     }
@@ -287,7 +288,8 @@ impl<'a> Parser<'a> {
     fn unended<T>(&mut self, line: u32) -> Parsed<T> {
         let within = self.outdented.take().filter(|(inner, _)| *inner > line);
         let (line, behind) = within.unwrap_or_else(|| (line, self.end_of_last()));
-        let message = format!("A `}}` is missing: nothing ends the block of line {line}.");
+        let message =
+            format!("Missing `}}`: the block that starts on line {line} is never closed.");
         let error = Diagnostic::error(behind, message);
         let span = Span { end: error.span.start, ..error.span };
         let indent = " ".repeat(self.column_of(line) as usize - 1);
@@ -336,7 +338,7 @@ impl<'a> Parser<'a> {
 
     fn nested<T>(&mut self, inner: impl FnOnce(&mut Self) -> Parsed<T>) -> Parsed<T> {
         if self.nesting == MAX_NESTING {
-            let message = format!("Nothing may be nested deeper than {MAX_NESTING} levels.");
+            let message = format!("Nesting is limited to {MAX_NESTING} levels.");
             return self.fail(Diagnostic::error(self.peek().span, message));
         }
         self.nesting += 1;

@@ -210,11 +210,11 @@ impl Reason {
     /// The reason in a sentence.
     pub const fn sentence(self) -> &'static str {
         match self {
-            Self::Number => "A number would be below 0 or beyond its bound.",
-            Self::NoProcess => "There is no process at that place.",
-            Self::TooLong => "This handler takes too many operations.",
-            Self::TooManyEffects => "This handler asks for too many effects.",
-            Self::Foreign => "This input was not made by this program.",
+            Self::Number => "A number went below 0 or above its maximum.",
+            Self::NoProcess => "There is no process at that index.",
+            Self::TooLong => "This handler executes too many operations.",
+            Self::TooManyEffects => "This handler produces too many effects.",
+            Self::Foreign => "This input belongs to a different program.",
         }
     }
 }

@@ -83,7 +83,7 @@ impl Program {
     pub fn parse(source: &str) -> Result<Self, Vec<Diagnostic>> {
         if source.len() > Self::MAX_LENGTH {
             let message = format!(
-                "The text has {} bytes; at most {} can be read.",
+                "The source is {} bytes long, but the limit is {}.",
                 source.len(),
                 Self::MAX_LENGTH,
             );

@@ -31,7 +31,8 @@ impl Program {
         // A saga has services.
         let has_steps = |info: &&RoleInfo| matches!(info.role, Role::Orchestrator | Role::Service);
         if let Some(info) = self.roles().iter().find(has_steps) {
-            let message = "Sagas are not written in TLA+: only a protocol of coordinator, participants and acceptors is.";
+            let message = "The TLA+ export does not support sagas. It supports only coordinators, participants and \
+                acceptors.";
             return Err(Diagnostic::error(info.span, message));
         }
         if let Some((span, _)) = self.design.last_resource {
@@ -47,7 +48,7 @@ impl Program {
         });
         if let Some(token) = foreign {
             let message = format!(
-                "`{}` has characters that a TLA+ module does not have: take letters from A to Z.",
+                "`{}` contains characters that TLA+ does not allow: use the letters A to Z.",
                 token.text
             );
             return Err(Diagnostic::error(token.span, message));

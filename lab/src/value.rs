@@ -40,7 +40,7 @@ impl Kind {
     /// The kind in a sentence.
     pub(crate) const fn name(self) -> &'static str {
         match self {
-            Self::Truth => "a truth",
+            Self::Truth => "a boolean",
             Self::Number => "a number",
             Self::Word => "a word",
             Self::Process => "a process",

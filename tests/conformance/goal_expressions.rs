@@ -195,17 +195,20 @@ fn what_a_search_cannot_know_is_refused_with_its_sentence() {
     for (text, why) in [
         (
             "blockd(p1)",
-            "goal `blockd(p1)`: column 1: there is no condition `blockd`; the nearest is `blocked`; a goal is",
+            "goal `blockd(p1)`: column 1: unknown condition `blockd`. Did you mean `blocked`?; a goal is",
         ),
-        ("up(p9)", "goal `up(p9)`: column 4: there is no process `p9`; this run has C, p1 and p2"),
+        ("up(p9)", "goal `up(p9)`: column 4: unknown process `p9`; this run has C, p1 and p2"),
         ("up and messages > 3", "goal: `messages` is counted along one run"),
         ("4 < delays(p1)", "goal: `delays` is counted along one run"),
         (
             "faults = 1",
-            "goal: `faults` is counted along one run: a search bounds faults by its fault budget",
+            "goal: `faults` cannot be used in a search goal: set the fault budget instead",
         ),
         ("N = 2", "goal: a comparison of constants"),
-        ("ever blocked(p1)", "goal: a search looks at every state of every run: leave out `ever`"),
+        (
+            "ever blocked(p1)",
+            "goal: a search already tests every state of every run: remove `ever`",
+        ),
         ("down or not at end", "goal: a search looks at every state, be it the last"),
         ("not holds(AC1)", "goal: `holds(AC1)` is ruled on a whole run"),
         ("violated(AC1) and up", "goal: `violated(AC1)` cannot be combined with other conditions"),

@@ -139,7 +139,7 @@ struct Mistake {
 /// Those of two-phase commit.
 const MISTAKES: [Mistake; 7] = [
     Mistake {
-        name: "M1: YES leaves before the prepare record is on disk",
+        name: "YES is sent before the prepare record is on disk (M1)",
         template: "2pc",
         changes: &[(
             "    force prepare\n    send YES to coordinator\n",
@@ -150,7 +150,7 @@ const MISTAKES: [Mistake; 7] = [
         breaks: "AC1",
     },
     Mistake {
-        name: "M2: COMMIT leaves before the decision is on disk",
+        name: "COMMIT is sent before the decision is on disk (M2)",
         template: "2pc",
         changes: &[(
             "      force commit\n      send COMMIT to silent\n",
@@ -161,7 +161,7 @@ const MISTAKES: [Mistake; 7] = [
         breaks: "AC1",
     },
     Mistake {
-        name: "M3: a commit is forgotten before every ACK is in",
+        name: "A commit is forgotten before all ACKs arrive (M3)",
         template: "2pc",
         changes: &[(
             "      goto COMMIT\n      arm acknowledgements\n    } else",
@@ -172,7 +172,7 @@ const MISTAKES: [Mistake; 7] = [
         breaks: "AC1",
     },
     Mistake {
-        name: "M4: a participant in doubt aborts alone",
+        name: "A participant in doubt aborts alone (M4)",
         template: "2pc",
         changes: &[(
             "on timeout decision in READY { inquire() }",
@@ -183,7 +183,7 @@ const MISTAKES: [Mistake; 7] = [
         breaks: "AC1",
     },
     Mistake {
-        name: "M5: a majority of YES is enough",
+        name: "The coordinator commits on a majority vote (M5)",
         template: "2pc",
         changes: &[("if yes == participants {", "if count(yes) * 2 > count(participants) {")],
         votes: &[Done, Done, Refused],
@@ -191,7 +191,7 @@ const MISTAKES: [Mistake; 7] = [
         breaks: "AC3",
     },
     Mistake {
-        name: "M6: presumed commit without its collecting record",
+        name: "Presumed commit without a collecting record (M6)",
         template: "2pc-pc",
         changes: &[("    force collecting\n", "")],
         votes: &[Done, Done],
@@ -199,7 +199,7 @@ const MISTAKES: [Mistake; 7] = [
         breaks: "AC1",
     },
     Mistake {
-        name: "M7: locks are not taken again at restart",
+        name: "Locks are not reacquired after a restart (M7)",
         template: "2pc",
         changes: &[
             (
@@ -267,7 +267,7 @@ fn a_program_travels_in_links_and_files() {
         }
     }
     let error = Scenario::from_text("protocol: lab\n").expect_err("it has no program");
-    assert_eq!(error.to_string(), "a protocol from the Lab needs its `program`");
+    assert_eq!(error.to_string(), "the protocol `lab` needs a `program`");
     let error = Scenario::from_text("protocol: lab\nprogram:\n    lab 1\n    protocol\n");
     let error = error.expect_err("it ends too early").to_string();
     assert!(error.starts_with("`program`, ") && error.contains("judge commit"), "{error}");

@@ -1,6 +1,6 @@
-//! The messages that the page shows for invalid links.
+//! The messages that the page shows for invalid links and scenarios.
 
-use coordinator_core::scenario::Link;
+use coordinator_core::scenario::{Link, Scenario};
 
 /// The code of a valid link to a run with faults.
 const CODE: &str = "1-CujaAcBQAUFBgUIoJwBCgIAAQQAC4JEDqrEvvYE";
@@ -19,5 +19,19 @@ fn an_invalid_link_is_explained() {
     ] {
         let message = parse(code).expect_err(code).to_string();
         assert!(message.contains(expected), "{code}: {message}");
+    }
+}
+
+#[test]
+fn a_misspelt_scenario_line_gets_a_suggestion() {
+    for (line, expected) in [
+        ("at tik 20: crash C", "unknown trigger `at tik 20`. Did you mean `at tick 20`?"),
+        ("at tick 20: crahs C", "unknown fault `crahs C`. Did you mean `crash C`?"),
+        ("partcipants: 2", "unknown setting `partcipants`. Did you mean `participants`?"),
+        ("mistakes: m1", "unknown setting `mistakes`. Did you mean `mistake`?"),
+        ("at tick 20: crahs nobody", "unknown fault `crahs nobody`; expected one of"),
+    ] {
+        let error = Scenario::from_text(&format!("protocol: 2pc\n{line}")).expect_err(line);
+        assert!(error.to_string().contains(expected), "{line}: {error}");
     }
 }

@@ -147,7 +147,7 @@ fn a_file_with_a_mistake_says_where_and_what() {
             "\"crash\": \"p9\"",
             "`interventions[0].what.crash`: there is no process `p9`",
         ),
-        ("\"nth\": 1", "\"nth\": 0", "`interventions[0]`: `nth` counts from 1"),
+        ("\"nth\": 1", "\"nth\": 0", "`interventions[0]`: `nth` must be at least 1"),
         (
             "\"timeout-ticks\": 60",
             "\"timeout-ticks\": 0",
@@ -162,7 +162,7 @@ fn a_file_with_a_mistake_says_where_and_what() {
         (
             "\"seed\"",
             "\"script\": \"r(x)\", \"seed\"",
-            "`script`: Two-phase commit plays no script",
+            "`script`: Two-phase commit does not take a script",
         ),
     ];
     for (right, wrong, sentence) in cases {
@@ -204,7 +204,7 @@ fn numbers_of_participants_out_of_range_are_refused() {
         let error = draft.build().expect_err("out of range").to_string();
         assert_eq!(
             error,
-            format!("Two-phase commit takes 1 to 64 participants, not {participants}")
+            format!("Two-phase commit supports 1 to 64 participants, not {participants}")
         );
     }
 }
@@ -217,7 +217,6 @@ fn an_intervention_that_names_a_message_that_is_not_there_is_refused_with_a_sent
     let sentence = coordinator_core::analysis::narrate::refused(&trace, &trace.refused[0]);
     assert_eq!(
         sentence,
-        "Intervention 1 (after step 9: drop the 4th message from p2 to p1) has no effect after step 9: \
-         message 4 from p2 to p1 has not been sent then."
+        "Intervention 1 (after step 9: drop the 4th message from p2 to p1) has no effect after step 9: message 4 from p2 to p1 has not been sent yet."
     );
 }

@@ -11,48 +11,50 @@ use super::{
 };
 
 const CHECK: &str = "\
-Compiles FILE and searches every schedule within the fault budget. Every combination of votes is searched unless --votes \
-lists one. A saga is searched with one failure of local work unless --work-failures is given. Options, goals and the \
-verdict table are those of `coordinator check`; `state:` takes the states of FILE. If a run is found, its steps are \
-printed up to the violation, each with the line of FILE that acts.
+Compiles FILE and searches every schedule within the fault budget. Every combination of votes is searched unless \
+--votes lists one. A saga is searched with one failure of local work unless --work-failures is given. Options, \
+goals and the verdict table are the same as in `coordinator check`; `state:` takes the states of FILE. If a run is \
+found, its steps are printed up to the violation, each with the line of FILE that it executes.
 
 JSON: as `coordinator check`, and warnings (array of {line, column, message}), story (array of {tick, line, \
-sentence, events}: the run found, up to where it shows the goal), endless (true if that run never finishes and story \
-is only its beginning) and unreached (array of {line, column, text}; null \
-without --coverage, and where a run was found or a limit ended the search).";
+sentence, events}: the run found, up to the step that reaches the goal), endless (true if that run never finishes \
+and story is only its beginning) and unreached (array of {line, column, text}; null without --coverage, or if a run \
+was found or a limit ended the search).";
 
 const WRITES: &str = "\
-Leaves out each log write of FILE in turn and searches every schedule again; where a property is violated without a \
-forced write, it tries `append` as well. Each write is judged alone: what two can do, one of them may have to. Unless \
-a fault other than --work-failures is given, the budget has one crash and one recovery. As in `lab check`, the defaults \
-are every combination of votes and, for a saga, one failure of local work.
+Removes each log write from FILE in turn and searches every schedule again. If removing a forced write violates a \
+property, it also tries `append` in its place. Writes are tested one at a time, so it may be unsafe to remove two \
+writes that are each reported as unneeded. Unless a fault other than --work-failures is given, the budget has one \
+crash and one recovery. As in `lab check`, the defaults are every combination of votes and, for a saga, one failure \
+of local work.
 
-JSON: writes (array of {line, column, write, need, sentence, property, why, link}), states, covered (sentence). need is \
-needed, lazy (the process need not wait for it), unneeded, unreached (no schedule comes to it) or unknown (a limit ended a \
-search); link opens a run of the changed protocol that violates the property.";
+JSON: writes (array of {line, column, write, need, sentence, property, why, link}), states, covered (sentence). \
+need is needed, lazy (the process need not wait for it), unneeded, unreached (no schedule reaches it) or unknown (a \
+limit ended a search); link opens a run of the changed protocol that violates the property.";
 
 const RUN: &str = "\
-Plays one run. Each step tells the line of FILE that acts. EVENT is a line of a scenario file, for instance \
-'just before C\u{27}s 1st log write: crash C', 'at tick 200: recover C', 'once the 1st YES from p1 to C is in flight: \
-drop the 1st YES from p1 to C'.
+Simulates one run and shows the line of FILE that each step executes. EVENT is a line of a scenario file, such as \
+'just before C\u{27}s 1st log write: crash C', 'at tick 200: recover C', 'once the 1st YES from p1 to C is in \
+flight: drop the 1st YES from p1 to C'.
 
 JSON: as `coordinator run`; each step of story has its line.";
 
 const FMT: &str = "\
-Exit status: 0 fine, 1 with --check if FILE would change, 2 bad input (a sentence for each mistake on standard error).";
+Exit status: 0 on success, 1 if --check finds that FILE needs formatting, 2 for invalid input (each error is \
+explained on standard error).";
 
-/// What is to be done with a protocol of one's own.
+/// A subcommand of `lab`.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Lab {
-    /// Reads a protocol, says what is wrong with it, and searches every schedule.
+    /// Compiles a program, reports errors and warnings, and searches every schedule.
     Check(Check),
-    /// Tells which log writes of a protocol are needed, and which cost for nothing.
+    /// Reports which log writes a program needs and which it can do without.
     Writes(Writes),
-    /// Plays a run of a protocol, step by step, each with its line.
+    /// Runs a program and shows the source line of each step.
     Run(Run),
-    /// Writes a protocol in the one style that there is.
+    /// Formats a program in the standard style.
     Fmt(Fmt),
-    /// Prints a protocol to begin with.
+    /// Prints a template to start from.
     New(New),
 }
 
@@ -63,7 +65,7 @@ pub(crate) struct Check {
     pub(crate) program: Program,
     #[command(flatten)]
     pub(crate) settings: Settings,
-    /// Lists what no schedule reaches as well: handlers, branches and functions that never run.
+    /// Also lists the handlers, branches and functions that no schedule reaches.
     #[arg(long)]
     pub(crate) coverage: bool,
     /// Prints JSON.
@@ -90,7 +92,7 @@ pub(crate) struct Run {
     pub(crate) program: Program,
     #[command(flatten)]
     pub(crate) participants: Participants,
-    /// Lets something happen that the protocol would not: a trigger and a fault; may be given several times.
+    /// Injects a fault, written as `trigger: fault`. Can be repeated.
     #[arg(long, value_name = "EVENT")]
     pub(crate) with: Vec<String>,
     #[command(flatten)]
@@ -100,9 +102,9 @@ pub(crate) struct Run {
 /// A protocol, and the properties it is judged by.
 #[derive(Debug, Arguments)]
 pub(crate) struct Program {
-    /// A protocol in the Lab's language, or - for standard input.
+    /// A Lab source file, or - for standard input.
     pub(crate) file: String,
-    /// Judges it as this, whatever FILE says.
+    /// Checks this set of properties, overriding the `judge` line in FILE.
     #[arg(long, value_enum, ignore_case = true)]
     pub(crate) judge: Option<JudgeName>,
 }
@@ -127,9 +129,9 @@ impl From<JudgeName> for Judge {
 #[derive(Debug, Arguments)]
 #[command(after_help = FMT)]
 pub(crate) struct Fmt {
-    /// A protocol in the Lab's language, which is written anew; or - for standard input, which is printed.
+    /// A Lab source file to format in place, or - to format standard input to standard output.
     pub(crate) file: String,
-    /// Only says whether FILE would change.
+    /// Reports whether FILE needs formatting, without changing it.
     #[arg(long)]
     pub(crate) check: bool,
 }
@@ -137,9 +139,9 @@ pub(crate) struct Fmt {
 #[derive(Debug, Arguments)]
 #[command(after_help = FINE_OR_BAD)]
 pub(crate) struct New {
-    /// Which protocol; if absent, they are listed.
+    /// The template to print. Omit it to list the templates.
     pub(crate) template: Option<String>,
-    /// Into this file, which must not exist yet; if absent, to standard output.
+    /// Writes to this file instead of standard output. The file must not exist.
     #[arg(long, value_name = "FILE")]
     pub(crate) output: Option<PathBuf>,
 }

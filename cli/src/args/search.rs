@@ -15,19 +15,21 @@ use super::{EXIT_STATUS, PROTOCOL, Participants, SCENARIO, SURVEY_STATUS, number
 use crate::{answer::Problem, input::Origin};
 
 pub(super) const CHECK_STATUS: &str = "\
-Exit status: 0 fine, 1 a property can be violated, 2 bad input (one sentence on standard error), 3 inconclusive. \
-Goals other than violated, safety and violated(ID) exit with 0 whether or not a run is found. With --expect, the \
-status is 0 if the result is as expected, 1 if it is not, and 3 if the search is inconclusive.";
+Exit status: 0 on success, 1 if a property can be violated, 2 for invalid input (explained on standard error), 3 if \
+the search is inconclusive. Goals other than violated, safety and violated(ID) exit with 0 whether or not a run is \
+found. With --expect, the status is 0 if the result is as expected, 1 if it is not, and 3 if the search is \
+inconclusive.";
 
 const CHECK: &str = "\
-Searches every schedule of SCENARIO's protocol and options. The faults come from the budget, not from SCENARIO, and may \
-occur at any step and in any order. One process never crashes, unless --total-failure is given.
+Searches every schedule of SCENARIO's protocol and options. The faults come from the budget, not from SCENARIO, and \
+may occur at any step and in any order. One process never crashes, unless --total-failure is given.
 
-A protocol name or a Lab source is searched with every combination of votes. A library run, a link or a scenario file \
-keeps its own votes. --votes overrides both. A Lab source of a saga has --work-failures 1 by default, as in `lab check`.
+A protocol name or a Lab source is searched with every combination of votes. A library run, a link or a scenario \
+file keeps its own votes. --votes overrides both. A Lab source of a saga has --work-failures 1 by default, as in \
+`lab check`.
 
-The verdict is a table: each property holds, is violated, or is not checked. It applies only within the bounds printed \
-below it.
+The verdict is a table: each property holds, is violated, or is not checked. It applies only within the bounds \
+printed below it.
 
   coordinator check 2pc --crashes 1 --recoveries 1
   coordinator check 3pc --participants 2 --crashes 1 --goal blocked --expect none
@@ -38,25 +40,26 @@ GOAL is one of
   violated(SER)    the property with this code is violated
   blocked          a process is blocked
   undecided        a process never decides although every failure is repaired (AC5)
-  commit, abort    a process decides so
+  commit, abort    a process makes this decision
   all-know         all processes know the outcome
   none-knows       some process is in doubt, and no live process knows the outcome
   one-knows        one process knows the outcome, and all others are in doubt
   diverged         one process has committed and another has aborted
   locks-orphaned   locks are held while all coordinators are down
   state:READY      a process is in this state of the protocol
-or an expression, as in 'blocked(p1) and up(C)', of
-  blocked, in_doubt, up, down, locks, knows   of some process, or with (p1, p2) of all of these
-  decided(commit), decided(abort) by p1       some process, or p1, has decided so
+or an expression, such as 'blocked(p1) and up(C)', built from
+  blocked, in_doubt, up, down, locks, knows   true of any process; add (p1, p2) to require it of both
+  decided(commit), decided(abort) by p1       some process, or p1, has made this decision
   state(p1) = READY
   violated                                    within an expression, a safety property is violated
-with and, or, not and parentheses. From all-know on, the link opens the run at the step that shows the goal.
+with and, or, not and parentheses. For all-know and the goals below it, the link opens at the step that reaches the \
+goal.
 
-JSON: result (found, none or limit), states, transitions, depth, complete_depth, bytes, seconds, goal, limit \
-(why the search is inconclusive, such as states or memory; otherwise null), sentence, covered, property (the \
-violated one), why, faults (array of phrases), ordering (those of them that only order events), \
-link (opens the run found), properties (array of {id, name, result (holds, violated or not checked), why, faults, \
-link}; empty if the goal is not about properties), bounds (array of {name, value}).";
+JSON: result (found, none or limit), states, transitions, depth, complete_depth, bytes, seconds, goal, limit (why \
+the search is inconclusive, such as states or memory; otherwise null), sentence, covered, property (the violated \
+one), why, faults (array of phrases), ordering (the phrases that only order events), link (opens the run found), \
+properties (array of {id, name, result (holds, violated or not checked), why, faults, link}; empty if the goal is \
+not about properties), bounds (array of {name, value}).";
 
 const TABLE: &str = "\
 JSON: array of {protocol, class, safe (null: inconclusive, a limit ended the search), blocking (null: not \
@@ -70,8 +73,8 @@ pub(crate) struct Check {
     pub(crate) scenario: String,
     #[command(flatten)]
     pub(crate) settings: Settings,
-    /// The search engine: ours, or stateright's on every core, as a second opinion, if the program was built with
-    /// the feature `stateright`. It checks only safety, with one set of votes, and cannot prove a Lab source correct.
+    /// The search engine. Builds with the `stateright` feature can use stateright as a multi-core cross-check. It
+    /// checks only safety, with one set of votes, and cannot prove a Lab program correct.
     #[arg(long, value_enum, ignore_case = true, default_value = "ours")]
     pub(crate) engine: Engine,
     /// Prints JSON.
@@ -84,13 +87,13 @@ pub(crate) struct Check {
 pub(crate) struct Settings {
     #[command(flatten)]
     pub(crate) schedules: Schedules,
-    /// What the search looks for.
+    /// The condition to search for.
     #[arg(long, default_value = "violated")]
     pub(crate) goal: String,
-    /// How many counterexamples to skip; the next one has its last fault in another state of the process.
+    /// Skips this many counterexamples. Each new one has its last fault in a different process state.
     #[arg(long, value_name = "K", default_value = "0")]
     pub(crate) skip: u8,
-    /// Exits with status 0 if the search has this result, and with 1 if it has the other.
+    /// Exits with status 0 if the search has this result, and 1 if it has the opposite result.
     #[arg(long, value_enum, ignore_case = true, value_name = "RESULT")]
     pub(crate) expect: Option<Expect>,
 }
@@ -109,7 +112,7 @@ pub(crate) struct Schedules {
     pub(crate) participants: Participants,
     #[command(flatten)]
     pub(crate) budget: FaultBudget,
-    /// When timers may fire: only if what they wait for cannot arrive, or whenever they are armed.
+    /// When timers can fire: only if the expected message cannot arrive (sync), or at any time (async).
     #[arg(long, value_enum, ignore_case = true, default_value = "sync")]
     pub(crate) timing: TimingName,
     /// Crash granularity: between any two effects, or only between two inputs.
@@ -118,7 +121,7 @@ pub(crate) struct Schedules {
     /// Symmetry reduction: merges states that differ only in the names of interchangeable participants.
     #[arg(long)]
     pub(crate) symmetry: bool,
-    /// How much memory the search may take, in MiB; stateright takes what it needs.
+    /// The memory limit for the search, in MiB. The stateright engine ignores it.
     #[arg(long, value_name = "MB", default_value = "2048", value_parser = number)]
     pub(crate) memory: u32,
 }
@@ -155,7 +158,7 @@ pub(crate) fn limits(memory: u32) -> Limits {
     Limits { bytes: u64::from(memory) << 20, ..Limits::default() }
 }
 
-/// Who searches.
+/// A search engine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum Engine {
     Ours,
@@ -192,11 +195,11 @@ impl Arguments for FaultBudget {
         command
             .arg(
                 flag(PARTIAL_CUTS).help(
-                    "Lets the cuts of --cuts be one-way, separate any two groups, and overlap",
+                    "Allows the cuts from --cuts to be one-way, to separate any two groups, and to overlap",
                 ),
             )
-            .arg(count(TIMEOUTS).help("Timers that fire; if absent, as many as may"))
-            .arg(flag(TOTAL_FAILURE).help("Lets every process crash at some time"))
+            .arg(count(TIMEOUTS).help("Maximum number of timeouts [default: unlimited]"))
+            .arg(flag(TOTAL_FAILURE).help("Allows every process to crash"))
     }
 
     fn augment_args_for_update(command: Command) -> Command {
@@ -259,9 +262,10 @@ impl From<GrainName> for Grain {
 }
 
 #[derive(Debug, Arguments)]
-#[command(after_help = format!("{SCENARIO}\n\nThe outcome is the violated property, else the blocked processes, \
-else the decisions.\nJSON: outcome, before and after (numbers of interventions), interventions \
-(array of phrases), ordering (those of them that only order events), sentence, why, link.\n\n{EXIT_STATUS}"))]
+#[command(after_help = format!("{SCENARIO}\n\nThe outcome is the violated property if there is one, otherwise the \
+blocked processes or, failing that, the decisions.\nJSON: outcome, before and after (numbers of interventions), \
+interventions (array of phrases), ordering (the phrases that only order events), sentence, why, \
+link.\n\n{EXIT_STATUS}"))]
 pub(crate) struct Shrink {
     /// A link, a bare code, a library name or a file.
     pub(crate) scenario: String,
@@ -273,10 +277,10 @@ pub(crate) struct Shrink {
 #[derive(Debug, Arguments)]
 #[command(allow_negative_numbers = true, after_help = format!("{TABLE}\n\n{SURVEY_STATUS}"))]
 pub(crate) struct Table {
-    /// Only this protocol or variant.
+    /// Checks only this protocol or variant.
     #[arg(long, value_name = "PROTOCOL")]
     pub(crate) protocol: Option<String>,
-    /// How much memory each search may take, in MiB.
+    /// The memory limit for each search, in MiB.
     #[arg(long, value_name = "MB", default_value = "2048", value_parser = number)]
     pub(crate) memory: u32,
     /// Prints JSON.

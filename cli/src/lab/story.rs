@@ -49,7 +49,7 @@ impl Story {
             let _ = writeln!(text, "{number:6}{line:>6}  {}", step.sentence);
         }
         if self.endless {
-            text.push_str("The run goes on like this and never finishes.\n");
+            text.push_str("The run continues like this and never finishes.\n");
         }
         text
     }

@@ -22,13 +22,13 @@ pub(crate) fn file(name: &str, bytes: &[u8]) -> String {
 
 #[test]
 fn protocols_and_votes() {
-    say(&["cost", "9pc"]).is_refused_with(&["there is no protocol `9pc`", "`2pc`", "`2pc-pa`"]);
+    say(&["cost", "9pc"]).is_refused_with(&["unknown protocol `9pc`", "`2pc`", "`2pc-pa`"]);
     for count in ["0", "65", "4294967295"] {
         say(&["cost", "2pc", "--participants", count])
-            .is_refused(&format!("Two-phase commit takes 1 to 64 participants, not {count}."));
+            .is_refused(&format!("Two-phase commit supports 1 to 64 participants, not {count}."));
     }
     say(&["cost", "2pc", "--no-votes", "2", "--read-only", "2"])
-        .is_refused("--no-votes 2 and --read-only 2 are more votes than the 3 participants have.");
+        .is_refused("--no-votes 2 and --read-only 2 add up to more than the 3 participants.");
     say(&["cost", "2pc", "--no-votes", "4294967295", "--read-only", "4294967295"])
         .is_refused_with(&["are more votes than the 3 participants have"]);
     for (line, why) in [
@@ -40,8 +40,7 @@ fn protocols_and_votes() {
         say(&args).is_refused_with(&[why]);
     }
     say(&["cost", "2pc", "--faults", "1"]).is_refused(
-        "--faults is 1, and Two-phase commit cannot be told how many crashes to survive: leave it \
-         out.",
+        "--faults 1 does not apply to Two-phase commit, whose fault tolerance is fixed: remove the option.",
     );
 }
 
@@ -113,26 +112,26 @@ fn a_run_that_plays_differently_here() {
 #[test]
 fn steps_beyond_the_end() {
     say(&["run", "2pc-commit", "--until", "40"])
-        .is_refused("--until is 40, and this run has 39 steps.");
+        .is_refused("--until is 40, but this run has only 39 steps.");
     say(&["run", "2pc-commit@40"])
-        .is_refused("the link stands at step 40, and this run has 39 steps.");
+        .is_refused("the link points to step 40, but this run has only 39 steps.");
     assert_eq!(say(&["run", "2pc-commit@40", "--until", "39"]).status, 0);
     for format in ["json", "svg"] {
         say(&["export", "2pc-commit@40", "--format", format])
-            .is_refused("the link stands at step 40, and this run has 39 steps.");
+            .is_refused("the link points to step 40, but this run has only 39 steps.");
     }
 }
 
 #[test]
 fn files() {
-    say(&["run", "no-such-run.json"]).is_refused("there is no file `no-such-run.json`.");
-    say(&["run", "no/such/run"]).is_refused("there is no file `no/such/run`.");
+    say(&["run", "no-such-run.json"]).is_refused("cannot find the file `no-such-run.json`.");
+    say(&["run", "no/such/run"]).is_refused("cannot find the file `no/such/run`.");
     say(&["run", env!("CARGO_TARGET_TMPDIR")]).is_refused_with(&["is a folder, not a file"]);
     say(&["run", &file("latin.json", b"{\"coordinator\": \"\xe9\"}")])
         .is_refused_with(&["latin.json` is not UTF-8 text: byte 18 is wrong"]);
     say(&["run", &file("long.json", &vec![b' '; 1024 * 1024 + 1])])
         .is_refused_with(&["long.json` is longer than 1048576 bytes"]);
-    say(&["run", "no-such-run.txt"]).is_refused("there is no file `no-such-run.txt`.");
+    say(&["run", "no-such-run.txt"]).is_refused("cannot find the file `no-such-run.txt`.");
     say(&["run", &file("tea.txt", b"# why\nprotocol: 2pc\nat tick 5: crash q")])
         .is_refused_with(&["tea.txt`: line 3: there is no process `q`"]);
     say(&["run", &file("not-json.json", b"2pc")])
@@ -198,7 +197,7 @@ fn a_message_that_is_not_there() {
     let words = [
         "Intervention 1 (after step 3: drop the 9th message from p1 to C)",
         "has no effect after step 3",
-        "message 9 from p1 to C has not been sent then",
+        "message 9 from p1 to C has not been sent yet",
     ];
     say_with(&["run", "-"], &run).is_refused_with(&words);
     say_with(&["run", "-", "--json", "--until", "4"], &run).is_refused_with(&words);

@@ -30,7 +30,7 @@ fn the_search_finds_what_random_runs_do_not() {
     let args = ["batch", "3pc", "--latency", "exponential 10", "--loss", "5", "--seeds", "0..100"];
     let alone = say(&args);
     assert_eq!((alone.status, alone.err.as_str()), (0, ""));
-    assert!(alone.out.contains("a property violated            0\n"), "{}", alone.out);
+    assert!(alone.out.contains("any property violated            0\n"), "{}", alone.out);
     let with_search = say(&[&args[..], &["--search"]].concat());
     assert_eq!(with_search.status, 1);
     assert!(with_search.out.contains("Every schedule of 1. 3pc:\nA property can be violated"));
@@ -54,14 +54,17 @@ fn a_table_of_values_adds_up() {
 #[test]
 fn impossible_batches_are_refused() {
     for (args, why) in [
-        (&["2pc", "--seeds", "5..5"][..], "there is no seed in it"),
+        (
+            &["2pc", "--seeds", "5..5"][..],
+            "the range is empty: its end must be greater than its start",
+        ),
         (&["2pc", "--seeds", "5"], "it must be FROM..TO"),
         (&["2pc", "--seeds", "0..2000000"], "a batch has at most 1000000 seeds"),
-        (&["2pc", "--loss", "1001"], "a fault rate is at most 1000 of a thousand, not 1001"),
+        (&["2pc", "--loss", "1001"], "a fault rate must be between 0 and 1000, not 1001"),
         (&["2pc", "--crash", "1", "--recover-after", "0"], "a process recovers after 1 to"),
         (&["2pc", "--latency", "soon"], "`soon` is no number"),
         (&["2pc", "--latency", "9 to 3"], "latency"),
-        (&["2pc"; 5], "1 to 4 runs can be played, not 5"),
+        (&["2pc"; 5], "expected 1 to 4 runs, found 5"),
     ] {
         let heard = say(&[&["batch"], args].concat());
         assert_eq!((heard.status, heard.out.as_str()), (2, ""), "{args:?}");

@@ -59,7 +59,7 @@ fn runs_keep_their_own_faults_unless_all_get_those_of_one() {
 fn a_reader_sees_differences_apart_from_what_is_the_same() {
     let heard = say(&["compare", "2pc-commit", "2pc-pc"]);
     assert_eq!(heard.status, 0);
-    let (differ, same) = heard.out.split_once("The same in all:").expect("some is the same");
+    let (differ, same) = heard.out.split_once("The same in every run:").expect("some is the same");
     assert!(differ.contains("Messages") && !differ.contains("Outcome"), "{}", heard.out);
     assert!(same.contains("committed"), "{}", heard.out);
     assert!(same.contains("The same becomes of all processes"), "{}", heard.out);
@@ -72,9 +72,9 @@ fn the_status_says_whether_a_property_is_violated() {
 
 #[test]
 fn what_cannot_be_compared_is_refused() {
-    say(&["compare", "2pc-commit"]).is_refused("2 to 4 runs can be compared, not 1.");
+    say(&["compare", "2pc-commit"]).is_refused("expected 2 to 4 runs to compare, found 1.");
     let five = ["compare", "2pc", "2pc", "2pc", "2pc", "2pc"];
-    say(&five).is_refused("2 to 4 runs can be compared, not 5.");
+    say(&five).is_refused("expected 2 to 4 runs to compare, found 5.");
     say(&["compare", "2pc", "2pc-comit"]).is_refused_with(&["2pc-comit", "2pc-commit"]);
     say(&["compare", "2pc", "3pc", "--faults-of", "3pc"]).is_refused_with(&["3pc"]);
 }

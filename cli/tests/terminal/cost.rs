@@ -108,7 +108,7 @@ fn a_run_that_nobody_counts_has_no_formula() {
 fn a_reader_sees_the_convention_beside_the_numbers() {
     let text = say(&["cost", "2pc-pa", "--participants", "5", "--no-votes", "2"]).out;
     for words in [
-        "2PC, presumed abort (2pc-pa), failure-free: N = 5, 2 vote NO, 0 only read",
+        "2PC, presumed abort (2pc-pa), failure-free: N = 5, 2 voting NO, 0 read-only",
         "Counted as R* (rstar) does: a separate coordinator",
         "  messages            13  2N+(N−k) = 2·5+(5−2) = 13",
         "  delays               3  none",

@@ -74,7 +74,7 @@ fn every_mistake_in_a_text_is_told_with_its_place() {
     assert!(heard.err.contains("VOTE-REQ") && heard.err.contains("WAIT"), "{}", heard.err);
     lab(&["check", "-", "--judge", "saga"], &template("2pc")).is_refused_with(&["role service"]);
     lab(&["check", "-", "--participants", "65"], &template("2pc")).is_refused_with(&["1 to 64"]);
-    say(&["lab", "run", "missing.lab"]).is_refused("there is no file `missing.lab`.");
+    say(&["lab", "run", "missing.lab"]).is_refused("cannot find the file `missing.lab`.");
 }
 
 #[test]

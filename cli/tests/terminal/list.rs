@@ -57,5 +57,5 @@ fn a_report_finds_the_run_that_shows_its_symptom() {
     assert_eq!(ids(&["list", "refund", "twice", "--json"])[0], "m14-refunded-twice");
     assert_eq!(ids(&["list", "why does 2PC block", "--json"])[0], "2pc-coordinator-crash");
     assert!(ids(&["list", "zebra", "--json"]).is_empty());
-    assert_eq!(say(&["list", "zebra"]).out, "No run of the library has these words.\n");
+    assert_eq!(say(&["list", "zebra"]).out, "No library run matches these words.\n");
 }

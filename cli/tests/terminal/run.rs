@@ -129,7 +129,7 @@ fn a_run_is_judged_after_the_step_that_is_asked_for() {
     assert_eq!(run["decisions"]["C"], "undecided");
     assert_eq!(run["link"], "#/play/m1-yes-before-force@5");
     let text = say(&["run", "m1", "--until", "5"]).out;
-    assert!(text.contains("Step 5 of 33: the run goes on."), "{text}");
+    assert!(text.contains("Step 5 of 33: the run has not finished."), "{text}");
     assert_eq!(say(&["run", "m1", "--until", "0"]).status, 0);
     assert_eq!(say(&["run", "m1", "--until", "33"]).status, 1);
 }
@@ -141,8 +141,7 @@ fn a_link_that_stands_in_the_middle_says_so() {
     assert_eq!(heard.status, 0);
     assert_eq!(
         heard.err,
-        "coordinator: this is after step 5 of 33, where the link stands; --until 33 judges the \
-         whole run.\n"
+        "coordinator: the link stops at step 5 of 33; use --until 33 to evaluate the whole run.\n"
     );
     let whole = say(&["run", "m1@5", "--until", "33"]);
     assert_eq!((whole.status, whole.err.as_str()), (1, ""));
@@ -244,6 +243,6 @@ fn an_assertion_makes_a_run_a_test() {
 fn an_assertion_that_is_none_is_refused() {
     let heard = say(&["run", "x1", "--assert", "blocked(p9)"]);
     assert_eq!(heard.status, 2);
-    let why = "coordinator: --assert `blocked(p9)`: column 9: there is no process `p9`; this run has C, p1, p2 and p3.\n";
+    let why = "coordinator: --assert `blocked(p9)`: column 9: unknown process `p9`; this run has C, p1, p2 and p3.\n";
     assert_eq!(heard.err, why);
 }

@@ -48,7 +48,7 @@ fn scripts_are_told_what_was_checked() {
 fn a_reader_sees_the_figures() {
     let text = say(&["spec", "TwoPhase", "--resource-managers", "4", "--symmetry"]).out;
     for words in [
-        "TwoPhase, 4 resource managers, names left out of account\n",
+        "TwoPhase, 4 resource managers, symmetry reduction\n",
         "  distinct states           166\n",
         "  depth                      14\n",
         "TCConsistent holds in every state.\n",
@@ -60,16 +60,16 @@ fn a_reader_sees_the_figures() {
 #[test]
 fn what_cannot_be_checked_is_refused() {
     say(&["spec", "ThreePhase"]).is_refused(
-        "there is no specification `ThreePhase`; there are `TCommit`, `TwoPhase`, `PaxosCommit`.",
+        "unknown specification `ThreePhase`; expected one of `TCommit`, `TwoPhase`, `PaxosCommit`.",
     );
     say(&["spec", "TwoPhase", "--resource-managers", "16"])
-        .is_refused("TwoPhase takes 1 to 15 resource managers, not 16.");
+        .is_refused("TwoPhase supports 1 to 15 resource managers, not 16.");
     say(&["spec", "TCommit", "--resource-managers", "0"])
-        .is_refused("TCommit takes 1 to 32 resource managers, not 0.");
+        .is_refused("TCommit supports 1 to 32 resource managers, not 0.");
     say(&["spec", "TwoPhase", "--acceptors", "3"])
-        .is_refused("--acceptors is for PaxosCommit, and TwoPhase has none: leave it out.");
+        .is_refused("--acceptors applies only to PaxosCommit, not TwoPhase: remove it.");
     say(&["spec", "PaxosCommit", "--max-ballot", "4"])
-        .is_refused("PaxosCommit takes a highest ballot of 0 to 3, not 4.");
+        .is_refused("the highest ballot of PaxosCommit must be 0 to 3, not 4.");
     say(&["spec", "PaxosCommit", "--resource-managers", "4"]).is_refused_with(&["66 bits", "64"]);
     let heard = say(&["spec", "TwoPhase", "--resource-managers", "-1"]);
     assert_eq!((heard.status, heard.out.as_str()), (2, ""));

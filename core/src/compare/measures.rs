@@ -95,7 +95,7 @@ pub(crate) fn measures_of(runs: &[Run<'_>]) -> Vec<Measure> {
         row("doubt_ticks", "Time in doubt, ticks", &|run| {
             run.ticks(run.total.doubt_ticks, |run| run.any(ProcessView::in_doubt))
         }),
-        row("lock_ticks", "Time under lock, ticks", &|run| {
+        row("lock_ticks", "Time holding locks, ticks", &|run| {
             run.ticks(run.total.lock_ticks, |run| run.any(|view| view.up && view.status.locks))
         }),
         row("blocked_ticks", "Time blocked, ticks", &|run| {
@@ -103,9 +103,11 @@ pub(crate) fn measures_of(runs: &[Run<'_>]) -> Vec<Measure> {
         }),
     ];
     if runs.iter().any(|run| run.family().info().has_steps) {
-        rows.push(row("semantic_lock_ticks", "Time in which steps may be undone, ticks", &|run| {
-            run.ticks(run.total.semantic_lock_ticks, |run| !run.has_ended())
-        }));
+        rows.push(row(
+            "semantic_lock_ticks",
+            "Time while steps can still be undone, ticks",
+            &|run| run.ticks(run.total.semantic_lock_ticks, |run| !run.has_ended()),
+        ));
     }
     rows.sort_by_key(|row| !row.differs);
     rows

@@ -131,7 +131,7 @@ impl Side<'_> {
         }
         let refused = trace.refused.iter().find(|it| it.intervention == place);
         let why = refused.map(|it| it.why.words(&trace.setup));
-        FaultFate::Absent(why.unwrap_or_else(|| "the run ends before".into()))
+        FaultFate::Absent(why.unwrap_or_else(|| "the run ends before this point".into()))
     }
 }
 

@@ -74,15 +74,21 @@ impl FaultClass {
     /// What was searched, as a sentence.
     pub const fn about(self) -> &'static str {
         match self {
-            Self::None => "Every order of events; a timer fires only if its message is missing.",
-            Self::CrashStop => "One crash, then two, each at any effect; nobody comes back.",
-            Self::CrashRecovery => {
-                "One crash and one recovery, then two of each; one process never crashes."
+            Self::None => {
+                "Events occur in any order. A timer fires only if the expected message is missing."
             }
-            Self::Omission => "One lost message, then two.",
-            Self::Partition => "One split of the network, anywhere; then one split and its end.",
-            Self::Asynchrony => "Any delay, and timers that fire whenever they are armed.",
-            Self::AsynchronyAndCrash => "The same, with one crash and one recovery.",
+            Self::CrashStop => "One or two crashes at any point. Crashed processes stay down.",
+            Self::CrashRecovery => {
+                "One crash and one recovery, or two of each. One process never crashes."
+            }
+            Self::Omission => "One or two lost messages.",
+            Self::Partition => "One network partition, which is either permanent or heals later.",
+            Self::Asynchrony => {
+                "Messages can be delayed indefinitely, and a running timer can fire at any time."
+            }
+            Self::AsynchronyAndCrash => {
+                "Arbitrary delays and timeouts, plus one crash and one recovery."
+            }
         }
     }
 

@@ -167,16 +167,18 @@ impl Goal {
             Self::Violated => "a violated property",
             Self::Safety => "a violated safety property",
             Self::Blocked => "a blocked process",
-            Self::Undecided => "a process undecided forever, all failures repaired",
+            Self::Undecided => "a process that never decides although every failure is repaired",
             Self::Decided(Decision::Commit) => "a decision to commit",
             Self::Decided(Decision::Abort) => "a decision to abort",
             Self::Reached(Condition::EverybodyKnows) => "all processes know the outcome",
-            Self::Reached(Condition::NobodyKnows) => "in doubt, no live process knows the outcome",
+            Self::Reached(Condition::NobodyKnows) => {
+                "a process is in doubt and no live process knows the outcome"
+            }
             Self::Reached(Condition::OneKnows) => {
-                "one process knows the outcome, all others in doubt"
+                "one process knows the outcome and all others are in doubt"
             }
             Self::Reached(Condition::Split) => "one process committed, another aborted",
-            Self::Reached(Condition::LockedOut) => "locks held, all coordinators down",
+            Self::Reached(Condition::LockedOut) => "locks are held while all coordinators are down",
             Self::Reached(Condition::State(state)) => return format!("a process in state {state}"),
             Self::Expression(text) => return format!("a state in which {text}"),
         };
@@ -347,7 +349,7 @@ impl Condition {
             Self::LockedOut => {
                 let holding = those(&|it| it.locks);
                 let why = format!(
-                    "Under lock: {}. Down: {}.",
+                    "Holding locks: {}. Down: {}.",
                     setup.names(holding),
                     setup.names(setup.leaders())
                 );

@@ -63,7 +63,7 @@ pub enum Grain {
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum QueryError {
     /// There are too many processes.
-    #[error("a search takes at most {greatest} processes, and this run has {found}")]
+    #[error("a search supports at most {greatest} processes, but this run has {found}")]
     Processes {
         /// The most that it takes.
         greatest: usize,
@@ -78,7 +78,7 @@ pub enum QueryError {
     GoalNotApplicable(String),
     /// The goal is no goal with a name, and no expression about the run.
     #[error(
-        "goal `{text}`: {why}; a goal is an expression, or one of {}, or `state:` and a state",
+        "goal `{text}`: {why}; expected an expression, one of {}, or `state:` followed by a state name",
         presets()
     )]
     NoGoal {
@@ -92,7 +92,8 @@ pub enum QueryError {
     NotSearchable(NotSearchable),
     /// The goal is an expression about blocked processes, which a saga does not have.
     #[error(
-        "no process of a saga is in doubt, and so none is blocked: goal `blocked` by itself looks for sagas that cannot end"
+        "saga processes are never in doubt, so none of them can be blocked: use the goal `blocked` on its own to \
+            find sagas that cannot finish"
     )]
     NoneBlocked,
     /// The participants do not behave alike.
@@ -102,13 +103,14 @@ pub enum QueryError {
     NotInterchangeable,
     /// A crash in the middle of a broadcast tells the participants apart.
     #[error(
-        "symmetry reduction cannot be combined with crashes within a broadcast, which tell participants \
-         apart: let crashes fall between inputs only"
+        "symmetry reduction cannot be combined with crashes during a broadcast, which affect participants \
+            differently: allow crashes between inputs only"
     )]
     SymmetryWithCrashes,
     /// The goal names processes.
     #[error(
-        "symmetry reduction cannot be combined with a search for blocked processes, whose names it leaves out"
+        "symmetry reduction cannot be combined with a search for blocked processes, because it discards process \
+            names"
     )]
     SymmetryWithBlocked,
     /// The goal is an expression that names processes.
@@ -274,8 +276,8 @@ impl Display for Query {
         f.write_str(if self.symmetry { ", symmetry reduction" } else { "" })?;
         match self.skip {
             0 => Ok(()),
-            1 => f.write_str(", without the last fault of the run found first"),
-            skip => write!(f, ", without the last faults of the {skip} runs found first"),
+            1 => f.write_str(", excluding the last fault of the first run found"),
+            skip => write!(f, ", excluding the last fault of each of the first {skip} runs found"),
         }
     }
 }

@@ -56,13 +56,13 @@ pub struct SettingsError {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 pub enum WrongSetting {
     /// There is no setting of this name.
-    #[error("there is no such setting of a search")]
+    #[error("unknown search setting")]
     Unknown,
     /// Its value is no whole number.
-    #[error("it takes a whole number")]
+    #[error("expected a whole number")]
     NoNumber,
     /// Its value is no whole number between two, both included.
-    #[error("it takes a whole number from {0} to {1}")]
+    #[error("expected a whole number from {0} to {1}")]
     OutOfBounds(u32, u32),
 }
 
@@ -303,14 +303,14 @@ mod tests {
     #[test]
     fn what_makes_no_sense_elsewhere_is_refused() {
         for (text, why) in [
-            ("crashes=1&later=7", "`later=7`: there is no such setting of a search"),
-            ("crashes=1&&step", "``: there is no such setting of a search"),
-            ("step=1", "`step=1`: there is no such setting of a search"),
-            ("heals=x", "`heals=x`: it takes a whole number"),
-            ("heals", "`heals`: it takes a whole number"),
-            ("crashes=21", "`crashes=21`: it takes a whole number from 0 to 20"),
-            ("memory=1", "`memory=1`: it takes a whole number from 16 to 3072"),
-            ("goal", "`goal`: there is no such setting of a search"),
+            ("crashes=1&later=7", "`later=7`: unknown search setting"),
+            ("crashes=1&&step", "``: unknown search setting"),
+            ("step=1", "`step=1`: unknown search setting"),
+            ("heals=x", "`heals=x`: expected a whole number"),
+            ("heals", "`heals`: expected a whole number"),
+            ("crashes=21", "`crashes=21`: expected a whole number from 0 to 20"),
+            ("memory=1", "`memory=1`: expected a whole number from 16 to 3072"),
+            ("goal", "`goal`: unknown search setting"),
         ] {
             let error = SearchSettings::parse(text).map_err(|error| error.to_string());
             assert_eq!(error.as_ref().map_err(String::as_str), Err(why), "{text}");

@@ -61,7 +61,7 @@ impl Display for Change {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
             Self::Grain => f.write_str("crashes between inputs only"),
-            Self::Value { name, now, before } => write!(f, "{name}: {now} instead of {before}"),
+            Self::Value { name, now, before } => write!(f, "{name} reduced from {before} to {now}"),
         }
     }
 }
@@ -159,14 +159,14 @@ mod tests {
         assert_eq!(
             changes,
             [
-                "ballots a leader: 1 instead of 3",
+                "ballots a leader reduced from 3 to 1",
                 "crashes between inputs only",
-                "participants: 2 instead of 3"
+                "participants reduced from 3 to 2"
             ]
         );
         assert_eq!((query.scenario.votes.len(), query.grain), (2, Grain::Step));
         let (query, changes) = smaller(&query).unwrap();
-        assert_eq!(changes, ["participants: 1 instead of 2"]);
+        assert_eq!(changes, ["participants reduced from 2 to 1"]);
         assert!(smaller(&query).is_none());
     }
 
@@ -182,14 +182,14 @@ mod tests {
         assert_eq!(smaller(&asked), None, "p3 stays, and so do the states between two effects");
         // Without crashes it does not matter where they may fall.
         let asked = Query { budget: Budget::default(), ..query("2pc", &[WorkOutcome::Done; 2]) };
-        assert_eq!(smaller(&asked).unwrap().1, ["participants: 1 instead of 2"]);
+        assert_eq!(smaller(&asked).unwrap().1, ["participants reduced from 2 to 1"]);
     }
 
     #[test]
     fn what_changes_twice_is_told_once() {
         let value = |name: &str, now, before| Change::Value { name: name.into(), now, before };
         let twice = value("participants", 1, 2).after(&value("participants", 2, 3));
-        assert_eq!(twice.unwrap().to_string(), "participants: 1 instead of 3");
+        assert_eq!(twice.unwrap().to_string(), "participants reduced from 3 to 1");
         assert_eq!(value("participants", 1, 2).after(&value("retries", 2, 3)), None);
         assert_eq!(Change::Grain.after(&value("participants", 2, 3)), None);
     }

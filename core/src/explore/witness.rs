@@ -31,7 +31,7 @@ pub struct Witness {
 }
 
 /// The explanation for a transaction or saga that has begun and can no longer end.
-const CANNOT_END: &str = "Every failure is repaired, and no event that can still happen ends it.";
+const CANNOT_END: &str = "The run can never finish, even though every failure was repaired.";
 
 impl Witness {
     /// Returns a link to the step that shows the goal.
@@ -77,7 +77,7 @@ impl Witness {
                 // Who is blocked stays so while the run goes on, and is seen best at its end.
                 let stays = expression.is_about_blocking() && expression.holds_in_the_end(&trace);
                 cursor = if stays { None } else { expression.first_cursor(&trace) };
-                let why = format!("Here {}.", expression.sentence(&trace.setup));
+                let why = format!("At this step, {}.", expression.sentence(&trace.setup));
                 (None, why, expression.processes())
             }
         };

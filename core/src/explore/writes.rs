@@ -32,13 +32,13 @@ pub enum Need {
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum Unjudged {
     /// The runs are not of one program.
-    #[error("only the writes of a protocol from the Lab can be judged")]
+    #[error("log writes can be analysed only for a Lab program")]
     NoProgram,
     /// A search cannot be begun.
     #[error(transparent)]
     Query(#[from] QueryError),
     /// A property can be violated by the program as it is.
-    #[error("a property can be violated by the protocol as it is, so no write can be judged: {}", .0.why)]
+    #[error("the protocol already violates a property, so fix that before analysing its writes: {}", .0.why)]
     Violated(Box<Witness>),
     /// A limit ended the search of the program as it is.
     #[error(

@@ -15,64 +15,64 @@ use crate::protocol::{ProcessId, Setup};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Error)]
 pub enum ActionError {
     /// The transaction begins once.
-    #[error("the transaction has begun already")]
+    #[error("the transaction has already begun")]
     Begun,
     /// The message has arrived or is lost.
-    #[error("the message is not in flight then")]
+    #[error("the message is not in flight at that point")]
     NotInFlight,
     /// The message has not been sent.
-    #[error("message {} from {} to {} has not been sent then", .0.nth, .0.from.0, .0.to.0)]
+    #[error("message {} from {} to {} has not been sent yet", .0.nth, .0.from.0, .0.to.0)]
     NotSent(MessageRef),
     /// The network has made no copy of the message with this number.
-    #[error("the network has made no such copy then")]
+    #[error("that copy of the message does not exist yet")]
     NoCopy,
     /// The message is between two processes of one machine.
-    #[error("the message does not leave its machine, where nothing happens to it")]
+    #[error("the message stays on one machine, so network faults cannot affect it")]
     Local,
     /// There is nothing to heal.
-    #[error("no link is cut then")]
+    #[error("the network is not partitioned at that point")]
     NotCut,
     /// What orders events is no fault that a world could let happen.
-    #[error("a choice of order is no fault")]
+    #[error("reordering events is not a fault")]
     Order,
     /// The event that triggers it never happens.
-    #[error("its trigger never comes in this run")]
+    #[error("its trigger never occurs in this run")]
     Untriggered,
     /// The process is down.
-    #[error("is down then")]
+    #[error("is down at that point")]
     Down(ProcessId),
     /// The process is down, so that it cannot crash.
-    #[error("is down already")]
+    #[error("is already down")]
     DownAlready(ProcessId),
     /// The process is up.
-    #[error("is not down then")]
+    #[error("is not down at that point")]
     Up(ProcessId),
     /// The process takes no input while it has effects to carry out.
-    #[error("is still carrying out what it decided before")]
+    #[error("is still handling its previous input")]
     Busy(ProcessId),
     /// The process has no effect to carry out.
-    #[error("has nothing to carry out then")]
+    #[error("has no pending action at that point")]
     Idle(ProcessId),
     /// The process does no local work.
-    #[error("is doing no local work then")]
+    #[error("is not doing local work at that point")]
     NoWork(ProcessId),
     /// The process does other local work.
-    #[error("is not doing that work then")]
+    #[error("is not doing that work at that point")]
     OtherWork(ProcessId),
     /// The timer is not armed.
-    #[error("has no such timer armed then")]
+    #[error("does not have that timer running at that point")]
     NotArmed(ProcessId),
     /// There is one rival for the rows of a process.
-    #[error("has been asked for the same rows already")]
+    #[error("already has a rival transaction for these rows")]
     Wanted(ProcessId),
     /// The log has fewer records.
-    #[error("has no more records than that in its log")]
+    #[error("has no log records beyond that length")]
     ShortLog(ProcessId),
     /// The process is not about to force a record.
-    #[error("is not about to force a record then")]
+    #[error("is not about to force a record at that point")]
     NoForce(ProcessId),
     /// Every record is stable.
-    #[error("has every record on stable storage already")]
+    #[error("has already flushed every record to stable storage")]
     Stable(ProcessId),
 }
 
@@ -109,7 +109,7 @@ impl ActionError {
             (Self::NotSent(message), _) => {
                 let (from, to) = (setup.name(message.from), setup.name(message.to));
                 let what = message.label.as_ref().map_or("message", Label::as_str);
-                format!("{what} {} from {from} to {to} has not been sent then", message.nth)
+                format!("{what} {} from {from} to {to} has not been sent yet", message.nth)
             }
             (_, Some(process)) => format!("{} {self}", setup.name(process)),
             (_, None) => self.to_string(),

@@ -28,7 +28,7 @@ impl Fault {
             Self::Delay { ticks, .. } => bounded(*ticks, 1, MAX_TICK, "a delay in ticks"),
             Self::Fire { timer, .. } => {
                 let timers: u32 = num::bounded(info.timers.len());
-                bounded(u32::from(*timer), 0, timers.saturating_sub(1), "a timer's number")
+                bounded(u32::from(*timer), 0, timers.saturating_sub(1), "a timer index")
             }
             Self::Cut { from, to, .. } => {
                 from.into_iter().chain(*to).try_for_each(|process| known(setup, process))?;
@@ -68,12 +68,12 @@ pub(crate) fn known(setup: &Setup, process: ProcessId) -> Result<(), String> {
     if process.index() < count {
         return Ok(());
     }
-    Err(format!("there is no process number {} among {count}", process.0))
+    Err(format!("process number {} is out of range: the run has {count} processes", process.0))
 }
 
 pub(crate) fn counted(nth: u16) -> Result<(), String> {
     if nth == 0 {
-        return Err("`nth` counts from 1".into());
+        return Err("`nth` must be at least 1".into());
     }
     Ok(())
 }
@@ -91,7 +91,7 @@ fn cuts_something(setup: &Setup, from: ProcessSet, to: ProcessSet) -> Result<(),
     }
     let mut pairs = from.into_iter().flat_map(|a| to.into_iter().map(move |b| (a, b)));
     if pairs.all(|(a, b)| setup.share_host(a, b)) {
-        return Err("processes of one machine cannot be cut off from each other".into());
+        return Err("processes on the same machine cannot be partitioned from each other".into());
     }
     Ok(())
 }

@@ -69,29 +69,29 @@ pub const FAULTS: [FaultInfo; FaultKind::COUNT] = {
         row(K::Crash, "crash", Fault, Process).halting().budgeted(
             "crashes",
             ["crash", "crashes"],
-            "Machines that stop",
+            "Machines that crash",
         ),
         row(K::Recover, "recover", Repair, Process).budgeted(
             "recoveries",
             ["recovery", "recoveries"],
-            "Machines that start again",
+            "Crashed machines that restart",
         ),
         row(K::Fire, "fire", Order, Process),
         row(K::Cut, "cut", Fault, Network).budgeted(
             "cuts",
             ["partition", "partitions"],
-            "Partitions of the network in two",
+            "Partitions that split the network in two",
         ),
         row(K::Heal, "heal", Repair, Network).budgeted(
             "heals",
             ["heal", "heals"],
-            "Ends of all partitions",
+            "Repairs that reconnect the whole network",
         ),
         row(
             K::Rival,
             "rival",
             Fault,
-            Worker { otherwise: "holds no rows that another transaction could want" },
+            Worker { otherwise: "holds no rows that another transaction could request" },
         )
         .budgeted(
             "rivals",
@@ -100,7 +100,11 @@ pub const FAULTS: [FaultInfo; FaultKind::COUNT] = {
         ),
         row(K::Flush, "flush", Order, Process),
         row(K::Fail, "fail", Fault, Worker { otherwise: "does no local work that could fail" })
-            .budgeted("work-failures", ["work failure", "work failures"], "Attempts at local work that fail without an effect")
+            .budgeted(
+                "work-failures",
+                ["work failure", "work failures"],
+                "Attempts at local work that fail without an effect",
+            )
             .keyed("work_failures"),
         row(K::Advance, "advance", Order, Process),
         row(K::Finish, "finish", Order, Process),
@@ -126,22 +130,30 @@ pub const FAULTS: [FaultInfo; FaultKind::COUNT] = {
                 numbered: true,
             },
         )
-        .marked("log set back")
+        .marked("older log restored")
         .budgeted(
             "log-restores",
             ["restored log", "restored logs"],
-            "Logs that are set back to an earlier state while their process is down",
+            "Logs that are restored from an older backup while their process is down",
         )
         .keyed("log_restores"),
         row(K::FailWrite, "fail-write", Fault, Write { make: DiskFault::FailWrite })
             .marked("write fails")
             .halting()
-            .budgeted("failed-writes", ["failed write", "failed writes"], "Forced writes that fail, which stops their machines")
+            .budgeted(
+                "failed-writes",
+                ["failed write", "failed writes"],
+                "Forced writes that fail and crash the machine",
+            )
             .keyed("failed_writes"),
         row(K::UncertainWrite, "uncertain-write", Fault, Write { make: DiskFault::UncertainWrite })
             .marked("write uncertain")
             .halting()
-            .budgeted("uncertain-writes", ["uncertain write", "uncertain writes"], "Forced writes that are reported failed and are on disk, which stops their machines")
+            .budgeted(
+                "uncertain-writes",
+                ["uncertain write", "uncertain writes"],
+                "Forced writes that reach the disk but report an error and crash the machine",
+            )
             .keyed("uncertain_writes"),
     ]
 };

@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::protocol::ProcessId;
 
-/// A message, named so that it is the same one in every run in which it is sent: the 2nd message from
-/// p1 to C, or, by what it says, the 1st YES from p1 to C.
+/// A reference to a message that stays valid across runs. It identifies the message by position (the 2nd message
+/// from p1 to C) or by label (the 1st YES from p1 to C).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
@@ -18,19 +18,19 @@ pub struct MessageRef<P = ProcessId> {
     pub from: P,
     /// The receiver.
     pub to: P,
-    /// Its number, counted from 1, among the messages that the one sent to the other, or among those of
-    /// them that have its label.
+    /// The position among the messages from this sender to this receiver, starting at 1. If a label is given, only
+    /// messages with that label count.
     pub nth: u16,
-    /// 0 for the message itself, else the number of the network's copy of it.
+    /// The number of the duplicate, or 0 for the original message.
     #[serde(default)]
     pub copy: u16,
-    /// What it says, as diagrams print it; absent if it is named by its place among all.
+    /// The message label shown in diagrams. Omit it to count all messages.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub label: Option<Label>,
 }
 
-/// What a message says, as diagrams print it: 1 to 40 letters, digits, spaces and `-_(),.`, so that a
-/// phrase with it can be read again.
+/// A message label as shown in diagrams. It is limited to 1 to 40 letters, digits, spaces and `-_(),.` so that it
+/// can be parsed in a scenario line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify), tsify(type = "string"))]
@@ -72,7 +72,7 @@ impl TryFrom<String> for Label {
     fn try_from(text: String) -> Result<Self, String> {
         Self::new(&text).ok_or_else(|| {
             format!(
-                "a label is 1 to {} letters, digits, spaces and `-_(),.`, and not `{text}`",
+                "a label must be 1 to {} letters, digits, spaces or `-_(),.`, not `{text}`",
                 Self::CAPACITY
             )
         })

@@ -66,7 +66,10 @@ impl<'a> Parser<'a> {
     fn bounded(text: &'a str, scenario: &'a Scenario) -> Result<Self, ParseError> {
         let (info, scanner) = (scenario.info(), Scanner::new(text));
         if text.len() > MAX_LENGTH {
-            let what = format!("it is {} bytes long, and may be {MAX_LENGTH}", text.len());
+            let what = format!(
+                "the expression is {} bytes long, but the limit is {MAX_LENGTH}",
+                text.len()
+            );
             return Err(scanner.error_at(0, what));
         }
         Ok(Self { scanner, setup: scenario.setup(), info, atoms: 0, ever: None })
@@ -90,7 +93,9 @@ impl<'a> Parser<'a> {
 
     fn unary(&mut self, depth: usize) -> Result<Expression, ParseError> {
         if depth > MAX_DEPTH {
-            return Err(self.scanner.error(format!("it nests deeper than {MAX_DEPTH}")));
+            return Err(self
+                .scanner
+                .error(format!("the expression is nested more than {MAX_DEPTH} levels deep")));
         }
         let begin = self.scanner.token().0;
         if self.scanner.take_word("not") {
@@ -98,7 +103,9 @@ impl<'a> Parser<'a> {
         }
         if self.scanner.take_word("ever") {
             if self.ever.is_some() {
-                return Err(self.scanner.error_at(begin, "`ever` stands within `ever`".to_owned()));
+                return Err(self
+                    .scanner
+                    .error_at(begin, "`ever` cannot be nested inside `ever`".to_owned()));
             }
             self.ever = Some(begin);
             let part = self.unary(depth + 1)?;
@@ -123,7 +130,9 @@ impl<'a> Parser<'a> {
     fn atom(&mut self, depth: usize) -> Result<Atom, ParseError> {
         self.atoms += 1;
         if self.atoms > MAX_ATOMS {
-            return Err(self.scanner.error(format!("it has more than {MAX_ATOMS} conditions")));
+            return Err(self
+                .scanner
+                .error(format!("the expression has more than {MAX_ATOMS} conditions")));
         }
         let (begin, token) = self.scanner.token();
         let Token::Word(word) = token else {
@@ -191,7 +200,9 @@ impl<'a> Parser<'a> {
         self.scanner.take();
         let processes = self.processes()?;
         let [process] = processes[..] else {
-            return Err(self.scanner.error_at(begin, "`state` is that of one process".to_owned()));
+            return Err(self
+                .scanner
+                .error_at(begin, "`state` takes exactly one process".to_owned()));
         };
         if self.scanner.peek() != Token::Compare(Comparison::Equal) {
             return Err(self.scanner.expected("`=` and a state"));
@@ -248,7 +259,9 @@ impl<'a> Parser<'a> {
 
     fn factor(&mut self, depth: usize) -> Result<Number, ParseError> {
         if depth > MAX_DEPTH {
-            return Err(self.scanner.error(format!("it nests deeper than {MAX_DEPTH}")));
+            return Err(self
+                .scanner
+                .error(format!("the expression is nested more than {MAX_DEPTH} levels deep")));
         }
         let (begin, token) = self.scanner.token();
         match token {
@@ -285,13 +298,13 @@ impl<'a> Parser<'a> {
                     [process] if counter.is_per_process() => {
                         Ok(Number::Counted(counter, Some(process)))
                     }
-                    [_] => Err(self
-                        .scanner
-                        .error_at(begin, format!("`{word}` is counted for the whole run"))),
-                    _ => Err(self.scanner.error_at(
+                    [_] => Err(self.scanner.error_at(
                         begin,
-                        format!("`{word}` is counted for one process or for all"),
+                        format!("`{word}` applies to the whole run and does not take a process"),
                     )),
+                    _ => Err(self
+                        .scanner
+                        .error_at(begin, format!("`{word}` takes at most one process"))),
                 }
             }
             _ => Err(self.scanner.expected("a condition or a number")),
@@ -304,7 +317,7 @@ impl<'a> Parser<'a> {
             return Ok(());
         }
         let why = format!(
-            "{what} is not asked at every step: counters only grow, and a violated property stays violated, so leave out `ever`"
+            "{what} cannot be used inside `ever`: counters only grow and violations are permanent, so remove `ever`"
         );
         Err(self.scanner.error_at(begin, why))
     }
@@ -325,7 +338,7 @@ impl<'a> Parser<'a> {
         let name = self.scanner.word("a process")?;
         let found = self.setup.meant_by(name).ok_or_else(|| {
             let everyone = self.setup.names(self.setup.ids().collect());
-            self.scanner.error(format!("there is no process `{name}`; this run has {everyone}"))
+            self.scanner.error(format!("unknown process `{name}`; this run has {everyone}"))
         })?;
         self.scanner.take();
         Ok(found)
@@ -380,13 +393,13 @@ fn single_or(mut parts: Vec<Expression>, many: fn(Vec<Expression>) -> Expression
 }
 
 /// What a condition may be, for who is far off.
-const CONDITIONS: &str = "; there are `decided(commit) by p1`, `blocked(p1)`, `in_doubt(p1)`, `down(C)`, `locks(p1)`, \
-                          `violated`, `state(p1) = READY` and comparisons as `faults <= 1`";
+const CONDITIONS: &str = "; examples are `decided(commit) by p1`, `blocked(p1)`, `in_doubt(p1)`, `down(C)`, \
+`locks(p1)`, `violated`, `state(p1) = READY` and comparisons such as `faults <= 1`";
 
 fn unknown(kind: &str, word: &str, near: Option<&str>) -> String {
     let word = short(word);
     match near {
-        Some(near) => format!("there is no {kind} `{word}`; the nearest is `{near}`"),
-        None => format!("there is no {kind} `{word}`"),
+        Some(near) => format!("unknown {kind} `{word}`. Did you mean `{near}`?"),
+        None => format!("unknown {kind} `{word}`"),
     }
 }

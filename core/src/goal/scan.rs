@@ -111,7 +111,7 @@ impl<'a> Scanner<'a> {
 
     pub(super) fn expected(&self, expected: &str) -> ParseError {
         let found = match self.peek() {
-            Token::End => "the text ends".to_owned(),
+            Token::End => "found the end of the expression".to_owned(),
             Token::Word(word) | Token::Digits(word) => format!("found `{}`", short(word)),
             Token::Compare(comparison) => format!("found `{}`", comparison.sign()),
             Token::Sign(char) | Token::Strange(char) => format!("found `{}`", char.escape_debug()),

@@ -9,24 +9,22 @@ use crate::protocol::ProcessSet;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 pub enum NotSearchable {
     /// A counter, by its word.
-    #[error("`{0}` is counted along one run, and a search judges single states: leave it out")]
+    #[error("`{0}` is a total for a whole run, but a search tests individual states: remove it")]
     Counter(&'static str),
     /// The number of faults.
-    #[error("`faults` is counted along one run: a search bounds faults by its fault budget")]
+    #[error("`faults` cannot be used in a search goal: set the fault budget instead")]
     Faults,
     /// Numbers that no run changes.
-    #[error("a comparison of constants is the same in every state: leave it out")]
+    #[error("a comparison of constants is the same in every state: remove it")]
     Constants,
     /// `ever`.
-    #[error("a search looks at every state of every run: leave out `ever`")]
+    #[error("a search already tests every state of every run: remove `ever`")]
     Ever,
     /// `at end`.
-    #[error("a search looks at every state, be it the last of a run or not: leave out `at end`")]
+    #[error("a search tests every state, not just the final ones: remove `at end`")]
     AtEnd,
     /// The holding of a property, by its id.
-    #[error(
-        "`holds({0})` is ruled on a whole run: a search can look for `violated` and `not violated`"
-    )]
+    #[error("`holds({0})` applies to a whole run: in a search, use `violated` or `not violated`")]
     Holds(&'static str),
     /// The violation of one property, by its id.
     #[error("`violated({0})` cannot be combined with other conditions in a search: use it alone")]

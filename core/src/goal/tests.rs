@@ -117,8 +117,14 @@ fn text_and_sentence() {
         ("not blocked", "no process is blocked"),
         ("not decided(commit)", "no process has committed"),
         ("not violated", "no property is violated"),
-        ("violated(AC1)", "AC1 (agreement) is violated"),
-        ("not (up(C) or at end)", "it is not so that either C is up, or the run has ended"),
+        ("violated(AC1)", "agreement (AC1) is violated"),
+        ("not (up(C) or at end)", "C is not up, and the run has not ended"),
+        ("not blocked(p1, p2)", "p1 and p2 are not both blocked"),
+        ("not locks(C, p1, p2)", "C, p1 and p2 do not all hold locks"),
+        ("not (knows(p1) and not up(C))", "either p1 does not know the outcome, or C is up"),
+        ("not ever down(C)", "there is no step at which C is down"),
+        ("not decided(abort) by p1", "p1 has not aborted"),
+        ("not faults <= 1", "the number of faults is more than 1"),
         ("messages <= 4N + 2", "the number of messages is at most 4N + 2"),
         (
             "ever (locks and in_doubt(p1))",
@@ -141,25 +147,25 @@ fn text_and_sentence() {
 fn an_error_says_where_and_what_is_near() {
     let run = run("2pc-commit");
     for (text, error) in [
-        ("", "column 1: expected a condition or a number; the text ends"),
-        ("blockd(p1)", "column 1: there is no condition `blockd`; the nearest is `blocked`"),
-        ("blocked(p9)", "column 9: there is no process `p9`; this run has C, p1, p2 and p3"),
+        ("", "column 1: expected a condition or a number; found the end of the expression"),
+        ("blockd(p1)", "column 1: unknown condition `blockd`. Did you mean `blocked`?"),
+        ("blocked(p9)", "column 9: unknown process `p9`; this run has C, p1, p2 and p3"),
         (
             "up(C) and\n state(p1) = REDY",
-            "line 2, column 14: there is no state `REDY`; the nearest is `READY`",
+            "line 2, column 14: unknown state `REDY`. Did you mean `READY`?",
         ),
         (
             "holds(AC9)",
             "column 7: `AC9` is not one of AC1, AC2, AC3, AC4, AC5, ISO, FORGET, RELEASE",
         ),
-        ("up(C", "column 5: expected `)`; the text ends"),
+        ("up(C", "column 5: expected `)`; found the end of the expression"),
         ("up(C) up(p1)", "column 7: expected `and`, `or` or the end; found `up`"),
         ("messages 4", "column 10: expected a comparison: =, !=, <, <=, > or >=; found `4`"),
         ("messages = 99999999999", "column 12: 99999999999 is larger than 4294967295"),
-        ("steps(p1) = 2", "column 1: `steps` is counted for the whole run"),
-        ("state(p1, p2) = READY", "column 1: `state` is that of one process"),
+        ("steps(p1) = 2", "column 1: `steps` applies to the whole run and does not take a process"),
+        ("state(p1, p2) = READY", "column 1: `state` takes exactly one process"),
         ("up(C) & up(p1)", "column 7: expected `and`, `or` or the end; found `&`"),
-        ("ever ever up", "column 6: `ever` stands within `ever`"),
+        ("ever ever up", "column 6: `ever` cannot be nested inside `ever`"),
     ] {
         assert_eq!(Expression::parse(text, &run).expect_err(text).to_string(), error, "{text}");
     }

@@ -46,15 +46,24 @@ impl Expression {
         match self {
             Self::And(parts) => all(parts, ", and "),
             Self::Or(parts) => format!("either {}", all(parts, ", or ")),
-            Self::Not(part) => {
-                let sentence = part.sentence(setup);
-                match (&**part, sentence.strip_prefix("some ")) {
-                    (Self::Atom(_), Some(none)) => format!("no {none}"),
-                    _ => format!("it is not so that {sentence}"),
-                }
-            }
+            Self::Not(part) => part.negated_sentence(setup),
             Self::Ever(part) => format!("at some step {}", part.sentence(setup)),
             Self::Atom(atom) => atom.sentence(setup),
+        }
+    }
+
+    /// Describes the opposite of the expression, moving the negation into its conditions.
+    fn negated_sentence(&self, setup: &Setup) -> String {
+        let all = |parts: &[Self], word: &str| {
+            let parts: Vec<String> = parts.iter().map(|it| it.negated_sentence(setup)).collect();
+            parts.join(word)
+        };
+        match self {
+            Self::And(parts) => format!("either {}", all(parts, ", or ")),
+            Self::Or(parts) => all(parts, ", and "),
+            Self::Not(part) => part.sentence(setup),
+            Self::Ever(part) => format!("there is no step at which {}", part.sentence(setup)),
+            Self::Atom(atom) => atom.negated_sentence(setup),
         }
     }
 }
@@ -109,15 +118,38 @@ impl Atom {
             }
         }
     }
+
+    fn negated_sentence(&self, setup: &Setup) -> String {
+        match self {
+            Self::AtEnd => "the run has not ended".into(),
+            Self::Is(predicate, ids) if ids.is_empty() => {
+                format!("no process {}", predicate.words(true))
+            }
+            Self::Is(predicate, ids) => {
+                let set: ProcessSet = ids.iter().copied().collect();
+                format!("{} {}", setup.names(set), predicate.negated_words(set))
+            }
+            Self::Decided(decision, by) => {
+                let verb = decision.past_tense(ProtocolFamily::AtomicCommit);
+                match by {
+                    Some(id) => format!("{} has not {verb}", setup.name(*id)),
+                    None => format!("no process has {verb}"),
+                }
+            }
+            Self::State(id, state) => format!("{} is not in state {state}", setup.name(*id)),
+            Self::Holds(property) => format!("{} does not hold", with_name(property)),
+            Self::Violated(None) => "no property is violated".into(),
+            Self::Violated(Some(property)) => format!("{} is not violated", with_name(property)),
+            Self::Compare(left, comparison, right) => {
+                let (left, right) = (left.words(setup), right.words(setup));
+                format!("{left} {} {right}", comparison.opposite().words())
+            }
+        }
+    }
 }
 
-/// A property's id with its name, since few know the ids by heart.
 fn with_name(id: &str) -> String {
-    let properties = ProtocolFamily::ALL.into_iter().flat_map(|family| family.info().properties);
-    match properties.into_iter().find(|property| property.id == id) {
-        Some(property) => format!("{id} ({})", property.name),
-        None => id.into(),
-    }
+    ProtocolFamily::AtomicCommit.property_label(id)
 }
 
 fn listed(ids: &[ProcessId], setup: &Setup) -> String {
@@ -126,6 +158,20 @@ fn listed(ids: &[ProcessId], setup: &Setup) -> String {
 }
 
 impl Predicate {
+    /// Returns the verb phrase saying that the predicate is false for at least one of `subjects`.
+    fn negated_words(self, subjects: ProcessSet) -> String {
+        let (be, auxiliary) = match subjects.len() {
+            1 => ("is not", "does not"),
+            2 => ("are not both", "do not both"),
+            _ => ("are not all", "do not all"),
+        };
+        let plural = self.words(false);
+        match plural.strip_prefix("are ") {
+            Some(adjective) => format!("{be} {adjective}"),
+            None => format!("{auxiliary} {plural}"),
+        }
+    }
+
     const fn words(self, one: bool) -> &'static str {
         match (self, one) {
             (Self::Blocked, true) => "is blocked",
@@ -145,6 +191,17 @@ impl Predicate {
 }
 
 impl Comparison {
+    const fn opposite(self) -> Self {
+        match self {
+            Self::Equal => Self::NotEqual,
+            Self::NotEqual => Self::Equal,
+            Self::Less => Self::AtLeast,
+            Self::AtMost => Self::More,
+            Self::More => Self::AtMost,
+            Self::AtLeast => Self::Less,
+        }
+    }
+
     const fn words(self) -> &'static str {
         match self {
             Self::Equal => "is",
@@ -169,7 +226,7 @@ impl Counter {
             Self::Repeated => "number of repeated messages",
             Self::BlockedTicks => "blocked time in ticks",
             Self::DoubtTicks => "time in doubt in ticks",
-            Self::LockTicks => "time under lock in ticks",
+            Self::LockTicks => "time holding locks in ticks",
             Self::Steps => "number of steps",
             Self::Ticks => "time in ticks",
             Self::Faults => "number of faults",
@@ -208,14 +265,14 @@ impl Number {
         }
     }
 
-    /// The number in words: `the number of messages of C`.
+    /// The number in words: `the number of messages for C`.
     pub fn words(&self, setup: &Setup) -> String {
         match self {
             Self::Counted(counter, None) => format!("the {}", counter.words()),
             Self::Counted(counter, Some(id)) => {
-                format!("the {} of {}", counter.words(), setup.name(*id))
+                format!("the {} for {}", counter.words(), setup.name(*id))
             }
-            Self::Participants => format!("N, here {},", setup.participants),
+            Self::Participants => format!("N ({})", setup.participants),
             other => other.text(setup),
         }
     }

@@ -147,7 +147,7 @@ macro_rules! mistakes {
             pub(super) const OPTION: $crate::protocol::OptionInfo = $crate::protocol::OptionInfo {
                 id: "mistake",
                 name: "Mistake",
-                about: "A known implementation mistake, to see what it breaks.",
+                about: "Introduces a known implementation mistake so that you can see what it breaks.",
                 kind: $crate::protocol::OptionKind::Choice(&[
                     $crate::protocol::Choice { id: "none", name: "none" },
                     $($crate::protocol::Choice { id: $choice, name: $name }),*

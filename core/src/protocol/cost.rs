@@ -59,16 +59,16 @@ impl Convention {
     pub const fn about(self) -> &'static str {
         match self {
             Self::GrayLamport => {
-                "a participant initiates and its first message counts, final ACKs do not, writes \
-                 are the prepares and the decision (Gray and Lamport 2006)"
+                "a participant starts the transaction and its first message is counted; final ACKs are not, and \
+                    only the prepare and decision writes are (Gray and Lamport 2006)"
             }
             Self::RStar => {
-                "a separate coordinator, final ACKs count, so does every forced write \
-                 (Mohan, Lindsay and Obermarck 1986)"
+                "the coordinator is a separate process, and final ACKs and all forced writes are counted (Mohan, \
+                    Lindsay and Obermarck 1986)"
             }
             Self::Bernstein => {
-                "a separate coordinator, final ACKs do not count; for writes it has no formula, \
-                 and every forced one counts (Bernstein, Hadzilacos and Goodman 1987)"
+                "the coordinator is a separate process and final ACKs are not counted; all forced writes are, \
+                    although the book gives no formula for them (Bernstein, Hadzilacos and Goodman 1987)"
             }
         }
     }

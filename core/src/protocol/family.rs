@@ -1,5 +1,7 @@
 //! Families of protocols: which properties a run is judged by, and the words for its outcome.
 
+use alloc::{format, string::String};
+
 use super::Decision;
 
 /// A family of protocols that make the same promises. What depends on it is in its [`FamilyInfo`].
@@ -66,6 +68,19 @@ impl ProtocolFamily {
             Self::AtomicCommit => &ATOMIC_COMMIT,
             Self::Transactions => &TRANSACTIONS,
             Self::Saga => &SAGA,
+        }
+    }
+
+    /// Returns a property's name and code for use in a sentence, such as `agreement (AC1)`.
+    ///
+    /// Names of several words are quoted. A code that this family lacks is looked up in the others, and an
+    /// unknown code is returned unchanged.
+    pub fn property_label(self, id: &str) -> String {
+        let families = [self].into_iter().chain(Self::ALL);
+        match families.flat_map(|it| it.info().properties).find(|it| it.id == id) {
+            Some(PropertyInfo { name, .. }) if name.contains(' ') => format!("“{name}” ({id})"),
+            Some(PropertyInfo { name, .. }) => format!("{name} ({id})"),
+            None => id.into(),
         }
     }
 }

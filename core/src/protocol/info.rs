@@ -159,8 +159,8 @@ impl OptionInfo {
     pub const INITIATOR: Self = Self {
         id: "initiator",
         name: "Who initiates",
-        about: "A separate coordinator that the client asks, or a participant whose first message to \
-                the coordinator counts.",
+        about: "Either a separate coordinator starts the transaction, or a participant does. In the second case, \
+            its first message to the coordinator is counted.",
         kind: Initiator::CHOICES,
         default: 0,
     };
@@ -169,11 +169,11 @@ impl OptionInfo {
     pub const COLOCATED: Self = Self {
         id: "colocated",
         name: "Coordinator's machine",
-        about: "Whether the coordinator runs on the machine of p1: messages between the two cost \
-                nothing, and they crash together.",
+        about: "Whether the coordinator shares a machine with p1. If it does, messages between them are not counted \
+            and they crash together.",
         kind: OptionKind::Choice(&[
-            Choice { id: "no", name: "its own" },
-            Choice { id: "yes", name: "that of p1" },
+            Choice { id: "no", name: "a separate machine" },
+            Choice { id: "yes", name: "shared with p1" },
         ]),
         default: 0,
     };

@@ -45,11 +45,11 @@ pub(crate) const BY_PROGRAM: &str = "lab";
 pub(crate) const ANY_PROGRAM: ProtocolInfo = ProtocolInfo {
     id: BY_PROGRAM,
     name: "Protocol from the Lab",
-    about: "Does what its text says.",
-    source: "The text that the run carries.",
+    about: "A protocol defined by a Lab program.",
+    source: "The source included in this run.",
     assumptions: "Processes crash and restart from stable storage; messages may be lost, repeated, \
                   delayed and reordered.",
-    how_it_fails: "A search of its schedules tells.",
+    how_it_fails: "Run a search to find out how it can fail.",
     family: ProtocolFamily::AtomicCommit,
     independent: |_| false,
     options: &[],
@@ -63,7 +63,7 @@ pub(crate) const ANY_PROGRAM: ProtocolInfo = ProtocolInfo {
     participants: (1, 64),
     check: |_, _| Ok(()),
     describe: |_, _| {},
-    costs: |_| Costs::without("No publication counts what a protocol from the Lab costs."),
+    costs: |_| Costs::without("There are no published cost formulas for a Lab program."),
 };
 
 /// The votes of a program that has one for participants that only read.
@@ -116,7 +116,7 @@ impl Program {
     /// Reads a text that stands in a file; what is wrong with it is said in a sentence.
     pub(crate) fn read(text: &str) -> Result<Self, String> {
         Self::parse(text).map_err(|errors| match &errors[..] {
-            [] => "`program` cannot be read".into(),
+            [] => "`program` does not compile".into(),
             [only] => format!("`program`, {only}"),
             [first, more @ ..] => format!("`program`, {first} (and {} more)", more.len()),
         })

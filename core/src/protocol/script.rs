@@ -42,7 +42,7 @@ pub struct ScriptInfo {
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum ScriptError {
     /// The protocol plays none.
-    #[error("{0} plays no script")]
+    #[error("{0} does not take a script")]
     Unscripted(&'static str),
     /// There is no transaction in it.
     #[error("a script needs a transaction, as in `T1: {example}`")]
@@ -51,7 +51,7 @@ pub enum ScriptError {
         example: String,
     },
     /// A transaction does nothing.
-    #[error("T{transaction} does nothing: it needs an operation, as `{example}`")]
+    #[error("T{transaction} is empty: add an operation such as `{example}`")]
     Idle {
         /// Which, counted from 1.
         transaction: usize,
@@ -59,7 +59,7 @@ pub enum ScriptError {
         example: String,
     },
     /// There are too many transactions.
-    #[error("a script takes at most {most} transactions, and this is transaction {found}")]
+    #[error("transaction {found} exceeds the limit of {most} transactions per script")]
     Transactions {
         /// The most.
         most: usize,
@@ -67,7 +67,7 @@ pub enum ScriptError {
         found: usize,
     },
     /// A transaction is too long.
-    #[error("T{transaction} is too long: a transaction takes at most {most} operations")]
+    #[error("T{transaction} is too long: a transaction can have at most {most} operations")]
     Operations {
         /// Which, counted from 1.
         transaction: usize,
@@ -76,7 +76,7 @@ pub enum ScriptError {
     },
     /// Something has not the shape of an operation.
     #[error(
-        "T{transaction}, operation {place}: `{found}` is no operation; write it as `{example}`"
+        "T{transaction}, operation {place}: cannot parse `{found}`; write an operation such as `{example}`"
     )]
     Shape {
         /// In which transaction, counted from 1.
@@ -89,7 +89,7 @@ pub enum ScriptError {
         example: String,
     },
     /// A word is not known.
-    #[error("T{transaction}, operation {place}: there is no {kind} `{found}`; there are {known}")]
+    #[error("T{transaction}, operation {place}: unknown {kind} `{found}`; expected one of {known}")]
     Word {
         /// In which transaction, counted from 1.
         transaction: usize,
@@ -103,7 +103,7 @@ pub enum ScriptError {
         known: String,
     },
     /// A transaction has the name of another.
-    #[error("`{found}:` stands where T{expected} begins: transactions are numbered in their order")]
+    #[error("expected `T{expected}:`, found `{found}:`; number the transactions in order")]
     Name {
         /// What stands there.
         found: String,

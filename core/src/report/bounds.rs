@@ -29,7 +29,8 @@ pub(super) fn bounds(check: &Check) -> Vec<BoundReport> {
     let query @ Query { scenario, .. } = &check.query;
     let is_found = matches!(check.result, QueryResult::Found(_));
     let own_run = (!is_found && !check.violated_by_run.is_empty()).then(|| {
-        format!("violates {} in a schedule that was not searched", check.violated_by_run.join(", "))
+        let properties = super::search::property_labels(query, &check.violated_by_run);
+        format!("violates {properties} in a schedule that was not searched")
     });
     let is_about_ending = check.target.is_about_liveness() || check.target.is_about_blocking();
     let bounds = [
@@ -49,7 +50,7 @@ pub(super) fn bounds(check: &Check) -> Vec<BoundReport> {
         (
             "Fairness",
             is_about_ending
-                .then(|| "a run that can always still finish is assumed to finish".into()),
+                .then(|| "a run is assumed to finish if finishing always remains possible".into()),
         ),
         ("Never ran", never_ran(check)),
         ("Given run", own_run),

@@ -140,7 +140,7 @@ pub fn goal_in_words(query: &Query) -> Result<String, QueryError> {
             expression.sentence(&query.scenario.setup()) + " (counting safety violations only)"
         }
         Target::Expression(expression) => expression.sentence(&query.scenario.setup()),
-        Target::Properties(ids) => format!("{} is violated", ids.join(", ")),
+        Target::Properties(ids) => format!("{} is violated", property_labels(query, &ids)),
         _ => query.goal.name(),
     })
 }
@@ -149,10 +149,10 @@ fn sentence(query: &Query, result: SearchResult, limit: Option<QueryLimit>) -> S
     let is_found = match result {
         SearchResult::Found => true,
         SearchResult::None if query.skip > 0 => {
-            return "No other run: each that shows this needs a fault that was left out.".into();
+            return "No other run was found: every run that reaches this goal needs one of the excluded faults.".into();
         }
         SearchResult::None => false,
-        SearchResult::Stopped => return "Inconclusive: stopped before its end.".into(),
+        SearchResult::Stopped => return "Inconclusive: the search was stopped early.".into(),
         SearchResult::Limit => {
             return format!("Inconclusive: {}.", limit.unwrap_or(QueryLimit::Memory));
         }
@@ -161,7 +161,9 @@ fn sentence(query: &Query, result: SearchResult, limit: Option<QueryLimit>) -> S
     let claim = match query.target().expect("a search for it was begun") {
         Target::Violated => format!("{a} property can be violated"),
         Target::Safety => format!("{a} safety property can be violated"),
-        Target::Properties(ids) => format!("{} {can} be violated", ids.join(", ")),
+        Target::Properties(ids) => {
+            format!("The property {} {can} be violated", property_labels(query, &ids))
+        }
         Target::Blocked => format!("{a} process can be blocked"),
         Target::Undecided => format!("{a} process can stay undecided forever"),
         Target::Decided(it) => format!("{a} process can decide {}", it.name()),
@@ -175,6 +177,12 @@ fn sentence(query: &Query, result: SearchResult, limit: Option<QueryLimit>) -> S
         }
     };
     format!("{claim}{}.", scope(query, is_found))
+}
+
+/// Lists properties by name and code.
+pub(super) fn property_labels(query: &Query, ids: &[&str]) -> String {
+    let family = query.scenario.info().family;
+    ids.iter().map(|id| family.property_label(id)).collect::<Vec<_>>().join(", ")
 }
 
 /// Returns the restrictions that belong in a headline. A run that was found needs few of them.
@@ -202,7 +210,7 @@ fn covered(query: &Query, result: SearchResult, progress: &Progress) -> String {
             format!("{searched}: {states} states explored, without a conclusion.")
         }
         SearchResult::Limit | SearchResult::Stopped => format!(
-            "{searched}: {states} states explored, all states up to depth {} among them.",
+            "{searched}: {states} states explored, including all states up to depth {}.",
             progress.complete_depth
         ),
     }
@@ -313,9 +321,10 @@ impl ShrinkReport {
         let trace = simulate(least);
         let verdict = Verdict::at(&trace, trace.len());
         let (outcome, why) = match Symptom::of(&trace) {
-            Symptom::Violated(id) => {
-                (format!("{id} is violated"), verdict.property(id).map(|it| it.why.clone()))
-            }
+            Symptom::Violated(id) => (
+                format!("{} is violated", least.info().family.property_label(id)),
+                verdict.property(id).map(|it| it.why.clone()),
+            ),
             Symptom::Blocked => ("a process is blocked".into(), Some(verdict.blocked_why)),
             Symptom::Decided(_) => ("the same decisions".into(), None),
         };
@@ -324,7 +333,7 @@ impl ShrinkReport {
         let sentence = match few {
             0 => "The outcome is the same without any intervention.".into(),
             _ if few == many => {
-                "No intervention can be left out: the outcome would be another.".into()
+                "Every intervention is needed: removing any of them changes the outcome.".into()
             }
             _ => {
                 let be = if few == 1 { "is" } else { "are" };

@@ -64,7 +64,7 @@ impl WriteReport {
     fn new(text: &str, (write, need): &(Write, Need)) -> Self {
         let Write { forced, span, .. } = write;
         let (id, sentence, run) = match need {
-            Need::Unreached => ("unreached", "No schedule comes to it.".into(), None),
+            Need::Unreached => ("unreached", "No schedule reaches this write.".into(), None),
             Need::Unneeded => {
                 ("unneeded", "Not needed: without it no property is violated.".into(), None)
             }
@@ -94,7 +94,10 @@ impl WriteReport {
 fn needed(forced: bool, run: &Witness) -> String {
     let without = if forced { "with `append`" } else { "without it" };
     match run.property {
-        Some(property) => format!("Needed: {without}, {property} can be violated."),
-        None => format!("Needed: {without}, a process may wait without end."),
+        Some(id) => {
+            let property = run.scenario.info().family.property_label(id);
+            format!("Needed: {without}, {property} can be violated.")
+        }
+        None => format!("Needed: {without}, a process may wait forever."),
     }
 }

@@ -67,7 +67,7 @@ impl Trigger {
                 counted(*nth)
             }
             Self::Received(MessageRef { copy: 1.., .. }) => {
-                Err("a trigger names the message itself, not a copy of it".into())
+                Err("a trigger must refer to the original message, not a copy".into())
             }
             Self::Sent(message) | Self::Received(message) => message.check(setup),
         }

@@ -2,21 +2,21 @@
 
 use serde::{Deserialize, Serialize};
 
-/// How long things take, in ticks.
+/// The durations of simulated operations, in ticks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 pub struct Environment {
-    /// A message from machine to machine.
+    /// The latency of a message between machines.
     pub latency: Latency,
-    /// A forced log write.
+    /// The duration of a forced log write.
     pub force_ticks: u16,
-    /// Local work: to make ready to commit.
+    /// The duration of local work, such as preparing to commit.
     pub work_ticks: u16,
-    /// The first wait of a timer; each wait after that is twice as long, up to eight times.
+    /// The initial timeout. It doubles with each retry, up to eight times this value.
     pub timeout_ticks: u16,
-    /// How long a run goes on without any change while processes only repeat themselves.
+    /// How long processes may retry without making progress before the simulation ends.
     pub patience_ticks: u32,
     /// A participant that is slower than the others.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -26,16 +26,16 @@ pub struct Environment {
 /// The greatest factor of [`Slow`].
 pub const MOST_TIMES_SLOWER: u8 = 100;
 
-/// A participant that is slower than the others: messages to it and from it, its forced writes and its local work take
-/// `times` times as long. Its timers run as all do.
+/// A slow participant. Its incoming and outgoing messages, forced writes and local work take longer by a factor of
+/// `times`. Its timers are not affected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
 #[serde(deny_unknown_fields)]
 pub struct Slow {
-    /// Its number among the participants, from 1.
+    /// The number of the participant, starting at 1.
     pub participant: u8,
-    /// How many times as long all of it takes.
+    /// The slowdown factor.
     pub times: u8,
 }
 
@@ -52,16 +52,16 @@ impl Default for Environment {
     }
 }
 
-/// How long a message takes from machine to machine, in ticks.
+/// The latency of a message between machines, in ticks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
 pub enum Latency {
-    /// Always the same.
+    /// A fixed latency.
     Constant(u16),
-    /// Anything between the two, both included.
+    /// Uniformly distributed between the two bounds, inclusive.
     Uniform(u16, u16),
-    /// Exponentially distributed with this mean, at least 1.
+    /// Exponentially distributed with this mean, and never less than 1.
     Exponential(u16),
 }

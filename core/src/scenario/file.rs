@@ -40,7 +40,7 @@ use crate::{
 /// The version that is written, and the only one that is read.
 const VERSION: u32 = 1;
 
-/// A run of a distributed transaction: the choices that it depends on.
+/// The settings and interventions that determine a run of a distributed transaction.
 #[derive(Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(title = "Coordinator scenario"))]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify), tsify(rename = "ScenarioFile"))]
@@ -50,48 +50,48 @@ struct File {
     #[cfg_attr(test, schemars(schema_with = "schema::version"))]
     #[cfg_attr(feature = "typescript", tsify(type = "1"))]
     coordinator: u32,
-    /// The id of a protocol or of a variant of one.
+    /// The id of a protocol or variant.
     #[cfg_attr(test, schemars(schema_with = "schema::protocols"))]
     protocol: String,
-    /// Options of the protocol; they override those of the variant.
+    /// Protocol options, which override the variant's defaults.
     #[serde(default, deserialize_with = "each_once", skip_serializing_if = "BTreeMap::is_empty")]
     #[cfg_attr(test, schemars(schema_with = "schema::options"))]
     #[cfg_attr(feature = "typescript", tsify(type = "Record<string, string | number>"))]
     options: BTreeMap<String, Value>,
-    /// The number of participants, if there is no `votes`: each votes YES.
+    /// The number of participants. They all vote YES unless `votes` is given.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     participants: Option<u32>,
-    /// How the local work of each participant ends, which is its vote.
+    /// The result of each participant's local work, which determines its vote.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "typescript", tsify(type = "(\"yes\" | \"no\" | \"read\" | \"fail\")[]"))]
     votes: Option<Vec<Vote>>,
-    /// The transactions of the key-value store, in the notation of textbooks: `T1: r(x) w(x); T2: r(y)`.
+    /// The transactions of the key-value store, in textbook notation: `T1: r(x) w(x); T2: r(y)`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     script: Option<String>,
-    /// The program that runs, for the protocol `lab`: a text in the Lab's language.
+    /// The source of the Lab program to run when the protocol is `lab`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     program: Option<String>,
-    /// How long things take.
+    /// The durations of simulated operations.
     #[serde(default)]
     environment: Environment,
     /// The seed of the random latencies.
     #[serde(default = "one")]
     seed: u32,
-    /// What happens that protocol and environment would not have let happen.
+    /// The faults and scheduling choices to inject.
     #[serde(default)]
     #[cfg_attr(
         feature = "typescript",
         tsify(type = "Intervention<string, string[], MessageRef<string>>[]")
     )]
     interventions: Vec<Intervention<String, Vec<String>>>,
-    /// What the run is called.
+    /// The title of the run.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     title: String,
-    /// What is said about the run at some of its steps.
+    /// Notes to show at particular steps.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(feature = "typescript", tsify(type = "Note<string, MessageRef<string>>[]"))]
     notes: Vec<Note<String>>,
-    /// The address of the schema, for editors.
+    /// The URL of the schema, for editors.
     #[serde(rename = "$schema", default, skip_serializing_if = "Option::is_none")]
     schema: Option<String>,
 }

@@ -25,13 +25,13 @@ pub const MAX_NOTES_BYTES: usize = 12_000;
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum InvalidNotes {
     /// The title is too long.
-    #[error("a title has at most {MAX_TITLE} characters, not {0}")]
+    #[error("a title can have at most {MAX_TITLE} characters, not {0}")]
     Title(usize),
     /// There are too many notes.
-    #[error("a run takes at most {MAX_NOTES} notes, not {0}")]
+    #[error("a run can have at most {MAX_NOTES} notes, not {0}")]
     TooMany(usize),
     /// All notes together are too long.
-    #[error("all notes together have at most {MAX_NOTES_BYTES} bytes, not {0}")]
+    #[error("the notes can total at most {MAX_NOTES_BYTES} bytes, not {0}")]
     Long(usize),
     /// A note is empty or too long, or stands at what no run has.
     #[error("note {place}: {why}")]
@@ -52,16 +52,17 @@ pub struct Notes {
     pub list: Vec<Note>,
 }
 
-/// A sentence at a step.
+/// A note shown at one step of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
 #[serde(deny_unknown_fields)]
 pub struct Note<P = ProcessId, M = MessageRef<P>> {
-    /// The event, step or tick at which it is shown: an event, so that it stays there when the run is changed.
+    /// The event, step or tick at which the note appears. A note attached to an event follows it when the run
+    /// changes.
     #[serde(rename = "when")]
     pub trigger: Trigger<P, M>,
-    /// What it says, on one line.
+    /// The text of the note, on one line.
     pub text: String,
 }
 
@@ -119,9 +120,9 @@ impl Notes {
         for (place, note) in self.list.iter().enumerate() {
             let length = note.text.chars().count();
             let said = match length {
-                0 => Err("it says nothing".to_string()),
+                0 => Err("the text is empty".to_string()),
                 1..=MAX_NOTE => Ok(()),
-                _ => Err(format!("it has {length} characters, and may have {MAX_NOTE}")),
+                _ => Err(format!("the text has {length} characters, but the limit is {MAX_NOTE}")),
             };
             said.and_then(|()| note.trigger.check(setup))
                 .map_err(|why| InvalidNotes::Note { place: place + 1, why })?;
@@ -205,23 +206,26 @@ mod tests {
     #[test]
     fn what_is_too_long_or_empty_or_about_nobody_is_refused_with_a_sentence() {
         let why = |result: Result<Scenario, Invalid>| result.expect_err("it is wrong").to_string();
-        assert_eq!(why(run(&"a".repeat(121), &[])), "a title has at most 120 characters, not 121");
+        assert_eq!(
+            why(run(&"a".repeat(121), &[])),
+            "a title can have at most 120 characters, not 121"
+        );
         let long = "ä".repeat(301);
         assert_eq!(
             why(run("", &[(VOTED, &long)])),
-            "note 1: it has 301 characters, and may have 300"
+            "note 1: the text has 301 characters, but the limit is 300"
         );
-        assert_eq!(why(run("", &[(VOTED, "a"), (VOTED, " \n")])), "note 2: it says nothing");
+        assert_eq!(why(run("", &[(VOTED, "a"), (VOTED, " \n")])), "note 2: the text is empty");
         let nobody = Trigger::AfterVote { process: ProcessId(9), nth: 1 };
         assert!(why(run("", &[(nobody, "a")])).starts_with("note 1: "));
         assert_eq!(
             why(run("", &vec![(VOTED, "a"); 101])),
-            "a run takes at most 100 notes, not 101"
+            "a run can have at most 100 notes, not 101"
         );
         let full = "a".repeat(MAX_NOTE);
         assert_eq!(
             why(run("", &vec![(VOTED, &*full); 41])),
-            "all notes together have at most 12000 bytes, not 12300"
+            "the notes can total at most 12000 bytes, not 12300"
         );
     }
 }

@@ -194,13 +194,13 @@ fn put(holes: &mut Holes, hole: &str, text: &str, names: Names<'_>) -> Result<()
 }
 
 fn number<N: core::str::FromStr>(text: &str) -> Result<N, String> {
-    text.parse().map_err(|_| format!("`{text}` is no number that can stand there"))
+    text.parse().map_err(|_| format!("`{text}` is not a whole number in the allowed range"))
 }
 
 fn process(name: &str, setup: &Setup) -> Result<ProcessId, String> {
     setup.meant_by(name).ok_or_else(|| {
         let known: Vec<&str> = setup.ids().map(|id| setup.name(id)).collect();
-        format!("there is no process `{name}`; there are {}", known.join(", "))
+        format!("unknown process `{name}`; the processes are {}", known.join(", "))
     })
 }
 
@@ -242,8 +242,8 @@ fn read_message(text: &str, Names { setup, info }: Names<'_>) -> Result<MessageR
     };
     let (copy, nth, label, from, to) = read().ok_or_else(|| {
         format!(
-            "`{text}` names no message, as `the 1st message from C to p1` or `the 1st YES from \
-             p1 to C`"
+            "cannot parse `{text}`; expected a message such as `the 1st message from C to p1` or `the 1st YES from \
+                p1 to C`"
         )
     })?;
     Ok(MessageRef {
@@ -266,7 +266,7 @@ fn timer(text: &str, info: &ProtocolInfo) -> Result<u8, String> {
     let found = found.or_else(|| timers().find(|(_, it)| it.awaits.eq_ignore_ascii_case(text)));
     found.map(|(place, _)| place).ok_or_else(|| {
         let known: Vec<&str> = info.timers.iter().map(|timer| &*timer.awaits).collect();
-        format!("no process waits for `{text}` with a timer, but for {}", known.join(", "))
+        format!("no timer waits for `{text}`; the timers wait for {}", known.join(", "))
     })
 }
 
@@ -292,5 +292,5 @@ fn read_ordinal(text: &str) -> Result<u16, String> {
     let digits = text.trim_end_matches(|c: char| c.is_ascii_alphabetic());
     let nth =
         digits.parse().ok().filter(|nth| text[digits.len()..].eq_ignore_ascii_case(suffix(*nth)));
-    nth.ok_or_else(|| format!("`{text}` is no ordinal, as `1st` or `2nd`"))
+    nth.ok_or_else(|| format!("expected an ordinal such as `1st` or `2nd`, found `{text}`"))
 }

@@ -46,10 +46,10 @@ impl Draft {
     pub(super) fn check_program(&self) -> Result<(), Invalid> {
         let wrong = match (self.protocol.takes_program(), &self.program) {
             (true, Some(_)) | (false, None) => return Ok(()),
-            (true, None) => "a protocol from the Lab needs its `program`".into(),
+            (true, None) => "the protocol `lab` needs a `program`".into(),
             (false, Some(_)) => {
                 let name = self.protocol.info().name;
-                format!("{name} takes no `program`: only the protocol `lab` does")
+                format!("{name} does not take a `program`: only the protocol `lab` does")
             }
         };
         Err(Invalid::Program(wrong))
@@ -63,7 +63,7 @@ impl Draft {
     ) -> Result<(), Invalid> {
         if let Some(text) = text {
             let none = || {
-                Invalid::Program("protocols that are written as a text are not played here".into())
+                Invalid::Program("Lab programs cannot run here: open this one in the Lab".into())
             };
             let read = language.ok_or_else(none)?.read;
             self.program = Some(read(text).map_err(Invalid::Program)?);

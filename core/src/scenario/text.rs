@@ -56,7 +56,7 @@ pub enum TextError {
         why: String,
     },
     /// It does not say which protocol runs.
-    #[error("a run begins with its protocol, as in `protocol: 2pc`")]
+    #[error("a scenario must begin with its protocol, such as `protocol: 2pc`")]
     NoProtocol,
     /// The choices make no run.
     #[error(transparent)]
@@ -100,7 +100,7 @@ impl Scenario {
             return Err(TextError::NoProtocol);
         };
         let (protocol, options) = protocol_named(id, language)
-            .ok_or_else(|| TextError::Line { line, why: format!("there is no protocol `{id}`") })?;
+            .ok_or_else(|| TextError::Line { line, why: format!("unknown protocol `{id}`") })?;
         let mut draft = Draft { options, ..Draft::new(protocol, DEFAULT_PARTICIPANTS) };
         draft.read_program(program.as_deref(), language)?;
         let mut interventions = Vec::new();
@@ -185,6 +185,21 @@ impl Scenario {
     }
 }
 
+/// The settings that [`choose`] accepts for every protocol, for spelling suggestions.
+const SETTINGS: [&str; 11] = [
+    "title",
+    "participants",
+    "votes",
+    "script",
+    "latency",
+    "force-ticks",
+    "work-ticks",
+    "timeout-ticks",
+    "patience-ticks",
+    "slow",
+    "seed",
+];
+
 /// Makes a choice that is no intervention; nothing if a line says none.
 fn choose(draft: &mut Draft, left: &str, right: &str) -> Option<Result<(), String>> {
     let environment = &mut draft.environment;
@@ -196,7 +211,7 @@ fn choose(draft: &mut Draft, left: &str, right: &str) -> Option<Result<(), Strin
         "participants" => number(right).and_then(|count: u8| {
             let (least, greatest) = draft.info().participants;
             if !(least..=greatest).contains(&count) {
-                return Err(format!("there are {least} to {greatest} participants, not {count}"));
+                return Err(format!("expected {least} to {greatest} participants, found {count}"));
             }
             draft.votes = vec![WorkOutcome::Done; count.into()];
             Ok(())
@@ -223,7 +238,7 @@ fn choose(draft: &mut Draft, left: &str, right: &str) -> Option<Result<(), Strin
 }
 
 fn number<N: FromStr>(text: &str) -> Result<N, String> {
-    text.parse().map_err(|_| format!("`{text}` is no number that can stand there"))
+    text.parse().map_err(|_| format!("`{text}` is not a whole number in the allowed range"))
 }
 
 fn vote(word: &str) -> Result<WorkOutcome, String> {
@@ -231,7 +246,7 @@ fn vote(word: &str) -> Result<WorkOutcome, String> {
     let known =
         [WorkOutcome::Done, WorkOutcome::Refused, WorkOutcome::ReadOnly, WorkOutcome::Failed];
     known.into_iter().find(|vote| vote.id().eq_ignore_ascii_case(word)).ok_or_else(|| {
-        format!("`{word}` is no vote; there are {}", known.map(WorkOutcome::id).join(", "))
+        format!("unknown vote `{word}`; expected one of {}", known.map(WorkOutcome::id).join(", "))
     })
 }
 
@@ -271,7 +286,9 @@ impl FromStr for Slow {
         let text = text.to_ascii_lowercase();
         let words = text.strip_prefix("participant ").and_then(|it| it.strip_suffix(" times"));
         let Some((participant, times)) = words.and_then(|it| it.split_once(", ")) else {
-            return Err(format!("`{text}` is not as `participant 2, 10 times`"));
+            return Err(format!(
+                "expected a value such as `participant 2, 10 times`, found `{text}`"
+            ));
         };
         Ok(Self { participant: number(participant)?, times: number(times)? })
     }
@@ -289,7 +306,7 @@ fn option(kind: OptionKind, word: &str) -> Result<u8, String> {
             let found = (0..).zip(choices).find(|(_, choice)| choice.id.eq_ignore_ascii_case(word));
             found.map(|(value, _)| value).ok_or_else(|| {
                 let known: Vec<&str> = choices.iter().map(|choice| choice.id).collect();
-                format!("it cannot be `{word}`; it can be {}", known.join(", "))
+                format!("invalid value `{word}`; expected one of {}", known.join(", "))
             })
         }
         OptionKind::Number { .. } => number(word),
@@ -363,38 +380,37 @@ mod tests {
         assert!(matches!(told, Err(TextError::Invalid(Invalid::Program(_)))), "{told:?}");
         let told =
             Scenario::from_text_without_program("protocol: lab\n").map_err(|it| it.to_string());
-        assert_eq!(told, Err("line 1: there is no protocol `lab`".into()));
+        assert_eq!(told, Err("line 1: unknown protocol `lab`".into()));
     }
 
     #[test]
     fn mistakes_are_told_with_their_line() {
         let message = |text: &str| Scenario::from_text(text).map_err(|error| error.to_string());
         for (text, expected) in [
-            ("", "a run begins with its protocol, as in `protocol: 2pc`"),
-            ("protocol: 4pc", "line 1: there is no protocol `4pc`"),
+            ("", "a scenario must begin with its protocol, such as `protocol: 2pc`"),
+            ("protocol: 4pc", "line 1: unknown protocol `4pc`"),
             (
                 "# why\nprotocol: 2pc\n\nat tick 5: crash q",
-                "line 4: there is no process `q`; there are C, p1, p2, p3",
+                "line 4: unknown process `q`; the processes are C, p1, p2, p3",
             ),
             (
                 "protocol: 2pc\njust before C's 1th log write: crash C",
-                "line 2: `1th` is no ordinal, as `1st` or `2nd`",
+                "line 2: expected an ordinal such as `1st` or `2nd`, found `1th`",
             ),
             (
                 "protocol: 2pc\nat tick 5: C times out waiting for tea",
-                "line 2: no process waits for `tea` with a timer, but for votes, acknowledgements, \
-                 a request to vote, the decision, the end of its recovery",
+                "line 2: no timer waits for `tea`; the timers wait for votes, acknowledgements, a request to vote, the decision, the end of its recovery",
             ),
-            ("protocol: 2pc\nseed: x", "line 2: `x` is no number that can stand there"),
+            ("protocol: 2pc\nseed: x", "line 2: `x` is not a whole number in the allowed range"),
             (
                 "protocol: 2pc\nvotes: yes, maybe",
-                "line 2: `maybe` is no vote; there are yes, no, read, fail",
+                "line 2: unknown vote `maybe`; expected one of yes, no, read, fail",
             ),
             (
                 "protocol: 2pc\nat once",
                 "line 2: cannot read `at once`; write a setting such as `seed: 2`, or a fault such as `at tick 20: crash C`",
             ),
-            ("protocol: 2pc\nparticipants: 0", "line 2: there are 1 to 64 participants, not 0"),
+            ("protocol: 2pc\nparticipants: 0", "line 2: expected 1 to 64 participants, found 0"),
         ] {
             assert_eq!(message(text), Err(expected.into()));
         }

@@ -362,7 +362,10 @@ impl Model for PaxosCommit {
                 let takers = (0..self.acceptors).filter(took).map(|it| format!("a{}", it + 1));
                 let takers = takers.collect::<Vec<_>>().join(" ");
                 let value = value.name();
-                parts.push(format!("r{} ballot {ballot}: {value}, taken by {{{takers}}}", rm + 1));
+                parts.push(format!(
+                    "r{} ballot {ballot}: {value}, accepted by {{{takers}}}",
+                    rm + 1
+                ));
             }
         }
         let announced = [(self.commit_bit(), "Commit sent"), (self.abort_bit(), "Abort sent")];

@@ -97,7 +97,7 @@ impl<'b, 'e, 'r, 'a> Body<'b, 'e, 'r, 'a> {
         if handler.states.is_empty() {
             states = u64::MAX;
         } else if self.boots {
-            let message = "A process that restarts has no state yet: leave `in …` out.";
+            let message = "A restarting process has no state yet: remove `in …`.";
             self.complain(handler.span, message);
         }
         self.binds = true;
@@ -134,7 +134,7 @@ impl<'b, 'e, 'r, 'a> Body<'b, 'e, 'r, 'a> {
             }
         };
         if handler.events.len() > 1 && !event.arguments.is_empty() {
-            let message = "Names for what an input carries need a handler of their own.";
+            let message = "To name the values of an input, give that input its own handler.";
             return Err(self.complain(event.span, message));
         }
         if !event.arguments.is_empty() && event.arguments.len() != carried.len() {
@@ -159,7 +159,7 @@ impl<'b, 'e, 'r, 'a> Body<'b, 'e, 'r, 'a> {
             let instead = format!("{} from {}", message.text, sender.text);
             return self.tell(Diagnostic::error(event.span, text).instead(instead));
         }
-        self.complain(event.span, format!("This carries {}.", values(count)))
+        self.complain(event.span, format!("This input carries {}.", values(count)))
     }
 
     /// The sender lies behind what the message carries.
@@ -185,12 +185,12 @@ impl<'b, 'e, 'r, 'a> Body<'b, 'e, 'r, 'a> {
         self.checker.free(name);
         let known = self.scope.variables.iter().any(|variable| variable.name == name.text);
         if known || self.locals.iter().any(|(local, _)| local == name.text) {
-            self.complain(name.span, format!("There is a `{}` here already.", name.text));
+            self.complain(name.span, format!("`{}` is already defined here.", name.text));
         }
         if self.locals.len() == MAX_LOCALS {
             self.complain(
                 name.span,
-                format!("There is one name too many: at most {MAX_LOCALS} at a time."),
+                format!("Too many local names: at most {MAX_LOCALS} can be in scope."),
             );
         }
         self.locals.push((name.text.to_owned(), kind));

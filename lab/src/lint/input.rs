@@ -29,8 +29,8 @@ impl Lints<'_, '_> {
             }
             let states = missing.join(", ");
             let text = format!(
-                "`{0}` may come late, or twice, and nothing answers it in {states}. If that is right, say \
-                 `ignore {0} in {states}`.",
+                "`{0}` can arrive late or twice, but it is not handled in {states}. If that is intended, add \
+                    `ignore {0} in {states}`.",
                 message.name,
             );
             let fix = Fix {
@@ -49,7 +49,7 @@ impl Lints<'_, '_> {
             let event = Event::Finished(WorkKind::Prepare, outcome);
             if !handlers.iter().any(|handler| handler.events.contains(&event)) {
                 let message = format!(
-                    "Nothing answers this work if it ends so: `on prepare {word} {{ … }}`."
+                    "One result of this work is not handled: add `on prepare {word} {{ … }}`."
                 );
                 self.warn(prepares, message, "vote");
             }
@@ -80,13 +80,18 @@ impl Lints<'_, '_> {
         }
         for (span, lines) in never {
             let why = match &*lines {
-                [] => "no handler leads to its states.".into(),
-                [line] => format!("line {line} takes the same inputs in the same states."),
+                [] => "its states are unreachable.".into(),
+                [line] => {
+                    format!("line {line} already handles the same inputs in the same states.")
+                }
                 lines => {
-                    format!("lines {} take the same inputs in the same states.", lines.join(", "))
+                    format!(
+                        "lines {} already handle the same inputs in the same states.",
+                        lines.join(", ")
+                    )
                 }
             };
-            self.warn(span, format!("This never runs: {why}"), "state-machine");
+            self.warn(span, format!("This handler never runs: {why}"), "state-machine");
         }
     }
 }
@@ -113,7 +118,9 @@ pub(super) fn undelivered(program: &Program) -> Vec<Diagnostic> {
             unheard.push((role, *message));
             let name = &program.messages()[usize::from(*message)].name;
             let who = role.map_or("role", |role| word(ROLES, &role));
-            let text = format!("No {who} answers `{name}`: say `on {name} {{ … }}` there.");
+            let text = format!(
+                "No {who} handles `{name}`: add `on {name} {{ … }}` to the receiving role."
+            );
             warnings.push(Diagnostic::warning(statement.span, text, "state-machine"));
         }
     }

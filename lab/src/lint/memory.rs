@@ -29,7 +29,7 @@ impl Lints<'_, '_> {
             let Some(writes) = writes.filter(|_| info.purpose != Purpose::Begin) else { continue };
             if !asked.iter().any(|expression| expression.any(&reads)) {
                 let message = format!(
-                    "Nothing reads `{0}` after a crash: `on boot when log has {0} {{ … }}` says how to go on.",
+                    "`{0}` is never read after a crash: add `on boot when log has {0} {{ … }}` to recover from it.",
                     info.name,
                 );
                 self.warn(writes.span, message, "failure-recovery");
@@ -54,7 +54,7 @@ impl Lints<'_, '_> {
             let Some(reader) = reader else { continue };
             let variable = (reader.read_first() & missing).trailing_zeros() as usize;
             let message = format!(
-                "A crash empties `{}`, and line {} reads it in `{}`: give it a value here.",
+                "A crash resets `{}`, but line {} reads it in `{}`. Restore its value here.",
                 self.info.variables[variable].name,
                 reader.handler.span.at.line,
                 self.info.states[usize::from(state)].name,
@@ -105,8 +105,8 @@ impl Lints<'_, '_> {
                 continue;
             }
             let message = format!(
-                "`{0}` grows without a bound, so there is no end of states to search. Ask first, as in \
-                 `if {0} < 3 {{ … }}`.",
+                "`{0}` can grow without limit, so a search would never finish. Add a guard such as `if {0} < 3 {{ … \
+                    }}`.",
                 info.name,
             );
             self.warn(span, message, "state-machine");

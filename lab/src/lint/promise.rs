@@ -62,14 +62,10 @@ impl Lints<'_, '_> {
             && (written.contains_key(&Purpose::Decision)
                 || self.states_in(way.handler.states).all(|(_, state)| commits(state)));
         let (purpose, after_a_crash) = match (message.vote, message.phase) {
-            (Some(Vote::Yes), _) if is_last_resource => {
-                (Purpose::Decision, "this vote is forgotten")
-            }
-            (Some(Vote::Yes), _) => (Purpose::Prepare, "this vote is forgotten"),
-            (None, Phase::Decision) => (Purpose::Decision, "this decision is forgotten"),
-            (None, Phase::Acknowledgement) => {
-                (Purpose::Decision, "what was acknowledged is forgotten")
-            }
+            (Some(Vote::Yes), _) if is_last_resource => (Purpose::Decision, "its vote"),
+            (Some(Vote::Yes), _) => (Purpose::Prepare, "its vote"),
+            (None, Phase::Decision) => (Purpose::Decision, "its decision"),
+            (None, Phase::Acknowledgement) => (Purpose::Decision, "what it acknowledged"),
             _ => return None,
         };
         // Who is in such a state has written the record before.
@@ -85,7 +81,7 @@ impl Lints<'_, '_> {
         let name = &message.name;
         let Some(writes) = written.get(&purpose) else {
             let text = format!(
-                "`{name}` leaves before a record is forced: after a crash {after_a_crash}."
+                "`{name}` is sent before any record is forced, so a crash makes the process forget {after_a_crash}."
             );
             return Some(Diagnostic::warning(span, text, "forced-write"));
         };
@@ -93,8 +89,8 @@ impl Lints<'_, '_> {
             return None;
         }
         let text = format!(
-            "`{name}` leaves while this record may still be lost: after a crash {after_a_crash}. `force` waits \
-             until it is on disk.",
+            "`{name}` is sent before this record is on disk, so a crash can make the process forget \
+                {after_a_crash}. Use `force` to wait for the write.",
         );
         let word = Span { end: writes.span.start + LENGTH_OF_APPEND, ..writes.span };
         let fix = Some(Fix { span: word, text: "force".into() });

@@ -37,7 +37,7 @@ impl<'a> Parser<'a> {
         let span = self.peek().span;
         self.begin_item();
         if !self.eat("lab") {
-            let message = "A text begins with `lab 1`: the version of the language.";
+            let message = "A program must begin with the language version: `lab 1`.";
             let fix = Fix { span: Span { end: span.start, ..span }, text: "lab 1\n".into() };
             self.errors.push(Diagnostic { fix: Some(fix), ..Diagnostic::error(span, message) });
             return;
@@ -47,7 +47,7 @@ impl<'a> Parser<'a> {
             self.place = self.tokens.len() - 1;
             self.whole = false;
             let message = format!(
-                "This text is written in another version of the language; here version {} is read.",
+                "Unsupported language version: only version {} is supported.",
                 Program::VERSION,
             );
             self.errors.push(Diagnostic::error(span, message));
@@ -75,7 +75,10 @@ impl<'a> Parser<'a> {
                 protocol.judge = Some((self.choose("judge", JUDGES)?, span));
             }
             "protocol" | "judge" => {
-                return self.fail(Diagnostic::error(word.span, "This is said already."));
+                return self.fail(Diagnostic::error(
+                    word.span,
+                    "This is already declared: remove the duplicate.",
+                ));
             }
             "messages" => self.declarations(|this| this.message(&mut protocol.messages))?,
             "records" => self.declarations(|this| this.record(&mut protocol.records))?,
@@ -102,7 +105,7 @@ impl<'a> Parser<'a> {
         };
         if !self.strayed {
             let message =
-                format!("`{}` belongs into a role: there is a `}}` too many above.", word.text);
+                format!("`{}` belongs in a role. Check for an extra `}}` above.", word.text);
             self.errors.push(Diagnostic::error(word.span, message));
             self.strayed = true;
         }
@@ -125,7 +128,7 @@ impl<'a> Parser<'a> {
     ) -> Parsed<Vec<(Name<'a>, Vec<Parameter<'a>>)>> {
         let names = self.list(|this| Ok((this.name(what)?, this.bracketed(Self::parameter)?)))?;
         if let Some((last, _)) = names.last().filter(|_| self.ends_item() && !self.sees(":")) {
-            let message = format!("Say what `{0}` is for, as in `{0}: {use_of}`.", last.text);
+            let message = format!("`{0}` needs a purpose, such as `{0}: {use_of}`.", last.text);
             return self.fail(Diagnostic::error(self.end_of_last(), message));
         }
         self.expect(":")?;
@@ -232,12 +235,11 @@ impl<'a> Parser<'a> {
                 return self.fail(Diagnostic::error(word.span, message));
             }
             statement if STATEMENTS.contains(&statement) && statement != "let" => {
-                let message = format!(
-                    "`{statement}` belongs into a handler: there may be a `}}` too many above."
-                );
+                let message =
+                    format!("`{statement}` belongs in a handler. Check for an extra `}}` above.");
                 return self.fail(Diagnostic::error(word.span, message));
             }
-            _ => return self.fail(Diagnostic::unknown("part of a role", word, MEMBERS)),
+            _ => return self.fail(Diagnostic::unknown("role declaration", word, MEMBERS)),
         }
         Ok(())
     }
@@ -261,7 +263,7 @@ impl<'a> Parser<'a> {
     }
 
     fn state_clause(&mut self, state: &mut StateDeclaration<'a>) -> Parsed<()> {
-        let word = self.name("what the state means for the outcome")?;
+        let word = self.name("the outcome for this state")?;
         match word.text {
             "undecided" => state.standing = Some(Standing::Undecided),
             "in" => {
@@ -294,7 +296,7 @@ impl<'a> Parser<'a> {
             // None is as wrong as too many.
             let number = u8::try_from(self.number()?).unwrap_or(0);
             if !(1..=MAX_TIMEOUTS).contains(&number) {
-                let message = format!("A timer runs for 1 to {MAX_TIMEOUTS} timeouts.");
+                let message = format!("A timer's duration must be 1 to {MAX_TIMEOUTS} timeouts.");
                 return self.fail(Diagnostic::error(span, message));
             }
             timeouts = number;
@@ -326,14 +328,15 @@ impl<'a> Parser<'a> {
     }
 
     fn event(&mut self) -> Parsed<Event<'a>> {
-        let word = self.name("a message, `boot`, `start`, `timeout` or the end of local work")?;
+        let word =
+            self.name("a message, `boot`, `start`, `timeout` or the result of local work")?;
         let mut arguments = vec![];
         let kind = match word.text {
             "boot" => EventKind::Boot,
             "start" => EventKind::Start,
             "timeout" => EventKind::Timeout(self.timer_name()?),
             _ => {
-                arguments = self.bracketed(|this| this.name("a name for what it carries"))?;
+                arguments = self.bracketed(|this| this.name("a name for the value"))?;
                 match meaning(WORKS, word.text) {
                     Some(WorkKind::Prepare) => {
                         EventKind::Finished(WorkKind::Prepare, self.choose("vote", VOTE_OUTCOMES)?)

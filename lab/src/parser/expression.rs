@@ -24,7 +24,7 @@ impl<'a> Parser<'a> {
         while let Some(operator) = meaning(operators, self.peek().text) {
             self.operators += 1;
             if self.operators > MAX_OPERATORS {
-                let message = format!("An expression may have {MAX_OPERATORS} operators at most.");
+                let message = format!("An expression can have at most {MAX_OPERATORS} operators.");
                 return self.fail(Diagnostic::error(self.peek().span, message));
             }
             self.next();
@@ -88,15 +88,17 @@ impl<'a> Parser<'a> {
         if !self.sees("=") {
             return Ok(());
         }
-        let message = "`=` gives a value; to compare, write `==`.";
+        let message = "`=` assigns a value. To compare, write `==`.";
         self.fail(Diagnostic::error(self.peek().span, message).instead("=="))
     }
 
     /// Complains of `yes.size`, as other languages have it.
     fn part_of<T>(&mut self, value: Name<'a>) -> Parsed<T> {
         let dot = self.next().span;
-        let message =
-            format!("There is no `.` here. To count a set, write `count({})`.", value.text);
+        let message = format!(
+            "The language has no `.` operator. To get the size of a set, write `count({})`.",
+            value.text
+        );
         let error = Diagnostic::error(dot, message);
         if !["size", "length", "len", "count"].contains(&self.peek().text) {
             return self.fail(error);
@@ -111,7 +113,7 @@ impl<'a> Parser<'a> {
         let last = self.eat("ends");
         self.expect(if last { "with" } else { "has" })?;
         let record = self.name("a record")?;
-        let arguments = self.bracketed(|this| this.name("a name for what it holds"))?;
+        let arguments = self.bracketed(|this| this.name("a name for the record's value"))?;
         Ok(ExpressionKind::Log { last, record, arguments })
     }
 }

@@ -30,7 +30,10 @@ impl<'a> Parser<'a> {
             "send" | "repeat" => {
                 let message = self.call("a message")?;
                 if self.ends_item() && !self.sees("to") {
-                    let text = format!("To whom? `{} {} to …`.", verb.text, message.name.text);
+                    let text = format!(
+                        "The recipient is missing: write `{} {} to …`.",
+                        verb.text, message.name.text
+                    );
                     return self.fail(Diagnostic::error(self.end_of_last(), text));
                 }
                 self.expect("to")?;
@@ -90,16 +93,16 @@ impl<'a> Parser<'a> {
     /// What to say of a word that begins no statement, by what comes behind it.
     fn no_statement(&self, Name { text, span }: Name<'a>) -> Diagnostic {
         if ["return", "break", "continue"].contains(&text) {
-            let message = format!("There is no `{text}`: put what may be left out into an `if`.");
+            let message = format!("The language has no `{text}`. Use `if` to skip statements.");
             return Diagnostic::error(span, message);
         }
         if self.sees("to") {
-            let message = format!("A message is sent by `send {text} to …`.");
+            let message = format!("To send a message, write `send {text} to …`.");
             return Diagnostic::error(span, message).instead(format!("send {text}"));
         }
         let message = format!(
-            "`{text}` begins no statement. A variable is changed by `{text} = …`, `{text} += …` or `{text} -= …`, a \
-             function called by `{text}()`.",
+            "`{text}` is not a statement. To change a variable, write `{text} = …`, `{text} += …` or `{text} -= …`. \
+                To call a function, write `{text}()`.",
         );
         Diagnostic::error(span, message)
     }

@@ -19,124 +19,124 @@ fn fixed(source: &str) -> String {
 
 /// A part of the template, what stands there instead, and what is said of it.
 const MISTAKES: &[(&str, &str, &str)] = &[
-    (
-        "send VOTE-REQ to",
-        "send VOTEREQ to",
-        "There is no message `VOTEREQ`. Did you mean `VOTE-REQ`?",
-    ),
-    ("goto WAIT", "goto WAITS", "There is no state `WAITS`. Did you mean `WAIT`?"),
-    ("goto WAIT", "gotp WAIT", "There is no statement `gotp`. Did you mean `goto`?"),
+    ("send VOTE-REQ to", "send VOTEREQ to", "Unknown message `VOTEREQ`. Did you mean `VOTE-REQ`?"),
+    ("goto WAIT", "goto WAITS", "Unknown state `WAITS`. Did you mean `WAIT`?"),
+    ("goto WAIT", "gotp WAIT", "Unknown statement `gotp`. Did you mean `goto`?"),
     (
         "yes += p",
         "yes += 1",
-        "`+` does not fit a set of processes and a number. A set takes processes: `yes += p`.",
+        "`+` cannot be applied to a set of processes and a number. A set holds processes: add one with `yes += p`.",
     ),
     (
         "yes += p",
         "yes += p\n    yes += q",
-        "There is no value `q`. Known: `p`, `yes`, `no`, `silent`, `me`, `all`, `attempt`, `coordinator`, `participants`.",
+        "Unknown value `q`. Known: `p`, `yes`, `no`, `silent`, `me`, `all`, `attempt`, `coordinator`, `participants`.",
     ),
-    ("VOTE-REQ: voting", "VOTE-REQ: votng", "There is no phase `votng`. Did you mean `voting`?"),
-    ("if yes + no ==", "if yes + no =", "`=` gives a value; to compare, write `==`."),
-    ("if yes == participants {", "if yes == participants && true {", "Write `and` for `&&`."),
-    ("on YES from", "on yes from", "There is no message `yes`. Did you mean `YES`?"),
-    ("on start in", "on begin in", "There is no message `begin`. Did you mean `start`?"),
+    ("VOTE-REQ: voting", "VOTE-REQ: votng", "Unknown phase `votng`. Did you mean `voting`?"),
+    ("if yes + no ==", "if yes + no =", "`=` assigns a value. To compare, write `==`."),
+    (
+        "if yes == participants {",
+        "if yes == participants && true {",
+        "Write `and` instead of `&&`.",
+    ),
+    ("on YES from", "on yes from", "Unknown message `yes`. Did you mean `YES`?"),
+    ("on start in", "on begin in", "Unknown message `begin`. Did you mean `start`?"),
     (
         "judge commit\n",
         "",
-        "The text lacks a line `judge commit`: what it claims to be, which may be a `saga`, too.",
+        "Missing `judge commit` line: add it to choose the properties to check, or use `judge saga` for a saga.",
     ),
-    ("judge commit\n", "judge commit\njudge saga\n", "This is said already."),
-    ("judge commit", "judge commits", "There is no judge `commits`. Did you mean `commit`?"),
-    ("to participants\n", "participants\n", "Expected `to`, found `participants`."),
     (
-        "lab 1",
-        "lab 2",
-        "This text is written in another version of the language; here version 1 is read.",
+        "judge commit\n",
+        "judge commit\njudge saga\n",
+        "This is already declared: remove the duplicate.",
     ),
+    ("judge commit", "judge commits", "Unknown judge `commits`. Did you mean `commit`?"),
+    ("to participants\n", "participants\n", "Expected `to`, found `participants`."),
+    ("lab 1", "lab 2", "Unsupported language version: only version 1 is supported."),
     ("arm votes\n", "arm votes goto WAIT\n", "Expected `;` or a new line, found `goto`."),
-    ("var yes = {}", "var send = {}", "`send` is a word of the language; take another name."),
-    ("var no = {}", "var yes = {}", "There is a variable `yes` already."),
+    ("var yes = {}", "var send = {}", "`send` is a reserved word. Choose another name."),
+    ("var no = {}", "var yes = {}", "The variable `yes` is already declared."),
     (
         "END: not involved, presumes abort\n",
         "END\n",
-        "What does `END` know of the outcome? Say `undecided`, `in doubt`, `decided commit`, `decided abort` or `not involved` behind a colon.",
+        "State `END` needs an outcome. Add a colon followed by `undecided`, `in doubt`, `decided commit`, `decided abort` or `not involved`.",
     ),
-    ("awaits silent", "awaits 3", "Expected a process or a set of them, found a number."),
-    ("awaits coordinator", "awaits acceptors", "This text describes no `role acceptor`."),
+    ("awaits silent", "awaits 3", "Expected a process or a set of processes, found a number."),
+    ("awaits coordinator", "awaits acceptors", "This program has no `role acceptor`."),
     ("append end\n", "append end(silent)\n", "`end` takes 0 values, not 1."),
     (
         "    disarm acknowledgements\n    append end\n",
         "    end()\n    append end\n",
-        "`end` calls itself.",
+        "`end` calls itself, but recursion is not allowed.",
     ),
     (
         "silent = participants - no",
         "silent = participants-no",
-        "`participants-no` is one name. For a difference, leave spaces.",
+        "`participants-no` is read as a single name. To subtract, put spaces around `-`.",
     ),
     (
         "on start in INITIAL {",
         "on start in INITIAL {\n    let x = log has end",
-        "The log is read at `boot` only: keep in a variable what is needed.",
+        "The log can be read only in `on boot`. Store the value you need in a variable.",
     ),
-    ("perform prepare", "perform step", "Say `prepare`, `step(n)` or `compensate(n)`."),
-    ("perform prepare", "perform prepare(1)", "Say `prepare`, `step(n)` or `compensate(n)`."),
+    ("perform prepare", "perform step", "Expected `prepare`, `step(n)` or `compensate(n)`."),
+    ("perform prepare", "perform prepare(1)", "Expected `prepare`, `step(n)` or `compensate(n)`."),
     ("\"Two-phase commit\"", "\" \"", "The protocol needs a name."),
     (
         "on YES from p in WAIT",
         "on YES in WAIT",
-        "There is no value `p`. To name the sender, write `from p` behind the message.",
+        "Unknown value `p`. To name the sender, write `from p` after the message.",
     ),
     (
         "on boot when log has commit",
         "on restart when log has commit",
-        "There is no message `restart`. Did you mean `boot`?",
+        "Unknown message `restart`. Did you mean `boot`?",
     ),
     (
         "goto WAIT",
         "state = WAIT",
-        "There is no variable `state`. To change the state, write `goto WAIT`.",
+        "Unknown variable `state`. To change the state, write `goto WAIT`.",
     ),
     (
         "if yes == participants",
         "if yes.size == 3",
-        "There is no `.` here. To count a set, write `count(yes)`.",
+        "The language has no `.` operator. To get the size of a set, write `count(yes)`.",
     ),
     (
         "if yes == participants {",
         "if yes == 3 {",
-        "`==` does not fit a set of processes and a number. How many are in a set is told by `count(…)`.",
+        "`==` cannot be applied to a set of processes and a number. Use `count(…)` to get the size of a set.",
     ),
     (
         "if yes == participants {",
         "if participants in yes {",
-        "`in` does not fit a set of processes and a set of processes. Whether sets are the same is told by `==`.",
+        "`in` cannot be applied to a set of processes and a set of processes. Use `==` to compare sets.",
     ),
     (
         "to silent",
         "to silent and me",
-        "`and` does not fit a set of processes and a process. Sets are joined by `+`.",
+        "`and` cannot be applied to a set of processes and a process. Use `+` to combine sets.",
     ),
     (
         "if yes == participants {",
         "if (yes = participants) {",
-        "`=` gives a value; to compare, write `==`.",
+        "`=` assigns a value. To compare, write `==`.",
     ),
-    ("  ACK: ack", "  HELLO\n  ACK: ack", "Say what `HELLO` is for, as in `HELLO: recovery`."),
+    ("  ACK: ack", "  HELLO\n  ACK: ack", "`HELLO` needs a purpose, such as `HELLO: recovery`."),
     (
         "on boot when log has commit ",
         "on boot when commit ",
-        "`commit` is a record: `log has commit` tells whether it is there.",
+        "`commit` is a record. Use `log has commit` to test whether it was written.",
     ),
     (
         "if yes == participants {",
         "if commit {",
-        "`commit` is a record, and the log is read at `boot` only: keep in a variable what is needed.",
+        "`commit` is a record, and the log can be read only in `on boot`. Store the value you need in a variable.",
     ),
-    ("perform prepare", "return", "There is no `return`: put what may be left out into an `if`."),
-    ("send YES to", "YES to", "A message is sent by `send YES to …`."),
-    ("send YES to coordinator", "send YES", "To whom? `send YES to …`."),
+    ("perform prepare", "return", "The language has no `return`. Use `if` to skip statements."),
+    ("send YES to", "YES to", "To send a message, write `send YES to …`."),
+    ("send YES to coordinator", "send YES", "The recipient is missing: write `send YES to …`."),
     (
         "on YES from p in WAIT",
         "on YES(p) in WAIT",
@@ -164,10 +164,10 @@ fn every_mistake_is_told_at_once() {
     assert_eq!(
         told(&errors(&source)),
         [
-            "37:10: There is no state `WAITS`. Did you mean `WAIT`?",
+            "37:10: Unknown state `WAITS`. Did you mean `WAIT`?",
             "43:11: Expected a value, found the end of the line.",
-            "118:11: There is no record `prepared`. Did you mean `prepare`?",
-            "121:9: There is no timer `desicion`. Did you mean `decision`?",
+            "118:11: Unknown record `prepared`. Did you mean `prepare`?",
+            "121:9: Unknown timer `desicion`. Did you mean `decision`?",
         ]
     );
 }
@@ -187,9 +187,9 @@ role participant {
     assert_eq!(
         told(&errors(source)),
         [
-            "7:20: There is no record `prepared`. Declare it before the roles: `records { prepared: prepare }`.",
-            "7:34: There is no timer `wait`. Declare it in the role: `timer wait awaits …`.",
-            "7:40: There is no function `tell`. Declare it in the role: `fn tell() { … }`.",
+            "7:20: Unknown record `prepared`. Declare it before the roles: `records { prepared: prepare }`.",
+            "7:34: Unknown timer `wait`. Declare it in the role: `timer wait awaits …`.",
+            "7:40: Unknown function `tell`. Declare it in the role: `fn tell() { … }`.",
         ]
     );
 }
@@ -205,7 +205,10 @@ fn a_statement_may_go_on_in_the_next_line() {
     let unended =
         ("  on timeout votes in WAIT { decide() }", "  on timeout votes in WAIT { decide()");
     let errors = errors(&changed(&[wrapped, unended]));
-    assert_eq!(told(&errors), ["51:38: A `}` is missing: nothing ends the block of line 51."]);
+    assert_eq!(
+        told(&errors),
+        ["51:38: Missing `}`: the block that starts on line 51 is never closed."]
+    );
 }
 
 /// So it is while one types a handler above others.
@@ -215,17 +218,17 @@ fn a_block_that_nothing_ends_is_one_mistake() {
         (
             "  on NO from p in WAIT {",
             "  on NO from p in WAIT {\n  on NO from p in WAIT {",
-            "46:25: A `}` is missing: nothing ends the block of line 46.",
+            "46:25: Missing `}`: the block that starts on line 46 is never closed.",
         ),
         (
             "    if yes + no == participants { decide() }\n  }",
             "    if yes + no == participants { decide()\n  }",
-            "44:43: A `}` is missing: nothing ends the block of line 44.",
+            "44:43: Missing `}`: the block that starts on line 44 is never closed.",
         ),
         (
             "  end: end\n}",
             "  end: end",
-            "19:11: A `}` is missing: nothing ends the block of line 16.",
+            "19:11: Missing `}`: the block that starts on line 16 is never closed.",
         ),
     ] {
         let source = changed(&[(old, new)]);
@@ -249,9 +252,9 @@ fn braces_too_few_and_too_many_are_told_once() {
     assert_eq!(
         told(&errors(&many)),
         [
-            "45:5: `if` belongs into a handler: there may be a `}` too many above.",
-            "47:3: `on` belongs into a role: there is a `}` too many above.",
-            "59:12: There is no state `COMIT`. Did you mean `COMMIT`?",
+            "45:5: `if` belongs in a handler. Check for an extra `}` above.",
+            "47:3: `on` belongs in a role. Check for an extra `}` above.",
+            "59:12: Unknown state `COMIT`. Did you mean `COMMIT`?",
         ]
     );
 }
@@ -270,7 +273,7 @@ fn fixes_mend_a_text() {
     let without_header = errors(&source);
     assert_eq!(
         without_header[0].message,
-        "A text begins with `lab 1`: the version of the language."
+        "A program must begin with the language version: `lab 1`."
     );
     program(&fixed(&source));
 }
@@ -280,15 +283,15 @@ fn a_text_has_bounds() {
     let long = " ".repeat(1 << 20);
     assert_eq!(
         told(&errors(&long)),
-        ["0:0: The text has 1048576 bytes; at most 65536 can be read."]
+        ["0:0: The source is 1048576 bytes long, but the limit is 65536."]
     );
     let deep = changed(&[("yes += p", &format!("yes += {}p", "(".repeat(10_000)))]);
-    assert_eq!(errors(&deep)[0].message, "Nothing may be nested deeper than 16 levels.");
+    assert_eq!(errors(&deep)[0].message, "Nesting is limited to 16 levels.");
     let wide = changed(&[("yes += p", &format!("yes += p{}", " + p".repeat(10_000)))]);
-    assert_eq!(errors(&wide)[0].message, "An expression may have 64 operators at most.");
+    assert_eq!(errors(&wide)[0].message, "An expression can have at most 64 operators.");
     let many = changed(&[("goto WAIT", &"goto WIAT; ".repeat(1_000))]);
     assert_eq!(errors(&many).len(), Program::MAX_DIAGNOSTICS);
     let names: Vec<String> = (0..100).map(|place| format!("  M{place}: recovery\n")).collect();
     let declared = changed(&[("  ACK: ack", &format!("{}  ACK: ack", names.concat()))]);
-    assert_eq!(errors(&declared)[0].message, "There is one message too many: at most 64.");
+    assert_eq!(errors(&declared)[0].message, "This message exceeds the limit of 64.");
 }

@@ -24,7 +24,9 @@ fn a_vote_before_its_record() {
     let (record, vote) = ("    force prepare\n", "    send YES to coordinator\n");
     warns(
         &[(&format!("{record}{vote}"), &format!("{vote}{record}"))],
-        &["118:5: `YES` leaves before a record is forced: after a crash this vote is forgotten."],
+        &[
+            "118:5: `YES` is sent before any record is forced, so a crash makes the process forget its vote.",
+        ],
     );
 }
 
@@ -33,7 +35,7 @@ fn a_vote_on_a_record_that_may_be_lost() {
     warns(
         &[("force prepare", "append prepare")],
         &[
-            "118:5: `YES` leaves while this record may still be lost: after a crash this vote is forgotten. `force` waits until it is on disk.",
+            "118:5: `YES` is sent before this record is on disk, so a crash can make the process forget its vote. Use `force` to wait for the write.",
         ],
     );
 }
@@ -44,7 +46,7 @@ fn a_decision_before_its_record() {
     warns(
         &[(&format!("{record}{decision}"), &format!("{decision}{record}"))],
         &[
-            "56:7: `COMMIT` leaves before a record is forced: after a crash this decision is forgotten.",
+            "56:7: `COMMIT` is sent before any record is forced, so a crash makes the process forget its decision.",
         ],
     );
 }
@@ -54,7 +56,7 @@ fn an_acknowledgement_of_what_may_be_lost() {
     warns(
         &[("    force commit\n    goto COMMITTED", "    append commit\n    goto COMMITTED")],
         &[
-            "127:5: `ACK` leaves while this record may still be lost: after a crash what was acknowledged is forgotten. `force` waits until it is on disk.",
+            "127:5: `ACK` is sent before this record is on disk, so a crash can make the process forget what it acknowledged. Use `force` to wait for the write.",
         ],
     );
 }
@@ -64,7 +66,7 @@ fn a_record_that_nothing_reads() {
     warns(
         &[("  on boot when log has prepare { goto READY; inquire() }\n", "")],
         &[
-            "118:5: Nothing reads `prepare` after a crash: `on boot when log has prepare { … }` says how to go on.",
+            "118:5: `prepare` is never read after a crash: add `on boot when log has prepare { … }` to recover from it.",
         ],
     );
 }
@@ -74,7 +76,7 @@ fn a_variable_that_a_crash_empties() {
     warns(
         &[("    silent = participants\n    repeat COMMIT", "    repeat COMMIT")],
         &[
-            "87:3: A crash empties `silent`, and line 67 reads it in `COMMIT`: give it a value here.",
+            "87:3: A crash resets `silent`, but line 67 reads it in `COMMIT`. Restore its value here.",
         ],
     );
 }
@@ -88,7 +90,7 @@ fn a_counter_without_a_bound() {
     warns(
         &[counts],
         &[
-            "133:34: `asked` grows without a bound, so there is no end of states to search. Ask first, as in `if asked < 3 { … }`.",
+            "133:34: `asked` can grow without limit, so a search would never finish. Add a guard such as `if asked < 3 { … }`.",
         ],
     );
     let bounded = ("{ asked += 1;", "{ if asked < 3 { asked += 1 };");
@@ -99,11 +101,11 @@ fn a_counter_without_a_bound() {
 fn timers_that_nothing_arms_or_answers() {
     warns(
         &[("  on timeout request in INITIAL { abort() }\n", "")],
-        &["113:39: Nothing happens when `request` fires: `on timeout request { … }`."],
+        &["113:39: Timer `request` has no handler: add `on timeout request { … }`."],
     );
     warns(
         &[("goto INITIAL; arm request", "goto INITIAL")],
-        &["110:9: Nothing arms `request`, so it never fires."],
+        &["110:9: Timer `request` is never armed, so it never fires."],
     );
 }
 
@@ -111,7 +113,7 @@ fn timers_that_nothing_arms_or_answers() {
 fn a_state_that_nothing_leads_to() {
     warns(
         &[("    WAIT: undecided\n", "    WAIT: undecided\n    SLEEP: undecided\n")],
-        &["26:5: No handler leads to `SLEEP`."],
+        &["26:5: State `SLEEP` is unreachable: no handler enters it."],
     );
 }
 
@@ -120,13 +122,13 @@ fn who_waits_in_doubt() {
     warns(
         &[("on timeout decision in READY", "on timeout decision in ABORTED")],
         &[
-            "106:5: If the decision is lost, a process in `READY` waits without end: arm a timer, and ask when it fires in `READY`.",
+            "106:5: If the decision is lost, a process in `READY` waits forever. Arm a timer, and ask for the decision when it fires in `READY`.",
         ],
     );
     warns(
         &[("READY: in doubt, locks", "READY: in doubt")],
         &[
-            "106:5: A process in doubt in `READY` may still have to commit: without `locks`, others change what it wrote.",
+            "106:5: A process in doubt in `READY` may still have to commit. Add `locks`, or other transactions can overwrite its changes.",
         ],
     );
     warns(
@@ -135,7 +137,7 @@ fn who_waits_in_doubt() {
             "on timeout decision in READY { abort() }",
         )],
         &[
-            "138:5: A process in doubt in `READY` may not decide alone: the others may have decided otherwise.",
+            "138:5: A process in doubt in `READY` must not decide alone, because the others may have decided differently.",
         ],
     );
 }
@@ -147,7 +149,7 @@ fn a_decision_that_is_reversed() {
             "on ABORT in INITIAL, PREPARING, READY",
             "on ABORT in INITIAL, PREPARING, READY, COMMITTED",
         )],
-        &["138:5: A process in `COMMITTED` has decided, and a decision is never reversed."],
+        &["138:5: A process in `COMMITTED` has already decided and must not change its decision."],
     );
 }
 
@@ -156,7 +158,7 @@ fn a_message_that_nothing_answers() {
     warns(
         &[("  ignore VOTE-REQ, COMMIT, ABORT, prepare", "  ignore VOTE-REQ, ABORT, prepare")],
         &[
-            "125:3: `COMMIT` may come late, or twice, and nothing answers it in UNKNOWN, INITIAL, PREPARING, ABORTED. If that is right, say `ignore COMMIT in UNKNOWN, INITIAL, PREPARING, ABORTED`.",
+            "125:3: `COMMIT` can arrive late or twice, but it is not handled in UNKNOWN, INITIAL, PREPARING, ABORTED. If that is intended, add `ignore COMMIT in UNKNOWN, INITIAL, PREPARING, ABORTED`.",
         ],
     );
     warns(
@@ -164,7 +166,7 @@ fn a_message_that_nothing_answers() {
             ("  on prepare no in PREPARING { abort(); send NO to coordinator }\n", ""),
             ("prepare yes, prepare no", "prepare yes"),
         ],
-        &["116:60: Nothing answers this work if it ends so: `on prepare no { … }`."],
+        &["116:60: One result of this work is not handled: add `on prepare no { … }`."],
     );
 }
 
@@ -174,9 +176,11 @@ fn a_message_that_no_process_answers() {
         &[
             ("  on INQUIRY from p in COMMIT { send COMMIT to p }\n", ""),
             ("  on INQUIRY from p in ABORT, INITIAL, END { send ABORT to p }\n", ""),
-            ("  ignore INQUIRY in WAIT // there is no answer yet\n", ""),
+            ("  ignore INQUIRY in WAIT // there is no decision yet\n", ""),
         ],
-        &["138:23: No coordinator answers `INQUIRY`: say `on INQUIRY { … }` there."],
+        &[
+            "138:23: No coordinator handles `INQUIRY`: add `on INQUIRY { … }` to the receiving role.",
+        ],
     );
 }
 
@@ -189,7 +193,9 @@ fn a_message_that_no_process_sends() {
 fn a_handler_that_never_runs() {
     warns(
         &[("  on timeout votes in WAIT", "  ignore timeout votes\n  on timeout votes in WAIT")],
-        &["51:3: This never runs: line 50 takes the same inputs in the same states."],
+        &[
+            "51:3: This handler never runs: line 50 already handles the same inputs in the same states.",
+        ],
     );
 }
 

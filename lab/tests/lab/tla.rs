@@ -49,11 +49,11 @@ fn what_tla_cannot_say_is_refused_with_its_place() {
     for (text, expected) in [
         (
             template("tcc").to_owned(),
-            "22:1: Sagas are not written in TLA+: only a protocol of coordinator, participants and acceptors is.",
+            "22:1: The TLA+ export does not support sagas. It supports only coordinators, participants and acceptors.",
         ),
         (
             with("let é = 1\n"),
-            "37:5: `é` has characters that a TLA+ module does not have: take letters from A to Z.",
+            "37:5: `é` contains characters that TLA+ does not allow: use the letters A to Z.",
         ),
         (
             with("let n = 1\nif yes == {} { n = 2 }\n"),

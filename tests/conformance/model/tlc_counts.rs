@@ -131,16 +131,17 @@ fn instances_are_bounded() {
     ] {
         for found in [0, greatest + 1, u32::MAX] {
             let name = specification.name();
-            let sentence = format!("{name} takes 1 to {greatest} resource managers, not {found}");
+            let sentence =
+                format!("{name} supports 1 to {greatest} resource managers, not {found}");
             let instance = Instance { resource_managers: found, ..of(specification) };
             assert_eq!(refused(instance), sentence);
         }
     }
     let paxos = of(Specification::PaxosCommit);
     let sentence = refused(Instance { acceptors: 6, ..paxos });
-    assert_eq!(sentence, "PaxosCommit takes 1 to 5 acceptors, not 6");
+    assert_eq!(sentence, "PaxosCommit supports 1 to 5 acceptors, not 6");
     let sentence = refused(Instance { max_ballot: 4, ..paxos });
-    assert_eq!(sentence, "PaxosCommit takes a highest ballot of 0 to 3, not 4");
+    assert_eq!(sentence, "the highest ballot of PaxosCommit must be 0 to 3, not 4");
     let sentence = refused(Instance { resource_managers: 4, ..paxos });
     assert!(sentence.contains("states of 66 bits"), "{sentence}");
 }

@@ -52,10 +52,10 @@ fn malformed_scripts_are_refused_with_place_and_reason() {
     let cases = [
         ("", "a script needs a transaction, as in `T1: r(x)`"),
         (";\n;", "a script needs a transaction"),
-        ("T1: r(x); T2:", "T2 does nothing: it needs an operation, as `r(x)`"),
-        ("r(x) q(y)", "T1, operation 2: there is no verb `q`; there are r, w"),
-        ("r(x); w(k)", "T2, operation 1: there is no key `k`; there are x, y, z, stock"),
-        ("r(x) w y", "T1, operation 2: `w` is no operation; write it as `r(x)`"),
+        ("T1: r(x); T2:", "T2 is empty: add an operation such as `r(x)`"),
+        ("r(x) q(y)", "T1, operation 2: unknown verb `q`; expected one of r, w"),
+        ("r(x); w(k)", "T2, operation 1: unknown key `k`; expected one of x, y, z, stock"),
+        ("r(x) w y", "T1, operation 2: cannot parse `w`; write an operation such as `r(x)`"),
         ("r(x))", "there is no key `x)`"),
         ("T2: r(x)", "`T2:` stands where T1 begins"),
         ("r(x); r(x); r(x); r(x); r(x)", "at most 4 transactions, and this is transaction 5"),
@@ -67,7 +67,7 @@ fn malformed_scripts_are_refused_with_place_and_reason() {
     }
     let unscripted = two_phase(2);
     let error = unscripted.scripted("T1: r(x)").expect_err("it has no script").to_string();
-    assert_eq!(error, "Two-phase commit plays no script");
+    assert_eq!(error, "Two-phase commit does not take a script");
 }
 
 #[test]

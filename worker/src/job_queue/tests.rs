@@ -174,7 +174,7 @@ fn a_goal_is_put_into_words_or_refused() {
     assert_eq!(asked("up(C) and blocked(p1)"), Reply::Goal("C is up, and p1 is blocked".into()));
     assert_eq!(asked("commit"), Reply::Goal("a decision to commit".into()));
     for (text, why) in [
-        ("blockd(p1)", "column 1: there is no condition `blockd`; the nearest is `blocked`"),
+        ("blockd(p1)", "column 1: unknown condition `blockd`. Did you mean `blocked`?"),
         ("faults > 1", "fault budget"),
     ] {
         assert!(matches!(asked(text), Reply::Failed(said) if said.contains(why)), "{text}");
@@ -270,7 +270,7 @@ fn a_search_that_takes_too_long_has_a_smaller_case() {
     };
     let first = case(code("2pc-commit"), Grain::Effect).expect("it has three participants");
     let changes: Vec<String> = first.changes.iter().map(Change::to_string).collect();
-    assert_eq!(changes, ["crashes between inputs only", "participants: 2 instead of 3"]);
+    assert_eq!(changes, ["crashes between inputs only", "participants reduced from 3 to 2"]);
     assert_eq!(first.grain, Grain::Step);
     let covered = checked(first.link.clone(), SearchSettings::default()).report.covered;
     assert!(covered.contains("with N = 2"), "{covered}");

@@ -23,16 +23,18 @@ impl SearchBounds {
         match self {
             Self::Whole => None,
             Self::Quorums => Some(
-                "Too many states for every budget: safety with one crash and recovery in F2, one \
-                 split that lasts in F4, two timeouts in F5 and F6; blocking in F2 with one crash and \
-                 recovery, and with two crashes for ever, in F5 and F6 with one participant.",
+                "The full search has too many states, so smaller bounds apply. Safety is checked with one crash and \
+                    recovery in F2, one permanent partition in F4, and two timeouts in F5 and F6. Blocking is \
+                    checked in F2 with one crash and recovery and with two permanent crashes, and in F5 and F6 with \
+                    one participant.",
             ),
             Self::Ballots => Some(
-                "Too many states for every budget: one participant, F = 1, all on machines of their \
-                 own, asked by the leader, one ballot for each of the two leaders. Safety with every \
-                 timeout in F0 and with one crash in F1, with none where a process comes back, as one \
-                 at most does, and with one elsewhere. Blocking with one crash, which is F, in F1, \
-                 with one split that lasts in F4, and not in F2, F3, F5 and F6.",
+                "The full search has too many states, so smaller bounds apply: one participant, F = 1, a separate \
+                    machine per process, and one ballot for each of the two leaders. The leader starts the \
+                    transaction, and at most one process recovers. Safety is checked with unlimited timeouts in F0 \
+                    and for a single crash in F1, with no timeouts when a process recovers, and with one timeout \
+                    otherwise. Blocking is checked with one crash in F1 and one permanent partition in F4. It is \
+                    not checked in F2, F3, F5 or F6.",
             ),
         }
     }

@@ -12,17 +12,17 @@ use crate::protocol::{
 pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     id: "kv",
     name: "Transactional key-value store",
-    about: "Clients run transactions over keys in shards, under strict two-phase locking, and commit \
-            them by two-phase commit.",
+    about: "Clients run transactions on sharded keys, using strict two-phase locking for isolation and two-phase \
+        commit for atomicity.",
     source: "Bernstein, Hadzilacos, Goodman, 1987, chapters 3 and 7; Rosenkrantz, Stearns, Lewis, \
              ACM TODS 3(2), 1978; Mohan, Lindsay, Obermarck, ACM TODS 11(4), 1986",
-    assumptions: "Processes crash and restart from stable storage; messages may be lost, repeated, \
-                  delayed and reordered. Nothing is assumed about time for safety. To end, a \
-                  transaction needs its client and its shards up and reachable.",
-    how_it_fails: "It is always serialisable, but it blocks: a shard that has voted YES keeps its \
-                   locks until it hears the decision, and whoever wants the same keys waits with it. \
-                   Wait-die aborts transactions that were in no deadlock; a timeout cannot tell a \
-                   deadlock from a slow lock holder. A victim is not run again.",
+    assumptions: "Processes crash and restart from stable storage; messages may be lost, repeated, delayed and \
+        reordered. Safety does not depend on timing. A transaction can finish only if its client and shards are up \
+        and reachable.",
+    how_it_fails: "The store is always serialisable, but it can block. A shard that has voted YES holds its locks \
+        until it learns the decision, which holds up other transactions that need those keys. Wait-die aborts some \
+        transactions that were not deadlocked, and a timeout cannot distinguish a deadlock from a slow lock holder. \
+        Aborted transactions are not retried.",
     family: ProtocolFamily::Transactions,
     independent: |_| false,
     options: Config::TABLE,
@@ -45,7 +45,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     mistakes: Mistake::CATALOGUE,
     outcomes: &WorkOutcomeInfo::VOTES,
     script: Some(ScriptInfo {
-        about: "r reads a key and w writes it; one transaction a line, or with ; between two.",
+        about: "r reads a key and w writes it. Separate transactions with a new line or a semicolon.",
         verbs: &["r", "w"],
         objects: NAMES,
         default: "T1: r(x) w(x) w(y); T2: r(y) w(z)",
@@ -57,7 +57,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     describe: |_, _| {},
     costs: |_| {
         Costs::without(
-            "The literature counts the commit alone; here reads and writes are messages too.",
+            "Published formulas cover only the commit, but this run also sends messages for reads and writes.",
         )
     },
 };

@@ -9,7 +9,7 @@ options! {
         deadlock: Deadlock = OptionInfo {
             id: "deadlock",
             name: "Deadlock",
-            about: "How transactions that wait for each other are kept from waiting for ever.",
+            about: "How the store stops transactions from waiting for each other forever.",
             kind: Deadlock::CHOICES,
             default: 0,
         };
@@ -22,9 +22,9 @@ choices! {
     /// How transactions are kept from waiting for each other without end.
     pub enum Deadlock {
         /// Only older transactions wait for younger ones.
-        WaitDie: "wait-die", "wait-die: who meets an older one dies";
+        WaitDie: "wait-die", "wait-die: the younger transaction aborts";
         /// A client that times out aborts.
-        Timeout: "timeout", "timeout: who waits too long aborts";
+        Timeout: "timeout", "timeout: abort after waiting too long";
     }
 }
 
@@ -33,23 +33,23 @@ mistakes! {
         id: "no locks",
         choice: "no-locks",
         name: "no locks at all",
-        about: "Operations are carried out without locks.",
+        about: "Reads and writes take no locks.",
         breaks: "DIRTY",
         scenario: "kv-dirty-read",
     }
     LocksLost {
         id: "M7",
         choice: "m7",
-        name: "M7: locks are not taken again at restart",
-        about: "Locks of a transaction in doubt are not taken again at restart.",
+        name: "Locks are not reacquired after a restart (M7)",
+        about: "An in-doubt transaction does not reacquire its locks after a restart.",
         breaks: "DIRTY",
         scenario: "kv-m7-locks-lost",
     }
     EarlyRelease {
         id: "early release",
         choice: "early-release",
-        name: "locks are released with the vote",
-        about: "Locks are released with the vote, and not held through READY.",
+        name: "Locks are released after voting",
+        about: "A shard releases its locks when it votes instead of holding them until the decision.",
         breaks: "DIRTY",
         scenario: "kv-early-release",
     }

@@ -53,7 +53,7 @@ impl Store {
 /// A value, for a reader.
 pub(super) fn written_by(writer: Option<ProcessId>) -> FactValue {
     writer.map_or_else(
-        || FactValue::Word("the first value".into()),
+        || FactValue::Word("the initial value".into()),
         |writer| FactValue::Processes(ProcessSet::one(writer)),
     )
 }

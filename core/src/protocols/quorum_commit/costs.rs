@@ -8,21 +8,23 @@ use crate::protocol::{Case, Convention, Costs, Formula};
 pub(super) fn costs(case: &Case) -> Costs {
     let n = case.participants;
     if case.no_votes > 0 {
-        return Costs::without("The literature gives no formula for a NO vote in three phases.");
+        return Costs::without(
+            "There is no published formula for three-phase commit with a NO vote.",
+        );
     }
     let (messages, delays) = match case.convention {
         Convention::RStar => (Formula::new("6N", format!("6·{n}"), 6 * n), 6),
         Convention::Bernstein => (Formula::new("5N", format!("5·{n}"), 5 * n), 5),
         Convention::GrayLamport => {
             return Costs::without(
-                "GL06 counts runs that a participant initiates; here it is the coordinator.",
+                "Gray and Lamport assume that a participant starts the transaction, but here the coordinator does.",
             );
         }
     };
     Costs {
         messages: Some(messages),
         delays: Some(Formula::constant(delays)),
-        remark: Some("The literature does not count the forced writes of the quorum protocols."),
+        remark: Some("There is no published formula for forced writes in the quorum protocols."),
         ..Costs::default()
     }
 }

@@ -10,16 +10,15 @@ use crate::protocol::{ProtocolFamily, ProtocolInfo, Variant, WorkOutcomeInfo, st
 pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     id: "3pc-quorum",
     name: "Quorum-based three-phase commit",
-    about: "Three phases in which a majority of sites, not all that seem to be alive, has to be ready \
-            before anybody decides.",
+    about: "A variant of three-phase commit that requires a majority of all sites to be ready for a decision, \
+        instead of relying on the sites that appear to be up.",
     source: "Skeen, 6th Berkeley Workshop, 1982; Keidar, Dolev, JCSS 57(3), 1998",
-    assumptions: "Processes crash and restart from stable storage; messages may be lost, repeated, \
-                  delayed and reordered, and the network may split. Nothing is assumed about time for \
-                  safety. To decide, a majority of sites must be up and connected.",
-    how_it_fails: "It is never unsafe, but whoever is not connected to a majority is blocked. After \
-                   several failures even a connected majority can be blocked in Q3PC, with one site \
-                   pre-committed and another pre-aborted; in E3PC it is not, as long as somebody \
-                   may call an election.",
+    assumptions: "Processes crash and restart from stable storage; messages may be lost, repeated, delayed and \
+        reordered, and the network may split. Safety does not depend on timing. To decide, a majority of sites must \
+        be up and connected.",
+    how_it_fails: "The protocol is always safe, but a site that cannot reach a majority is blocked. After several \
+        failures, Q3PC can block even a connected majority if one site is pre-committed and another is pre-aborted. \
+        E3PC avoids this as long as a site can still call an election.",
     family: ProtocolFamily::AtomicCommit,
     independent: |_| false,
     options: Config::TABLE,

@@ -8,8 +8,8 @@ options! {
         /// What an elected coordinator makes of the states that it hears of.
         rules: Rules = OptionInfo {
             id: "rules",
-            name: "Rules of termination",
-            about: "What an elected coordinator makes of the states that it hears of.",
+            name: "Termination rule",
+            about: "How an elected coordinator decides from the states that the other sites report.",
             kind: Rules::CHOICES,
             default: 0,
         };
@@ -22,8 +22,8 @@ options! {
 pub(super) const ELECTIONS: OptionInfo = OptionInfo {
     id: "elections",
     name: "Elections",
-    about: "1: each site may be elected once. Each more: one more election after those. The \
-            bound keeps the number of states finite.",
+    about: "At 1, each site can be elected once. Each increment allows one more election. The limit keeps the \
+        number of states finite.",
     kind: OptionKind::Number { least: 1, greatest: 8 },
     default: 1,
 };
@@ -32,9 +32,9 @@ choices! {
     /// What an elected coordinator makes of the states that it hears of.
     pub enum Rules {
         /// Sk82: a site that leans one way stays so.
-        Q3pc: "q3pc", "Q3PC: who leans one way stays so (Skeen)";
+        Q3pc: "q3pc", "Q3PC: pre-commit and pre-abort are final (Skeen)";
         /// KD98: the latest attempt counts.
-        E3pc: "e3pc", "E3PC: the latest attempt counts (Keidar, Dolev)";
+        E3pc: "e3pc", "E3PC: the latest attempt wins (Keidar, Dolev)";
     }
 }
 

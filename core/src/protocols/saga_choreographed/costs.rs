@@ -5,21 +5,22 @@ use alloc::format;
 use super::options::{Config, Delivery, Failure};
 use crate::protocol::{Case, Configuration, Costs, Formula};
 
-const POINT_TO_POINT: &str = "Events only: receipts are a matter of the transport, and every \
-    convention counts the same. Through a bus there would be a delivery for each but the last as well.";
-const PUBLISHED: &str = "Publications and deliveries; the last event is published and delivered to \
-    nobody. Receipts are a matter of the transport, and every convention counts the same.";
+const POINT_TO_POINT: &str = "Every convention counts only events, because receipts belong to the transport layer. \
+A bus would add one delivery for every event except the last.";
+const PUBLISHED: &str = "Every convention counts publications and deliveries, but not receipts, which belong to the \
+transport layer. The last event is published but has no subscriber.";
 
-const FAN_OUT: &str = "The k events up to the failure bring about all that happens, and only those are \
-    counted in the literature. The failure goes to the k−1 services before and to the bus, which k−1 \
-    more events tell what is undone. Receipts are a matter of the transport, and every convention counts \
-    the same.";
+const FAN_OUT: &str = "The published formula counts only the k events up to the failure. Here the failure goes to \
+the k−1 earlier services and to the bus, and k−1 more events report the compensations to the bus. No convention \
+counts receipts, which belong to the transport layer.";
 
 /// The formulas that fit a case.
 pub(super) fn costs(case: &Case) -> Costs {
     let config = Config::of(&case.options);
     if config.mistake.is_some() {
-        return Costs::without("No publication counts an implementation mistake.");
+        return Costs::without(
+            "There are no published cost formulas for a protocol with an implementation mistake.",
+        );
     }
     let n = case.participants;
     let fanned_out = config.failure == Failure::FannedOut;

@@ -12,17 +12,15 @@ use crate::protocol::{
 pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     id: "saga-choreographed",
     name: "Saga, choreographed",
-    about: "Each service reacts to the events of the one before it, and undoes its step when the \
-            one after it has failed; nobody is in charge.",
+    about: "There is no central coordinator. Each service runs its step in response to the previous service's \
+        event, and undoes it if the next service fails.",
     source: "Garcia-Molina, Salem, SIGMOD 1987; Richardson, Microservices Patterns, 2018, chapters \
              3 and 4",
-    assumptions: "Processes crash and restart from stable storage; messages may be lost, repeated, \
-                  delayed and reordered. Nothing is assumed about time. Compensations succeed in \
-                  the end.",
-    how_it_fails: "As every saga it has no isolation, and stays half done while a service is gone. \
-                   Nobody knows how far it has come, and a service that waits for one that is gone \
-                   has nothing to react to: only a timer can cancel the next step, and that, too, \
-                   has to reach the service that is gone.",
+    assumptions: "Processes crash and restart from stable storage; messages may be lost, repeated, delayed and \
+        reordered. There are no timing assumptions. Compensations eventually succeed.",
+    how_it_fails: "Like any saga, it has no isolation and stays half finished while a service is down. No process \
+        tracks overall progress. A service that is waiting for a crashed one can only time out and cancel the next \
+        step, and that cancellation must also reach the crashed service.",
     family: ProtocolFamily::Saga,
     independent: |options| Config::of(options).failure == Failure::FannedOut,
     options: Config::TABLE,
@@ -55,7 +53,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     outcomes: &[
         WorkOutcomeInfo { outcome: WorkOutcome::Done, name: "succeeds" },
         WorkOutcomeInfo { outcome: WorkOutcome::Refused, name: "is refused" },
-        WorkOutcomeInfo { outcome: WorkOutcome::Failed, name: "fails for ever" },
+        WorkOutcomeInfo { outcome: WorkOutcome::Failed, name: "always fails" },
     ],
     script: None,
     participants: (1, 64),

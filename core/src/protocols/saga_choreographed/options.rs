@@ -8,28 +8,28 @@ options! {
         /// Which way events go.
         delivery: Delivery = OptionInfo {
             id: "delivery",
-            name: "Events go",
-            about: "Straight to the service that reacts to them, or through the bus: one message \
-                    to publish an event and one to deliver it.",
+            name: "Event routing",
+            about: "Events go either directly to the next service or through a bus. With a bus, each event takes \
+                one message to publish and one to deliver.",
             kind: Delivery::CHOICES,
             default: 0,
         };
         /// How often a service tries a step again that failed.
         retries: u8 = OptionInfo {
             id: "retries",
-            name: "Retries of a step",
-            about: "How often a service tries a step again that failed before it says so. \
-                    Compensations are tried until they succeed.",
+            name: "Retries per step",
+            about: "How many times a service retries a failed step before reporting the failure. Compensations are \
+                retried until they succeed.",
             kind: OptionKind::Number { least: 0, greatest: 8 },
             default: 2,
         };
         /// After how many attempts to reach the next service its step is cancelled; 0: never.
         stuck: u8 = OptionInfo {
             id: "stuck",
-            name: "Stuck after",
-            about: "After how many attempts to reach the next service its step is cancelled, and the \
-                    saga turns round once that service is back and agrees: it may have done its \
-                    step. 0: never, the event is sent until it gets there.",
+            name: "Attempts before cancelling",
+            about: "How many times a service tries to reach the next one before cancelling that step. The step may \
+                already have run, so the saga rolls back only once that service confirms the cancellation. Use 0 to \
+                retry forever.",
             kind: OptionKind::Number { least: 0, greatest: 8 },
             default: 0,
         };
@@ -38,9 +38,9 @@ options! {
         /// To whom a failure goes.
         failure: Failure = OptionInfo {
             id: "failure",
-            name: "A failure goes to",
-            about: "The service before, which undoes its step and tells the one before it; or to all \
-                    services before at once, whose compensations then come in any order.",
+            name: "Report a failure to",
+            about: "Reporting to the previous service undoes the steps one by one, in reverse order. Reporting to \
+                all earlier services lets them compensate in any order.",
             kind: Failure::CHOICES,
             default: 0,
         };
@@ -61,9 +61,9 @@ choices! {
     /// To whom a failure goes.
     pub enum Failure {
         /// To the service before, which undoes its step and tells the one before it.
-        Chained: "chained", "the service before";
+        Chained: "chained", "the previous service";
         /// To all services before at once.
-        FannedOut: "fan-out", "all services before";
+        FannedOut: "fan-out", "all earlier services";
     }
 }
 
@@ -71,7 +71,7 @@ mistakes! {
     NoOutbox {
         id: "M21",
         choice: "m21",
-        name: "M21: no outbox",
+        name: "No outbox (M21)",
         about: "An event is published outside the local transaction.",
         breaks: "S5",
         scenario: "m21-no-outbox",

@@ -10,18 +10,24 @@ pub(super) fn costs(case: &Case) -> Costs {
     let config = Config::of(&case.options);
     let by_participant = config.initiator == Initiator::Participant;
     if config.mistake.is_some() {
-        return Costs::without("No publication counts an implementation mistake.");
+        return Costs::without(
+            "There are no published cost formulas for a protocol with an implementation mistake.",
+        );
     }
     if case.no_votes > 0 {
-        return Costs::without("The literature gives no formula for a NO vote in three phases.");
+        return Costs::without(
+            "There is no published formula for three-phase commit with a NO vote.",
+        );
     }
     let costs = match case.convention {
         Convention::GrayLamport if by_participant => gray_lamport(case, config),
         Convention::GrayLamport => Costs::without(
-            "GL06 counts runs that a participant initiates; here it is the coordinator.",
+            "Gray and Lamport assume that a participant starts the transaction, but here the coordinator does.",
         ),
         Convention::RStar | Convention::Bernstein if by_participant || config.colocated => {
-            Costs::without("This convention counts a separate coordinator on a machine of its own.")
+            Costs::without(
+                "This convention assumes that the coordinator runs on a separate machine.",
+            )
         }
         Convention::RStar => r_star(case, config),
         Convention::Bernstein => bernstein(case),
@@ -32,8 +38,8 @@ pub(super) fn costs(case: &Case) -> Costs {
     Costs {
         forced_writes: None,
         remark: Some(
-            "Where this rule is taught, a record that it needs is not counted: the coordinator's, that it has \
-             begun to send PRE-COMMIT.",
+            "Courses that teach this rule omit one necessary write: the coordinator must log that it has started \
+                sending PRE-COMMIT.",
         ),
         ..costs
     }

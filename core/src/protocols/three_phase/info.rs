@@ -12,16 +12,16 @@ use crate::protocol::{
 pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     id: "3pc",
     name: "Three-phase commit",
-    about: "Between the votes and the decision the coordinator makes sure that nobody is uncertain \
-            any more, so that the survivors of crashes can decide without it.",
+    about: "Before committing, the coordinator tells every participant that all votes were YES. If it then crashes, \
+        the survivors can decide without it.",
     source: "Skeen, SIGMOD 1981; Bernstein, Hadzilacos, Goodman, 1987, chapter 7; Skeen, Stonebraker, \
              IEEE TSE 9(3), 1983",
-    assumptions: "Processes crash, and restart from stable storage; not all of them fail. Messages \
-                  arrive, and in time: whoever is silent is dead. Without the last two assumptions the \
-                  decisions may differ.",
-    how_it_fails: "It never blocks, but it can be unsafe: it takes a silent process for a dead one. If \
-                   the network splits, if two messages are lost, or if a process is only slow, two \
-                   coordinators lead at once, and one of them may commit while the other aborts.",
+    assumptions: "Processes crash and restart from stable storage, but they do not all fail. Messages always arrive \
+        on time, so a silent process must have crashed. If messages are lost or late, processes may reach different \
+        decisions.",
+    how_it_fails: "The protocol avoids blocking by assuming that a silent process has crashed, which can be unsafe. \
+        A partition, two lost messages or a slow process can leave two coordinators active at once. One may then \
+        commit while the other aborts.",
     family: ProtocolFamily::AtomicCommit,
     independent: |_| false,
     options: Config::TABLE,
@@ -44,7 +44,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
         },
         Variant {
             id: "3pc-recovered-vote",
-            name: "3PC, who recovers takes part (a mistake)",
+            name: "3PC, recovered participants join termination (a mistake)",
             set: &[("recovered", Recovered::TakesPart as u8)],
         },
         Variant {

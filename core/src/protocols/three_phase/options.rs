@@ -11,16 +11,16 @@ options! {
         rule: Rule = OptionInfo {
             id: "rule",
             name: "After a timeout",
-            about: "What a process does that has voted YES and hears nothing more.",
+            about: "What a participant does if it votes YES and then hears nothing.",
             kind: Rule::CHOICES,
             default: 0,
         };
         /// Whether a participant that has crashed takes part in a termination.
         recovered: Recovered = OptionInfo {
             id: "recovered",
-            name: "Who has crashed and recovered",
-            about: "Whether a participant that restarts in READY or PRECOMMITTED may answer an elected \
-                    coordinator and be one.",
+            name: "A recovered participant",
+            about: "Whether a participant that restarts in READY or PRECOMMITTED may answer an elected coordinator \
+                or become one.",
             kind: Recovered::CHOICES,
             default: 0,
         };
@@ -28,7 +28,7 @@ options! {
         outdated: Outdated = OptionInfo {
             id: "view-rule",
             name: "PRE-COMMIT from an earlier coordinator",
-            about: "What a participant does with it that has answered a later one.",
+            about: "How a participant handles this message after it has answered a newer coordinator.",
             kind: Outdated::CHOICES,
             default: 0,
         };
@@ -36,8 +36,8 @@ options! {
         pre_commit_unforced: bool = OptionInfo {
             id: "pre-commit-record",
             name: "Pre-commit record",
-            about: "Whether a participant waits until its pre-commit is on disk before it acknowledges. A \
-                    crash may lose it otherwise.",
+            about: "Whether a participant forces its pre-commit record to disk before acknowledging. An unforced \
+                record can be lost in a crash.",
             kind: OptionKind::Choice(&[
                 Choice { id: "forced", name: "forced" },
                 Choice { id: "unforced", name: "written, not forced" },
@@ -61,9 +61,9 @@ choices! {
         /// READY aborts, PRECOMMITTED commits, each alone.
         Naive: "naive", "READY aborts, PRECOMMITTED commits (naive)";
         /// PRECOMMITTED commits and tells the others, READY waits.
-        Course: "course", "PRECOMMITTED commits and tells, READY waits";
+        Course: "course", "PRECOMMITTED commits and notifies, READY waits";
         /// The same, and a coordinator that finds no decision in its log aborts, whatever it had sent.
-        CourseAbort: "course-abort", "the same, and a coordinator that recovers undecided aborts";
+        CourseAbort: "course-abort", "as above, but an undecided coordinator aborts on recovery";
     }
 }
 
@@ -73,7 +73,7 @@ choices! {
         /// Passive recovery: it only asks.
         Asks: "asks", "only asks for the decision";
         /// It answers an elected coordinator, and may be one.
-        TakesPart: "takes-part", "takes part like everybody else";
+        TakesPart: "takes-part", "takes part in termination";
     }
 }
 
@@ -91,32 +91,32 @@ mistakes! {
     TimeoutsAreTruth {
         id: "M8",
         choice: "m8",
-        name: "M8: timeouts are treated as truth",
-        about: "Timeouts are treated as truth: READY aborts, PRECOMMITTED commits.",
+        name: "Participants decide alone on a timeout (M8)",
+        about: "On a timeout, a participant aborts if it is in READY and commits if it is in PRECOMMITTED.",
         breaks: "AC1",
         scenario: "m8-timeouts-as-truth",
     }
     AbortsWithoutAcks {
         id: "M9",
         choice: "m9",
-        name: "M9: the coordinator aborts when ACKs are missing",
-        about: "The coordinator aborts when ACKs of PRE-COMMIT are missing.",
+        name: "The coordinator aborts when ACKs are missing (M9)",
+        about: "The coordinator aborts if a participant does not acknowledge PRE-COMMIT.",
         breaks: "AC1",
         scenario: "m9-aborts-without-acks",
     }
     HeedsOldCoordinator {
         id: "M10",
         choice: "m10",
-        name: "M10: messages of the old coordinator are accepted",
-        about: "Messages of the old coordinator are accepted after a new one took over.",
+        name: "Messages from the old coordinator are accepted (M10)",
+        about: "A participant accepts messages from the old coordinator after a new one has taken over.",
         breaks: "AC1",
         scenario: "m10-old-coordinator",
     }
     FreshVoter {
         id: "M13",
         choice: "m13",
-        name: "M13: a recovered participant counts as a fresh voter",
-        about: "A recovered participant counts as a fresh voter.",
+        name: "A recovered participant joins termination (M13)",
+        about: "A recovered participant takes part in termination as if it had never crashed.",
         breaks: "AC1",
         scenario: "m13-fresh-voter",
     }
@@ -155,14 +155,14 @@ impl Config {
         }
         match self.mistake {
             Some(TimeoutsAreTruth | HeedsOldCoordinator | FreshVoter) => Err(
-                "mistakes M8, M10 and M13 are ones of elected termination: set the rule to elected",
+                "mistakes M8, M10 and M13 apply only to elected termination: set the rule to elected",
             ),
             None | Some(AbortsWithoutAcks)
                 if self.recovered != Recovered::Asks || self.outdated != Outdated::Ignored =>
             {
                 Err(
-                    "who takes part in a termination and the view rule matter only where a coordinator \
-                     is elected: set the rule to elected",
+                    "the options for recovered participants and the view rule apply only to elected termination: \
+                        set the rule to elected",
                 )
             }
             None | Some(AbortsWithoutAcks) => Ok(()),

@@ -13,16 +13,18 @@ pub(super) fn costs(case: &Case) -> Costs {
     let Config { presumption, initiator, colocated, mistake, .. } = Config::of(&case.options);
     let by_participant = initiator == Initiator::Participant;
     if mistake.is_some() {
-        return Costs::without("No publication counts an implementation mistake.");
+        return Costs::without(
+            "There are no published cost formulas for a protocol with an implementation mistake.",
+        );
     }
     match case.convention {
         Convention::GrayLamport if by_participant => gray_lamport(case, presumption, colocated),
         Convention::GrayLamport => Costs::without(
-            "GL06 counts runs that a participant initiates; here it is the coordinator.",
+            "Gray and Lamport assume that a participant starts the transaction, but here the coordinator does.",
         ),
-        Convention::RStar | Convention::Bernstein if by_participant || colocated => {
-            Costs::without("This convention counts a separate coordinator on a machine of its own.")
-        }
+        Convention::RStar | Convention::Bernstein if by_participant || colocated => Costs::without(
+            "This convention assumes that the coordinator runs on a separate machine.",
+        ),
         Convention::RStar => r_star(case, presumption),
         Convention::Bernstein => bernstein(case, presumption),
     }
@@ -53,8 +55,8 @@ fn gray_lamport(case: &Case, presumption: Presumption, colocated: bool) -> Costs
         forced_writes: Some(Formula::new("N+1", format!("{n}+1"), n + 1)),
         write_delays: Some(Formula::constant(writes)),
         remark: (n == 1).then_some(
-            "With one participant nobody is left to be asked: the delays of the request and its \
-             answer fall away, which the paper does not write out.",
+            "With a single participant there is nobody else to ask, which saves the two delays for the request and \
+                its reply. The paper does not cover this case.",
         ),
     }
 }
@@ -121,5 +123,5 @@ fn bernstein(case: &Case, presumption: Presumption) -> Costs {
 }
 
 fn unpublished() -> Costs {
-    Costs::without("The literature gives no formula for these votes and this presumption.")
+    Costs::without("There is no published formula for this combination of votes and presumption.")
 }

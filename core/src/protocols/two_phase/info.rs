@@ -16,12 +16,12 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     about: "A coordinator asks every participant for a vote, and decides commit if all say YES.",
     source: "Mohan, Lindsay, Obermarck, ACM TODS 11(4), 1986; Bernstein, Hadzilacos, Goodman, \
              1987, chapter 7; Gray, Lamport, ACM TODS 31(1), 2006",
-    assumptions: "Processes crash and restart from stable storage; messages may be lost, repeated, \
-                  delayed and reordered. Nothing is assumed about time for safety. To decide, the \
-                  coordinator must be up and reachable in the end.",
-    how_it_fails: "It is never unsafe, but it blocks: a participant that has voted YES may not \
-                   decide alone. If the coordinator is gone and everybody that it can reach is in \
-                   doubt as well, it waits, with its locks held, until the coordinator is back.",
+    assumptions: "Processes crash and restart from stable storage; messages may be lost, repeated, delayed and \
+        reordered. Safety does not depend on timing. To reach a decision, the coordinator must eventually be up and \
+        reachable.",
+    how_it_fails: "The protocol is always safe, but it can block, because a participant that has voted YES cannot \
+        decide alone. If the coordinator is down and every reachable participant is also in doubt, it must hold its \
+        locks until the coordinator recovers.",
     family: ProtocolFamily::AtomicCommit,
     independent: |_| false,
     options: Config::TABLE,

@@ -14,7 +14,7 @@ mistakes! {
     YesBeforeForce {
         id: "M1",
         choice: "m1",
-        name: "M1: YES leaves before the prepare record is on disk",
+        name: "YES is sent before the prepare record is on disk (M1)",
         about: "YES is sent before the prepare record is forced.",
         breaks: "AC1",
         scenario: "m1-yes-before-force",
@@ -22,7 +22,7 @@ mistakes! {
     CommitBeforeForce {
         id: "M2",
         choice: "m2",
-        name: "M2: COMMIT leaves before the decision is on disk",
+        name: "COMMIT is sent before the decision is on disk (M2)",
         about: "COMMIT is sent before the decision is forced.",
         breaks: "AC1",
         scenario: "m2-commit-before-force",
@@ -30,7 +30,7 @@ mistakes! {
     ForgetsCommit {
         id: "M3",
         choice: "m3",
-        name: "M3: a commit is forgotten before every ACK is in",
+        name: "A commit is forgotten before all ACKs arrive (M3)",
         about: "The coordinator forgets a commit while ACKs are missing, then presumes abort.",
         breaks: "FORGET",
         scenario: "m3-forgets-commit",
@@ -38,7 +38,7 @@ mistakes! {
     AbortsInDoubt {
         id: "M4",
         choice: "m4",
-        name: "M4: a participant in doubt aborts alone",
+        name: "A participant in doubt aborts alone (M4)",
         about: "A participant in READY times out and aborts alone.",
         breaks: "AC1",
         scenario: "m4-aborts-alone",
@@ -46,56 +46,56 @@ mistakes! {
     MajorityCommits {
         id: "M5",
         choice: "m5",
-        name: "M5: a majority of YES is enough",
-        about: "The coordinator commits on a majority of YES.",
+        name: "The coordinator commits on a majority vote (M5)",
+        about: "The coordinator commits when only a majority has voted YES.",
         breaks: "AC3",
         scenario: "m5-majority",
     }
     NoCollectingRecord {
         id: "M6",
         choice: "m6",
-        name: "M6: presumed commit without its collecting record",
-        about: "Presumed commit without the forced collecting record.",
+        name: "Presumed commit without a collecting record (M6)",
+        about: "Under presumed commit, the coordinator requests votes without first forcing a collecting record.",
         breaks: "AC1",
         scenario: "m6-no-collecting-record",
     }
     LocksLost {
         id: "M7",
         choice: "m7",
-        name: "M7: locks are not taken again at restart",
-        about: "Locks of a transaction in doubt are not taken again at restart.",
+        name: "Locks are not reacquired after a restart (M7)",
+        about: "An in-doubt transaction does not reacquire its locks after a restart.",
         breaks: "ISO",
         scenario: "m7-locks-lost",
     }
     PresumesWhileCounting {
         id: "M24",
         choice: "m24",
-        name: "M24: the presumption is answered while votes are counted",
-        about: "The coordinator answers an inquiry by the presumption while it is still counting votes.",
+        name: "The outcome is presumed during voting (M24)",
+        about: "The coordinator answers an inquiry with the presumed outcome while it is still collecting votes.",
         breaks: "AC1",
         scenario: "m24-presumes-while-counting",
     }
     AcksUnknown {
         id: "M25",
         choice: "m25",
-        name: "M25: a COMMIT of an unknown transaction is acknowledged",
-        about: "A participant acknowledges a COMMIT of which it knows nothing.",
+        name: "COMMIT is acknowledged for an unknown transaction (M25)",
+        about: "A participant acknowledges COMMIT for a transaction that it does not recognise.",
         breaks: "FORGET",
         scenario: "m25-acks-unknown",
     }
     ErrorAsAck {
         id: "M26",
         choice: "m26",
-        name: "M26: an error is taken for an ACK",
-        about: "The coordinator takes an error for an acknowledgement, and forgets.",
+        name: "An error is treated as an ACK (M26)",
+        about: "The coordinator treats an error reply as an acknowledgement and forgets the transaction.",
         breaks: "FORGET",
         scenario: "m26-error-as-ack",
     }
     IgnoresRead {
         id: "M27",
         choice: "m27",
-        name: "M27: READ is taken for YES",
-        about: "The coordinator tells a participant that voted READ, and waits for its ACK.",
+        name: "A READ vote is treated as YES (M27)",
+        about: "The coordinator sends the decision to a participant that voted READ and waits for its ACK.",
         breaks: "FORGET",
         scenario: "m27-ignores-read",
     }

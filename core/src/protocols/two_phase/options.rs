@@ -12,16 +12,16 @@ options! {
         presumption: Presumption = OptionInfo {
             id: "presumption",
             name: "Presumption",
-            about: "What the coordinator answers about a transaction that it does not know; \
-                    records and acknowledgements that the answer makes needless are left out.",
+            about: "The outcome that the coordinator reports when it has no record of a transaction. A presumption \
+                makes some log writes and acknowledgements unnecessary.",
             kind: Presumption::CHOICES,
             default: 0,
         };
         /// Which processes a participant in doubt asks for the decision.
         termination: Termination = OptionInfo {
             id: "termination",
-            name: "In doubt, ask",
-            about: "Whom a participant asks that voted YES and hears nothing.",
+            name: "When in doubt, ask",
+            about: "Who a participant asks for the decision if it votes YES and then hears nothing.",
             kind: Termination::CHOICES,
             default: 0,
         };
@@ -33,8 +33,8 @@ options! {
         start_record: bool = OptionInfo {
             id: "start-record",
             name: "Start record",
-            about: "Whether the coordinator notes that it asked, unforced, so that it can abort \
-                    actively after a crash (not under presumed commit, which forces its own).",
+            about: "Whether the coordinator writes an unforced record when it requests votes, so that it can send \
+                ABORT after a crash. Presumed commit forces its own record instead.",
             kind: OptionKind::Choice(&[
                 Choice { id: "no", name: "none" },
                 Choice { id: "yes", name: "written, not forced" },
@@ -46,9 +46,9 @@ options! {
         /// What a participant does when it restarts in doubt.
         recovery: Recovery = OptionInfo {
             id: "recovery",
-            name: "After a restart in doubt",
-            about: "Whether a participant has found its transactions in doubt in its log before it takes \
-                    messages, or answers them with an error until it has.",
+            name: "After restarting in doubt",
+            about: "Whether a participant loads its in-doubt transactions from the log before accepting messages. \
+                If not, it replies with an error until recovery finishes.",
             kind: Recovery::CHOICES,
             default: 0,
         };
@@ -83,9 +83,9 @@ choices! {
     /// What a participant does when it restarts in doubt.
     pub enum Recovery {
         /// R* 2.2: recovery comes before messages.
-        First: "first", "it recovers before it takes messages";
+        First: "first", "recover before accepting messages";
         /// Messages come before recovery: until it has read its log it knows of no transaction.
-        Serving: "serving", "it takes messages while it recovers";
+        Serving: "serving", "accept messages while recovering";
     }
 }
 
@@ -120,15 +120,15 @@ impl Config {
     pub(super) fn check(self) -> Result<(), &'static str> {
         match (self.mistake, self.presumption) {
             (Some(Mistake::NoCollectingRecord), Presumption::Nothing | Presumption::Abort) => {
-                Err("mistake M6 is one of presumed commit: set the presumption to commit")
+                Err("mistake M6 applies only to presumed commit: set the presumption to commit")
             }
             (Some(Mistake::ForgetsCommit), Presumption::Commit) => Err(
-                "mistake M3 is one of presumed nothing and presumed abort: under presumed commit \
-                 forgetting a commit is correct",
+                "mistake M3 applies only to presumed nothing and presumed abort: under presumed commit, it is \
+                    correct to forget a commit",
             ),
             (Some(Mistake::AcksUnknown | Mistake::IgnoresRead), Presumption::Commit) => Err(
-                "mistakes M25 and M27 are ones of presumed nothing and presumed abort: under presumed \
-                 commit nobody acknowledges a commit",
+                "mistakes M25 and M27 apply only to presumed nothing and presumed abort: under presumed commit, \
+                    commits are not acknowledged",
             ),
             (Some(Mistake::ErrorAsAck), _) if self.recovery == Recovery::First => Err(
                 "mistake M26 needs a participant that answers with an error: set `recovery` to serving",

@@ -1,10 +1,14 @@
 //! Reads an intervention as people type it.
 
-use alloc::{format, string::String};
+use alloc::{format, string::String, vec::Vec};
 
-use crate::scenario::{
-    Fault, Intervention, Trigger,
-    phrases::{self, Names},
+use super::SETTINGS;
+use crate::{
+    nearest::nearest,
+    scenario::{
+        Fault, Intervention, Trigger,
+        phrases::{self, Names},
+    },
 };
 
 /// The most words before the second half of a line without a colon. It bounds the splits that are tried.
@@ -18,14 +22,28 @@ pub(super) fn read(
 ) -> Result<Intervention, String> {
     let Some(right) = right else { return sentence(left, names) };
     let trigger = trigger(left, names)?;
-    let fault = read_fault(right, names)
-        .map_err(|why| why.unwrap_or_else(|| unknown("fault", right, phrases::FAULTS)))?;
+    let fault = read_fault(right, names).map_err(|why| {
+        why.unwrap_or_else(|| {
+            let near = corrected(right, phrases::FAULTS, &|it| read_fault(it, names).is_ok());
+            unknown("fault", right, phrases::FAULTS, near)
+        })
+    })?;
     Ok(Intervention { trigger, fault })
 }
 
 pub(super) fn trigger(text: &str, names: Names<'_>) -> Result<Trigger, String> {
     read_trigger(text, names).map_err(|why| {
-        why.unwrap_or_else(|| unknown("setting or trigger", text, phrases::TRIGGERS))
+        why.unwrap_or_else(|| {
+            let settings = SETTINGS.into_iter().chain(names.info.options.iter().map(|it| it.id));
+            let setting = nearest(&text.to_ascii_lowercase(), settings).map(String::from);
+            let trigger = corrected(text, phrases::TRIGGERS, &|it| read_trigger(it, names).is_ok());
+            let kind = match (&trigger, &setting) {
+                (Some(_), _) => "trigger",
+                (None, Some(_)) => "setting",
+                (None, None) => "setting or trigger",
+            };
+            unknown(kind, text, phrases::TRIGGERS, trigger.or(setting))
+        })
     })
 }
 
@@ -71,6 +89,24 @@ fn normalised(text: &str) -> String {
     characters.map(|it| if matches!(it, '’' | '‘' | 'ʼ' | '´') { '\'' } else { it }).collect()
 }
 
-fn unknown(kind: &str, text: &str, known: &[&str]) -> String {
-    format!("unknown {kind} `{text}`; expected one of `{}`", known.join("`, `"))
+fn unknown(kind: &str, text: &str, known: &[&str], suggestion: Option<String>) -> String {
+    match suggestion {
+        Some(suggestion) => format!("unknown {kind} `{text}`. Did you mean `{suggestion}`?"),
+        None => format!("unknown {kind} `{text}`; expected one of `{}`", known.join("`, `")),
+    }
+}
+
+/// Returns a valid phrase that differs from `text` in one misspelt word, if there is one.
+fn corrected(text: &str, known: &[&str], is_valid: &dyn Fn(&str) -> bool) -> Option<String> {
+    let words: Vec<&str> = text.split_whitespace().collect();
+    if words.len() > MAX_WORDS {
+        return None;
+    }
+    words.iter().enumerate().find_map(|(index, word)| {
+        known.iter().find_map(|phrase| {
+            let mut words = words.clone();
+            words[index] = nearest(&word.to_ascii_lowercase(), phrase.split(' '))?;
+            Some(words.join(" ")).filter(|it| is_valid(it))
+        })
+    })
 }

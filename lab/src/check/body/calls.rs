@@ -26,13 +26,19 @@ pub(in crate::check) fn check_calls(
         let reached = direct.iter().fold(direct[place], |reached, _| reached | after(reached));
         if reached & (1 << place) != 0 {
             circles = true;
-            checker.complain(function.name.span, format!("`{}` calls itself.", function.name.text));
+            checker.complain(
+                function.name.span,
+                format!("`{}` calls itself, but recursion is not allowed.", function.name.text),
+            );
         }
     }
     let deepest = |place: usize| (0..MAX_CALLS).fold(direct[place], |calls, _| after(calls));
     let deep = role.functions.iter().enumerate().take(direct.len());
     for (_, function) in deep.filter(|(place, _)| !circles && deepest(*place) != 0) {
-        let message = format!("`{}` calls others more than {MAX_CALLS} deep.", function.name.text);
+        let message = format!(
+            "Calls from `{}` are nested more than {MAX_CALLS} levels deep.",
+            function.name.text
+        );
         checker.complain(function.name.span, message);
     }
 }

@@ -30,7 +30,7 @@ impl Body<'_, '_, '_, '_> {
         if matches!(kind, Kind::Process | Kind::Processes) {
             return Ok(code);
         }
-        let message = format!("Expected a process or a set of them, found {}.", kind.name());
+        let message = format!("Expected a process or a set of processes, found {}.", kind.name());
         Err(self.complain(expression.span, message))
     }
 
@@ -105,7 +105,7 @@ impl Body<'_, '_, '_, '_> {
             }
         };
         if !self.checker.cast.contains(&role) {
-            let message = format!("This text describes no `role {}`.", word(ROLES, &role));
+            let message = format!("This program has no `role {}`.", word(ROLES, &role));
             self.complain(name.span, message);
         }
         Ok((kind, code))
@@ -116,21 +116,25 @@ impl Body<'_, '_, '_, '_> {
         if parts.len() > 1
             && parts.iter().all(|part| self.place(part).is_some() || VALUES.contains(part))
         {
-            let message = format!("`{}` is one name. For a difference, leave spaces.", name.text);
+            let message = format!(
+                "`{}` is read as a single name. To subtract, put spaces around `-`.",
+                name.text
+            );
             let error = Diagnostic::error(name.span, message).instead(parts.join(" - "));
             return self.tell(error);
         }
         if self.checker.records.iter().any(|record| record.name == name.text) {
             if !self.boots {
                 let message = format!(
-                    "`{}` is a record, and the log is read at `boot` only: keep in a variable what is needed.",
+                    "`{}` is a record, and the log can be read only in `on boot`. Store the value you need in a \
+                        variable.",
                     name.text
                 );
                 return self.tell(Diagnostic::error(name.span, message));
             }
             let log = format!("log has {}", name.text);
             let message =
-                format!("`{}` is a record: `{log}` tells whether it is there.", name.text);
+                format!("`{}` is a record. Use `{log}` to test whether it was written.", name.text);
             return self.tell(Diagnostic::error(name.span, message).instead(log));
         }
         let locals = self.locals.iter().map(|(local, _)| local.as_str());
@@ -144,7 +148,7 @@ impl Body<'_, '_, '_, '_> {
         let mut error = Diagnostic::unknown("value", name, known);
         if let Some(behind) = self.unnamed_sender.filter(|_| error.fix.is_none()) {
             error.message = format!(
-                "There is no value `{0}`. To name the sender, write `from {0}` behind the message.",
+                "Unknown value `{0}`. To name the sender, write `from {0}` after the message.",
                 name.text,
             );
             let span = Span { start: behind.end, ..behind };
@@ -164,7 +168,7 @@ impl Body<'_, '_, '_, '_> {
         if !self.boots {
             return Err(self.complain(
                 record.span,
-                "The log is read at `boot` only: keep in a variable what is needed.",
+                "The log can be read only in `on boot`. Store the value you need in a variable.",
             ));
         }
         let first = number(self.locals.len());
@@ -172,8 +176,7 @@ impl Body<'_, '_, '_, '_> {
             return Ok(Expression::Log { last, record: place, first: None });
         }
         if !binds {
-            let message =
-                "Names for what a record holds stand behind `when`, joined by `and` only.";
+            let message = "A record's values can be named only in a `when` clause whose conditions are joined by `and`.";
             return Err(self.complain(record.span, message));
         }
         let parameters = &self.checker.records[usize::from(place)].parameters;
@@ -193,7 +196,7 @@ impl Body<'_, '_, '_, '_> {
     fn builtin(&mut self, call: &Call<'_>) -> Found<(Kind, Expression)> {
         let Some(function) = meaning(BUILTINS, call.name.text) else {
             let known = BUILTINS.iter().map(|(known, _)| *known);
-            let error = Diagnostic::unknown("function with a value", call.name, known);
+            let error = Diagnostic::unknown("built-in function", call.name, known);
             return Err(self.tell(error));
         };
         let (takes, gives): (&[Kind], Kind) = match function {
@@ -235,16 +238,18 @@ impl Body<'_, '_, '_, '_> {
                     OPERATORS.iter().map(|row| word(row, &operator)).find(|it| !it.is_empty());
                 let sign = sign.unwrap_or_default();
                 let instead = match (operator, left, right) {
-                    (Add | Subtract, Processes, Number) => " A set takes processes: `yes += p`.",
-                    (_, Processes, Number) | (_, Number, Processes) => {
-                        " How many are in a set is told by `count(…)`."
+                    (Add | Subtract, Processes, Number) => {
+                        " A set holds processes: add one with `yes += p`."
                     }
-                    (And, Process | Processes, Process | Processes) => " Sets are joined by `+`.",
-                    (In, Processes, Processes) => " Whether sets are the same is told by `==`.",
+                    (_, Processes, Number) | (_, Number, Processes) => {
+                        " Use `count(…)` to get the size of a set."
+                    }
+                    (And, Process | Processes, Process | Processes) => " Use `+` to combine sets.",
+                    (In, Processes, Processes) => " Use `==` to compare sets.",
                     _ => "",
                 };
                 let (left, right) = (left.name(), right.name());
-                let message = format!("`{sign}` does not fit {left} and {right}.{instead}");
+                let message = format!("`{sign}` cannot be applied to {left} and {right}.{instead}");
                 return Err(self.complain(span, message));
             }
         };

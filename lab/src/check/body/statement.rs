@@ -90,7 +90,7 @@ impl Body<'_, '_, '_, '_> {
                 Some(self.expect(step, Kind::Number)?)
             }
             _ => {
-                let message = "Say `prepare`, `step(n)` or `compensate(n)`.";
+                let message = "Expected `prepare`, `step(n)` or `compensate(n)`.";
                 return Err(self.complain(span, message));
             }
         };
@@ -111,7 +111,7 @@ impl Body<'_, '_, '_, '_> {
                 && states.iter().any(|state| state.name.text == *to)
             {
                 error.message = format!(
-                    "There is no variable `{}`. To change the state, write `goto {to}`.",
+                    "Unknown variable `{}`. To change the state, write `goto {to}`.",
                     name.text,
                 );
                 let span = Span { end: value.span.end, ..name.span };
