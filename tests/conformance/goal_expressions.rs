@@ -186,7 +186,7 @@ fn the_run_that_is_found_opens_where_the_expression_holds() {
         let cursor = witness.cursor.unwrap_or(trace.len());
         let expression = Expression::parse(text, &query.scenario).expect(text);
         assert!(expression.holds(&TraceCursor::new(&trace, cursor, Convention::RStar)), "{text}");
-        assert_eq!(witness.why, format!("Here {}.", expression.sentence(&trace.setup)));
+        assert_eq!(witness.why, format!("At this step, {}.", expression.sentence(&trace.setup)));
     }
 }
 
@@ -195,11 +195,11 @@ fn what_a_search_cannot_know_is_refused_with_its_sentence() {
     for (text, why) in [
         (
             "blockd(p1)",
-            "goal `blockd(p1)`: column 1: unknown condition `blockd`. Did you mean `blocked`?; a goal is",
+            "goal `blockd(p1)`: column 1: unknown condition `blockd`. Did you mean `blocked`? (a goal is",
         ),
         ("up(p9)", "goal `up(p9)`: column 4: unknown process `p9`; this run has C, p1 and p2"),
-        ("up and messages > 3", "goal: `messages` is counted along one run"),
-        ("4 < delays(p1)", "goal: `delays` is counted along one run"),
+        ("up and messages > 3", "goal: `messages` is a total for a whole run"),
+        ("4 < delays(p1)", "goal: `delays` is a total for a whole run"),
         (
             "faults = 1",
             "goal: `faults` cannot be used in a search goal: set the fault budget instead",
@@ -209,8 +209,8 @@ fn what_a_search_cannot_know_is_refused_with_its_sentence() {
             "ever blocked(p1)",
             "goal: a search already tests every state of every run: remove `ever`",
         ),
-        ("down or not at end", "goal: a search looks at every state, be it the last"),
-        ("not holds(AC1)", "goal: `holds(AC1)` is ruled on a whole run"),
+        ("down or not at end", "goal: a search tests every state, not just the final ones"),
+        ("not holds(AC1)", "goal: `holds(AC1)` applies to a whole run"),
         ("violated(AC1) and up", "goal: `violated(AC1)` cannot be combined with other conditions"),
     ] {
         let error = explore(&query("2pc", expression(text), CALM)).err();

@@ -242,7 +242,7 @@ fn a_program_that_fails_is_found_with_its_place() {
     let (result, _) = explore(&Query::new(scenario)).expect("it can be searched").finish();
     let QueryResult::Found(witness) = result else { panic!("{result:?}") };
     assert_eq!(witness.property, Some("RUNS"));
-    assert!(witness.why.starts_with("C breaks in step "), "{}", witness.why);
+    assert!(witness.why.starts_with("C fails in step "), "{}", witness.why);
     assert!(witness.why.contains(&format!("at line {line}, column 5.")), "{}", witness.why);
     let trace = simulate(&witness.scenario);
     assert!(trace.steps.iter().any(|step| step.line == u32::try_from(line).ok()));

@@ -287,7 +287,7 @@ fn a_bound_of_the_run_breaks_no_promise_and_is_named() {
     let Some(Termination::BoundReached { bound, .. }) = termination.reason.termination() else {
         panic!("{}", termination.why);
     };
-    assert_eq!(bound.option.name, "Ballots a leader");
+    assert_eq!(bound.option.name, "Ballots per leader");
     let elections = linked(
         "1GMid6wsACjNwYy1xdW9ydW0BAgIAAQoDAAEEAAoBHgcCBQEKAZADBQAKAbIFBwEEAQoBvAUICgG8BQcDBAELaw6h07TNDw",
     );

@@ -10,12 +10,12 @@ fn an_invalid_link_is_explained() {
     let parse = |code: &str| Link::parse_without_program(&format!("#/play/{code}"));
     assert!(parse(CODE).is_ok());
     for (code, expected) in [
-        (CODE.replace("BQAUFB", "BQBUFB").as_str(), "cut or changed on its way"),
-        (&CODE[..CODE.len() - 9], "cut or changed on its way"),
-        ("1AAAA/../index.php?id=7", "the character `/` at place 6, which no code has"),
-        (&CODE.replacen('1', "2", 1), "is of version `2`, and this Coordinator reads version `1`"),
-        ("", "nothing stands where its code should be"),
-        ("2pc-commit@soon", "`soon` after the `@` is not the number of a step"),
+        (CODE.replace("BQAUFB", "BQBUFB").as_str(), "incomplete or was changed"),
+        (&CODE[..CODE.len() - 9], "incomplete or was changed"),
+        ("1AAAA/../index.php?id=7", "invalid character `/` at position 6"),
+        (&CODE.replacen('1', "2", 1), "format version `2`, but only version `1` is supported"),
+        ("", "its code is empty"),
+        ("2pc-commit@soon", "`soon` after the `@` is not a step number"),
     ] {
         let message = parse(code).expect_err(code).to_string();
         assert!(message.contains(expected), "{code}: {message}");

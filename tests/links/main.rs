@@ -135,7 +135,7 @@ fn a_file_with_a_mistake_says_where_and_what() {
     let json = library("2pc-coordinator-crash").to_json();
     let cases = [
         ("\"seed\"", "\"sead\"", "unknown field `sead`"),
-        ("\"2pc\"", "\"4pc\"", "no protocol `4pc`; there are `2pc`"),
+        ("\"2pc\"", "\"4pc\"", "no protocol `4pc`; expected one of `2pc`"),
         ("\"nothing\"", "\"everything\"", "`options.presumption` cannot be `everything`"),
         (
             "\"termination\":",
@@ -153,11 +153,11 @@ fn a_file_with_a_mistake_says_where_and_what() {
             "\"timeout-ticks\": 0",
             "`timeout-ticks` must be 1 to 10000, not 0",
         ),
-        ("\"coordinator\": 1", "\"coordinator\": 2", "this file is of version 2"),
+        ("\"coordinator\": 1", "\"coordinator\": 2", "this file uses format version 2"),
         (
             "\"crash\"",
             "\"crush\"",
-            "`interventions[0].what`: there is no `crush` here; there are `deliver`, ",
+            "`interventions[0].what`: unexpected `crush`; expected `deliver`, ",
         ),
         (
             "\"seed\"",
@@ -187,7 +187,7 @@ fn a_script_stands_in_files_as_it_is_written_and_is_left_out_of_links_if_it_is_t
     assert!(json.contains(r#""script": "T1: w(a) r(b); T2: r(a)""#), "{json}");
     let wrong = json.replace("r(b)", "r(c)");
     let error = Scenario::from_json(&wrong).expect_err("there is no key c").to_string();
-    assert!(error.starts_with("`script`: T1, operation 2: there is no key `c`"), "{error}");
+    assert!(error.starts_with("`script`: T1, operation 2: unknown key `c`"), "{error}");
     let short = r#"{ "coordinator": 1, "protocol": "kv-timeout", "participants": 2 }"#;
     let short = Scenario::from_json(short).expect("it is valid");
     assert_eq!(short.script_text().as_deref(), Some("T1: r(x) w(x) w(y); T2: r(y) w(z)"));

@@ -30,11 +30,11 @@ fn protocols_and_votes() {
     say(&["cost", "2pc", "--no-votes", "2", "--read-only", "2"])
         .is_refused("--no-votes 2 and --read-only 2 add up to more than the 3 participants.");
     say(&["cost", "2pc", "--no-votes", "4294967295", "--read-only", "4294967295"])
-        .is_refused_with(&["are more votes than the 3 participants have"]);
+        .is_refused_with(&["add up to more than the 3 participants"]);
     for (line, why) in [
-        (["--fail-at", "4", "--no-votes", "0"], "--fail-at counts the 3 participants from 1"),
-        (["--fail-at", "0", "--no-votes", "0"], "--fail-at counts the 3 participants from 1"),
-        (["--fail-at", "2", "--no-votes", "1"], "leave out --no-votes"),
+        (["--fail-at", "4", "--no-votes", "0"], "--fail-at must be between 1 and 3"),
+        (["--fail-at", "0", "--no-votes", "0"], "--fail-at must be between 1 and 3"),
+        (["--fail-at", "2", "--no-votes", "1"], "cannot be combined with --no-votes"),
     ] {
         let args: Vec<&str> = ["cost", "saga-orchestrated"].into_iter().chain(line).collect();
         say(&args).is_refused_with(&[why]);
@@ -59,7 +59,7 @@ fn usage() {
         assert!(heard.err.starts_with("coordinator: "), "{args:?}: {}", heard.err);
         assert_eq!(heard.err.lines().count(), 1, "{args:?}: {}", heard.err);
     }
-    say(&[]).is_refused_with(&["no command is given", "list, run, compare, batch, cost, export"]);
+    say(&[]).is_refused_with(&["missing command", "list, run, compare, batch, cost, export"]);
     assert_eq!(say(&["--help"]).status, 0);
 }
 
@@ -67,16 +67,16 @@ fn usage() {
 fn links() {
     say(&["run", "2pc-comit"])
         .is_refused_with(&["no run in the library is called `2pc-comit`", "`2pc-commit`"]);
-    say(&["run", "#/play/2abC0defG"]).is_refused_with(&["version `2`", "reads version `1`"]);
+    say(&["run", "#/play/2abC0defG"]).is_refused_with(&["version `2`", "only version `1`"]);
     say(&["run", "https://example.org/#/play/"]).is_refused_with(&["there is no run in this link"]);
     say(&["run", "https://example.org/"])
-        .is_refused_with(&["`https://example.org/`", "has no `#/play/` in it"]);
-    say(&["run", "#/check/2pc"]).is_refused_with(&["has no `#/play/` in it"]);
+        .is_refused_with(&["`https://example.org/`", "must contain `#/play/`"]);
+    say(&["run", "#/check/2pc"]).is_refused_with(&["must contain `#/play/`"]);
     say(&["run", "2pc-commit@five"]).is_refused_with(&["`five` after the `@`"]);
     say(&["shrink", "2pc"])
         .is_refused_with(&["`2pc` is a protocol, not a run", "called `2pc-commit`"]);
     for name in ["NOSUCHNAME", "nope", "@5"] {
-        say(&["run", name]).is_refused_with(&["nor anything like it"]);
+        say(&["run", name]).is_refused_with(&["or anything similar"]);
     }
     say(&["run", "2PC-PARTITIONX"]).is_refused_with(&["the nearest name is `2pc-partition`"]);
     say(&["run", "1pc-commit"]).is_refused_with(&["the nearest name is `2pc-commit`"]);
@@ -93,16 +93,17 @@ fn damaged_links() {
     let link = cost["link"].as_str().expect("a link").to_string();
     assert_eq!(say(&["run", &link]).status, 0);
     let cut = &link[..link.len() - 3];
-    say(&["run", cut]).is_refused_with(&["was cut or changed on its way"]);
+    say(&["run", cut]).is_refused_with(&["is incomplete or was changed"]);
     let (head, tail) = link.split_at(link.len() - 5);
-    say(&["run", &format!("{head}+{tail}")]).is_refused_with(&["the character `+` at place"]);
+    say(&["run", &format!("{head}+{tail}")])
+        .is_refused_with(&["invalid character `+` at position"]);
 }
 
 #[test]
 fn a_run_that_plays_differently_here() {
     let entry = entry("x1").expect("it is in the library");
     let elsewhere = Link { check: Some(0xc0ff_ee00), ..Link::new(entry.scenario()) }.code();
-    let words = ["plays the run differently", "check value c0ffee00 there"];
+    let words = ["simulates the run differently", "expected c0ffee00"];
     say(&["run", &elsewhere]).is_refused_with(&words);
     for format in ["json", "svg", "mermaid", "tla"] {
         say(&["export", &elsewhere, "--format", format]).is_refused_with(&words);
@@ -128,23 +129,23 @@ fn files() {
     say(&["run", "no/such/run"]).is_refused("cannot find the file `no/such/run`.");
     say(&["run", env!("CARGO_TARGET_TMPDIR")]).is_refused_with(&["is a folder, not a file"]);
     say(&["run", &file("latin.json", b"{\"coordinator\": \"\xe9\"}")])
-        .is_refused_with(&["latin.json` is not UTF-8 text: byte 18 is wrong"]);
+        .is_refused_with(&["latin.json` is not UTF-8 text: byte 18 is invalid"]);
     say(&["run", &file("long.json", &vec![b' '; 1024 * 1024 + 1])])
-        .is_refused_with(&["long.json` is longer than 1048576 bytes"]);
+        .is_refused_with(&["long.json` is too large: the limit is 1048576 bytes"]);
     say(&["run", "no-such-run.txt"]).is_refused("cannot find the file `no-such-run.txt`.");
     say(&["run", &file("tea.txt", b"# why\nprotocol: 2pc\nat tick 5: crash q")])
-        .is_refused_with(&["tea.txt`: line 3: there is no process `q`"]);
+        .is_refused_with(&["tea.txt`: line 3: unknown process `q`"]);
     say(&["run", &file("not-json.json", b"2pc")])
-        .is_refused_with(&["not-json.json`: this is no scenario file", "does not begin with `{`"]);
+        .is_refused_with(&["not-json.json`: not a scenario file", "must begin with `{`"]);
 }
 
 #[test]
 fn edited_files() {
     edited("speed", json!(2)).is_refused_with(&["standard input: ", "unknown field `speed`"]);
-    edited("coordinator", json!(2)).is_refused_with(&["this file is of version 2"]);
+    edited("coordinator", json!(2)).is_refused_with(&["this file uses format version 2"]);
     edited("protocol", json!("9pc")).is_refused_with(&["`protocol`", "no protocol `9pc`"]);
-    edited("participants", json!(0)).is_refused_with(&["takes 1 to 64 participants, not 0"]);
-    edited("participants", json!(65)).is_refused_with(&["takes 1 to 64 participants, not 65"]);
+    edited("participants", json!(0)).is_refused_with(&["supports 1 to 64 participants, not 0"]);
+    edited("participants", json!(65)).is_refused_with(&["supports 1 to 64 participants, not 65"]);
     edited("votes", json!(["maybe"])).is_refused_with(&["`maybe`", "`yes`, `no`, `read`"]);
     edited("options", json!({ "presumption": "both" })).is_refused_with(&[
         "`options.presumption` cannot be `both`",
@@ -156,7 +157,7 @@ fn edited_files() {
     for number in ["-1", "1.5", "5000000000"] {
         let file =
             format!(r#"{{"coordinator":1,"protocol":"2pc","options":{{"mistake":{number}}}}}"#);
-        say_with(&["run", "-"], &file).is_refused_with(&["a whole number that is not negative"]);
+        say_with(&["run", "-"], &file).is_refused_with(&["a small non-negative integer"]);
     }
     edited("votes", json!([1]))
         .is_refused_with(&["`votes[0]`: invalid type: integer `1`, expected a string"]);
@@ -215,13 +216,13 @@ fn a_message_that_is_not_there() {
 fn a_moment_that_never_comes() {
     let message = json!({ "from": "p1", "to": "C", "nth": 9 });
     let never = json!([{ "when": { "sent": message }, "what": "heal" }]);
-    edited("interventions", never).is_refused_with(&["Intervention 1", "never comes in this run"]);
+    edited("interventions", never).is_refused_with(&["Intervention 1", "never occurs in this run"]);
     let twice = json!([
         { "when": { "step": 2 }, "what": { "recover": "C" } },
         { "when": { "step": 3 }, "what": { "recover": "p1" } },
     ]);
     let heard = edited("interventions", twice);
-    heard.is_refused_with(&["Intervention 1", "1 more intervention has no effect either."]);
+    heard.is_refused_with(&["Intervention 1", "1 other intervention also has no effect."]);
     assert_eq!(heard.err.lines().count(), 1, "{}", heard.err);
     // It never comes before a step that is asked for either.
     let message = json!({ "from": "p1", "to": "C", "nth": 9 });
@@ -231,5 +232,5 @@ fn a_moment_that_never_comes() {
         "interventions": [{ "when": { "sent": message }, "what": "heal" }],
     });
     say_with(&["run", "-", "--until", "3"], &file.to_string())
-        .is_refused_with(&["never comes in this run"]);
+        .is_refused_with(&["never occurs in this run"]);
 }

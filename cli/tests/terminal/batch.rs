@@ -30,7 +30,7 @@ fn the_search_finds_what_random_runs_do_not() {
     let args = ["batch", "3pc", "--latency", "exponential 10", "--loss", "5", "--seeds", "0..100"];
     let alone = say(&args);
     assert_eq!((alone.status, alone.err.as_str()), (0, ""));
-    assert!(alone.out.contains("any property violated            0\n"), "{}", alone.out);
+    assert!(alone.out.contains("any property violated          0\n"), "{}", alone.out);
     let with_search = say(&[&args[..], &["--search"]].concat());
     assert_eq!(with_search.status, 1);
     assert!(with_search.out.contains("Every schedule of 1. 3pc:\nA property can be violated"));
@@ -40,7 +40,7 @@ fn the_search_finds_what_random_runs_do_not() {
 fn a_batch_in_which_nothing_is_random_says_so() {
     let heard = say(&["batch", "2pc-commit", "--seeds", "0..2"]);
     assert_eq!(heard.status, 0);
-    assert!(heard.err.starts_with("coordinator: nothing is left to chance"), "{}", heard.err);
+    assert!(heard.err.starts_with("coordinator: every seed gives the same run"), "{}", heard.err);
 }
 
 #[test]
@@ -58,11 +58,11 @@ fn impossible_batches_are_refused() {
             &["2pc", "--seeds", "5..5"][..],
             "the range is empty: its end must be greater than its start",
         ),
-        (&["2pc", "--seeds", "5"], "it must be FROM..TO"),
+        (&["2pc", "--seeds", "5"], "expected a range"),
         (&["2pc", "--seeds", "0..2000000"], "a batch has at most 1000000 seeds"),
         (&["2pc", "--loss", "1001"], "a fault rate must be between 0 and 1000, not 1001"),
-        (&["2pc", "--crash", "1", "--recover-after", "0"], "a process recovers after 1 to"),
-        (&["2pc", "--latency", "soon"], "`soon` is no number"),
+        (&["2pc", "--crash", "1", "--recover-after", "0"], "the recovery delay must be 1 to"),
+        (&["2pc", "--latency", "soon"], "`soon` is not a whole number"),
         (&["2pc", "--latency", "9 to 3"], "latency"),
         (&["2pc"; 5], "expected 1 to 4 runs, found 5"),
     ] {

@@ -62,7 +62,7 @@ fn a_reader_sees_differences_apart_from_what_is_the_same() {
     let (differ, same) = heard.out.split_once("The same in every run:").expect("some is the same");
     assert!(differ.contains("Messages") && !differ.contains("Outcome"), "{}", heard.out);
     assert!(same.contains("committed"), "{}", heard.out);
-    assert!(same.contains("The same becomes of all processes"), "{}", heard.out);
+    assert!(same.contains("The processes have the same outcomes"), "{}", heard.out);
 }
 
 #[test]

@@ -109,7 +109,7 @@ fn a_reader_sees_the_convention_beside_the_numbers() {
     let text = say(&["cost", "2pc-pa", "--participants", "5", "--no-votes", "2"]).out;
     for words in [
         "2PC, presumed abort (2pc-pa), failure-free: N = 5, 2 voting NO, 0 read-only",
-        "Counted as R* (rstar) does: a separate coordinator",
+        "Counting convention R* (rstar): the coordinator is a separate process",
         "  messages            13  2N+(N−k) = 2·5+(5−2) = 13",
         "  delays               3  none",
     ] {

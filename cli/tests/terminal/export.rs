@@ -74,11 +74,12 @@ fn acceptors_follow_from_the_faults_that_are_survived() {
 #[test]
 fn what_has_no_module_is_refused() {
     let saga = ["export", "saga-completed", "--format", "tla"];
-    say(&saga).is_refused_with(&["there is no TLA+ module of"]);
+    say(&saga).is_refused_with(&["there is no TLA+ module for"]);
     say(&["export", "m4", "--format", "tla"]).is_refused_with(&["set `mistake` to `none`"]);
     let args = ["export", "x1", "--format", "tla", "--output"];
-    say(&[&args[..], &["my-run.tla"]].concat()).is_refused_with(&["`my-run` is no name of one"]);
-    say(&[&args[..], &["run.txt"]].concat()).is_refused_with(&["files that end in .tla"]);
+    say(&[&args[..], &["my-run.tla"]].concat())
+        .is_refused_with(&["`my-run` is not a valid TLA+ module name"]);
+    say(&[&args[..], &["run.txt"]].concat()).is_refused_with(&["a file name that ends in .tla"]);
 }
 
 #[test]
@@ -90,7 +91,7 @@ fn sequence_diagrams_keep_the_title_and_notes_as_plain_text() {
     ] {
         let text = say_with(&["export", "-", "--format", format], run).exits(0).out;
         let (before, after) = text.split_once(note).expect(&text);
-        assert!(before.contains(title) && before.contains("force commit"), "{text}");
+        assert!(before.contains(title) && before.contains("logs commit (forced)"), "{text}");
         assert!(!before.contains("COMMIT") && after.contains("COMMIT"), "{text}");
     }
 }

@@ -127,7 +127,7 @@ fn one_style_is_kept() {
 fn templates_are_listed_and_never_written_over_a_file() {
     let list = say(&["lab", "new"]).out;
     assert!(list.lines().any(|line| line.starts_with("2pc-pa ")), "{list}");
-    say(&["lab", "new", "9pc"]).is_refused_with(&["there is no template `9pc`", "2pc-pa"]);
+    say(&["lab", "new", "9pc"]).is_refused_with(&["unknown template `9pc`", "2pc-pa"]);
     let path = path("new.lab");
     let name = path.to_str().expect("it is UTF-8");
     assert_eq!(say(&["lab", "new", "2pc", "--output", name]).status, 0);
@@ -155,7 +155,7 @@ fn writes_that_no_property_misses_are_found() {
     let run = say(&["run", prepare["link"].as_str().expect("it fits into a link"), "--json"]);
     assert_eq!(run.status, 1, "the link plays the program without the write: {}", run.err);
 
-    lab(&budget, &hasty()).is_refused_with(&["as it is, so no write can be judged"]);
+    lab(&budget, &hasty()).is_refused_with(&["already violates a property"]);
 }
 
 #[test]
@@ -177,7 +177,7 @@ fn what_no_schedule_runs_is_listed() {
     assert!(!unreached(&[]).contains(&"on prepare no in PREPARING".into()));
     let found = lab(&["check", "-", "--coverage", "--crashes", "1", "--recoveries", "1"], &hasty());
     assert!(
-        found.out.ends_with("known only where every schedule was searched.\n"),
+        found.out.ends_with("available only when every schedule has been searched.\n"),
         "{}",
         found.out
     );

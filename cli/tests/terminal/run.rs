@@ -104,9 +104,9 @@ fn a_reader_is_told_everything() {
         "     1     0  The transaction begins.",
         "[1] C crashes: its volatile state is lost.",
         "Decisions: C undecided, p1 undecided, p2 undecided, p3 undecided",
-        "holds           AC1  agreement: ",
+        "holds           agreement (AC1): ",
         "have voted YES and cannot decide alone",
-        "counted as R* (rstar) does: a separate coordinator",
+        "using the convention R* (rstar): the coordinator is a separate process",
         "Link: #/play/2pc-coordinator-crash@",
     ] {
         assert!(heard.out.contains(words), "`{words}` is not in:\n{}", heard.out);
@@ -114,7 +114,7 @@ fn a_reader_is_told_everything() {
     let broken = say(&["run", "m1"]);
     assert_eq!(broken.status, 1);
     assert!(
-        broken.out.contains("VIOLATED        AC1  agreement: C decided commit"),
+        broken.out.contains("VIOLATED        agreement (AC1): C decided commit"),
         "{}",
         broken.out
     );
@@ -197,7 +197,11 @@ fn a_reader_may_stop_reading() {
 #[test]
 fn a_convention_that_counts_other_runs_says_so() {
     let heard = say(&["run", "2pc-commit", "--convention", "gl06"]);
-    assert!(heard.out.contains("GL06 counts runs that a participant initiates"), "{}", heard.out);
+    assert!(
+        heard.out.contains("Gray and Lamport assume that a participant starts"),
+        "{}",
+        heard.out
+    );
     let all_read = r#"{"coordinator":1,"protocol":"2pc-pa","votes":["read","read"]}"#;
     let heard = say_with(&["run", "-"], all_read);
     assert!(heard.out.contains("Decisions: none to make\n"), "{}", heard.out);
@@ -224,7 +228,7 @@ fn an_assertion_makes_a_run_a_test() {
     let holds = say(&["run", "m1", "--assert", "violated(AC1)", "--assert", "messages >= N"]);
     assert_eq!((holds.status, holds.err.as_str()), (0, ""));
     assert!(
-        holds.out.contains("holds  `violated(AC1)` (AC1 (agreement) is violated)"),
+        holds.out.contains("holds  `violated(AC1)` (agreement (AC1) is violated)"),
         "{}",
         holds.out
     );

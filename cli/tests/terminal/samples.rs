@@ -36,7 +36,7 @@ fn a_saga_is_searched_with_one_work_failure_by_default() {
     sample("check --json", file).finds("S1");
     sample("lab check --work-failures 0", file).exits(0);
     sample("check --work-failures 0", file).exits(0);
-    sample("lab writes --duplicates 1", file).is_refused_with(&["no write can be judged"]);
+    sample("lab writes --duplicates 1", file).is_refused_with(&["already violates a property"]);
     sample("lab writes --duplicates 1 --work-failures 0", file).exits(0);
 }
 

@@ -49,7 +49,7 @@ fn a_moment_is_found_and_its_run_opens_at_it() {
     ]);
     say(&["check", "2pc-commit", "--goal", "fame"]).is_refused_with(&["fame", "none-knows"]);
     say(&["check", "2pc-commit", "--goal", "messages > 3"])
-        .is_refused_with(&["`messages` is counted along one run"]);
+        .is_refused_with(&["`messages` is a total for a whole run"]);
     let of = |goal| say(&["check", "2pc-commit", "--goal", goal, "--json"]).json()["goal"].clone();
     assert_eq!((of("diverged"), of("split")), ("diverged".into(), "diverged".into()));
 }
@@ -62,7 +62,7 @@ fn a_goal_may_be_an_expression() {
     assert_eq!(found["sentence"], "Reachable: p1 is blocked, and p2 is up.");
     assert_eq!(
         (&found["goal"], &found["why"]),
-        (&"blocked(p1) and up(p2)".into(), &"Here p1 is blocked, and p2 is up.".into())
+        (&"blocked(p1) and up(p2)".into(), &"At this step, p1 is blocked, and p2 is up.".into())
     );
     let run = say(&["run", found["link"].as_str().expect("it has a link"), "--json"]).json();
     assert!(run["blocked"].as_array().is_some_and(|all| all.contains(&"p1".into())), "{run}");
@@ -158,7 +158,7 @@ fn what_a_limit_ended_is_not_called_safe() {
 #[cfg(not(feature = "stateright"))]
 fn an_engine_that_was_left_out_is_refused_with_the_way_to_get_it() {
     say(&["check", "2pc-commit", "--engine", "stateright"])
-        .is_refused_with(&["built without stateright", "`--features stateright`"]);
+        .is_refused_with(&["does not include stateright", "`--features stateright`"]);
 }
 
 #[test]
@@ -177,5 +177,5 @@ fn stateright_is_of_the_same_opinion() {
         }
     }
     say(&["check", "2pc-commit", "--goal", "blocked", "--engine", "stateright"])
-        .is_refused_with(&["stateright cannot tell who is blocked"]);
+        .is_refused_with(&["stateright cannot detect blocking"]);
 }

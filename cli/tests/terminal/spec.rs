@@ -79,7 +79,11 @@ fn what_cannot_be_checked_is_refused() {
 fn a_search_without_enough_memory_proves_nothing() {
     let heard = say(&["spec", "TwoPhase", "--resource-managers", "9", "--memory", "8"]).exits(3);
     assert_eq!(heard.out, "");
-    for words in ["inconclusive: 8 MiB are not enough", "only up to depth", "proves nothing"] {
+    for words in [
+        "inconclusive: the search reached its memory limit of 8 MiB",
+        "only to depth",
+        "raise --memory",
+    ] {
         assert!(heard.err.contains(words), "{}", heard.err);
     }
 }

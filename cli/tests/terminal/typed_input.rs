@@ -39,7 +39,7 @@ fn ordinary_spellings_play_the_same_run() {
 fn an_ambiguous_or_unknown_process_is_refused() {
     for name in ["participant", "q", "é"] {
         say(&["run", "2pc-commit", "--with", &format!("crash {name} at tick 20")])
-            .is_refused_with(&[&format!("no process `{name}`"), "C, p1, p2, p3"]);
+            .is_refused_with(&[&format!("unknown process `{name}`"), "C, p1, p2, p3"]);
     }
 }
 

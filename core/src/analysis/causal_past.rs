@@ -177,7 +177,7 @@ mod tests {
     fn no_participant_can_know_a_decision_before_it_is_told() {
         let decides = |event: &Event| matches!(Fact::of(event), Some(Fact::Decided(_)));
         let told = told_after("2pc-commit", decides);
-        assert_eq!(told[0], "C can know of every decision and every crash so far.");
+        assert_eq!(told[0], "C could have heard about every decision and crash so far.");
         assert_eq!(
             told[2],
             "p2 cannot know yet that C decided to commit or that p1 and p3 voted YES."

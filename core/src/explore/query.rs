@@ -78,7 +78,7 @@ pub enum QueryError {
     GoalNotApplicable(String),
     /// The goal is no goal with a name, and no expression about the run.
     #[error(
-        "goal `{text}`: {why}; expected an expression, one of {}, or `state:` followed by a state name",
+        "goal `{text}`: {why} (a goal is an expression, one of {}, or `state:NAME`)",
         presets()
     )]
     NoGoal {

@@ -159,7 +159,7 @@ mod tests {
         assert_eq!(
             changes,
             [
-                "ballots a leader reduced from 3 to 1",
+                "ballots per leader reduced from 3 to 1",
                 "crashes between inputs only",
                 "participants reduced from 3 to 2"
             ]

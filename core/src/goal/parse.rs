@@ -93,9 +93,7 @@ impl<'a> Parser<'a> {
 
     fn unary(&mut self, depth: usize) -> Result<Expression, ParseError> {
         if depth > MAX_DEPTH {
-            return Err(self
-                .scanner
-                .error(format!("the expression is nested more than {MAX_DEPTH} levels deep")));
+            return Err(self.scanner.error(format!("nesting exceeds {MAX_DEPTH} levels")));
         }
         let begin = self.scanner.token().0;
         if self.scanner.take_word("not") {
@@ -103,9 +101,7 @@ impl<'a> Parser<'a> {
         }
         if self.scanner.take_word("ever") {
             if self.ever.is_some() {
-                return Err(self
-                    .scanner
-                    .error_at(begin, "`ever` cannot be nested inside `ever`".to_owned()));
+                return Err(self.scanner.error_at(begin, "`ever` cannot be nested".to_owned()));
             }
             self.ever = Some(begin);
             let part = self.unary(depth + 1)?;
@@ -259,9 +255,7 @@ impl<'a> Parser<'a> {
 
     fn factor(&mut self, depth: usize) -> Result<Number, ParseError> {
         if depth > MAX_DEPTH {
-            return Err(self
-                .scanner
-                .error(format!("the expression is nested more than {MAX_DEPTH} levels deep")));
+            return Err(self.scanner.error(format!("nesting exceeds {MAX_DEPTH} levels")));
         }
         let (begin, token) = self.scanner.token();
         match token {
@@ -394,7 +388,7 @@ fn single_or(mut parts: Vec<Expression>, many: fn(Vec<Expression>) -> Expression
 
 /// What a condition may be, for who is far off.
 const CONDITIONS: &str = "; examples are `decided(commit) by p1`, `blocked(p1)`, `in_doubt(p1)`, `down(C)`, \
-`locks(p1)`, `violated`, `state(p1) = READY` and comparisons such as `faults <= 1`";
+    `locks(p1)`, `violated`, `state(p1) = READY` and comparisons such as `faults <= 1`";
 
 fn unknown(kind: &str, word: &str, near: Option<&str>) -> String {
     let word = short(word);

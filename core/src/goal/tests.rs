@@ -165,13 +165,13 @@ fn an_error_says_where_and_what_is_near() {
         ("steps(p1) = 2", "column 1: `steps` applies to the whole run and does not take a process"),
         ("state(p1, p2) = READY", "column 1: `state` takes exactly one process"),
         ("up(C) & up(p1)", "column 7: expected `and`, `or` or the end; found `&`"),
-        ("ever ever up", "column 6: `ever` cannot be nested inside `ever`"),
+        ("ever ever up", "column 6: `ever` cannot be nested"),
     ] {
         assert_eq!(Expression::parse(text, &run).expect_err(text).to_string(), error, "{text}");
     }
     let within =
         Expression::parse("ever messages > 3", &run).expect_err("counters are refused").to_string();
-    assert!(within.starts_with("column 6: a number is not asked at every step"), "{within}");
+    assert!(within.starts_with("column 6: a number cannot be used inside `ever`"), "{within}");
 }
 
 #[test]

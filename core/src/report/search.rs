@@ -321,10 +321,9 @@ impl ShrinkReport {
         let trace = simulate(least);
         let verdict = Verdict::at(&trace, trace.len());
         let (outcome, why) = match Symptom::of(&trace) {
-            Symptom::Violated(id) => (
-                format!("{} is violated", least.info().family.property_label(id)),
-                verdict.property(id).map(|it| it.why.clone()),
-            ),
+            Symptom::Violated(id) => {
+                (format!("{id} is violated"), verdict.property(id).map(|it| it.why.clone()))
+            }
             Symptom::Blocked => ("a process is blocked".into(), Some(verdict.blocked_why)),
             Symptom::Decided(_) => ("the same decisions".into(), None),
         };

@@ -67,11 +67,11 @@ fn a_wrong_declaration_gives_one_error_at_its_position() {
         (commit("steps { read-only 0 }", ""), "2:9: Only a saga has steps"),
         (commit("last resource", ""), "2:14: Expected a participant"),
         (commit("last resource me", ""), "2:15: The last resource is fixed"),
-        (commit("last resource v", "var v = me"), "2:15: There is no value `v`"),
+        (commit("last resource v", "var v = me"), "2:15: Unknown value `v`"),
         (commit("last resource participants", ""), "2:15: Expected a process"),
         (commit("last resource first(all)", ""), "2:15: The last resource must be a participant"),
         (commit(&[last, last].join("\n"), ""), "3:1: A protocol has at most one"),
-        (saga("records { held: reserves }", ""), "2:11: `held` is about a step"),
+        (saga("records { held: reserves }", ""), "2:11: `held` refers to a saga step"),
     ] {
         let errors = told(&Program::parse(&source).expect_err(expected));
         assert!(matches!(&errors[..], [only] if only.contains(expected)), "{expected}: {errors:?}");

@@ -30,7 +30,7 @@ const MISTAKES: &[(&str, &str, &str)] = &[
     (
         "yes += p",
         "yes += p\n    yes += q",
-        "Unknown value `q`. Known: `p`, `yes`, `no`, `silent`, `me`, `all`, `attempt`, `coordinator`, `participants`.",
+        "Unknown value `q`. Expected one of: `p`, `yes`, `no`, `silent`, `me`, `all`, `attempt`, `coordinator`, `participants`.",
     ),
     ("VOTE-REQ: voting", "VOTE-REQ: votng", "Unknown phase `votng`. Did you mean `voting`?"),
     ("if yes + no ==", "if yes + no =", "`=` assigns a value. To compare, write `==`."),
@@ -239,7 +239,7 @@ fn a_block_that_nothing_ends_is_one_mistake() {
     let open = source.trim_end().trim_end_matches('}');
     let errors = errors(open);
     assert_eq!(errors.len(), 1);
-    assert!(errors[0].message.starts_with("A `}` is missing"), "{}", errors[0].message);
+    assert!(errors[0].message.starts_with("Missing `}`"), "{}", errors[0].message);
 }
 
 /// A mistake that ends something too early is one mistake, not one a line.

@@ -205,6 +205,6 @@ fn an_abort_that_the_record_of_the_beginning_stands_for() {
     for instead in ["append collecting", ""] {
         let wrong = template("2pc-pc").replace("force collecting", instead);
         let told = told(program(&wrong).warnings());
-        assert!(told.iter().any(|it| it.contains("`ABORT` leaves before a record")), "{told:?}");
+        assert!(told.iter().any(|it| it.contains("`ABORT` is sent before any record")), "{told:?}");
     }
 }

@@ -91,12 +91,12 @@ fn a_word_stands_alone_or_does_not() {
     );
     assert_eq!(
         intervening(WHEN, r#"{"crash":"C","recover":"C"}"#),
-        "`interventions[0].what`: `crash` stands alone in its object, without `recover`",
+        "`interventions[0].what`: `crash` must be the only key in its object; remove `recover`",
     );
     assert!(intervening(WHEN, "{}").contains("invalid value: an empty object, expected `deliver`"));
     assert_eq!(
         intervening(r#"{"stop":3}"#, r#""heal""#).split(", ").next(),
-        Some("`interventions[0].when`: there is no `stop` here; there are `step`"),
+        Some("`interventions[0].when`: unexpected `stop`; expected `step`"),
     );
     assert!(with(r#""environment":{"latency":5}"#).starts_with(
         "`environment.latency`: invalid type: integer `5`, expected `constant`, `uniform` or \
@@ -135,7 +135,7 @@ fn a_number_is_out_of_range() {
 #[test]
 fn a_key_is_unknown_missing_or_twice() {
     assert!(with(r#""speed":2"#).starts_with(
-        "this is no scenario file: unknown field `speed`, expected one of `coordinator`"
+        "this is not a valid scenario file: unknown field `speed`, expected one of `coordinator`"
     ));
     assert_eq!(
         intervening(r#"{"sent":{"from":"C","to":"p1"}}"#, r#""heal""#),
@@ -151,12 +151,12 @@ fn a_key_is_unknown_missing_or_twice() {
 
 #[test]
 fn a_vote_or_an_option_is_none() {
-    assert!(with(r#""votes":["yes","maybe"]"#).starts_with("`votes[1]`: `maybe` is no vote"));
+    assert!(with(r#""votes":["yes","maybe"]"#).starts_with("`votes[1]`: unknown vote `maybe`"));
     assert!(
         with(r#""votes":[1]"#).starts_with("`votes[0]`: invalid type: integer `1`, expected a")
     );
     assert!(
-        with(r#""options":{"mistake":-1}"#).starts_with("`options.mistake`: an option is set to")
+        with(r#""options":{"mistake":-1}"#).starts_with("`options.mistake`: an option must be")
     );
     assert!(
         with(r#""options":{"colour":"red"}"#)
@@ -172,7 +172,7 @@ fn a_vote_or_an_option_is_none() {
 fn an_intervention_is_none_in_any_run() {
     assert_eq!(
         intervening(WHEN, r#"{"crash":"p9"}"#),
-        "`interventions[0].what.crash`: there is no process `p9`; there are `C`, `p1`, `p2`, `p3`",
+        "`interventions[0].what.crash`: there is no process `p9`; expected one of `C`, `p1`, `p2`, `p3`",
     );
     assert!(
         intervening(r#"{"after-send":{"process":"O","nth":1}}"#, r#""heal""#)
@@ -180,7 +180,7 @@ fn an_intervention_is_none_in_any_run() {
     );
     assert!(
         intervening(r#"{"before-write":{"process":"C","nth":0}}"#, r#"{"crash":"C"}"#)
-            .starts_with("`interventions[0]`: `nth` counts from 1")
+            .starts_with("`interventions[0]`: `nth` must be at least 1")
     );
 }
 
@@ -188,7 +188,7 @@ fn an_intervention_is_none_in_any_run() {
 fn it_is_not_json() {
     for text in ["{", "2pc", "", "[]", r#"{"coordinator":1"#, r#"{"coordinator":1}}"#] {
         let why = why_not(text);
-        assert!(why.starts_with("this is no scenario file: "), "{text}: {why}");
+        assert!(why.starts_with("this is not a valid scenario file: "), "{text}: {why}");
     }
     // Nesting does not overflow the stack.
     let (deep, ends) = ("[".repeat(100_000), "]".repeat(100_000));
