@@ -20,7 +20,7 @@ mod status;
 mod story;
 mod timer;
 
-use alloc::{borrow::Cow, format, vec::Vec};
+use alloc::{borrow::Cow, format, string::String, vec::Vec};
 use core::{fmt::Debug, hash::Hash};
 
 pub use config::{Configuration, Configured, Initiator, OptionValue};
@@ -43,6 +43,7 @@ pub(crate) use roles::roles;
 pub use script::{Operation, Script, ScriptError, ScriptInfo};
 pub use status::{Decision, Fact, FactValue, Note, OutcomeStatus, Status};
 pub use story::StoryRole;
+pub(crate) use story::reword;
 pub(crate) use timer::timers;
 pub use timer::{Timer, TimerKind};
 
@@ -127,6 +128,11 @@ pub trait Protocol: Machine<Config: Configuration> {
 
     /// Renames processes in what a record holds.
     fn rename_record(_record: &mut Self::Record, _names: &Names) {}
+
+    /// Returns the label for a log record, if it differs from the name. Names cannot change, because digests include them.
+    fn record_label(_config: &Self::Config, _name: &str) -> Option<String> {
+        None
+    }
 
     /// Returns the display names of the processes, if these options model a story such as a checkout.
     fn story(_config: &Self::Config) -> &'static [StoryRole] {

@@ -89,7 +89,7 @@ impl<P: Protocol> Registered for Of<P> {
 
     fn processes(&self, options: &Options, participants: u8) -> (Code, Configured, Vec<Process>) {
         let config = P::Config::of(options);
-        let configured = Configured::new(config).with_story(P::story(&config));
+        let configured = Configured::of::<P>(config);
         (Code::of::<P>(), configured, P::processes(&config, participants))
     }
 }

@@ -10,7 +10,7 @@ export async function measureLab(browser, url) {
   const page = await browser.newPage({ viewport: VIEWPORT });
   page.setDefaultTimeout(PATIENCE_MS);
   await page.goto(`${url}lab.html#/lab/2pc`);
-  await page.getByRole('button', { name: 'Make it mine' }).click();
+  await page.getByRole('button', { name: 'Edit a copy' }).click();
   const problems = '[aria-label="Errors and warnings"]';
   await behind(page, 'goto WAIT');
   const errors = [];

@@ -16,6 +16,7 @@ export async function measureProofs(browser, url) {
     for (const claim of await page.locator('.prove').all()) {
       await claim.scrollIntoViewIfNeeded();
       await claim.getByRole('button', { name: 'Search every schedule' }).waitFor();
+      await claim.getByRole('radio').first().check();
       const time = await claim.evaluate(answered);
       answers.push({ time, name: `${task.replace('.html', '')}#${await claim.getAttribute('id')}` });
     }

@@ -1,7 +1,6 @@
 //! Describes the steps and interventions of a run in English.
 
 mod counted;
-mod records;
 mod saga;
 mod transactions;
 
@@ -12,7 +11,6 @@ use alloc::{
 };
 
 pub use counted::Counted;
-pub use records::record;
 
 use crate::{
     event::{Event, Loss, MessageId},
@@ -65,7 +63,7 @@ pub fn sentence(trace: &Trace, event: &Event) -> Option<String> {
         Event::Began => beginning(trace),
         Event::Wrote { process, name: written, forced, .. } => {
             let how = if *forced { "force-writes" } else { "lazily writes" };
-            let label = record(written);
+            let label = trace.setup.record_label(written);
             let (open, close) = if label == *written { ("", "") } else { ("“", "”") };
             format!("{} {how} {open}{label}{close} to its log.", name(process))
         }

@@ -3,7 +3,7 @@
 use alloc::{format, string::String, vec::Vec};
 
 use crate::{
-    analysis::{consequences, narrate},
+    analysis::consequences,
     event::{Event, Loss},
     protocol::OutcomeStatus,
     trace::{Fate, MessageView, Trace},
@@ -88,7 +88,7 @@ fn line<'a>(trace: &'a Trace, event: &Event) -> Option<Line<'a>> {
         Event::Healed => return over_all(trace, "the network heals".into()),
         Event::Wrote { name: record, forced, .. } => {
             let how = if *forced { "forced" } else { "lazy" };
-            format!("logs {} ({how})", narrate::record(record))
+            format!("logs {} ({how})", trace.setup.record_label(record))
         }
         Event::Crashed { .. } => "crashes".into(),
         Event::Recovered { .. } => "recovers".into(),

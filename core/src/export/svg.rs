@@ -319,7 +319,13 @@ impl<'a> Drawing<'a> {
             y - 4,
         ));
         self.take(x - 5, x + 5, y + 4);
-        self.label_lane(process, step, Side::Above, "", &format!("log: {}", narrate::record(name)));
+        self.label_lane(
+            process,
+            step,
+            Side::Above,
+            "",
+            &format!("log: {}", self.trace.setup.record_label(name)),
+        );
     }
 
     fn word(&mut self, process: ProcessId, step: u32, word: &str) {

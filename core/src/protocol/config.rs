@@ -1,10 +1,10 @@
 //! Options, typed: a protocol reads them as a struct of enums and numbers, and everything else as the
 //! table that is made from the same lines.
 
-use alloc::sync::Arc;
+use alloc::{string::String, sync::Arc};
 use core::{any::Any, fmt, hash};
 
-use super::{Convention, Options, StoryRole};
+use super::{Convention, Options, Protocol, StoryRole};
 
 /// The options of a protocol, typed. Made by `options!`.
 pub trait Configuration: Copy + Send + Sync + 'static {
@@ -60,16 +60,22 @@ impl OptionValue for bool {
 pub struct Configured {
     config: Arc<dyn Any + Send + Sync>,
     pub(super) story: &'static [StoryRole],
+    pub(super) record_label: fn(&Self, &str) -> Option<String>,
 }
 
 impl Configured {
     /// Keeps the options of a run.
     pub fn new<C: Configuration>(config: C) -> Self {
-        Self { config: Arc::new(config), story: &[] }
+        Self { config: Arc::new(config), story: &[], record_label: |_, _| None }
     }
 
-    pub(crate) fn with_story(self, story: &'static [StoryRole]) -> Self {
-        Self { story, ..self }
+    /// Stores the options together with the protocol's display names and labels.
+    pub(crate) fn of<P: Protocol>(config: P::Config) -> Self {
+        Self {
+            story: P::story(&config),
+            record_label: |this, name| P::record_label(this.get(), name),
+            ..Self::new(config)
+        }
     }
 
     /// The options of a run.

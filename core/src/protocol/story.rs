@@ -2,7 +2,7 @@
 //!
 //! Faults, goals, files and digests use process ids such as `s2`, so a story never affects a run.
 
-use alloc::string::String;
+use alloc::{borrow::Cow, format, string::String};
 
 use super::{ProcessId, ProcessSet, Setup, process::join_names};
 
@@ -37,7 +37,20 @@ impl Setup {
         join_names(set, &|id| self.display_name(id))
     }
 
+    /// Returns the label to show for the log record with this name, such as `payment declined`.
+    pub fn record_label<'a>(&self, name: &'a str) -> Cow<'a, str> {
+        (self.config.record_label)(&self.config, name).map_or(Cow::Borrowed(name), Cow::Owned)
+    }
+
     pub(crate) fn story_role(&self, id: ProcessId) -> Option<&'static StoryRole> {
         self.config.story.iter().find(|role| role.process == self.name(id))
     }
+}
+
+/// Rewords a record name using the first matching pattern: a prefix, a suffix and the suffix that replaces both.
+pub(crate) fn reword(name: &str, patterns: &[(&str, &str, &str)]) -> Option<String> {
+    patterns.iter().find_map(|(prefix, suffix, ending)| {
+        let step = name.strip_prefix(prefix)?.strip_suffix(suffix)?;
+        Some(format!("{step}{ending}"))
+    })
 }

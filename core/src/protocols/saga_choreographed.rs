@@ -36,7 +36,7 @@ mod info;
 mod options;
 mod service;
 
-use alloc::{borrow::Cow, format, vec::Vec};
+use alloc::{borrow::Cow, format, string::String, vec::Vec};
 
 use bus::Bus;
 pub use options::Config;
@@ -45,7 +45,7 @@ use service::Service;
 
 use crate::protocol::{
     Context, Decision, MessageInfo, Outbox, Phase, Process, ProcessId, ProcessSet, Protocol,
-    ProtocolInfo, Purpose, RecordInfo, Role, roles, timers,
+    ProtocolInfo, Purpose, RecordInfo, Role, reword, roles, timers,
 };
 
 /// Sagas without an orchestrator.
@@ -135,6 +135,16 @@ const BUS: ProcessId = ProcessId(0);
 
 impl Protocol for SagaChoreographed {
     const INFO: ProtocolInfo = info::INFO;
+
+    fn record_label(config: &Config, name: &str) -> Option<String> {
+        let event = if config.makes(options::Mistake::NoOutbox) { "" } else { " + event" };
+        let patterns = [
+            ("", " and its event", event),
+            ("the refusal of ", "", " refused"),
+            ("the tombstone of ", "", " tombstone"),
+        ];
+        reword(name, &patterns)
+    }
 
     fn processes(_config: &Config, participants: u8) -> Vec<Process> {
         let bus = Process { name: "bus".into(), role: Role::Bus, host: BUS.0 };

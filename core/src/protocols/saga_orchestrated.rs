@@ -36,7 +36,7 @@ mod orchestrator;
 mod service;
 mod shop;
 
-use alloc::{borrow::Cow, format, vec::Vec};
+use alloc::{borrow::Cow, format, string::String, vec::Vec};
 
 pub use options::{Business, Config};
 use orchestrator::Orchestrator;
@@ -44,7 +44,7 @@ use service::Service;
 
 use crate::protocol::{
     Context, MessageInfo, Outbox, Phase, Process, ProcessId, Protocol, ProtocolInfo, Purpose,
-    RecordInfo, Role, StoryRole, roles, timers,
+    RecordInfo, Role, StoryRole, reword, roles, timers,
 };
 
 #[doc(hidden)]
@@ -160,6 +160,21 @@ type Out = Outbox<SagaOrchestrated>;
 
 impl Protocol for SagaOrchestrated {
     const INFO: ProtocolInfo = info::INFO;
+
+    fn record_label(config: &Config, name: &str) -> Option<String> {
+        let key = if config.makes(options::Mistake::NoKeys) { "" } else { " + key" };
+        let patterns = [
+            ("", " and its key", key),
+            ("", " without a key", ", no key"),
+            ("the key of ", "", " key"),
+            ("the refusal of ", "ReserveInventory", "reservation refused"),
+            ("the refusal of ", "ChargePayment", "payment declined"),
+            ("the refusal of ", "CreateShipment", "shipment refused"),
+            ("the refusal of ", "", " refused"),
+            ("the tombstone of ", "", " tombstone"),
+        ];
+        reword(name, &patterns)
+    }
 
     fn processes(config: &Config, participants: u8) -> Vec<Process> {
         let sagas = config.sagas;

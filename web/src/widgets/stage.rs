@@ -116,8 +116,8 @@ pub fn Stage(props: &StageProps) -> Html {
         reduced,
         playing: props.playing,
     };
-    let stage = StageModel::of(&input);
     let links = use_links(&input, &layout, &pairs);
+    let stage = StageModel::of(&input, &links);
     let class = classes!(
         "stage",
         format!("stage-{}", layout.density.name()),
@@ -163,7 +163,7 @@ fn use_links(
 ) -> Rc<Vec<LinkModel>> {
     let cuts: Vec<_> = pairs.iter().map(|pair| Severed::of(input.snapshot, *pair)).collect();
     let key = (input.run.clone(), layout.clone(), cuts, input.selection, input.tab_stop);
-    use_memo(key, |_| pairs.iter().map(|pair| input.link(*pair)).collect())
+    use_memo(key, |_| link::labelled(pairs.iter().map(|pair| input.link(*pair)).collect(), layout))
 }
 
 #[derive(PartialEq, Properties)]

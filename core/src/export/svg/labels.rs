@@ -3,7 +3,7 @@
 use alloc::vec;
 use core::fmt::Write;
 
-use super::{Drawing, Escaped, GAP, LINE, column, width};
+use super::{Drawing, Escaped, GAP, LINE, TOP, column, width};
 use crate::protocol::ProcessId;
 
 /// The width of a bucket in the index of occupied boxes.
@@ -40,10 +40,14 @@ impl Drawing<'_> {
 
     /// Labels an arrow, as close to its middle as possible.
     pub(super) fn label_arrow(&mut self, [from, to]: [(u32, u32); 2], text: &str) {
-        let mut percents = (0..15).flat_map(|nth| [50 - 3 * nth, 53 + 3 * nth]);
-        let is_placed = percents.any(|percent| {
+        let spots = (0..15).flat_map(|nth| [50 - 3 * nth, 53 + 3 * nth]).map(|percent| {
             let between = |a: u32, b: u32| (a * (100 - percent) + b * percent) / 100;
-            let (x, y) = (between(from.0, to.0), between(from.1, to.1) + 4);
+            (between(from.0, to.0), between(from.1, to.1) + 4)
+        });
+        // A label on a lane seems to belong to that process, so those spots are the last resort.
+        let pitch = self.pitch;
+        let off_lanes = spots.clone().filter(|(_, y)| (y + 6).saturating_sub(TOP) % pitch > 20);
+        let is_placed = off_lanes.chain(spots).any(|(x, y)| {
             let lefts = [x.saturating_sub(width(text) / 2), x + 3, x.saturating_sub(width(text))];
             lefts.into_iter().any(|left| self.try_label(x, (left, y), " sent", text))
         });

@@ -171,5 +171,7 @@ fn a_checkout_has_service_names_plain_records_and_a_legend() {
         assert!(picture.contains(text), "{text}");
     }
     assert!(!picture.contains(">lost message<"));
-    assert!(of("x13-charged-twice").contains(">charged twice<"));
+    let without_keys = of("x13-charged-twice");
+    assert!(without_keys.contains(">charged twice<"));
+    assert!(picture.contains("+ key") && !without_keys.contains("+ key"));
 }

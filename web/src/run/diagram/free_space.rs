@@ -39,6 +39,11 @@ impl FreeSpace {
         Some(at)
     }
 
+    /// Marks a box as occupied.
+    pub fn take(&mut self, spot: Rect) {
+        self.taken.push(spot);
+    }
+
     fn is_free(&self, spot: Rect) -> bool {
         spot.x >= 0
             && spot.y >= 0

@@ -3,13 +3,12 @@
 use std::borrow::Cow;
 
 use coordinator_core::{
-    analysis::narrate,
     event::Event,
-    protocol::{Decision, OutcomeStatus, ProcessId, ProtocolFamily},
+    protocol::{Decision, OutcomeStatus, ProcessId},
     trace::Trace,
 };
 
-use super::{Point, columns::Columns, space_time::Lanes, text_width};
+use super::{Point, columns::Columns, space_time::Lanes, spans::CutBand, text_width};
 use crate::run::model::labels;
 
 /// The shape of a mark.
@@ -102,11 +101,10 @@ const ROOMY_LANE: i32 = 30;
 pub fn marks(trace: &Trace, columns: &Columns, lanes: Lanes) -> Vec<Mark> {
     let mut drawn: Vec<Mark> = Vec::new();
     let mut decided: Vec<Option<Decision>> = vec![None; trace.setup.processes.len()];
-    let family = trace.scenario.info().family;
     for step in 0..trace.len() {
         let first = drawn.len();
         for event in trace.events_of(step) {
-            let Some((process, kind, words)) = read(event, family, &mut decided) else {
+            let Some((process, kind, words)) = read(event, trace, &mut decided) else {
                 continue;
             };
             let shift = match kind {
@@ -150,6 +148,16 @@ fn label(marks: &mut [Mark], processes: usize, pitch: i32, right: i32) {
 }
 
 impl Mark {
+    /// Omits the label if it would cover the label of a cut.
+    pub(super) fn avoid(&mut self, cuts: &[CutBand]) {
+        let covers = |at: Point, cut: &CutBand| {
+            cut.strips.first().is_some_and(|(top, _)| (top + 9 - at.y).abs() < MARK_FONT)
+                && at.x < cut.from + 6 + text_width(&cut.words, MARK_FONT + 1)
+                && cut.from < at.x + self.label_width()
+        };
+        self.label = self.label.filter(|at| !cuts.iter().any(|cut| covers(*at, cut)));
+    }
+
     pub(super) fn label_width(&self) -> i32 {
         let is_bold = matches!(self.kind, MarkKind::Decision(_) | MarkKind::Crash);
         text_width(&self.words, MARK_FONT + i32::from(is_bold))
@@ -158,13 +166,13 @@ impl Mark {
 
 fn read(
     event: &Event,
-    family: ProtocolFamily,
+    trace: &Trace,
     decided: &mut [Option<Decision>],
 ) -> Option<(ProcessId, MarkKind, Cow<'static, str>)> {
     let mark = match event {
         Event::Wrote { process, name, forced, .. } => {
             let kind = if *forced { MarkKind::Forced } else { MarkKind::Lazy };
-            (*process, kind, narrate::record(name).into_owned().into())
+            (*process, kind, trace.setup.record_label(name).into_owned().into())
         }
         Event::WorkEnded { process, work, outcome } => {
             (*process, MarkKind::Vote, labels::outcome(*work, *outcome))
@@ -191,7 +199,7 @@ fn read(
             if decided[process.index()].replace(decision) == Some(decision) {
                 return None;
             }
-            let word = decision.past_tense(family).to_ascii_uppercase();
+            let word = decision.past_tense(trace.scenario.info().family).to_ascii_uppercase();
             (*process, MarkKind::Decision(decision), Cow::Owned(word))
         }
         Event::Began => (ProcessId(0), MarkKind::Began, Cow::Borrowed("begin")),

@@ -82,13 +82,16 @@ impl Picture {
     pub fn new(trace: &Trace, timeline: &Timeline, zoom_percent: u16, height: i32) -> Self {
         let columns = Columns::new(timeline, trace.len(), zoom_percent);
         let lanes = Lanes::new(trace.setup.processes.len(), height);
-        let marks = marks(trace, &columns, lanes);
+        let (mut marks, cuts) = (marks(trace, &columns, lanes), cuts(trace, &columns, lanes));
+        for mark in &mut marks {
+            mark.avoid(&cuts);
+        }
         let spans = spans(trace, &columns, lanes);
         Self {
             arrows: arrows(trace, &columns, lanes, &marks, &spans),
             marks,
             spans,
-            cuts: cuts(trace, &columns, lanes),
+            cuts,
             ticks: ticks(trace, &columns),
             columns,
             lanes,

@@ -4,7 +4,6 @@ use std::borrow::Cow;
 
 pub use coordinator_core::report::grouped;
 use coordinator_core::{
-    analysis::narrate,
     event::Planned,
     fault::{Budget, BudgetInfo},
     protocol::{
@@ -65,8 +64,12 @@ pub const fn outcome_status_class(outcome_status: OutcomeStatus) -> &'static str
 pub fn planned(setup: &Setup, effect: &Planned) -> String {
     match effect {
         Planned::Send { to, name } => format!("send {name} to {}", setup.display_name(*to)),
-        Planned::Write { name, forced: true } => format!("force-write {}", narrate::record(name)),
-        Planned::Write { name, forced: false } => format!("lazily write {}", narrate::record(name)),
+        Planned::Write { name, forced: true } => {
+            format!("force-write {}", setup.record_label(name))
+        }
+        Planned::Write { name, forced: false } => {
+            format!("lazily write {}", setup.record_label(name))
+        }
         Planned::Work(it) => work(*it),
     }
 }

@@ -19,7 +19,9 @@ use crate::{
 /// The height of a row, as the style sheet has it.
 const ROW: i32 = 44;
 /// The number of characters that fit in a row at the normal font size.
-const TWO_LINES: usize = 70;
+const TWO_LINES: usize = 64;
+/// The width of the "injected" tag, in characters.
+const TAG: usize = 16;
 /// Rows beyond the edges of the view.
 const BEYOND: i32 = 6;
 /// The size of a view that has not been measured yet.
@@ -166,6 +168,7 @@ fn EventRow(props: &EventRowProps) -> Html {
     };
     let by_hand = taken.intervention.is_some();
     let sentence = narrate::step(&run.trace, *step);
+    let is_long = sentence.len() + if by_hand { TAG } else { 0 } > TWO_LINES;
     let class = match when {
         Place::Past => "past",
         Place::Current => "current",
@@ -183,7 +186,7 @@ fn EventRow(props: &EventRowProps) -> Html {
             {onclick}
         >
             <span class="event-step">{ step + 1 }</span>
-            <span class={classes!("event-words", (sentence.len() > TWO_LINES).then_some("is-long"))}>
+            <span class={classes!("event-words", is_long.then_some("is-long"))}>
                 if by_hand {
                     <span class="tag">{ icon(Icon::Hand) }{ "injected" }</span>
                 }

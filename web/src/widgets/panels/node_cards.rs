@@ -3,7 +3,6 @@
 use std::{collections::VecDeque, rc::Rc};
 
 use coordinator_core::{
-    analysis::narrate,
     event::{Event, Planned},
     protocol::{OutcomeStatus, ProcessId},
     snapshot::{ProcessView, RecordView, Rival},
@@ -143,7 +142,7 @@ fn NodeCard(props: &NodeCardProps) -> Html {
                 }
             </p>
             { volatile(run, view, &lost.plan) }
-            { log(view, &lost.records) }
+            { log(run, view, &lost.records) }
         </li>
     }
 }
@@ -185,7 +184,7 @@ fn volatile(run: &Run, view: &ProcessView, lost: &VecDeque<Planned>) -> Html {
     }
 }
 
-fn log(view: &ProcessView, lost: &[RecordView]) -> Html {
+fn log(run: &Run, view: &ProcessView, lost: &[RecordView]) -> Html {
     let record = |record: &RecordView, lost: bool| {
         let how = match (lost, record.forced, record.stable) {
             (true, ..) => "lazy, lost in the crash",
@@ -199,7 +198,7 @@ fn log(view: &ProcessView, lost: &[RecordView]) -> Html {
             (_, false) => "record unstable",
         };
         html! {
-            <li {class}><b>{ narrate::record(&record.name).into_owned() }</b><span>{ term("forced-write", how) }</span></li>
+            <li {class}><b>{ run.trace.setup.record_label(&record.name).into_owned() }</b><span>{ term("forced-write", how) }</span></li>
         }
     };
     html! {

@@ -73,14 +73,14 @@ fn words(model: &FlightModel) -> Html {
     html! {
         <>
             if model.copy {
-                <span class="pill-mark">{ "×2 " }</span>
+                <span class="pill-mark" data-mark="×2 "></span>
             }
             { &*model.name }
             if model.again {
-                <span class="pill-mark">{ " again" }</span>
+                <span class="pill-mark" data-mark=" again"></span>
             }
             if model.delayed {
-                <span class="pill-mark">{ " late" }</span>
+                <span class="pill-mark" data-mark=" late"></span>
             }
         </>
     }

@@ -47,17 +47,20 @@ mod tests {
     };
 
     fn labels(run: &Rc<Run>, cursor: u32, layout: &StageLayout) -> Vec<Rect> {
-        let model = StageModel::of(&StageInput {
-            run,
-            cursor,
-            snapshot: &run.trace.snapshot(cursor),
-            layout,
-            consequences: &[],
-            selection: Selection::None,
-            tab_stop: Selection::None,
-            reduced: false,
-            playing: false,
-        });
+        let model = StageModel::of(
+            &StageInput {
+                run,
+                cursor,
+                snapshot: &run.trace.snapshot(cursor),
+                layout,
+                consequences: &[],
+                selection: Selection::None,
+                tab_stop: Selection::None,
+                reduced: false,
+                playing: false,
+            },
+            &[],
+        );
         let flights = model.flights.iter().map(|it| Rect::around(it.still, size(it)));
         flights.chain(model.ghosts.iter().map(|it| Rect::around(it.at, it.size()))).collect()
     }

@@ -7,9 +7,11 @@ use crate::{
     hooks::target,
     run::{
         diagram::{
-            Point,
+            Point, Rect, Size,
+            free_space::FreeSpace,
             links::{Severed, Way},
-            round,
+            nodes::{Density, StageLayout},
+            round, text_width,
         },
         store::Selection,
     },
@@ -51,17 +53,35 @@ pub(super) fn LinkLine(props: &LinkLineProps) -> Html {
     }
 }
 
+/// Labels the cut links, clear of the cards. Views with small cards have no room for labels.
+pub(super) fn labelled(mut links: Vec<LinkModel>, layout: &StageLayout) -> Vec<LinkModel> {
+    if layout.density > Density::Compact {
+        return links;
+    }
+    let mut space = FreeSpace::new(layout);
+    for link in &mut links {
+        let text = match link.severed {
+            Severed::No => continue,
+            Severed::Both => "cut".into(),
+            Severed::Forth => format!("cut {}→{}", link.names.0, link.names.1),
+            Severed::Back => format!("cut {}→{}", link.names.1, link.names.0),
+        };
+        let (size, gap) = (Size { width: text_width(&text, 13), height: 14 }, middle(link));
+        let wanted = Point { x: gap.x + 12 + size.width / 2, y: gap.y - 12 };
+        let spot = space.reserve(size, wanted, Way { from: wanted, to: wanted });
+        link.label = spot.map(|at| (text, Rect::around(at, size)));
+    }
+    links
+}
+
+/// Returns the midpoint of a straight or curved link.
+fn middle(model: &LinkModel) -> Point {
+    model.around.map_or_else(|| model.way.middle(), |it| model.way.middle().towards(it, 50))
+}
+
 fn severed(model: &LinkModel) -> Html {
     let Way { from, to } = model.way;
-    // Halfway to where it is drawn aside.
-    let middle =
-        model.around.map_or_else(|| model.way.middle(), |it| model.way.middle().towards(it, 50));
-    let words = match model.severed {
-        Severed::No => String::new(),
-        Severed::Both => "cut".into(),
-        Severed::Forth => format!("cut {}→{}", model.names.0, model.names.1),
-        Severed::Back => format!("cut {}→{}", model.names.1, model.names.0),
-    };
+    let middle = middle(model);
     // Two short strokes across the line, on either side of the gap.
     let (dx, dy) = (f64::from(to.x - from.x), f64::from(to.y - from.y));
     let whole = f64::hypot(dx, dy).max(1.0);
@@ -78,8 +98,8 @@ fn severed(model: &LinkModel) -> Html {
             }
             <path class="link-gap" d="M-6 -8L-2 8M2 -8L6 8"
                 transform={format!("translate({} {}) {turned}", middle.x, middle.y)} />
-            if model.worded {
-                <text class="link-word" x={(middle.x + 12).to_string()} y={(middle.y - 8).to_string()}>
+            if let Some((words, spot)) = &model.label {
+                <text class="link-word" x={spot.x.to_string()} y={(spot.y + 11).to_string()}>
                     { words }
                 </text>
             }

@@ -6,7 +6,7 @@ mod votes;
 use std::{borrow::Cow, rc::Rc};
 
 use coordinator_core::{
-    analysis::{consequences::Consequence, narrate},
+    analysis::consequences::Consequence,
     event::{Event, MessageId, Planned},
     num::bounded,
     protocol::{Decision, OutcomeStatus, ProcessId, ProcessSet},
@@ -104,8 +104,8 @@ pub(super) struct LinkModel {
     pub(super) around: Option<Point>,
     pub(super) severed: Severed,
     pub(super) names: (Rc<str>, Rc<str>),
-    /// Whether the word "cut" has room.
-    pub(super) worded: bool,
+    /// The label of a cut link and its box, if there is room.
+    pub(super) label: Option<(String, Rect)>,
     pub(super) selected: bool,
     pub(super) tab_stop: bool,
 }
@@ -158,13 +158,16 @@ const DENSE_WORDS: usize = 14;
 const MICRO_WORDS: usize = 6;
 
 impl StageModel {
-    pub(super) fn of(input: &StageInput<'_>) -> Self {
+    pub(super) fn of(input: &StageInput<'_>, links: &[LinkModel]) -> Self {
         let blocked = input.run.trace.blocked_at(input.cursor);
         let ids = input.run.trace.setup.ids();
         let mut nodes: Vec<_> = ids.map(|id| input.node(id, blocked)).collect();
         input.tell_news(&mut nodes);
         let flights = input.snapshot.flights.iter().filter_map(|it| input.flight(it));
         let mut space = FreeSpace::new(input.layout);
+        for (_, spot) in links.iter().filter_map(|it| it.label.as_ref()) {
+            space.take(*spot);
+        }
         let (mut flights, ghosts) = (flights.collect::<Vec<_>>(), input.ghosts(&mut space));
         if !input.playing {
             apart(&mut flights, &mut space);
@@ -216,7 +219,7 @@ impl StageInput<'_> {
             pending: view.plan.len(),
             rival: view.rival,
             log: log
-                .map(|it| (narrate::record(&it.name).into_owned(), it.forced, it.stable))
+                .map(|it| (setup.record_label(&it.name).into_owned(), it.forced, it.stable))
                 .collect(),
             older,
             news: None,
@@ -268,7 +271,7 @@ impl StageInput<'_> {
                 Severed::of(self.snapshot, pair)
             },
             names: (self.name(pair.0), self.name(pair.1)),
-            worded: self.layout.density <= Density::Compact,
+            label: None,
             selected: picked(self.selection),
             tab_stop: self.tab_stop == target,
         }
@@ -291,12 +294,13 @@ impl StageInput<'_> {
             id: flight.id,
             name: message.name.clone(),
             label: format!(
-                "Message {} from {} to {}, in flight{}{}",
+                "Message {} from {} to {}, in flight{}{}{}",
                 message.name,
                 setup.display_name(message.from),
                 setup.display_name(message.to),
                 if message.copy > 0 { ", a copy" } else { "" },
                 if delayed { ", delayed" } else { "" },
+                if message.again { ", sent again" } else { "" },
             ),
             phase: message.phase.name(),
             dot: self.crowded(),

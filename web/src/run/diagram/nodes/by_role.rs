@@ -35,16 +35,19 @@ pub(super) fn layout(setup: &Setup, room: Size, density: Density) -> Option<Stag
         }
     }
     let size = density.card();
-    let (stacks, others): (i32, i32) =
-        (bounded(shared.len()), bounded(rows.iter().map(Vec::len).max()?));
-    let pitch = ((room.width - MARGIN) / (stacks + others)).min(MAX_PITCH);
+    let stacks: i32 = bounded(shared.len());
+    // Rows below every stack can use the full width.
+    let lowest = shared.iter().copied().flatten().map(row_of).max().unwrap_or(0);
+    let indent = |row| if row <= lowest { stacks } else { 0 };
+    let columns = (0..rows.len()).map(|row| indent(row) + bounded::<i32>(rows[row].len())).max()?;
+    let pitch = ((room.width - MARGIN) / columns).min(MAX_PITCH);
     let caption = if stacks > 0 { CAPTION } else { 0 };
     let spare = room.height - caption - 3 * size.height;
     let gap = (spare / 2 - PADDING).min(GAPS.1);
     if pitch < size.width + PADDING + 2 || gap < GAPS.0 {
         return None;
     }
-    let (left, top) = ((room.width - pitch * (stacks + others)) / 2, caption + spare / 2 - gap);
+    let (left, top) = ((room.width - pitch * columns) / 2, caption + spare / 2 - gap);
     let card = |middle: i32, row: usize| Rect {
         x: left + middle - size.width / 2,
         y: top + bounded::<i32>(row) * (size.height + gap),
@@ -66,8 +69,9 @@ pub(super) fn layout(setup: &Setup, room: Size, density: Density) -> Option<Stag
     }
     for (row, ids) in rows.iter().enumerate() {
         for (nth, id) in (0..).zip(ids) {
-            let offset = others * pitch * (2 * nth + 1) / (2 * bounded::<i32>(ids.len()));
-            cards[id.index()] = card(stacks * pitch + offset, row);
+            let offset =
+                (columns - indent(row)) * pitch * (2 * nth + 1) / (2 * bounded::<i32>(ids.len()));
+            cards[id.index()] = card(indent(row) * pitch + offset, row);
         }
     }
     Some(StageLayout { size: room, density, cards, machines })
