@@ -14,9 +14,9 @@ const LONG = '#/check/2pc-commit?crashes=4&recoveries=4&losses=6&duplicates=4&as
 suite('every schedule', (test) => {
   test('each question runs with its own bounds, regardless of the form', async ({ page, open }) => {
     await open('#/check/2pc-commit?crashes=0&async&symmetry&skip=3&goal=commit');
-    await button(page, 'Can it block?').click();
+    await page.getByRole('button', { name: 'Can it block?' }).click();
     await answer(page).getByRole('heading', { name: /^A process can be blocked/ }).waitFor();
-    await button(page, 'Is it safe?').click();
+    await page.getByRole('button', { name: 'Is it safe?' }).click();
     await answer(page).getByRole('heading', { name: /^No safety property can be violated within these bounds/ }).waitFor();
     assert.match(await page.getByRole('group', { name: 'Bounds' }).textContent(), /every combination.*1 crash.*1 recovery.*1 lost message/i);
     await eventually(async () => assert.match(await fragment(page), /recoveries=1&losses=1.*goal=safety/));
@@ -125,7 +125,7 @@ suite('every schedule', (test) => {
     await page.getByText('A state in which some process has committed, and some process is down.').waitFor();
     await field(page, 'Expression').fill('blockd(p1) and up(p2)');
     await field(page, 'Expression').press('Tab');
-    await page.getByRole('alert').getByText(/there is no condition `blockd`; the nearest is `blocked`/).waitFor();
+    await page.getByRole('alert').getByText(/unknown condition `blockd`. Did you mean `blocked`/).waitFor();
     await field(page, 'Expression').fill('blocked(p1) and up(p2)');
     await field(page, 'Expression').press('Tab');
     await page.getByText('A state in which p1 is blocked, and p2 is up.').waitFor();
@@ -147,9 +147,9 @@ suite('every schedule', (test) => {
     await open(`${LONG}&memory=16`);
     await button(page, 'Start').click();
     await answer(page).getByRole('heading', { name: 'Inconclusive: out of memory.' }).waitFor();
-    await answer(page).getByText(/participants: 2 instead of 3\.$/).waitFor();
+    await answer(page).getByText(/participants reduced from 3 to 2\.$/).waitFor();
     await button(page, 'Search a smaller case').click();
-    await answer(page).getByText(/^Search(ing|ed) a smaller case, with .*participants: 2 instead of 3\.$/).waitFor();
+    await answer(page).getByText(/^Search(ing|ed) a smaller case, with .*participants reduced from 3 to 2\.$/).waitFor();
   });
 
   test('a search shows how far it is, goes on while a run is played, and stops when it is told to', async ({ page, open }) => {
@@ -163,9 +163,9 @@ suite('every schedule', (test) => {
     await eventually(async () => assert.match(await said(page), /Searching, more than [\d,]+ states/));
     await link(page, 'Play').click();
     await stage(page).waitFor();
-    await link(page, 'Check a search goes on').click();
+    await link(page, 'Check a check is running').click();
     await button(page, 'Stop').click();
-    await answer(page).getByRole('heading', { name: 'Inconclusive: stopped before its end.' }).waitFor();
+    await answer(page).getByRole('heading', { name: 'Inconclusive: the search was stopped early.' }).waitFor();
     await link(page, 'Play').click();
     await link(page, 'Check').click();
     const states = Number((await answer(page).locator('.figures dd').first().textContent()).replaceAll(',', ''));
@@ -241,7 +241,7 @@ suite('the fault matrix', (test) => {
     }
     assert.equal(await page.getByRole('button', { name: /differs from the published/ }).count(), 0);
     await cell('safe, non-blocking: 2pc under omission').click();
-    await page.getByText(/One lost message, then two\. [\d,]+ states were searched, with N = 2\./).waitFor();
+    await page.getByText(/One or two lost messages\. [\d,]+ states were searched, with N = 2\./).waitFor();
     await cell('safe, blocking: 2pc under crash-stop').click();
     await stage(page).waitFor();
     await page.keyboard.press('End');

@@ -44,7 +44,7 @@ suite('runs beside each other', (test) => {
 
   test('show what a process can know, in each', async ({ page, open }) => {
     await open(CRASH);
-    const words = page.getByText(/^\w+ can(not)? know /);
+    const words = page.getByText(/^\w+ (cannot know|could have heard) /);
     await page.keyboard.press('k');
     await eventually(async () => assert.equal(await words.count(), 3));
     await page.keyboard.press('Escape');
@@ -194,8 +194,8 @@ suite('runs beside each other', (test) => {
     await showing(page).click();
     await button(page, 'Embed in a page').click();
     const dialog = page.getByRole('dialog', { name: 'Embed this comparison' });
-    await dialog.getByRole('combobox', { name: 'Colours' }).selectOption('Dark');
-    const text = dialog.getByRole('textbox', { name: 'For the HTML of your page' });
+    await dialog.getByRole('combobox', { name: 'Theme' }).selectOption('Dark');
+    const text = dialog.getByRole('textbox', { name: 'HTML to paste into your page' });
     await eventually(async () => assert.match(await text.inputValue(), /at=3&amp;theme=dark/));
     await dialog.frameLocator('iframe').getByRole('slider').waitFor();
     await assertAccessible(page);

@@ -35,7 +35,7 @@ suite('work in the Lab', (test) => {
     await button(page, 'Check').click();
     await page.getByRole('button', { name: /^Next: 2/ }).click();
     await hasSource(page, /solution 2$/);
-    assert.equal(await page.evaluate(() => localStorage.getItem('coordinator-lab-versions')), null);
+    assert.doesNotMatch(await page.evaluate(() => localStorage.getItem('coordinator-lab-versions') ?? ''), /solution \d/);
 
     await button(page, 'Files').click();
     await button(page, 'Three-phase commit').click();

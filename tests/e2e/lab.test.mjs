@@ -262,7 +262,7 @@ suite('the Lab', (test) => {
   ignore YES, NO
 `);
     await press('Check');
-    await check(page).getByText('It commits with the first YES.').waitFor();
+    await check(page).getByText('The coordinator commits after the first YES').waitFor();
     await stage(page).getByText(/violated/).waitFor();
     await eventually(async () => assert.equal(await page.locator('.line.acts').count(), 1));
     await assertAccessible(page);
@@ -326,7 +326,7 @@ suite('the Lab', (test) => {
     await eventually(async () => assert.equal(await stage(page).getByText(/violated/).count(), 0));
     await press(/^Next: 4\. /);
     await page.getByRole('heading', { name: /^4\. / }).waitFor();
-    await check(page).getByText(/stays blocked, although its neighbour knows/).waitFor();
+    await check(page).getByText(/The other participant is blocked/).waitFor();
   }, { reducedMotion: 'reduce' });
 
   test('offers the previous program when a stage is first opened', async ({ page, open }) => {

@@ -62,6 +62,7 @@ pub fn Check(props: &CheckProps) -> Html {
     let is_table = state.screen == Screen::Table;
     let settings = state.settings.clone().fitting(state.run.scenario().info());
     let smaller = use_smaller_case(worker, &check.state);
+    let quick_search = questions::use_quick_search(check, smaller.clone());
     // A button that asks for another search is gone once that begins.
     let result = use_node_ref();
     use_focus_rescued(&result, check.state.searched.clone());
@@ -79,7 +80,7 @@ pub fn Check(props: &CheckProps) -> Html {
                         <TruthTable matrix={table.clone()} dispatch={dispatch.clone()} />
                     </section>
                 } else {
-                    { questions::questions(state, check, &dispatch) }
+                    { questions::questions(state, &quick_search, &dispatch) }
                     <section ref={result} class="check-zone check-outcome" aria-label="Result" tabindex="-1">
                         { outcome(check, is_current(check, state.run.scenario(), &settings), smaller.as_ref(), &dispatch) }
                     </section>

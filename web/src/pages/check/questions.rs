@@ -5,16 +5,19 @@ use coordinator_core::{
     protocol::ProtocolFamily,
     scenario::Link,
 };
+use coordinator_worker::messages::SmallerCase;
 use yew::prelude::*;
 
 use crate::{
     hooks::use_search::SearchHandle,
     platform::focus,
-    run::store::{Action, Dispatch, State},
+    run::{
+        model::search_state::Stage,
+        store::{Action, Dispatch, State},
+    },
 };
 
 struct Question {
-    id: &'static str,
     title: &'static str,
     /// States the goal and the fault budget.
     description: &'static str,
@@ -25,7 +28,6 @@ struct Question {
 const ONE_CRASH: Budget = Budget { crashes: 1, all_votes: true, ..Budget::NONE };
 
 const SAFETY: Question = Question {
-    id: "is-it-safe",
     title: "Is it safe?",
     description: "Looks for a safety violation with up to 1 crash, 1 recovery and 1 lost message.",
     goal: Goal::Safety,
@@ -33,7 +35,6 @@ const SAFETY: Question = Question {
 };
 
 const BLOCKING: Question = Question {
-    id: "can-it-block",
     title: "Can it block?",
     description: "Looks for a process left waiting forever, with up to 1 crash and no recovery.",
     goal: Goal::Blocked,
@@ -42,16 +43,50 @@ const BLOCKING: Question = Question {
 
 /// A saga counts as blocked only after every failure is repaired, so without a recovery the check would pass trivially.
 const SAGA_BLOCKING: Question = Question {
-    id: "can-it-block",
     title: "Can it block?",
     description: "Looks for a saga that cannot finish after up to 1 crash followed by a recovery.",
     goal: Goal::Blocked,
     budget: Budget { recoveries: 1, ..ONE_CRASH },
 };
 
-/// Renders the questions. A click fills in the form and starts the search, so the URL always describes the result.
-pub(super) fn questions(state: &State, search: &SearchHandle, dispatch: &Dispatch) -> Html {
-    let button = |Question { id, title, description, goal, budget }| {
+/// The number of states after which a question falls back to a smaller case.
+const MAX_STATES: u32 = 1_000_000;
+
+/// Returns a callback that starts a search, which falls back to `smaller` rather than run out of memory. The result
+/// states the reduction. Searches started from the form are never reduced automatically.
+#[hook]
+pub(super) fn use_quick_search(
+    search: &SearchHandle,
+    smaller: Option<SmallerCase>,
+) -> Callback<(String, SearchSettings)> {
+    let is_quick = use_mut_ref(|| false);
+    let is_running = matches!(search.state.stage, Stage::Running(_));
+    let is_large =
+        matches!(search.state.stage, Stage::Running(Some(it)) if it.states >= MAX_STATES);
+    use_effect_with((is_running, smaller.filter(|_| is_large)), {
+        let (search, is_quick) = (search.clone(), is_quick.clone());
+        move |(is_running, smaller)| {
+            *is_quick.borrow_mut() &= *is_running;
+            let smaller = smaller.clone().filter(|_| *is_quick.borrow());
+            if let Some(case) = smaller {
+                search.reduce(case);
+            }
+        }
+    });
+    let search = search.clone();
+    Callback::from(move |(link, settings)| {
+        is_quick.replace(true);
+        search.start(link, settings);
+    })
+}
+
+/// Renders the questions. A click fills in the form and starts the search, so the URL records the question.
+pub(super) fn questions(
+    state: &State,
+    search: &Callback<(String, SearchSettings)>,
+    dispatch: &Dispatch,
+) -> Html {
+    let button = |Question { title, description, goal, budget }| {
         let settings = SearchSettings {
             goal,
             budget,
@@ -61,13 +96,13 @@ pub(super) fn questions(state: &State, search: &SearchHandle, dispatch: &Dispatc
         let (run, search, dispatch) = (state.run.clone(), search.clone(), dispatch.clone());
         let onclick = Callback::from(move |_: MouseEvent| {
             dispatch.dispatch(Action::Ask(settings.clone()));
-            search.start(Link::new(run.scenario().clone()).code(), settings.clone());
+            search.emit((Link::new(run.scenario().clone()).code(), settings.clone()));
             focus::show_first(".check-outcome");
         });
         html! {
-            <button type="button" aria-label={title} aria-describedby={id} {onclick}>
+            <button type="button" {onclick}>
                 <strong>{ title }</strong>
-                <span {id}>{ description }</span>
+                <span>{ description }</span>
             </button>
         }
     };
@@ -78,7 +113,7 @@ pub(super) fn questions(state: &State, search: &SearchHandle, dispatch: &Dispatc
             { button(SAFETY) }
             { button(if is_saga { SAGA_BLOCKING } else { BLOCKING }) }
             <p class="about">
-                { format!("Both check {} with N = {}, all vote combinations and no premature timeouts. For other bounds, use the form below.",
+                { format!("Both check {} with N = {}, all vote combinations and no premature timeouts. Very large searches switch to a smaller case.",
                     state.run.protocol(), scenario.votes.len()) }
             </p>
         </section>

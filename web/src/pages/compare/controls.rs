@@ -176,7 +176,7 @@ pub(super) fn presets() -> Html {
     // The runs stand above, and the focus goes with them.
     let to_top = Callback::from(|_: MouseEvent| {
         focus::give_first(".comparison");
-        focus::show_first(".panes");
+        focus::show_first(".in-front .pane-live");
     });
     html! {
         <nav class="presets" aria-label="Example comparisons">
