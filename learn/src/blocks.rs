@@ -1,4 +1,4 @@
-//! The blocks of a page, as its author writes them and as the live page gets them.
+//! The interactive blocks of a page. Authors write them in TOML, and the live page receives them as JSON.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,4 +1,4 @@
-//! A few rows of several tables, side by side.
+//! Compares selected rows across the tables of a page.
 
 use serde::{Deserialize, Serialize};
 

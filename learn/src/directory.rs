@@ -1,4 +1,4 @@
-//! What can be found: every run of the library and every page of Learn, by one index.
+//! The search index of library runs and Learn pages.
 
 use coordinator_core::text_index::{Found, Part, TextIndex};
 use thiserror::Error;
@@ -28,7 +28,7 @@ pub struct Directory {
 
 /// Why a text is no directory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
-#[error("the list of texts is of another version than this page: load the page again")]
+#[error("the search index belongs to a different version of the site. Reload the page")]
 pub struct OtherVersion;
 
 /// What answers to a query.
@@ -89,10 +89,10 @@ fn missing(Found { texts, unknown, mentioned }: &Found) -> Option<String> {
     };
     let mut sentences = Vec::new();
     if !unknown.is_empty() {
-        sentences.push(format!("Nothing here has {}.", quoted(unknown)));
+        sentences.push(format!("No results for {}.", quoted(unknown)));
     }
     if !mentioned.is_empty() && !texts.is_empty() {
-        sentences.push(format!("Nothing here is about {}: these mention it.", quoted(mentioned)));
+        sentences.push(format!("No page is about {}, but these mention it.", quoted(mentioned)));
     }
     (!sentences.is_empty()).then(|| sentences.join(" "))
 }
@@ -123,7 +123,7 @@ mod tests {
         let directory = directory();
         let missing = |query: &str| directory.find(query).missing.unwrap_or_default();
         assert_eq!(missing("why block"), "");
-        assert_eq!(missing("block zebra"), "Nothing here has “zebra”.");
-        assert_eq!(missing("raft"), "Nothing here is about “raft”: these mention it.");
+        assert_eq!(missing("block zebra"), "No results for “zebra”.");
+        assert_eq!(missing("raft"), "No page is about “raft”, but these mention it.");
     }
 }

@@ -1,5 +1,4 @@
-//! When a question is asked again: Leitner boxes. A question that was known goes to the next box and comes back
-//! later, one that was missed goes to the first. The day and the dice come from outside.
+//! Schedules interview questions with Leitner boxes. A missed question stays due; a known one returns at growing intervals.
 //!
 //! Sebastian Leitner: So lernt man lernen. Herder, 1972.
 
@@ -8,7 +7,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 /// After how many days a question of a box is asked again, from the first box on.
-pub const DAYS: [u32; 5] = [1, 2, 4, 8, 16];
+pub const DAYS: [u32; 5] = [0, 2, 4, 8, 16];
 
 /// A question that was answered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -48,7 +47,7 @@ impl Card {
 pub struct Deck {
     /// The places of the questions that are due: those never answered too.
     pub due: Vec<usize>,
-    /// The places of those that were missed today. They are due tomorrow, and asked again today once nothing is due.
+    /// The places of those that were missed today. They stay due, and are asked after the others.
     pub missed: Vec<usize>,
     /// In how many days the next question is due, if none is.
     pub days_to_next: Option<u32>,
@@ -77,6 +76,13 @@ impl Deck {
         Self { due, missed, days_to_next }
     }
 
+    /// Returns the first due question that was not missed today, so that the basics come first. If there is none, it
+    /// [draws](Self::draw) one at random.
+    pub fn pick(&self, all: usize, before: Option<usize>, dice: u32) -> Option<usize> {
+        let first = self.due.iter().copied().find(|place| !self.missed.contains(place));
+        first.or_else(|| self.draw(all, before, dice))
+    }
+
     /// The question to ask, by a throw of the dice (any number): one that is due. If none is, one that was missed
     /// today, else any of `all`, since the drill locks nothing. It is another than the one before, if there is another.
     pub fn draw(&self, all: usize, before: Option<usize>, dice: u32) -> Option<usize> {
@@ -99,15 +105,15 @@ mod tests {
     }
 
     #[test]
-    fn a_known_question_comes_back_later_each_time_and_a_missed_one_tomorrow() {
+    fn a_known_question_comes_back_later_each_time_and_a_missed_one_stays_due() {
         let (mut card, mut today) = (Card::after(None, false, 100), 100);
-        for days in [1, 2, 4, 8, 16, 16] {
+        for days in [0, 2, 4, 8, 16, 16] {
             assert_eq!(card.due(), today + days);
             today = card.due();
             card = Card::after(Some(card), true, today);
         }
         card = Card::after(Some(card), false, today);
-        assert_eq!((card.number(), card.due()), (1, today + 1));
+        assert_eq!((card.number(), card.due()), (1, today));
         assert_eq!(Card::after(None, true, 7).due(), 9);
     }
 
@@ -128,7 +134,7 @@ mod tests {
         assert_eq!([0, 1, 2].map(|dice| some.draw(4, None, dice)), [Some(0), Some(3), Some(0)]);
         assert_eq!([0, 1].map(|dice| some.draw(4, Some(0), dice)), [Some(3), Some(3)]);
         let none = deck(&[("a", 1, 10), ("b", 2, 10), ("c", 0, 10), ("d", 0, 12)], 10);
-        assert_eq!(none, Deck { due: vec![], missed: vec![2], days_to_next: Some(1) });
+        assert_eq!(none, Deck { due: vec![2], missed: vec![2], days_to_next: None });
         assert_eq!([0, 1, 7].map(|dice| none.draw(4, None, dice)), [Some(2); 3]);
         let known = deck(&[("a", 1, 10), ("b", 2, 10), ("c", 1, 10), ("d", 1, 10)], 10);
         assert_eq!([0, 1, 7].map(|dice| known.draw(4, None, dice)), [Some(0), Some(1), Some(3)]);
@@ -137,6 +143,14 @@ mod tests {
             Deck { due: vec![2], missed: vec![], days_to_next: None }.draw(4, Some(2), 9),
             Some(2)
         );
+    }
+
+    #[test]
+    fn questions_are_picked_in_order_with_missed_ones_last() {
+        let pick = |known: &[_]| Deck::new(["a", "b", "c"], &cards(known), 10).pick(3, None, 2);
+        assert_eq!(pick(&[]), Some(0));
+        assert_eq!(pick(&[("a", 0, 10)]), Some(1));
+        assert_eq!(pick(&[("a", 0, 10), ("b", 1, 10), ("c", 1, 10)]), Some(0));
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! The same run under another choice.
+//! Changes a run's protocol or options while keeping its faults.
 
 use coordinator_core::scenario::{Scenario, TextError};
 

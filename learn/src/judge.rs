@@ -1,4 +1,4 @@
-//! Whether a run answers what a page asks.
+//! Grades a run against the goal of an exercise.
 
 use coordinator_core::{
     analysis::costs::MeasuredCosts,
@@ -33,18 +33,18 @@ pub fn offer(id: &str) -> Option<&'static str> {
         FaultKind::Delay => "delay a message",
         FaultKind::Crash => "crash a process",
         FaultKind::Recover => "recover a process from its log",
-        FaultKind::Fire => "let a timer fire",
-        FaultKind::Cut => "cut the network",
-        FaultKind::Heal => "heal every cut",
-        FaultKind::Rival => "have another transaction ask for the same rows",
-        FaultKind::Flush => "let lazy writes reach the disk",
-        FaultKind::Fail => "let local work fail",
-        FaultKind::Advance => "let a process go on at once",
-        FaultKind::Finish => "let local work end now",
-        FaultKind::LoseLog => "lose the log of a process that is down",
-        FaultKind::SetBackLog => "set the log of a process that is down back",
-        FaultKind::FailWrite => "let a forced write fail",
-        FaultKind::UncertainWrite => "let a forced write be reported failed, though it is on disk",
+        FaultKind::Fire => "fire a timer",
+        FaultKind::Cut => "partition the network",
+        FaultKind::Heal => "heal the network",
+        FaultKind::Rival => "request the same rows from another transaction",
+        FaultKind::Flush => "flush lazy writes to disk",
+        FaultKind::Fail => "make local work fail",
+        FaultKind::Advance => "run a process’s next action now",
+        FaultKind::Finish => "finish local work now",
+        FaultKind::LoseLog => "erase a crashed process’s log",
+        FaultKind::SetBackLog => "restore an older log",
+        FaultKind::FailWrite => "make a forced write fail",
+        FaultKind::UncertainWrite => "report a successful write as failed",
     })
 }
 
@@ -148,7 +148,7 @@ fn indifferent(goal: &str) -> Option<String> {
         costs.iter().filter(|(name, _)| !goal.contains(name)).map(|(_, words)| *words).collect();
     let (last, rest) = left.split_last()?;
     let rest = if rest.is_empty() { String::new() } else { format!("{} or ", rest.join(", ")) };
-    Some(format!("It does not matter how many {rest}{last} it takes."))
+    Some(format!("There is no limit on {rest}{last}."))
 }
 
 /// What a run that reached a goal took, to be held against another's.
@@ -208,15 +208,15 @@ fn against_the_rules(may: Option<&[String]>, start: &Scenario, trace: &Trace) ->
     };
     let allowed = |id: &str| may.is_none_or(|may| may.iter().any(|it| it == id));
     if (run.protocol, &run.options) != (start.protocol, &start.options) {
-        refuse("The protocol and its options stay as they are.".into());
+        refuse("You may not change the protocol or its options here.".into());
     }
     if run.votes.len() != start.votes.len() || run.script != start.script {
-        refuse("The participants and what they do stay as they are.".into());
+        refuse("You may not change the participants or their transactions here.".into());
     } else if run.votes != start.votes && !allowed(VOTE) {
-        refuse("The votes stay as they are.".into());
+        refuse("You may not change the votes here.".into());
     }
     if (run.environment, run.seed) != (start.environment, start.seed) {
-        refuse("The times stay as they are.".into());
+        refuse("You may not change the timing here.".into());
     }
     for intervention in &run.interventions {
         let id = intervention.fault.kind().info().id;
@@ -231,7 +231,10 @@ impl Break {
     /// What may be done, in words; nothing where everything may.
     pub fn offers(&self) -> Option<String> {
         let words: Vec<&str> = self.may.as_ref()?.iter().filter_map(|id| offer(id)).collect();
-        Some(format!("You may {}.", words.join(", ")))
+        Some(match words.split_last()? {
+            (only, []) => format!("You may {only}."),
+            (last, rest) => format!("You may {} or {last}.", rest.join(", ")),
+        })
     }
 
     /// The kinds of faults on offer that do not exist.

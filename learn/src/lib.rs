@@ -1,8 +1,7 @@
-//! What a page of Learn asks of a run, and whether a run answers it.
+//! The exercises of Learn, and the code that grades them.
 //!
-//! A page is Markdown with blocks, such as a prediction or a goal to reach; `docs/writing.md` describes them all.
-//! This crate has their types and judges them. The site generator reads them from the text and tests them; the live
-//! page gets them as JSON and judges what its visitor does. Both run the same code.
+//! A page is Markdown with interactive blocks, such as a prediction or a goal to reach; see `docs/writing.md`. The site
+//! generator uses this crate to verify each block, and the live page uses it to grade the learner's answers.
 //!
 //! ```
 //! use coordinator_core::simulate::simulate;
@@ -20,11 +19,14 @@
 
 pub mod blocks;
 pub mod compare;
+pub mod course;
 pub mod directory;
 pub mod drill;
 pub mod edit;
 pub mod judge;
+pub mod missed_goal;
 pub mod progress;
+mod question;
 pub mod run;
 mod settings;
 pub mod stage;

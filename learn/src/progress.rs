@@ -1,4 +1,4 @@
-//! What a learner has done: one record, which stays in the browser and is carried elsewhere as text.
+//! The learner's progress: one versioned record that is saved in the browser and can be exported as JSON.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,23 +15,53 @@ const MOST: usize = 2_000;
 const LONGEST: usize = 200;
 /// The longest text of a record, in bytes.
 const MOST_BYTES: usize = 1_000_000;
+/// The maximum size of a saved answer, in bytes.
+const MAX_ANSWER: usize = 4_000;
+
+/// A learner's answer to an exercise.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Answer {
+    /// The answer in the exercise's own format: a number, the index of a choice, or the link code of a run.
+    pub value: String,
+    /// How the answer was graded.
+    pub grade: Grade,
+}
+
+/// The state of an exercise.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Grade {
+    /// Not started, or still in progress.
+    Open,
+    /// Answered incorrectly.
+    Wrong,
+    /// Solved.
+    Done,
+}
+
+impl Grade {
+    /// Returns the grade of a submitted answer.
+    pub const fn of(is_correct: bool) -> Self {
+        if is_correct { Self::Done } else { Self::Wrong }
+    }
+}
 
 /// Why a text is no record.
 #[derive(Debug, Error)]
 pub enum RecordError {
     /// It is none.
-    #[error("it is no record of progress ({0})")]
+    #[error("the data is not a progress record ({0})")]
     Malformed(#[from] serde_json::Error),
     /// It comes from a newer page.
-    #[error("it is of version {0}, and this page reads version {VERSION}")]
+    #[error("the record has version {0}, but this page only supports version {VERSION}")]
     Version(u32),
     /// It is larger than any course.
     #[error(
-        "it names more than {MOST} exercises or questions, or one by more than {LONGEST} bytes"
+        "the record is too large (the limits are {MOST} exercises or questions, {LONGEST} bytes per name, {MAX_ANSWER} per answer and 1 MB in total)"
     )]
     TooLarge,
     /// A question stands in a box that there is not.
-    #[error("it has a question in box {}, and there are {}", _0 + 1, drill::DAYS.len())]
+    #[error("a question is at drill level {}, but the highest is {}", _0.saturating_add(1), drill::DAYS.len())]
     Box(usize),
 }
 
@@ -44,11 +74,19 @@ pub struct Record {
     /// The questions that were answered in the drill, by the file names of their pages.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     cards: BTreeMap<String, Card>,
+    /// The latest answer to each exercise. Older records have none.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    answers: BTreeMap<String, Answer>,
 }
 
 impl Default for Record {
     fn default() -> Self {
-        Self { version: VERSION, solved: BTreeSet::new(), cards: BTreeMap::new() }
+        Self {
+            version: VERSION,
+            solved: BTreeSet::new(),
+            cards: BTreeMap::new(),
+            answers: BTreeMap::new(),
+        }
     }
 }
 
@@ -72,9 +110,12 @@ impl Record {
     }
 
     fn check(&self) -> Result<(), RecordError> {
-        let mut names = self.solved.iter().chain(self.cards.keys());
+        let mut names = self.solved.iter().chain(self.cards.keys()).chain(self.answers.keys());
         if self.solved.len() > MOST
             || self.cards.len() > MOST
+            || self.answers.len() > MOST
+            || self.answers.values().any(|answer| answer.value.len() > MAX_ANSWER)
+            || !self.answers_fit()
             || names.any(|name| name.len() > LONGEST)
         {
             return Err(RecordError::TooLarge);
@@ -83,6 +124,43 @@ impl Record {
             Some(card) => Err(RecordError::Box(card.place)),
             None => Ok(()),
         }
+    }
+
+    /// Answers may fill only half of a record, so that solved exercises can still be added.
+    fn answers_fit(&self) -> bool {
+        serde_json::to_string(&self.answers).is_ok_and(|text| text.len() <= MOST_BYTES / 2)
+    }
+
+    /// Saves an answer, and marks the exercise as solved if the answer is correct. An answer that exceeds the size limits
+    /// is graded but not saved.
+    pub fn submit(&mut self, name: &str, answer: Answer) {
+        if answer.grade == Grade::Done {
+            self.solve(name);
+        }
+        self.answers.insert(name.to_owned(), answer);
+        if self.check().is_err() {
+            self.answers.remove(name);
+        }
+    }
+
+    /// Returns the saved answer to an exercise.
+    pub fn submitted(&self, name: &str) -> Option<&Answer> {
+        self.answers.get(name)
+    }
+
+    /// Returns the state of an exercise. A solved exercise stays solved when the learner tries other answers.
+    pub fn grade(&self, name: &str) -> Grade {
+        match self.submitted(name) {
+            _ if self.has_solved(name) => Grade::Done,
+            Some(Answer { grade: Grade::Wrong, .. }) => Grade::Wrong,
+            _ => Grade::Open,
+        }
+    }
+
+    /// Returns the number of unsolved exercises on a page that have a wrong answer.
+    pub fn wrong_on(&self, page: &str) -> usize {
+        let on_page = self.answers.keys().filter(|name| name.split('#').next() == Some(page));
+        on_page.filter(|name| self.grade(name) == Grade::Wrong).count()
     }
 
     /// The record as text: JSON.
@@ -132,7 +210,7 @@ impl Record {
 
     /// Whether there is nothing in it.
     pub fn is_empty(&self) -> bool {
-        self.solved.is_empty() && self.cards.is_empty()
+        self.solved.is_empty() && self.cards.is_empty() && self.answers.is_empty()
     }
 
     /// What either of two records has; of a question, the later answer.
@@ -143,6 +221,12 @@ impl Record {
             let own = both.cards.entry(question.clone()).or_insert(*card);
             if card.seen > own.seen {
                 *own = *card;
+            }
+        }
+        for (name, answer) in &other.answers {
+            let is_better = other.has_solved(name) && !self.has_solved(name);
+            if is_better || !self.answers.contains_key(name) {
+                both.answers.insert(name.clone(), answer.clone());
             }
         }
         both.check()?;
@@ -168,7 +252,8 @@ impl Change {
         let mut since = now.clone();
         since.solved.retain(|name| !self.after.solved.contains(name));
         since.cards.retain(|question, card| self.after.cards.get(question) != Some(card));
-        self.before.with(&since)
+        since.answers.retain(|name, answer| self.after.answers.get(name) != Some(answer));
+        since.with(&self.before)
     }
 }
 
@@ -204,22 +289,61 @@ mod tests {
         let long = format!(r#"{{"version":1,"solved":[{:?}]}}"#, "x".repeat(LONGEST + 1));
         let huge = " ".repeat(MOST_BYTES + 1);
         for (text, why) in [
-            ("", "it is no record of progress (EOF"),
-            ("{}", "it is no record of progress (missing field `version`"),
-            ("[1]", "it is no record of progress ("),
-            (r#"{"version":1,"solved":[1]}"#, "it is no record of progress (invalid type"),
-            (r#"{"version":2,"stars":3}"#, "it is of version 2, and this page reads version 1"),
+            ("", "the data is not a progress record (EOF"),
+            ("{}", "the data is not a progress record (missing field `version`"),
+            ("[1]", "the data is not a progress record ("),
+            (r#"{"version":1,"solved":[1]}"#, "the data is not a progress record (invalid type"),
+            (
+                r#"{"version":2,"stars":3}"#,
+                "the record has version 2, but this page only supports version 1",
+            ),
             (
                 r#"{"version":1,"solved":[],"cards":{"a":{"box":5,"seen":1}}}"#,
-                "it has a question in box 6, and there are 5",
+                "a question is at drill level 6, but the highest is 5",
             ),
-            (&many, "it names more than 2000"),
-            (&long, "it names more than 2000"),
-            (&huge, "it names more than 2000"),
+            (&many, "the record is too large"),
+            (&long, "the record is too large"),
+            (&huge, "the record is too large"),
         ] {
             let error = Record::parse(text).expect_err(text).to_string();
             assert!(error.starts_with(why), "{error}");
         }
+    }
+
+    fn answered(value: &str, grade: Grade) -> Record {
+        let mut record = Record::default();
+        record.submit("a#1", Answer { value: value.into(), grade });
+        record
+    }
+
+    #[test]
+    fn a_wrong_answer_is_saved_but_does_not_solve() {
+        let mut record = Record::parse(&answered("7", Grade::Wrong).text()).unwrap();
+        assert_eq!((record.solved(), record.wrong_on("a"), record.is_empty()), (0, 1, false));
+        record.solve("a#1");
+        assert_eq!((record.grade("a#1"), record.wrong_on("a")), (Grade::Done, 0));
+    }
+
+    #[test]
+    fn answers_survive_import_and_undo() {
+        let (wrong, right) = (answered("7", Grade::Wrong), answered("12", Grade::Done));
+        assert_eq!(wrong.with(&right).unwrap(), right);
+        assert_eq!(right.with(&wrong).unwrap(), right);
+        assert_eq!(Change::new(wrong.clone(), right.clone()).undone(&right).unwrap(), wrong);
+        let (reset, later) = (Change::new(wrong, Record::default()), answered("8", Grade::Wrong));
+        assert_eq!(reset.undone(&later).unwrap(), later);
+    }
+
+    #[test]
+    fn oversized_answers_count_but_are_not_saved() {
+        let mut full = answered(&"x".repeat(MAX_ANSWER + 1), Grade::Done);
+        assert_eq!(full, record(&["a#1"], &[]));
+        // JSON needs six bytes for each of these characters.
+        let answer = Answer { value: "\0".repeat(MAX_ANSWER), grade: Grade::Done };
+        for nth in 0..45 {
+            full.submit(&nth.to_string(), answer.clone());
+        }
+        assert_eq!(Record::parse(&full.text()).unwrap().solved(), 46);
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Runs, as a page names them.
+//! Resolves a page's references to runs.
 
 use coordinator_core::scenario::{Link, LinkError, Scenario, TextError};
 use thiserror::Error;
@@ -7,10 +7,10 @@ use thiserror::Error;
 #[derive(Debug, Error)]
 pub enum RunError {
     /// It is neither a name of the library nor a link.
-    #[error("`{0}` is no run: {1}")]
+    #[error("cannot open the run `{0}`: {1}")]
     Link(String, LinkError),
     /// It is no run as a person writes it.
-    #[error("the run cannot be read: {0}")]
+    #[error("invalid run: {0}")]
     Text(#[from] TextError),
 }
 

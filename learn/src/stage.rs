@@ -1,4 +1,4 @@
-//! A stage, in which readers write a protocol: what the Lab gets of it, and whether a text passes.
+//! Lab stages: their definitions, and the diagnosis of a program that fails one.
 
 mod search;
 

@@ -1,5 +1,4 @@
-//! A task as a link: a run, a goal, what is on offer, and a few sentences. What somebody makes of a run for others to
-//! solve, without a server.
+//! Encodes a custom task in a URL, so that it can be shared without a server.
 
 use base64::{Engine as _, prelude::BASE64_URL_SAFE_NO_PAD};
 use coordinator_core::{scenario::Scenario, simulate::simulate};
@@ -18,6 +17,8 @@ const VERSION: char = '1';
 pub const MAX_LENGTH: usize = 6_000;
 /// The longest text, in characters.
 pub const MAX_TEXT: usize = 800;
+/// The maximum length of a title, in characters. Longer titles are truncated.
+pub const MAX_TITLE: usize = 80;
 
 /// A task that somebody made.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -36,21 +37,25 @@ pub struct TaskLink {
 #[derive(Debug, Error)]
 pub enum TaskLinkError {
     /// Nothing stands behind the `#`.
-    #[error("the link holds no task: ask for the whole link, it goes on behind the `#`")]
+    #[error(
+        "the link contains no task. Ask the sender for the full link, including the part after `#`"
+    )]
     Empty,
     /// It is of a version to come, or no such link.
     #[error(
-        "the link begins with `{0}`, and tasks that this page knows begin with `{VERSION}`: reload the page, or ask for the link again"
+        "the link has version `{0}`, but this page only supports version `{VERSION}`. Reload the page, or ask for a new link"
     )]
     Version(char),
     /// It is cut off or changed.
-    #[error("the link is damaged: {0} characters came; ask for it again, as a whole")]
+    #[error("the link is damaged or incomplete ({0} characters). Ask the sender for the full link")]
     Damaged(usize),
     /// It is too long.
-    #[error("the link has {0} characters, and may have {MAX_LENGTH}: shorten the text, or the run")]
+    #[error(
+        "the link has {0} characters, but the limit is {MAX_LENGTH}. Shorten the instructions or the run"
+    )]
     TooLong(usize),
     /// Its text is too long.
-    #[error("the text has {0} characters, and may have {MAX_TEXT}")]
+    #[error("the instructions have {0} characters, but the limit is {MAX_TEXT}")]
     Text(usize),
     /// Its run cannot be read.
     #[error(transparent)]
@@ -59,10 +64,10 @@ pub enum TaskLinkError {
     #[error(transparent)]
     Judge(#[from] JudgeError),
     /// A kind of fault does not exist.
-    #[error("there is no kind of fault `{0}`")]
+    #[error("unknown fault type `{0}`")]
     Kind(String),
     /// The run reaches the goal as it is.
-    #[error("the run reaches the goal as it is: nothing is left to be done")]
+    #[error("the starting run already reaches this goal. Change the goal or the run")]
     Solved,
 }
 
@@ -96,10 +101,19 @@ impl TaskLink {
     ///
     /// # Errors
     /// If it is no task ([`TaskLink::block`]), or too long.
-    #[expect(clippy::missing_panics_doc, reason = "every field of a task serialises")]
     pub fn code(&self) -> Result<String, TaskLinkError> {
+        self.code_with_title("")
+    }
+
+    /// Returns the link code of the task with a title. The title follows the other fields, where older readers ignore it.
+    ///
+    /// # Errors
+    /// See [`TaskLink::code`].
+    #[expect(clippy::missing_panics_doc, reason = "every field of a task serialises")]
+    pub fn code_with_title(&self, title: &str) -> Result<String, TaskLinkError> {
         self.block()?;
-        let payload = postcard::to_allocvec(self).expect("every field of a task serialises");
+        let mut payload = postcard::to_allocvec(self).expect("every field of a task serialises");
+        payload.extend(truncated(title).bytes());
         let mut bytes = crc32fast::hash(&payload).to_le_bytes().to_vec();
         bytes.extend(payload);
         let code = format!("{VERSION}{}", BASE64_URL_SAFE_NO_PAD.encode(bytes));
@@ -108,6 +122,11 @@ impl TaskLink {
 
     /// Reads what stands behind the `#`.
     pub fn parse(code: &str) -> Result<Self, TaskLinkError> {
+        Self::parse_with_title(code).map(|(task, _)| task)
+    }
+
+    /// Parses a link code into the task and its title, which may be empty.
+    pub fn parse_with_title(code: &str) -> Result<(Self, String), TaskLinkError> {
         let code = code.trim().trim_start_matches('#');
         let mut characters = code.chars();
         match characters.next() {
@@ -124,8 +143,13 @@ impl TaskLink {
         if u32::from_le_bytes(*check) != crc32fast::hash(payload) {
             return Err(damaged());
         }
-        postcard::from_bytes(payload).map_err(|_| damaged())
+        let (task, title) = postcard::take_from_bytes(payload).map_err(|_| damaged())?;
+        Ok((task, truncated(&String::from_utf8_lossy(title))))
     }
+}
+
+fn truncated(title: &str) -> String {
+    title.trim().chars().take(MAX_TITLE).collect()
 }
 
 #[cfg(test)]
@@ -156,11 +180,19 @@ mod tests {
         for cut in 1..code.len() {
             assert!(said(&code[..cut]).contains("damaged"), "{cut}");
         }
-        assert!(said("").contains("holds no task"));
-        assert!(said("2abc").contains("begins with `2`"));
-        assert!(said(&format!("1{}", "A".repeat(MAX_LENGTH))).contains("may have"));
+        assert!(said("").contains("contains no task"));
+        assert!(said("2abc").contains("version `2`"));
+        assert!(said(&format!("1{}", "A".repeat(MAX_LENGTH))).contains("the limit is"));
         let changed = code.replacen(&code[10..11], if &code[10..11] == "A" { "B" } else { "A" }, 1);
         assert!(said(&changed).contains("damaged"));
+    }
+
+    #[test]
+    fn a_title_is_optional_and_bounded() {
+        for (length, kept) in [(0, 0), (5, 5), (MAX_TITLE + 1, MAX_TITLE)] {
+            let code = task().code_with_title(&"é".repeat(length)).unwrap();
+            assert_eq!(TaskLink::parse_with_title(&code).unwrap(), (task(), "é".repeat(kept)));
+        }
     }
 
     #[test]
@@ -170,10 +202,10 @@ mod tests {
             change(&mut task);
             task.code().unwrap_err().to_string()
         };
-        assert!(said(|task| task.run = "9pc".into()).starts_with("`9pc` is no run"));
-        assert!(said(|task| task.goal = "blockd".into()).contains("the nearest is `blocked`"));
-        assert!(said(|task| task.goal = "messages = 4N".into()).contains("as it is"));
-        assert!(said(|task| task.may = vec!["bomb".into()]).contains("no kind of fault `bomb`"));
-        assert!(said(|task| task.text = "x".repeat(MAX_TEXT + 1)).contains("may have 800"));
+        assert!(said(|task| task.run = "9pc".into()).starts_with("cannot open the run `9pc`"));
+        assert!(said(|task| task.goal = "blockd".into()).contains("`blocked`"));
+        assert!(said(|task| task.goal = "messages = 4N".into()).contains("already reaches"));
+        assert!(said(|task| task.may = vec!["bomb".into()]).contains("unknown fault type `bomb`"));
+        assert!(said(|task| task.text = "x".repeat(MAX_TEXT + 1)).contains("the limit is 800"));
     }
 }

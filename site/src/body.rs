@@ -1,4 +1,4 @@
-//! The text of a page: Markdown with blocks, links that are resolved and numbers that are worked out.
+//! Parses a page's Markdown, resolving its blocks, links and computed numbers.
 
 use std::ops::Range;
 
@@ -225,7 +225,7 @@ impl<'a> Reader<'a> {
                 let word = language.split(' ').next().unwrap_or_default();
                 if !known.contains(&word) {
                     let what = format!(
-                        "there is no block `{language}`; there are {}",
+                        "unknown block type `{language}`; use `text` for plain code, or one of: {}",
                         BLOCKS.map(|(name, _)| name).join(", ")
                     );
                     self.complain(range, what);
@@ -246,13 +246,13 @@ impl<'a> Reader<'a> {
             Event::Start(Tag::Image { .. }) => {
                 self.complain(
                     range,
-                    "there are no pictures but those of runs: write a block `run`",
+                    "images are not supported: use a `run` block to draw a figure",
                 );
             }
             Event::Start(Tag::Heading { level: HeadingLevel::H1, .. }) => {
                 self.complain(
                     range,
-                    "headings begin with `##`: the title stands in the front matter",
+                    "headings begin with `##`; put the page title in the front matter",
                 );
             }
             Event::Code(text) if text.starts_with("= ") => self.number(&text[2..], range),

@@ -1,4 +1,4 @@
-//! What a text claims in passing: numbers, conditions, cells of the fault matrix.
+//! Verifies a page's inline claims: numbers, conditions and cells of the fault matrix.
 
 use coordinator_core::{
     explore::fault_matrix::{FaultClass, ROWS},
@@ -24,7 +24,7 @@ fn parse<'a>(text: &'a str, page: &'a Page) -> Result<Claim<'a>, String> {
             text,
             Convention::named(id.trim()).ok_or_else(|| {
                 let known = Convention::ALL.map(Convention::id).join(", ");
-                format!("`{id}` is no way to count costs; there are {known}")
+                format!("unknown counting convention `{id}`; use one of: {known}")
             })?,
         ),
         None => (text, Convention::RStar),
@@ -34,9 +34,7 @@ fn parse<'a>(text: &'a str, page: &'a Page) -> Result<Claim<'a>, String> {
         None => match &page.front.run {
             Some(run) => (text, run.as_str()),
             None => {
-                return Err(format!(
-                    "`{text}` is about no run: name one, as in `{text} @ 2pc-commit`"
-                ));
+                return Err(format!("`{text}` needs a run: name one, as in `{text} @ 2pc-commit`"));
             }
         },
     };
@@ -76,7 +74,7 @@ pub(crate) fn condition(text: &str, page: &Page, runs: &Runs) -> Result<String, 
 
 /// The variant and the class of a cell, `VARIANT CLASS = S NB`, that is as published.
 pub(crate) fn cell(text: &str) -> Result<(&'static str, &'static str), String> {
-    let form = || format!("`{text}` is no cell: write it as `2pc F1 = S B`");
+    let form = || format!("invalid cell `{text}`: write it as `2pc F1 = S B`");
     let (place, value) = text.split_once('=').ok_or_else(form)?;
     let words: Vec<&str> = place.split_whitespace().collect();
     let [variant, class] = words[..] else { return Err(form()) };

@@ -1,4 +1,4 @@
-//! What is wrong with a file.
+//! An error in a page, with its file and line.
 
 use std::fmt::{self, Display, Formatter};
 

@@ -1,4 +1,4 @@
-//! What a search finds: every page, every list of pages, every run of the library.
+//! Builds the search index from the pages, their lists and the library of runs.
 
 use coordinator_core::{
     scenario::{Entry as Run, LIBRARY},

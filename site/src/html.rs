@@ -1,6 +1,8 @@
-//! Pages as HTML that can be read without a script. What a script makes live carries its block as JSON.
+//! Renders pages as HTML that works without JavaScript. Interactive blocks carry their definition as JSON.
 
 mod blocks;
+mod course;
+mod layout;
 mod lists;
 
 use std::{collections::BTreeMap, fmt::Write};
@@ -14,7 +16,8 @@ use crate::{
     references::{References, TO_LEARN, TO_ROOT},
 };
 
-pub(crate) use lists::{home, list, search, shell};
+pub(crate) use course::home;
+pub(crate) use lists::{list, search, shell};
 
 /// What every page has around it, and how far it is from the folder of Learn.
 struct Frame<'a> {
@@ -31,6 +34,8 @@ struct Frame<'a> {
 const MARK: &str = r#"<svg class="brand-mark" viewBox="0 0 24 24" width="22" height="22" aria-hidden="true"><path d="M12 5v6M12 11l-6 6M12 11l6 6"/><circle cx="12" cy="5" r="2.6"/><circle cx="6" cy="18" r="2.6"/><circle cx="18" cy="18" r="2.6"/></svg>"#;
 
 const DOWN: &str = r#"<svg class="glyph" viewBox="0 0 24 24" width="18" height="18" aria-hidden="true"><path d="M6 9l6 6 6-6"/></svg>"#;
+
+const SEARCH_ICON: &str = r#"<svg class="glyph" viewBox="0 0 24 24" width="18" height="18" aria-hidden="true"><path d="M11 4a7 7 0 100 14 7 7 0 000-14zM16 16l5 5"/></svg>"#;
 
 impl Frame<'_> {
     fn around(&self, main: &str) -> String {
@@ -53,18 +58,18 @@ impl Frame<'_> {
 {head_tags}<link rel="stylesheet" href="{to_learn}learn.css">
 {data}</head>
 <body>
-<a class="skip" href="#text">Skip to the text</a>
+<a class="skip" href="#text">Skip to content</a>
 <header class="top-bar">
-<a class="brand" href="{to_learn}index.html">{MARK}<span>Coordinator</span></a>
+<a class="brand" href="{to_root}index.html">{MARK}<span>Coordinator</span></a>
 <button type="button" class="screens-button" popovertarget="screens" aria-label="Screen: Learn">Learn{DOWN}</button>
 <nav id="screens" class="screens" popover="auto" aria-label="Screens">
 <a href="{to_learn}index.html" aria-current="page">Learn</a>
-<a href="{to_root}index.html#/play/2pc-commit">Play</a>
+<a href="{to_root}index.html#/resume">Play</a>
 <a href="{to_root}index.html#/check/2pc">Check</a>
 <a href="{to_root}compare.html">Compare</a>
 <a href="{to_root}lab.html">Lab</a>
 </nav>
-<a class="to-search" href="{to_learn}search.html">Search</a>
+<div class="site-tools" data-live="tools"><a class="icon-button" href="{to_learn}search.html" aria-label="Search">{SEARCH_ICON}</a></div>
 </header>
 <main id="text" tabindex="-1">
 {main}
@@ -85,19 +90,28 @@ pub(crate) fn page(
     head_tags: &str,
 ) -> String {
     let front = &page.front;
-    let mut main = format!(
-        r#"<nav class="crumbs" aria-label="You are here"><a href="{TO_LEARN}index.html">Learn</a> › <a href="index.html">{}</a></nav>
-<h1>{}</h1>
-"#,
-        page.kind.heading(),
-        escaped(&heading(page)),
-    );
+    let is_task = page.kind == Kind::Task;
+    let mut main = if is_task {
+        course::rail(body)
+    } else {
+        format!(
+            r#"<nav class="crumbs" aria-label="You are here"><a href="{TO_LEARN}index.html">Learn</a> › <a href="index.html">{}</a></nav>"#,
+            page.kind.heading(),
+        )
+    };
+    let _ = writeln!(main, "<h1>{}</h1>", escaped(&heading(page)));
     let summary = format!("<p class=\"summary\">{}</p>", escaped(&front.summary));
     // The summary of a question is its answer, which is to be thought of first.
     let asks = page.kind == Kind::Interview;
     main += if asks { ANSWER_BEGINS } else { "" };
-    main += &summary;
-    main += &contents(body);
+    // Tasks and card pages open with their content.
+    if !is_task {
+        main += &summary;
+    }
+    if !is_task && !layout::has_cards(page) {
+        main += &contents(body);
+    }
+    let mut exercises = 0;
     let mut places = BTreeMap::<&str, usize>::new();
     for piece in &body.pieces {
         match piece {
@@ -107,11 +121,14 @@ pub(crate) fn page(
                 *place += 1;
                 let (place, figures) = (*place, &mut *figures);
                 let writer = blocks::Writer { page, line: *line, place, references, figures };
-                main += &writer.block(block);
+                exercises += usize::from(blocks::exercise(block).is_some());
+                main += &writer.block(block, is_task.then_some(exercises));
             }
         }
     }
     main += if asks { "</div></details>" } else { "" };
+    let mut main = layout::arrange(page, &main);
+    main += &course::next_step(page, references.pages);
     main += &foot(page, references);
     let data = (page.kind == Kind::Stage).then(|| format!("{}.json", page.slug));
     let (title, summary) = (&front.title, &front.summary);
@@ -124,17 +141,18 @@ const ANSWER_BEGINS: &str = r#"<p class="may">Answer aloud or on paper first.</p
 /// The sections of a long page, such as the rungs of a task.
 fn contents(body: &Body) -> String {
     const LONG: usize = 4;
-    let sections: Vec<&Section> = body.sections.iter().filter(|section| section.is_main).collect();
-    if sections.len() < LONG {
+    if section_links(body).count() < LONG {
         return String::new();
     }
-    let links = sections
-        .into_iter()
-        .map(|Section { id, words, .. }| format!(r##"<a href="#{id}">{}</a>"##, escaped(words)));
     format!(
         r#"<nav class="contents" aria-label="On this page"><ul class="chips">{}</ul></nav>"#,
-        items(links)
+        items(section_links(body))
     )
+}
+
+fn section_links(body: &Body) -> impl Iterator<Item = String> {
+    let main = body.sections.iter().filter(|section| section.is_main);
+    main.map(|Section { id, words, .. }| format!(r##"<a href="#{id}">{}</a>"##, escaped(words)))
 }
 
 /// The title, with the number of a task before it.
@@ -168,10 +186,10 @@ fn foot(page: &Page, references: &References<'_>) -> String {
         let uses = |it: &&Page| it.front.concepts.iter().any(|name| page.is_called(name));
         of_kind(kind).filter(|_| page.kind == Kind::Concept).filter(uses).collect()
     };
-    leads_to("Before this", named(Kind::Task, &front.needs));
-    leads_to("Often taken for", named(Kind::Concept, front.near.as_slice()));
-    leads_to("Tasks with it", users(Kind::Task));
-    leads_to("Interviewers ask", users(Kind::Interview));
+    leads_to("Prerequisites", named(Kind::Task, &front.needs));
+    leads_to("Often confused with", named(Kind::Concept, front.near.as_slice()));
+    leads_to("Related tasks", users(Kind::Task));
+    leads_to("Interview questions", users(Kind::Interview));
     leads_to("Concepts", named(Kind::Concept, &front.concepts));
     if !front.sources.is_empty() {
         let sources = items(front.sources.iter().map(|source| escaped(source)));
@@ -190,13 +208,10 @@ fn foot(page: &Page, references: &References<'_>) -> String {
         })
     };
     let previous = beside(here.and_then(|here| here.checked_sub(1)), "previous", "Previous");
-    let next_place = here.map(|here| here + 1);
-    let next = beside(next_place, "next", "Next");
-    let is_fast = |place: &usize| front.fast && of_kind[*place].front.fast;
-    let fast = next_place.and_then(|next| (next..of_kind.len()).find(is_fast));
-    let fast = beside(fast.filter(|_| fast != next_place), "next", "Next on the fast track");
+    let next =
+        beside(here.filter(|_| !course::includes(page)).map(|here| here + 1), "next", "Next");
     format!(
-        r#"<footer class="foot">{foot}<nav class="beside" aria-label="Other pages">{previous}{fast}{next}</nav></footer>"#
+        r#"<footer class="foot">{foot}<nav class="beside" aria-label="Other pages">{previous}{next}</nav></footer>"#
     )
 }
 

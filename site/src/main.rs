@@ -1,5 +1,4 @@
-//! Makes the pages of Learn from Markdown. A page of which something is not so is refused: a number that a run does
-//! not give, a goal that its solution does not reach, a link that leads nowhere.
+//! Generates the pages of Learn from Markdown. A wrong number, an unsolvable exercise or a broken link fails the build.
 
 mod body;
 mod claims;
@@ -37,7 +36,7 @@ use crate::{
 };
 
 #[derive(Parser)]
-#[command(about = "Makes the pages of Learn from the Markdown in docs/")]
+#[command(about = "Generates the pages of Learn from the Markdown in docs/")]
 struct Arguments {
     #[command(subcommand)]
     command: Command,
@@ -45,19 +44,19 @@ struct Arguments {
 
 #[derive(Subcommand)]
 enum Command {
-    /// Says what is not so in the texts, each with its file and line
+    /// Checks the pages and reports each error with its file and line
     Check {
-        /// Only these files or folders, as in docs/tasks/saga.md; without any, all
+        /// Files or folders to check, such as docs/tasks/saga.md [default: all]
         files: Vec<PathBuf>,
-        /// Also searches every schedule that a claim is about, which takes minutes for all pages
+        /// Also runs the search of every proof, which takes minutes for the whole site
         #[arg(long)]
         search: bool,
     },
-    /// Writes every page into a folder, and what they need beside them
+    /// Writes the pages and their assets to a folder
     Build {
-        /// The folder; it is made if it is missing
+        /// The output folder, created if necessary
         out: PathBuf,
-        /// The tags that get the playground's styles and program, as they stand in a page in the folder above OUT
+        /// HTML tags that load the application's styles and code, with URLs relative to the parent of OUT
         #[arg(long, default_value = "")]
         head_tags: String,
     },
@@ -130,14 +129,14 @@ fn root() -> Result<PathBuf> {
     if root.join("docs/writing.md").is_file() {
         Ok(root)
     } else {
-        bail!("there is no docs/writing.md here: go to the project's folder")
+        bail!("docs/writing.md not found: run this command from the repository root")
     }
 }
 
 /// Every complaint, a line each.
 fn listed(complaints: &[Complaint]) -> String {
     let lines: Vec<String> = complaints.iter().map(Complaint::to_string).collect();
-    format!("{}\n{} to mend", lines.join("\n"), lines.len())
+    format!("{}\nerrors: {}", lines.join("\n"), lines.len())
 }
 
 fn check(files: &[PathBuf], search: bool) -> Result<String> {
@@ -148,11 +147,14 @@ fn check(files: &[PathBuf], search: bool) -> Result<String> {
     if let Some(none) =
         files.iter().find(|file| !pages.iter().any(|(page, _)| is_of(&page.path, file)))
     {
-        bail!("{} is no page and no folder of pages, as docs/tasks is", none.display());
+        bail!(
+            "{} matches no valid page; pass a Markdown file or a folder such as docs/tasks",
+            none.display()
+        );
     }
     complaints.retain(|complaint| is_asked(&complaint.path));
     if complaints.is_empty() {
-        Ok(format!("{} pages, and nothing to mend", pages.len()))
+        Ok(format!("{} pages, no errors", pages.len()))
     } else {
         bail!(listed(&complaints))
     }
@@ -187,12 +189,15 @@ fn build(out: &Path, head_tags: &str) -> Result<String> {
         write(&format!("{}/index.html", kind.folder()), &html::list(kind, &read, head_tags))?;
     }
     write("index.html", &html::home(&read, head_tags))?;
-    let task =
-        html::shell("A task", "Reach the goal by acting on the run.", "data-task", head_tags);
+    let task = html::shell(
+        "Custom task",
+        "Inject faults into the run to reach the goal.",
+        "task",
+        head_tags,
+    );
     write("task.html", &task)?;
-    let about =
-        "Any run and a goal become a link that you send to others; nothing is kept anywhere.";
-    let builder = html::shell("Make a task", about, "data-task-builder", head_tags);
+    let about = "Choose a run and a goal, then share the task as a link. Your draft is saved in this browser.";
+    let builder = html::shell("Make a task", about, "task-builder", head_tags);
     write("task-builder.html", &builder)?;
     write("search.html", &html::search(&read, head_tags))?;
     write("directory.txt", &directory::of(&read).text())?;
@@ -200,5 +205,5 @@ fn build(out: &Path, head_tags: &str) -> Result<String> {
     for (name, picture) in figures.files() {
         write(&format!("figures/{name}"), &picture)?;
     }
-    Ok(format!("{} pages are in {}", pages.len(), out.display()))
+    Ok(format!("wrote {} pages to {}", pages.len(), out.display()))
 }

@@ -1,4 +1,4 @@
-//! A page as its author wrote it: where it stands, its front matter, its text.
+//! Reads Markdown files and their front matter.
 
 use std::{
     fs,
@@ -89,24 +89,22 @@ impl Kind {
     pub(crate) const fn about(self) -> &'static str {
         match self {
             Self::Task => {
-                "Fifteen tasks, each in up to four rungs: see it, break it, fix it, prove it."
+                "Fifteen lessons in which you run a protocol, break it, fix it and check the fix."
             }
             Self::Stage => {
-                "Write a commit protocol and a saga yourself, in six stages: a checker judges each in every schedule."
+                "Write your own commit protocol and saga in six stages. A model checker tests each solution."
             }
             Self::Challenge => {
-                "Reach a goal by faults alone, or find the implementation that is right."
+                "Break a protocol by injecting faults, or find the one implementation without a bug."
             }
-            Self::Concept => {
-                "Every term of this page, with a run and with what it is often taken for."
-            }
-            Self::Mistake => {
-                "What goes wrong in implementations, with the schedule that exposes it."
-            }
+            Self::Concept => "A glossary of the terms used on this site, with example runs.",
+            Self::Mistake => "Implementation bugs, each with a run that reproduces it.",
             Self::Interview => {
-                "Questions as interviewers ask them, the run that proves each answer, and a drill: a quiz that brings back what you missed."
+                "Practice questions with worked answers, and a quiz that repeats the ones you miss."
             }
-            Self::Reference => "Comparisons, and what the simulator leaves out.",
+            Self::Reference => {
+                "Protocol comparisons, the Lab language and the limits of the simulator."
+            }
         }
     }
 }
@@ -176,7 +174,7 @@ pub(crate) fn parse(kind: Kind, slug: &str, path: &str, text: &str) -> Result<Pa
     let Some((front, body)) = split else {
         return Err(complaint(
             1,
-            "it does not begin with front matter between two lines `+++`".into(),
+            "missing front matter: start the file with TOML between two `+++` lines".into(),
         ));
     };
     let read: FrontMatter = toml::from_str(front).map_err(|error| {
@@ -203,7 +201,7 @@ pub(crate) fn read_all(docs: &Path) -> (Vec<Page>, Vec<Complaint>) {
             let page = match fs::read_to_string(&file) {
                 Ok(text) => parse(kind, &slug, &path, &text),
                 Err(error) => {
-                    Err(Complaint { path, line: 1, what: format!("it cannot be read: {error}") })
+                    Err(Complaint { path, line: 1, what: format!("cannot read the file: {error}") })
                 }
             };
             match page {

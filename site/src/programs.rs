@@ -1,4 +1,4 @@
-//! Protocols that pages ask their readers to write: their texts, whether they pass, and what the Lab gets of them.
+//! Loads and checks the programs of the Lab stages.
 
 use std::{fs, path::Path};
 
@@ -19,8 +19,9 @@ pub(crate) fn read(root: &Path, name: &str) -> Result<Program, String> {
     let file = root.join(format!("docs/stages/{name}.lab"));
     let text = match TEMPLATES.iter().find(|template| template.id == name) {
         Some(template) => template.source.into(),
-        None => fs::read_to_string(file)
-            .map_err(|_| format!("there is no `docs/stages/{name}.lab`, and no such template"))?,
+        None => fs::read_to_string(file).map_err(|_| {
+            format!("there is no `docs/stages/{name}.lab` and no Lab template with that name")
+        })?,
     };
     parse(&text).map_err(|why| format!("`{name}`, {why}"))
 }
@@ -34,7 +35,10 @@ pub(crate) fn parse(text: &str) -> Result<Program, String> {
 fn wrong(right: &Program, answer: &WrongAnswer) -> Result<Program, String> {
     match right.text().matches(&answer.replace).count() {
         1 => parse(&right.text().replace(&answer.replace, &answer.with)),
-        count => Err(format!("the answer has `{}` {count} times, not once", answer.replace)),
+        count => Err(format!(
+            "`replace`: the answer contains `{}` {count} times, not once",
+            answer.replace
+        )),
     }
 }
 
@@ -57,9 +61,9 @@ pub(crate) fn mistakes(root: &Path, write: &Write) -> Result<Vec<KnownMistake>, 
             Some(failure) if failure.because == *because => {
                 Ok(KnownMistake { failure, why: why.clone() })
             }
-            Some(Failure { because: other, .. }) => {
-                Err(format!("wrong answer {place} fails by `{other}`, not by `{because}`"))
-            }
+            Some(Failure { because: other, .. }) => Err(format!(
+                "wrong answer {place} fails on `{other}`, but `because` says `{because}`"
+            )),
             None => Err(format!("wrong answer {place} passes")),
         }
     };

@@ -1,4 +1,4 @@
-//! Where the links of a text lead.
+//! Resolves and validates the links in a page.
 
 use std::{fs, path::Path};
 
@@ -49,7 +49,7 @@ impl References<'_> {
     pub(crate) fn resolve(&self, link: &str, page: &Page) -> Result<Target, String> {
         let Some((scheme, rest)) = link.split_once(':') else {
             return Err(format!(
-                "`{link}` leads nowhere: see docs/writing.md for the links that there are"
+                "unsupported link `{link}`: see docs/writing.md for the link types"
             ));
         };
         let rest = rest.trim();
@@ -71,8 +71,8 @@ impl References<'_> {
             "http" | "https" => found(link.to_owned(), "to-elsewhere"),
             _ => {
                 let kind = Kind::ALL.into_iter().find(|kind| kind.scheme() == scheme);
-                let kind =
-                    kind.ok_or_else(|| format!("there are no links of the kind `{scheme}:`"))?;
+                let kind = kind
+                    .ok_or_else(|| format!("unknown link type `{scheme}:`; see docs/writing.md"))?;
                 found(self.page(kind, rest)?, "to-page")
             }
         }
@@ -99,7 +99,7 @@ impl References<'_> {
     /// The name of a test, `FILE#FUNCTION`, if there is one.
     fn test(&self, reference: &str) -> Result<String, String> {
         let (file, function) = reference.split_once('#').ok_or_else(|| {
-            format!("`{reference}` is no test: write it as `test:tests/conformance/costs.rs#name`")
+            format!("invalid test reference `{reference}`: write it as `test:tests/conformance/costs.rs#name`")
         })?;
         let text = fs::read_to_string(self.root.join(file))
             .map_err(|_| format!("there is no file `{file}`"))?;

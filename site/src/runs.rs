@@ -1,4 +1,4 @@
-//! Runs that pages refer to, each simulated once.
+//! Caches the simulated runs that pages refer to.
 
 use std::{cell::RefCell, collections::BTreeMap, rc::Rc};
 

@@ -1,4 +1,4 @@
-//! What the Lab gets of a stage, beside the page that people read.
+//! Builds the JSON definition of a stage for the Lab.
 
 use coordinator_learn::{
     blocks::{Block, Write},

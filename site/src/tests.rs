@@ -24,6 +24,19 @@ fn the_checker_bears_out_every_claim() {
 }
 
 #[test]
+fn prerequisites_come_first_and_the_fast_track_includes_its_own() {
+    let (pages, _) = page::read_all(&project().join("docs"));
+    let tasks: Vec<&Page> = pages.iter().filter(|page| page.kind == Kind::Task).collect();
+    assert!(tasks[0].front.fast);
+    for (index, task) in tasks.iter().enumerate() {
+        for name in &task.front.needs {
+            let mut read = tasks[..index].iter().filter(|it| it.front.fast || !task.front.fast);
+            assert!(read.any(|it| it.is_called(name)), "{} skips {name}", task.slug);
+        }
+    }
+}
+
+#[test]
 fn questions_find_their_answers_among_the_first() {
     let (pages, _) = page::read_all(&project().join("docs"));
     let pages: Vec<(Page, Body)> = pages.into_iter().map(|page| (page, Body::default())).collect();
@@ -82,20 +95,17 @@ fn numbers_conditions_and_cells_are_held_against_the_runs() {
             "`= mesages`",
             "6: `mesages`: column 1: there is no counter `mesages`; the nearest is `messages`",
         ),
-        ("a\n\n`= messages @ 9pc`", "8: `9pc` is no run"),
+        ("a\n\n`= messages @ 9pc`", "8: cannot open the run `9pc`"),
         ("[x](<claim: blocked(p1)>)", "6: `blocked(p1)` does not hold in `2pc-commit`"),
         ("[x](<cell: 2pc F1 = S NB>)", "6: the cell 2pc F1 is S B, not S NB"),
         ("[x](<cell: 2pc F9 = S>)", "6: the fault matrix has no column `F9`; it has F0 to F6"),
         ("[x](concept:blocking)", "6: there is no concept `blocking`"),
         ("[x](test:site/src/tests.rs#nothing)", "6: `site/src/tests.rs` has no test `nothing`"),
-        ("[x](elsewhere.html)", "6: `elsewhere.html` leads nowhere"),
+        ("[x](elsewhere.html)", "6: unsupported link `elsewhere.html`"),
         ("<b>x</b>", "6: HTML is not allowed: write Markdown"),
         ("# A title", "6: headings begin with `##`"),
         ("```run\nrun = 3\n```", "7: invalid type: integer `3`, expected a string"),
-        (
-            "```runs\n```",
-            "6: there is no block `runs`; there are run, predict, break, fix, prove, hunt",
-        ),
+        ("```runs\n```", "6: unknown block type `runs`"),
     ] {
         let found = complaints(text);
         assert!(found.first().is_some_and(|it| it.starts_with(wrong)), "{text}: {found:?}");
@@ -124,13 +134,13 @@ nudge = "Who decides?"
 fn a_task_is_tried_from_three_sides() {
     assert_eq!(complaints(BREAK), [""; 0]);
     for (part, instead, wrong) in [
-        ("blocked(p1, p2, p3) and down(C) and ", "", "the start reaches the goal"),
+        ("blocked(p1, p2, p3) and down(C) and ", "", "`start` already reaches the goal"),
         (
             "\"2pc-coordinator-crash\"",
             "\"2pc-participant-crash\"",
             "the solution does not reach the goal",
         ),
-        ("because = \"down(C)\"", "because = \"faults <= 1\"", "wrong run 1 fails by"),
+        ("because = \"down(C)\"", "because = \"faults <= 1\"", "wrong run 1 fails on"),
         (
             "run = \"2pc-commit\"\nbec",
             "run = \"2pc-coordinator-crash\"\nbec",
@@ -141,12 +151,8 @@ fn a_task_is_tried_from_three_sides() {
             "may = [\"drop\"]",
             "the solution: You may not crash a process here.",
         ),
-        (
-            "may = [\"crash\"]",
-            "may = [\"crash\", \"bomb\"]",
-            "`may`: there is no kind of fault `bomb`",
-        ),
-        ("up(C)", "down(C)", "no hint helps at the beginning of the start"),
+        ("may = [\"crash\"]", "may = [\"crash\", \"bomb\"]", "`may`: unknown fault type `bomb`"),
+        ("up(C)", "down(C)", "no hint applies at step 0"),
         ("up(C)", "up(X)", "`up(X)`: column 4: there is no process `X`"),
     ] {
         assert!(BREAK.contains(part), "{part}");
@@ -172,7 +178,7 @@ fn a_choice_is_right_or_wrong_for_the_reason_that_is_given() {
     assert!(unreasoned[0].contains("`a` does not reach the goal"), "{unreasoned:?}");
     let misjudged =
         complaints(&fix.replace("because = \"not blocked\"", "because = \"not violated\""));
-    assert!(misjudged[0].contains("`a` fails by"), "{misjudged:?}");
+    assert!(misjudged[0].contains("`a` fails on"), "{misjudged:?}");
 }
 
 #[test]
@@ -183,7 +189,7 @@ fn exactly_one_choice_of_a_prediction_holds() {
     let unknown = complaints(&predict.replacen("why = \"\"", "why = \"`= mesages`\"", 1));
     assert!(unknown[0].contains("there is no counter `mesages`"), "{unknown:?}");
     let both = complaints(&predict.replace("\"blocked\"", "\"not blocked\""));
-    assert!(both[0].contains("exactly one choice is to hold"), "{both:?}");
+    assert!(both[0].contains("exactly one choice must hold"), "{both:?}");
 }
 
 #[test]
@@ -192,9 +198,9 @@ fn a_hunt_has_one_right_implementation_and_a_schedule_for_each_other() {
                 [[suspects]]\nmistake = \"m1\"\nsolution = \"m1-yes-before-force\"\n```\n";
     assert_eq!(complaints(hunt), [""; 0]);
     let other = complaints(&hunt.replace("\"m1\"", "\"m2\""));
-    assert!(other[0].contains("is a run of something else"), "{other:?}");
+    assert!(other[0].contains("uses a different protocol"), "{other:?}");
     let two = complaints(&hunt.replace("solution = \"m1-yes-before-force\"\n", ""));
-    assert!(two[0].contains("one suspect is to be right"), "{two:?}");
+    assert!(two[0].contains("one suspect must be correct"), "{two:?}");
 }
 
 #[test]
@@ -202,8 +208,8 @@ fn a_claim_over_every_schedule_is_searched() {
     let prove = "```prove\nrun = \"2pc-commit\"\nquery = \"crashes=1&goal=blocked\"\nfinds = true\nclaim = \"?\"\n```\n";
     assert_eq!(complaints(prove), [""; 0]);
     for (part, instead, wrong) in [
-        ("true", "false", "`finds`: there is such a schedule. "),
-        ("crashes=1", "crashes=0", "`finds`: there is no such schedule"),
+        ("true", "false", "`finds` is false, but the search found a run. "),
+        ("crashes=1", "crashes=0", "`finds` is true, but the search found no run"),
         ("crashes=1", "crash=1", "`query`: `crash=1`: there is no such setting of a search"),
         ("goal=blocked", "goal=blocked&timeouts=1", "`query`: goal `blocked` needs unlimited"),
         ("goal=blocked", "goal=state:PRECOMMITTED", "`query`: goal `state:PRECOMMITTED` does not"),
@@ -218,7 +224,7 @@ fn a_claim_over_every_schedule_is_searched() {
 fn front_matter_is_read_or_its_line_is_named() {
     let parse = |text: &str| page::parse(Kind::Concept, "a", "concepts/a.md", text);
     for (text, line, wrong) in [
-        ("title", 1, "it does not begin with front matter"),
+        ("title", 1, "missing front matter"),
         ("+++\ntitle = 3\n+++\n", 2, "invalid type"),
         ("+++\ntitle = \"a\"\nsumary = \"b\"\n+++\n", 3, "unknown field `sumary`"),
     ] {
@@ -235,9 +241,17 @@ fn a_protocol_to_write_is_tried_from_three_sides() {
     let block = page.find("```write").map(|start| &page[start..]).expect("it has one");
     assert_eq!(complaints(block), [""; 0]);
     for (part, instead, wrong) in [
-        ("start = \"votes-ignored\"", "start = \"votes-counted\"", "the start passes every check"),
+        (
+            "start = \"votes-ignored\"",
+            "start = \"votes-counted\"",
+            "`start` already passes every check",
+        ),
         ("answer = \"votes-counted\"", "answer = \"votes-ignored\"", "the answer does not pass"),
-        ("because = \"AC3\"", "because = \"AC1\"", "wrong answer 1 fails by `AC3`, not by `AC1`"),
+        (
+            "because = \"AC3\"",
+            "because = \"AC1\"",
+            "wrong answer 1 fails on `AC3`, but `because` says `AC1`",
+        ),
         (
             "with = \"if yes != {} {\"",
             "with = \"if yes == participants {\"",

@@ -1,4 +1,4 @@
-//! Whether what a page asks can be asked, and is answered as the page says.
+//! Verifies that each exercise is valid and has the answer that its page gives.
 
 use coordinator_core::{
     analysis::narrate,
@@ -52,10 +52,10 @@ fn check_figure(figure: &Figure, runs: &Runs, wrong: &mut Vec<String>) -> Checke
     let trace = runs.get(&figure.run)?;
     refused(&trace, "the run", wrong);
     if let Some(at) = figure.at.filter(|at| *at > trace.len()) {
-        wrong.push(format!("the run has {} steps, and `at` is {at}", trace.len()));
+        wrong.push(format!("the run has {} steps, but `at` is {at}", trace.len()));
     }
     if let Some(beside) = &figure.beside {
-        refused(&*runs.get(beside)?, "the run beside it", wrong);
+        refused(&*runs.get(beside)?, "the `beside` run", wrong);
     }
     Ok(())
 }
@@ -76,7 +76,7 @@ fn check_predict(predict: &Predict, runs: &Runs, wrong: &mut Vec<String>) -> Che
     match (&predict.answer, predict.choices.len()) {
         (Some(answer), 0) => {
             if predict.number(&trace)?.is_none() {
-                wrong.push(format!("`{answer}` does not fit"));
+                wrong.push(format!("the value of `{answer}` is too large"));
             }
         }
         (None, 2..) => {
@@ -85,26 +85,29 @@ fn check_predict(predict: &Predict, runs: &Runs, wrong: &mut Vec<String>) -> Che
                 let which: Vec<&str> =
                     right.iter().map(|place| predict.choices[*place].say.as_str()).collect();
                 wrong.push(format!(
-                    "exactly one choice is to hold at the end of the run, and {} do: {which:?}",
+                    "exactly one choice must hold at the end of the run, but {} do: {which:?}",
                     right.len()
                 ));
             }
         }
-        _ => wrong.push("a prediction has an `answer`, or two `[[choices]]` or more".into()),
+        _ => {
+            wrong
+                .push("a prediction needs either an `answer` or at least two `[[choices]]`".into());
+        }
     }
     Ok(())
 }
 
 fn check_break(task: &Break, runs: &Runs, wrong: &mut Vec<String>) -> Checked {
     for id in task.unknown_kinds() {
-        wrong.push(format!("`may`: there is no kind of fault `{id}`"));
+        wrong.push(format!("`may`: unknown fault type `{id}`"));
     }
     let start = runs.get(&task.start)?;
     if task.judge(&start)?.is_solved() {
-        wrong.push("the start reaches the goal".into());
+        wrong.push("`start` already reaches the goal".into());
     }
     let Some(solution) = &task.solution else {
-        wrong.push("it has no `solution`".into());
+        wrong.push("the block needs a `solution`".into());
         return Ok(());
     };
     let solution = runs.get(solution)?;
@@ -134,11 +137,11 @@ fn check_break(task: &Break, runs: &Runs, wrong: &mut Vec<String>) -> Checked {
     for hint in &task.hints {
         judge::expression(&hint.when, &start.scenario)?;
         if hint.rungs().next().is_none() {
-            wrong.push(format!("the hint for `{}` says nothing", hint.when));
+            wrong.push(format!("the hint for `{}` needs a `nudge`, `point` or `act`", hint.when));
         }
     }
     if !task.hints.is_empty() && task.hint(&start, 0)?.is_none() {
-        wrong.push("no hint helps at the beginning of the start".into());
+        wrong.push("no hint applies at step 0 of `start`; add one whose `when` holds there".into());
     }
     Ok(())
 }
@@ -167,14 +170,14 @@ fn because(judged: &Judged, reason: &str, which: &str, wrong: &mut Vec<String>) 
     } else if !failing.iter().any(|text| normal(text) == normal(reason))
         && judged.against_the_rules.is_empty()
     {
-        wrong.push(format!("{which} fails by {failing:?}, not by `{reason}`"));
+        wrong.push(format!("{which} fails on {failing:?}, but `because` says `{reason}`"));
     }
 }
 
 fn check_fix(fix: &Fix, runs: &Runs, wrong: &mut Vec<String>) -> Checked {
     let trace = runs.get(&fix.run)?;
     if judge::goal(&fix.goal, &trace, trace.len())?.is_solved() {
-        wrong.push("the run reaches the goal as it is".into());
+        wrong.push("`run` already reaches the goal, so there is nothing to fix".into());
     }
     let mut is_right = 0;
     for choice in &fix.choices {
@@ -190,11 +193,11 @@ fn check_fix(fix: &Fix, runs: &Runs, wrong: &mut Vec<String>) -> Checked {
             && fix.under(choice)?.scenario.interventions.is_empty()
             && !trace.scenario.interventions.is_empty()
         {
-            wrong.push(format!("{which} has no place for any of the faults"));
+            wrong.push(format!("none of the run's faults applies to the choice {which}"));
         }
     }
     if is_right == 0 || fix.choices.len() < 2 {
-        wrong.push("there are to be two choices or more, and a right one".into());
+        wrong.push("the block needs at least two choices, including a correct one".into());
     }
     Ok(())
 }
@@ -231,10 +234,10 @@ fn check_prove(prove: &Prove, references: &References<'_>, wrong: &mut Vec<Strin
     match (search.finish(), prove.finds) {
         ((QueryResult::Found(_), _), true) | ((QueryResult::None, _), false) => {}
         ((QueryResult::Found(witness), _), false) => {
-            wrong.push(format!("`finds`: there is such a schedule. {}", witness.why));
+            wrong.push(format!("`finds` is false, but the search found a run. {}", witness.why));
         }
         ((QueryResult::None, _), true) => {
-            wrong.push("`finds`: there is no such schedule".into());
+            wrong.push("`finds` is true, but the search found no run".into());
         }
         ((QueryResult::Limit(_) | QueryResult::Unfinished, progress), _) => {
             let report = CheckReport::new(&search).unwrap_or_else(|| CheckReport::stopped(&search));
@@ -248,12 +251,15 @@ fn check_prove(prove: &Prove, references: &References<'_>, wrong: &mut Vec<Strin
 fn check_hunt(hunt: &Hunt, runs: &Runs, wrong: &mut Vec<String>) -> Checked {
     let right = hunt.suspects.iter().filter(|suspect| suspect.solution.is_none()).count();
     if right != 1 {
-        wrong.push(format!("one suspect is to be right, and {right} have no solution"));
+        wrong.push(format!("exactly one suspect must be correct, but {right} have no `solution`"));
     }
     for suspect in &hunt.suspects {
         let start = runs.of(&hunt.of(suspect)?);
         if judge::goal(&hunt.goal, &start, start.len())?.is_solved() {
-            wrong.push(format!("`{}` is unmasked from the start", suspect.mistake));
+            wrong.push(format!(
+                "`{}` already reaches the goal in the starting run",
+                suspect.mistake
+            ));
         }
         let Some(solution) = &suspect.solution else { continue };
         let trace = runs.get(solution)?;
@@ -261,7 +267,10 @@ fn check_hunt(hunt: &Hunt, runs: &Runs, wrong: &mut Vec<String>) -> Checked {
         unsolved(&judged, &format!("the solution of `{}`", suspect.mistake), wrong);
         let (of, has) = (&start.scenario, &trace.scenario);
         if (of.protocol, &of.options) != (has.protocol, &has.options) {
-            wrong.push(format!("the solution of `{}` is a run of something else", suspect.mistake));
+            wrong.push(format!(
+                "the solution of `{}` uses a different protocol or different options",
+                suspect.mistake
+            ));
         }
     }
     Ok(())
@@ -283,7 +292,7 @@ fn check_compare(compare: &Compare, wrong: &mut Vec<String>) {
                 if cell != DITTO && !cell.contains("<a ") {
                     let (table, row) = (&table.title, &row.name);
                     wrong.push(format!(
-                        "{table}, {column}, {row}: nothing backs what the cell says"
+                        "{table}, {column}, {row}: the cell needs a link that supports it"
                     ));
                 }
             }
@@ -298,7 +307,7 @@ fn check_write(write: &Write, references: &References<'_>) -> Result<(), String>
     let checks = if references.searches { &write.checks } else { &programs::quick_checks(write) };
     let failure = |name| programs::failure(&programs::read(root, name)?, checks);
     let Some(start) = failure(&write.start)? else {
-        return Err("the start passes every check".into());
+        return Err("`start` already passes every check".into());
     };
     if let Some(Failure { because, .. }) = failure(&write.answer)? {
         return Err(format!("the answer does not pass: `{because}`"));
@@ -307,16 +316,21 @@ fn check_write(write: &Write, references: &References<'_>) -> Result<(), String>
     for (place, mistake) in mistakes.iter().enumerate() {
         if let Some(other) = mistake.failure.mistake(&mistakes).filter(|other| *other != place) {
             let (place, other) = (place + 1, other + 1);
-            return Err(format!("wrong answer {place} fails as wrong answer {other} does"));
+            return Err(format!(
+                "wrong answers {place} and {other} fail in the same way; change or remove one"
+            ));
         }
     }
     let is_idle =
         |hint: &&Hint| !start.fits(hint) && !mistakes.iter().any(|it| it.failure.fits(hint));
     if let Some(hint) = write.hints.iter().find(is_idle) {
-        return Err(format!("nothing fails by `{}`, which a hint is for", hint.when));
+        return Err(format!(
+            "unused hint: neither `start` nor a wrong answer fails on `{}`",
+            hint.when
+        ));
     }
     if !write.hints.iter().any(|hint| start.fits(hint)) {
-        return Err(format!("no hint helps with the start, which fails by `{}`", start.because));
+        return Err(format!("add a hint for `start`, which fails on `{}`", start.because));
     }
     Ok(())
 }
@@ -326,7 +340,7 @@ pub(crate) fn front(page: &Page, references: &References<'_>) -> Vec<String> {
     let front = &page.front;
     let mut wrong = Vec::new();
     if front.title.is_empty() || front.summary.is_empty() {
-        wrong.push("`title` and `summary` are to say something".into());
+        wrong.push("`title` and `summary` must not be empty".into());
     }
     for name in &front.concepts {
         wrong.extend(references.page(Kind::Concept, name).err());
@@ -346,6 +360,8 @@ pub(crate) fn front(page: &Page, references: &References<'_>) -> Vec<String> {
             && other.path != page.path
             && names.into_iter().any(|name| other.is_called(name))
     });
-    wrong.extend(twins.map(|other| format!("`{}` has one of its names too", other.path)));
+    wrong.extend(
+        twins.map(|other| format!("this page shares a name or alias with `{}`", other.path)),
+    );
     wrong
 }

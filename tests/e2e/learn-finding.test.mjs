@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { live } from './harness/learn.mjs';
 import { eventually } from './harness/patience.mjs';
-import { button, firstRunPlayed, invitation, link, stage, tab } from './harness/play.mjs';
+import { button, link, showPanel, stage } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
@@ -11,28 +11,28 @@ const search = (page) => page.getByRole('search');
 const question = (page) => page.getByRole('searchbox', { name: 'Ask a question' });
 const answers = (page) => search(page).getByRole('listitem');
 
-/** What people ask, and a title that is among the first three answers. */
+/** Queries, each with a page that must be among the first three results. */
 const QUESTIONS = {
-  'why does 2PC block': 'When exactly does two-phase commit block, and who?',
-  'saga vs 2pc': 'Saga or two-phase commit: how do you choose?',
-  'crash after commit before send': 'Coordinator recovery',
-  'in-doubt': 'In doubt',
-  isolation: 'Isolation',
-  TCC: 'Try-confirm-cancel (TCC)',
-  heuristic: 'Heuristic decision',
-  quiz: 'Interview',
-  'one-phase': 'XA',
-  'coordinator failure': 'Coordinator failure',
+  'why does 2PC block': 'interview/when-does-2pc-block',
+  'saga vs 2pc': 'interview/saga-or-2pc',
+  'crash after commit before send': 'concepts/coordinator-recovery',
+  'in-doubt': 'concepts/in-doubt',
+  isolation: 'concepts/isolation',
+  TCC: 'concepts/tcc',
+  heuristic: 'concepts/heuristic-decision',
+  quiz: 'interview/index',
+  'one-phase': 'concepts/xa',
+  'coordinator failure': 'concepts/coordinator-failure',
 };
 
 suite('a question', (test) => {
   test('finds its answer on the first page of Learn, and is kept in the address', async ({ page, open }) => {
     await open('learn/index.html');
-    for (const [words, title] of Object.entries(QUESTIONS)) {
+    for (const [words, path] of Object.entries(QUESTIONS)) {
       await question(page).fill(words);
       await eventually(async () => {
-        const first = await answers(page).getByRole('link').allTextContents();
-        assert.ok(first.slice(0, 3).includes(title), `${words}: ${first.slice(0, 5)}`);
+        const first = await answers(page).getByRole('link').evaluateAll((all) => all.map((one) => one.pathname));
+        assert.ok(first.slice(0, 3).some((it) => it.endsWith(`${path}.html`)), `${words}: ${first.slice(0, 5)}`);
       });
     }
     await assertAccessible(page);
@@ -50,10 +50,10 @@ suite('a question', (test) => {
   test('about what is not here is told so', async ({ page, open }) => {
     await open('learn/search.html');
     await question(page).fill('zebra carrier');
-    await search(page).getByText('Nothing here has “zebra”. Nothing here is about “carrier”: these mention it.').waitFor();
+    await search(page).getByText('No results for “zebra”. No page is about “carrier”, but these mention it.').waitFor();
     await answers(page).first().waitFor();
     await question(page).fill('zebra');
-    await search(page).getByText('Nothing here has “zebra”.').waitFor();
+    await search(page).getByText('No results for “zebra”.').waitFor();
     assert.equal(await answers(page).count(), 0);
   }, PHONE);
 
@@ -65,11 +65,11 @@ suite('a question', (test) => {
     assert.ok(!fetched.some((url) => url.includes('directory')), 'the list is fetched when something is looked for');
     await page.getByRole('searchbox', { name: 'Find a run' }).fill('why does 2PC block');
     const texts = page.getByRole('navigation', { name: 'In Learn' });
-    await texts.getByRole('link', { name: 'When exactly does two-phase commit block, and who?' }).waitFor();
+    await texts.locator('a[href*="when-does-2pc-block"]').waitFor();
     await page.getByRole('button', { name: /2pc-coordinator-crash/ }).waitFor();
     await assertAccessible(page);
-    await texts.getByRole('link', { name: 'When exactly does two-phase commit block, and who?' }).click();
-    await page.getByRole('heading', { level: 1, name: 'When exactly does two-phase commit block, and who?' }).waitFor();
+    await texts.locator('a[href*="when-does-2pc-block"]').click();
+    await page.locator('#answer').waitFor();
   });
 
   test('can be looked up without a script', async ({ page, url }) => {
@@ -82,8 +82,8 @@ suite('a question', (test) => {
 
 suite('the ways from the playground into Learn', (test) => {
   test('a first visitor is one step from the first task', async ({ page, open }) => {
-    await firstRunPlayed(page, open);
-    await invitation(page).getByRole('link', { name: /first task/ }).click();
+    await open('');
+    await link(page, 'Start the course').first().click();
     await page.getByRole('heading', { level: 1, name: '1. Two-phase commit' }).waitFor();
   });
 
@@ -98,15 +98,15 @@ suite('the ways from the playground into Learn', (test) => {
     };
     await open('#/play/2pc-coordinator-crash@999');
     await leads(stage(page).getByRole('link', { name: 'blocked' }), 'Blocking');
-    await tab(page, 'Verdict').click();
-    await leads(link(page, 'agreement'), /^AC1/);
-    await tab(page, 'Cost').click();
+    await showPanel(page, 'Verdict');
+    await leads(link(page, 'agreement'), /AC1/);
+    await showPanel(page, 'Cost');
     await leads(link(page, 'forced writes'), /^Forced write/);
-    await tab(page, 'Processes').click();
+    await showPanel(page, 'Processes');
     await leads(link(page, 'in doubt').last(), 'In doubt');
-    await tab(page, 'Setup').click();
+    await showPanel(page, 'Setup');
     await leads(link(page, 'Presumption'), 'Presumption');
-    await tab(page, 'Events').click();
+    await showPanel(page, 'Events');
     await leads(link(page, 'lost message'), 'Lost message');
     await open('#/check/2pc-commit');
     await leads(link(page, 'Fault budget'), /^Fault budget/);
@@ -120,6 +120,7 @@ suite('a comparison', (test) => {
 
   test('shows where the chosen protocols differ, and each cell opens what is behind it', async ({ page, open }) => {
     await open('learn/reference/comparison.html');
+    await live(page);
     const pick = (name) => page.getByRole('checkbox', { name, exact: true });
     await pick('3PC, elected termination').uncheck();
     await eventually(async () => assert.ok(await pick('Paxos Commit').isDisabled(), 'two are the least'));
@@ -131,9 +132,11 @@ suite('a comparison', (test) => {
       assert.deepEqual(names, ['2PC', '2PC, presumed abort', '3PC, elected termination', 'Paxos Commit']);
     });
     await assertAccessible(page);
-    const row = table(page).getByRole('row', { name: /^partition (?!and)/ });
-    assert.deepEqual(await row.getByRole('cell').allTextContents(), ['blocking', 'blocking', 'unsafe', 'blocking']);
-    await page.getByText(/^Equal in all: \d+$/).click();
+    const safety = page.locator('.differences', { hasText: 'Is it safe?' });
+    if ((await safety.getAttribute('open')) === null) await safety.locator('summary').click();
+    const row = safety.getByRole('row', { name: /^partition (?!and)/ });
+    assert.deepEqual(await row.getByRole('cell').allTextContents(), ['safe', 'safe', 'unsafe', 'safe']);
+    await page.getByText(/^Identical rows/).click();
     await row.getByRole('link', { name: 'unsafe' }).click();
     const cell = page.getByRole('region', { name: 'Cells' }).locator('.chosen');
     await cell.getByRole('button', { name: /unsafe.*3pc under/ }).waitFor();
@@ -141,6 +144,8 @@ suite('a comparison', (test) => {
 
   test('is readable on a phone and without a script', async ({ page, url }) => {
     await page.goto(`${url}learn/reference/comparison.html`);
+    assert.ok((await page.evaluate(() => document.documentElement.scrollHeight)) < 7000);
+    await page.getByText('Show the differences').click();
     await page.locator('#compare-1').getByText('non-blocking').first().waitFor();
     const [width, room] = await page.evaluate(() => [document.documentElement.scrollWidth, window.innerWidth]);
     assert.ok(width <= room, `${width} of ${room}`);
@@ -148,18 +153,18 @@ suite('a comparison', (test) => {
 });
 
 suite('a task that a visitor makes', (test) => {
-  const goal = (page) => page.getByLabel('Goal, judged at the end of the solver’s run');
+  const goal = (page) => page.getByLabel('Goal', { exact: true });
 
   test('comes from the run in Play, goes as a link, and is solved', async ({ page, open, browserContext }) => {
     await open('#/play/2pc-commit');
-    await button(page, 'Present and export').click();
-    await link(page, 'Make a task of this run').click();
+    await button(page, 'Export').click();
+    await link(page, 'Create a task from this run').click();
     await page.getByRole('heading', { level: 1, name: 'Make a task' }).waitFor();
     await goal(page).fill('messages = 4N');
-    await page.getByText('The run reaches the goal as it is: nothing is left to be done.').waitFor();
+    await page.getByText('The starting run already reaches this goal.').waitFor();
     await goal(page).fill('down(p1)');
     await page.getByRole('checkbox', { name: 'Crash a process' }).check();
-    await page.getByLabel('What the solver reads').fill('Take p1 away.');
+    await page.getByLabel('Instructions').fill('Take p1 away.');
     await assertAccessible(page);
     const address = await link(page, 'Open the task').getAttribute('href');
 
@@ -170,14 +175,14 @@ suite('a task that a visitor makes', (test) => {
     await assertAccessible(student);
     await student.getByRole('button', { name: /^Process p1, / }).press('Enter');
     await student.getByRole('menuitem', { name: 'Crash here' }).waitFor();
-    assert.equal(await student.getByRole('menuitem', { name: /^Cut/ }).count(), 0, 'only what is on offer');
+    assert.equal(await student.getByRole('menuitem', { name: /^(Cut|Partition|Isolate)/ }).count(), 0, 'only what is on offer');
     await student.getByRole('menuitem', { name: 'Crash here' }).press('Enter');
     await student.keyboard.press('End');
     await student.getByText('Reached.', { exact: true }).waitFor();
-    const answer = await student.getByRole('link', { name: /^Your answer as a link/ }).evaluate((it) => it.href);
+    const answer = await student.getByRole('link', { name: /^Link to your answer/ }).evaluate((it) => it.href);
     const teacher = await (await browserContext({ reducedMotion: 'reduce' })).newPage();
     await teacher.goto(answer);
-    await teacher.getByText('Somebody’s answer to this task, judged below.').waitFor();
+    await teacher.getByText('This link includes a submitted answer').waitFor();
     await teacher.getByText('Reached.', { exact: true }).waitFor();
     await assertAccessible(teacher);
   });
@@ -188,7 +193,7 @@ suite('a task that a visitor makes', (test) => {
     await button(page, 'C is down').click();
     assert.equal(await goal(page).inputValue(), 'blocked(p1) and down(C)');
     await goal(page).fill('committed(p1)');
-    await page.getByText(/there are `decided\(commit\) by p1`/).waitFor();
+    await page.getByText(/`decided\(commit\) by p1`/).waitFor();
   });
 
   test('says what is wrong with a link that was cut off, and with none', async ({ page, open }) => {
@@ -197,10 +202,10 @@ suite('a task that a visitor makes', (test) => {
     const address = await link(page, 'Open the task').getAttribute('href');
     const fragment = address.slice(address.indexOf('#'));
     await open(`learn/task.html${fragment.slice(0, -5)}`);
-    await page.getByRole('alert').getByText(/^The link is damaged: \d+ characters came/).waitFor();
+    await page.getByRole('alert').getByText(/^The link is damaged or incomplete/).waitFor();
     await open('learn/index.html');
     await open('learn/task.html');
-    await page.getByRole('alert').getByText(/^The link holds no task/).waitFor();
+    await page.getByRole('alert').getByText(/^The link contains no task/).waitFor();
   });
 
   test('opens by the playground’s own address, too', async ({ page, open }) => {
@@ -208,7 +213,7 @@ suite('a task that a visitor makes', (test) => {
     await goal(page).fill('down(p1)');
     const address = await link(page, 'Open the task').getAttribute('href');
     await page.goto(`${address.split('learn/')[0]}#/task/${address.split('#')[1]}`);
-    await page.getByRole('heading', { level: 1, name: 'A task' }).waitFor();
+    await page.getByRole('heading', { level: 1, name: 'Custom task' }).waitFor();
     await page.getByRole('button', { name: /^Process p1, / }).waitFor();
   });
 });

@@ -25,7 +25,7 @@ const PAGES = [
  * tasks are tested natively, in `site/src/tests.rs`.
  */
 const BREAKS = {
-  partition: [[[25, 'p3', [/^Cut the network in two/, { role: 'menuitemcheckbox', name: 'p2' }, /^Cut here/]]]],
+  partition: [[[25, 'p3', [/^Partition the network/, { role: 'menuitemcheckbox', name: 'p2' }, /^Create the partition/]]]],
   'paxos-commit': [[[1, 'a2', ['Crash here']], [2, 'a3', ['Crash here']]], [[1, 'p3', ['Crash here']]]],
   idempotency: [[[16, 's2', ['Crash here']], [17, 's2', ['Recover from its log']]]],
 };
@@ -55,8 +55,8 @@ suite('Learn', (test) => {
     test(`a run that is played in its place has no violation, on a ${device}`, async ({ page, open }) => {
       await open('learn/tasks/two-phase-commit.html');
       await live(page);
-      await page.getByRole('button', { name: /^▶ Play both here/ }).click();
-      const players = page.getByRole('group', { name: 'A run', exact: true });
+      await page.getByRole('button', { name: /^▶ Play these runs/ }).click();
+      const players = page.getByRole('group', { name: 'Player', exact: true });
       await eventually(async () => assert.equal(await players.count(), 3));
       await assertAccessible(page);
       const cut = await page.locator('.node-word').evaluateAll((all) =>
@@ -68,20 +68,20 @@ suite('Learn', (test) => {
   test('every kind of page reads without a script: text, pictures, answers, ways on', async ({ page, url }) => {
     await page.goto(`${url}learn/tasks/two-phase-commit.html`);
     await page.getByRole('heading', { level: 1, name: '1. Two-phase commit' }).waitFor();
-    const picture = page.getByRole('group', { name: 'Space-time diagram' }).first().locator('img');
+    const picture = page.getByRole('group', { name: 'Sequence diagram' }).first().locator('img');
     await picture.scrollIntoViewIfNeeded();
     await eventually(async () => assert.ok(await picture.evaluate((it) => it.complete && it.naturalWidth > 100)));
     const prediction = block(page, 'predict-1');
     const answer = prediction.getByText('12', { exact: true });
     assert.ok(!(await answer.isVisible()), 'the answer is a click away');
-    await prediction.getByText('What happens', { exact: true }).click();
+    await prediction.getByText('Show the answer', { exact: true }).click();
     await answer.waitFor();
     const broken = block(page, 'break-1');
     await broken.getByText('p1, p2 and p3 are blocked').waitFor();
-    await broken.getByText('A solution', { exact: true }).click();
+    await broken.getByText('Show a solution', { exact: true }).click();
     const solution = broken.getByRole('link', { name: 'Open in Play' }).last();
     assert.match(await solution.getAttribute('href'), /index\.html#\/play\/|^\.\.\/\.\.\/#\/play\//);
-    await page.getByRole('link', { name: /^Next 2/ }).click();
+    await page.getByRole('link', { name: /^Next: 2/ }).click();
     await page.getByRole('heading', { level: 1, name: /^2\. / }).waitFor();
   }, { javaScriptEnabled: false });
 
@@ -89,37 +89,43 @@ suite('Learn', (test) => {
     await open('learn/concepts/blocking.html');
     // What is live takes the place of what stood there.
     await live(page);
-    const picture = page.getByRole('group', { name: 'Space-time diagram' }).first();
+    const picture = page.getByRole('group', { name: 'Sequence diagram' }).first();
     const image = picture.locator('img');
     await image.scrollIntoViewIfNeeded();
     await eventually(async () => assert.match(await image.evaluate((it) => it.complete && it.currentSrc), /-narrow\.svg$/));
     assert.ok(await picture.evaluate((it) => it.scrollWidth <= it.clientWidth));
   }, DEVICES.phone);
 
-  test('a run that ends short of its goal says what is not so, right below', async ({ page, open }) => {
+  test('a run that ends short of its goal says what happened instead', async ({ page, open }) => {
     await open('learn/tasks/two-phase-commit.html');
     await live(page);
     const broken = block(page, 'break-1');
-    await broken.getByRole('button', { name: 'To the end' }).click();
-    await broken.getByText('The goal is not reached. It is not so that p1, p2 and p3 are blocked.').waitFor();
+    await broken.getByRole('button', { name: 'Skip to end' }).click();
+    await broken.getByText('Goal not reached. In your run, p1, p2 and p3 committed; C is still up.').waitFor();
   }, STILL);
 
-  test('two-phase-commit is worked through by keyboard alone, and stays solved', async ({ page, open }) => {
+  test('two-phase-commit is worked through by keyboard alone, and its answers survive a reload', async ({ page, open }) => {
     await open('learn/tasks/two-phase-commit.html');
     await live(page);
     const ids = await exercises(page);
     const of = (kind) => ids.filter((id) => id.startsWith(kind));
     for (const id of of('predict')) await predict(page, id);
     await breakRun(page, 'break-1', [[22, 'C', ['Crash here']]]);
-    await fix(page, 'fix-1', /^Three-phase commit/);
+    await fix(page, 'fix-1', /three-phase commit/i);
     for (const id of of('prove')) await prove(page, id);
-    const solved = ids.map((id) => `tasks/two-phase-commit#${id}`).sort();
-    await eventually(async () => assert.deepEqual((await record(page))?.solved, solved));
+    const tally = /^\d+ of \d+ done, \d+ to retry$/;
+    await eventually(async () => assert.equal(Object.keys((await record(page)).answers).length, ids.length));
+    const feedback = () => page.locator('.predict .answered > p, .fix .answered > p, .solved, .rail-tally').allTextContents();
+    await block(page, ids.at(-1)).locator('.solved').waitFor();
+    const [saved, shown] = [await record(page), await feedback()];
     await page.reload();
     await live(page);
-    await eventually(async () => assert.equal(await page.getByText('✓ Done before', { exact: true }).count(), ids.length));
+    await eventually(async () => assert.deepEqual(await feedback(), shown));
+    assert.deepEqual(await record(page), saved);
+    await assertAccessible(page);
     await open('learn/index.html');
-    await page.getByText(`✓ ${ids.length} of ${ids.length} done`, { exact: true }).first().waitFor();
+    await page.getByText(tally).waitFor();
+    await page.getByRole('link', { name: /^Continue: 2\./ }).waitFor();
   }, STILL);
 
   for (const [task, runs] of Object.entries(BREAKS)) {
@@ -137,8 +143,8 @@ suite('Learn', (test) => {
   test('keys and acts stay within their run where a page has several', async ({ page, open }) => {
     await open('learn/tasks/two-phase-commit.html');
     await live(page);
-    await page.getByRole('button', { name: /^▶ Play both here/ }).click();
-    const players = page.getByRole('group', { name: 'A run', exact: true });
+    await page.getByRole('button', { name: /^▶ Play these runs/ }).click();
+    const players = page.getByRole('group', { name: 'Player', exact: true });
     await eventually(async () => assert.equal(await players.count(), 3));
     const [first, second] = [players.nth(1), players.nth(2)];
     const slider = (player) => player.getByRole('slider', { name: 'Position in the run' });
@@ -151,12 +157,12 @@ suite('Learn', (test) => {
     await eventually(async () => assert.ok((await wide(first)) > before));
     assert.deepEqual([await wide(second), await slider(second).inputValue()], [beside, place]);
 
-    await first.getByRole('button', { name: 'One event on' }).focus();
+    await first.getByRole('button', { name: 'Next event' }).focus();
     await page.keyboard.press('Enter');
     await process(first, 'p1').press('Enter');
     await page.getByRole('menuitem', { name: 'Crash here' }).press('Enter');
     await process(first, 'p1').and(page.getByRole('button', { name: /down/ })).waitFor();
-    await first.getByRole('button', { name: 'Begin again' }).press('Enter');
+    await first.getByRole('button', { name: 'Start again' }).press('Enter');
     await process(first, 'p1').and(page.getByRole('button', { name: /^(?!.*down)/ })).waitFor();
     const kept = () => first.evaluate((it) => it.contains(document.activeElement));
     await eventually(async () => assert.ok(await kept(), 'the focus stays in the run'));
@@ -171,9 +177,9 @@ suite('Learn', (test) => {
     await open('learn/tasks/two-phase-commit.html');
     await live(page);
     await predict(page, 'predict-1');
-    await page.getByRole('alert').getByText('does not let this page keep anything').waitFor();
+    await page.getByRole('alert').getByText('Browser storage is unavailable').waitFor();
     await predict(page, 'predict-2');
-    assert.equal(await page.getByText('does not let this page keep anything').count(), 1);
+    assert.equal(await page.getByText('Browser storage is unavailable').count(), 1);
   }, STILL);
 });
 
@@ -182,7 +188,7 @@ const told = (page) => page.getByRole('region', { name: 'Your progress' }).getBy
 
 /** Opens what the bar of progress has to offer. */
 async function carry(page) {
-  await page.getByText('Carry your progress elsewhere, or start over').click();
+  await page.getByText('Export, import or reset your progress').click();
 }
 
 async function keep(page, kept) {
@@ -191,7 +197,7 @@ async function keep(page, kept) {
   }, JSON.stringify(kept));
 }
 
-const SOME = { version: 1, solved: ['tasks/saga#break-1', 'tasks/saga#fix-1'], cards: { 'saga-or-2pc': { box: 2, seen: 20000 } } };
+const SOME = { version: 1, solved: ['tasks/saga#break-1', 'tasks/saga#fix-1'], cards: { 'saga-or-2pc': { box: 2, seen: 20000 } }, answers: { 'tasks/saga#fix-1': { value: '1', grade: 'done' } } };
 
 suite('progress in Learn', (test) => {
   test('goes to another browser as a file, and a reset is undone', async ({ page, open, browserContext, url }) => {
@@ -208,10 +214,10 @@ suite('progress in Learn', (test) => {
     await keep(other, { version: 1, solved: ['tasks/unblocking#prove-1'] });
     await other.goto(`${url}learn/index.html`);
     await carry(other);
-    await other.getByLabel('Add a file').setInputFiles({ name: 'mine.json', mimeType: 'application/json', buffer: Buffer.from(text) });
-    await told(other).getByText('Added from mine.json: 2 solved exercises, 1 interview questions.').waitFor();
+    await other.getByLabel('Import a file').setInputFiles({ name: 'mine.json', mimeType: 'application/json', buffer: Buffer.from(text) });
+    await told(other).getByText('Imported 2 solved exercises and 1 interview question from mine.json.').waitFor();
     assert.deepEqual((await record(other)).solved, [...SOME.solved, 'tasks/unblocking#prove-1']);
-    await other.getByText(/^✓ 2 of \d+ done$/).waitFor();
+    await other.getByText(/^2 of \d+ done$/).waitFor();
     await button(other, 'Undo').click();
     await eventually(async () => assert.deepEqual((await record(other)).solved, ['tasks/unblocking#prove-1']));
 
@@ -232,11 +238,11 @@ suite('progress in Learn', (test) => {
     await open('learn/index.html');
     await carry(page);
     await button(page, 'Copy as a link').click();
-    await told(page).getByText('The link is on the clipboard').waitFor();
+    await told(page).getByText('Link copied').waitFor();
     const link = await page.evaluate(() => navigator.clipboard.readText());
     const other = await (await browserContext()).newPage();
     await other.goto(link);
-    await told(other).getByText('Added from the link: 2 solved exercises').waitFor();
+    await told(other).getByText('Imported 2 solved exercises').waitFor();
     assert.deepEqual(await record(other), SOME);
     assert.equal(other.url(), `${url}learn/index.html`);
   });
@@ -246,16 +252,16 @@ suite('progress in Learn', (test) => {
     await open('learn/index.html');
     await carry(page);
     for (const [text, why] of [
-      ['{"version":1,"solv', /^Nothing was added from mine\.json: it is no record of progress \(EOF/],
-      ['{"version":7}', /^Nothing was added from mine\.json: it is of version 7, and this page reads version 1\.$/],
+      ['{"version":1,"solv', /^Nothing was imported from mine\.json: the data is not a progress record \(EOF/],
+      ['{"version":7}', /^Nothing was imported from mine\.json: the record has version 7, but this page only supports version 1\.$/],
     ]) {
-      await page.getByLabel('Add a file').setInputFiles({ name: 'mine.json', mimeType: 'application/json', buffer: Buffer.from(text) });
+      await page.getByLabel('Import a file').setInputFiles({ name: 'mine.json', mimeType: 'application/json', buffer: Buffer.from(text) });
       await told(page).getByText(why).waitFor();
       assert.deepEqual(await record(page), SOME);
     }
     await open('learn/tasks/index.html');
     await open('learn/index.html#progress=%7B%22version%22%3A1%2C%22sol');
-    await told(page).getByText(/^Nothing was added from the link: it is no record of progress/).waitFor();
+    await told(page).getByText(/^Nothing was imported from the link: the data is not a progress record/).waitFor();
     assert.deepEqual(await record(page), SOME);
   });
 
@@ -264,7 +270,7 @@ suite('progress in Learn', (test) => {
     await open('learn/tasks/two-phase-commit.html');
     await live(page);
     await predict(page, 'predict-1');
-    await page.getByRole('alert').getByText('it is of version 9').waitFor();
+    await page.getByRole('alert').getByText('the record has version 9').waitFor();
     assert.deepEqual(await record(page), { version: 9, stars: 3 });
     await open('learn/index.html');
     await carry(page);
@@ -279,7 +285,7 @@ suite('the interview drill', (test) => {
     await open('learn/interview/index.html');
     const drill = page.getByRole('region', { name: 'Drill' });
     const questions = await page.locator('.pages a').count();
-    await drill.getByText(`${questions} of ${questions} questions are due.`).waitFor();
+    await drill.getByText(`${questions} of ${questions} questions due.`).waitFor();
     const focused = () => page.evaluate(() => document.activeElement.textContent);
     const asked = async () => {
       const words = await drill.getByRole('heading', { level: 3 }).first().textContent();
@@ -288,27 +294,34 @@ suite('the interview drill', (test) => {
     };
     await button(drill, 'Ask me a question').press('Enter');
     const first = await asked();
-    assert.equal(await drill.getByText('The run that proves it').count(), 0, 'the answer is hidden');
+    assert.equal(first, await page.locator('a[data-number="1"]').textContent());
+    assert.equal(await drill.locator('.drill-answer').count(), 0, 'the answer is hidden');
     await button(drill, 'Show the answer').press('Enter');
-    await drill.getByText('The run that proves it').waitFor();
+    await drill.locator('.drill-answer').waitFor();
     await drill.getByRole('button', { name: /^▶ Play/ }).first().waitFor();
     await assertAccessible(page);
     await button(drill, 'I missed it').press('Enter');
-    await drill.getByText('Box 1 of 5: it comes back tomorrow.').waitFor();
-    await drill.getByText(`${questions - 1} of ${questions} questions are due.`).waitFor();
-    await button(drill, 'Ask me another').press('Enter');
+    await drill.getByText('This question stays due.').waitFor();
+    await drill.getByText(`${questions} of ${questions} questions due.`).waitFor();
+    await button(drill, 'Next question').press('Enter');
     const second = await asked();
     assert.notEqual(second, first);
     await button(drill, 'Show the answer').press('Enter');
     await button(drill, 'I knew it').press('Enter');
-    await drill.getByText('Box 2 of 5: it comes back in 2 days.').waitFor();
+    await drill.getByText('This question returns in 2 days.').waitFor();
 
     await page.clock.setSystemTime(new Date('2026-03-02T12:00:00'));
     await page.reload();
-    await drill.getByText(`${questions - 1} of ${questions} questions are due.`).waitFor();
+    await drill.getByText(`${questions - 1} of ${questions} questions due.`).waitFor();
     await page.clock.setSystemTime(new Date('2026-03-03T00:01:00'));
     await page.reload();
-    await drill.getByText(`${questions} of ${questions} questions are due.`).waitFor();
+    await drill.getByText(`${questions} of ${questions} questions due.`).waitFor();
+
+    const sagas = await page.locator('a[data-topic=Sagas]').allTextContents();
+    await drill.getByLabel('Topic').selectOption('Sagas');
+    await drill.getByText(`${sagas.length} of ${sagas.length} questions due.`).waitFor();
+    await button(drill, 'Ask me a question').press('Enter');
+    assert.equal(await asked(), sagas[0]);
   }, STILL);
 
   test('asks on where nothing is due', async ({ page, open }) => {
@@ -320,10 +333,10 @@ suite('the interview drill', (test) => {
     await page.evaluate((text) => localStorage.setItem('coordinator-learn', text), JSON.stringify({ version: 1, solved: [], cards }));
     await page.reload();
     const drill = page.getByRole('region', { name: 'Drill' });
-    await drill.getByText('No question is due for 7 days. You may be asked one all the same.').waitFor();
+    await drill.getByText('Nothing is due for 7 days').waitFor();
     await button(drill, 'Ask me a question').click();
     await button(drill, 'Show the answer').click();
     await button(drill, 'I knew it').click();
-    await drill.getByText('Box 4 of 5: it comes back in 7 days.').waitFor();
+    await drill.getByText('This question returns in 7 days.').waitFor();
   }, STILL);
 });

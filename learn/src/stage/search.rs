@@ -1,4 +1,4 @@
-//! The search that judges a protocol.
+//! Runs the checks of a stage against a program.
 
 use coordinator_core::{
     checker::Limits,
@@ -147,7 +147,7 @@ impl Schedules {
         let because = self.query.goal.to_string();
         let why = format!(
             "With {}, no schedule reaches the goal “{because}”. The protocol has to work with both two and \
-             three. This is the run in which nothing fails.",
+             three. The run shown has no faults.",
             self.size()
         );
         let run = Link::new(self.query.scenario.clone()).shareable();
@@ -204,10 +204,10 @@ fn needless(search: &WriteSearch, check: usize) -> Option<Failure> {
     let (line, because) = (write.span.at.line, format!("force {}", write.record));
     let why = match need {
         Need::Lazy => {
-            format!("Line {line}: `append` is enough, nobody has to wait for this record.")
+            format!("Line {line}: this record does not need to be forced. Use `append`.")
         }
-        Need::Unreached => format!("Line {line}: no schedule comes to `{because}`."),
-        _ => format!("Line {line}: nobody misses `{because}`."),
+        Need::Unreached => format!("Line {line}: `{because}` never runs in any schedule."),
+        _ => format!("Line {line}: `{because}` is unnecessary; the check passes without it."),
     };
     Some(Failure { check, because, why, run: None, crashed: None })
 }

@@ -1,4 +1,4 @@
-//! Blocks as HTML: what they ask can be read, and their answers are a click away.
+//! Renders the static version of each block, with its answer folded away.
 
 use std::fmt::Write;
 
@@ -40,8 +40,22 @@ pub(super) const fn name(block: &Block) -> &'static str {
     }
 }
 
+/// Returns the label of an exercise, or `None` for a block that asks nothing.
+pub(super) const fn exercise(block: &Block) -> Option<&'static str> {
+    Some(match block {
+        Block::Run(_) | Block::Compare(_) => return None,
+        Block::Predict(_) => "Predict",
+        Block::Break(_) => "Break it",
+        Block::Fix(_) => "Fix it",
+        Block::Prove(_) => "Prove it",
+        Block::Hunt(_) => "Find the bugs",
+        Block::Write(_) => "Write it",
+    })
+}
+
 impl Writer<'_, '_> {
-    pub(super) fn block(mut self, block: &Block) -> String {
+    /// Renders a block. In a task, `number` counts the exercises up to and including this block.
+    pub(super) fn block(mut self, block: &Block, number: Option<usize>) -> String {
         let body = match block {
             Block::Run(figure) => self.figure(figure),
             Block::Predict(predict) => self.predict(predict),
@@ -54,8 +68,16 @@ impl Writer<'_, '_> {
         };
         let html = block.clone().map_texts(|text| self.text(text));
         let (name, place, json) = (name(block), self.place, json(&html));
+        let role = match (exercise(block), number) {
+            (Some(label), Some(number)) => {
+                format!(r#" data-exercise="Exercise {number}: {label}""#)
+            }
+            (Some(label), None) => format!(r#" data-exercise="{label}""#),
+            (None, Some(0)) if place == 1 => " data-opening".into(),
+            (None, _) => String::new(),
+        };
         format!(
-            "<section class=\"block {name}\" id=\"{name}-{place}\" data-block=\"{json}\">{body}</section>\n"
+            "<section class=\"block {name}\" id=\"{name}-{place}\" data-block=\"{json}\"{role}>{body}</section>\n"
         )
     }
 
@@ -78,10 +100,10 @@ impl Writer<'_, '_> {
         let picture = self.figures.add(&trace, at);
         let caption = caption.map_or_else(String::new, |caption| self.text(caption));
         let steps = items(figures::words(&trace).iter().map(|step| escaped(step)));
-        let words = Self::details("The run in words", &format!("<ol>{steps}</ol>"));
+        let words = Self::details("Step-by-step description", &format!("<ol>{steps}</ol>"));
         let address = escaped(&play(self.references, run));
         format!(
-            r#"<figure><div class="picture" tabindex="0" role="group" aria-label="Space-time diagram">{picture}</div><figcaption>{caption} <a class="to-run" href="{address}">Open in Play</a></figcaption>{words}</figure>"#
+            r#"<figure><div class="picture" tabindex="0" role="group" aria-label="Sequence diagram">{picture}</div><figcaption>{caption} <a class="to-run" href="{address}">Open in Play</a></figcaption>{words}</figure>"#
         )
     }
 
@@ -113,7 +135,7 @@ impl Writer<'_, '_> {
         };
         let why = self.paragraph("why", &predict.why);
         let picture = self.picture(&predict.run, None, None);
-        let answer = Self::details("What happens", &format!("{right}{why}{picture}"));
+        let answer = Self::details("Show the answer", &format!("{right}{why}{picture}"));
         format!("{}{choices}{answer}", self.paragraph("ask", &predict.ask))
     }
 
@@ -127,7 +149,7 @@ impl Writer<'_, '_> {
             let _ = write!(parts, r#"<li title="{text}">{words}</li>"#);
         }
         format!(
-            r#"<div class="goal"><p class="goal-title">Goal, at the end of your run</p><ul>{parts}</ul></div>"#
+            r#"<div class="goal"><p class="goal-title">Goal (checked at the end of the run)</p><ul>{parts}</ul></div>"#
         )
     }
 
@@ -141,8 +163,8 @@ impl Writer<'_, '_> {
             task.after.as_deref().map_or_else(String::new, |after| self.paragraph("after", after));
         let solution =
             task.solution.as_deref().map_or_else(String::new, |it| self.picture(it, None, None));
-        let solution = Self::details("A solution", &format!("{after}{solution}"));
-        format!(r#"{goal}{may}<p><a class="button" href="{start}">Begin in Play</a></p>{solution}"#)
+        let solution = Self::details("Show a solution", &format!("{after}{solution}"));
+        format!(r#"{goal}{may}<p><a class="button" href="{start}">Start in Play</a></p>{solution}"#)
     }
 
     fn fix(&mut self, fix: &Fix) -> String {
@@ -164,9 +186,13 @@ impl Writer<'_, '_> {
         }
         let after =
             fix.after.as_deref().map_or_else(String::new, |after| self.paragraph("after", after));
-        let answers = Self::details("What each does", &format!("<ul>{answers}</ul>{after}"));
+        let answers = Self::details("Show the answer", &format!("<ul>{answers}</ul>{after}"));
         let ask = self.paragraph("ask", &fix.ask);
-        let faults = self.picture(&fix.run, None, Some("The run whose faults stay."));
+        let faults = self.picture(
+            &fix.run,
+            None,
+            Some("Each choice is tested against the faults in this run."),
+        );
         format!(r#"{ask}{goal}<ul class="choices">{choices}</ul>{faults}{answers}"#)
     }
 
@@ -176,15 +202,21 @@ impl Writer<'_, '_> {
             run::address(&trace.scenario, trace.digest()).replacen("#/play/", "#/check/", 1);
         let address = escaped(&format!("{TO_ROOT}{address}?{}", prove.query));
         let claim = self.paragraph("claim", &prove.claim);
-        let finds = if prove.finds { "There is such a schedule." } else { "There is none." };
+        let Ok(settings) = prove.settings() else { return String::new() };
+        let query = settings.of(trace.scenario.clone());
+        let question = escaped(&Prove::question(&query));
+        let assumptions = Prove::assumptions(&query).into_iter();
+        let assumptions =
+            items(assumptions.map(|(label, value)| escaped(&format!("{label}: {value}"))));
+        let finds = if prove.finds { "Yes." } else { "No." };
         let after =
             prove.after.as_deref().map_or_else(String::new, |after| self.paragraph("after", after));
         let answer = Self::details(
-            "What the checker answers",
-            &format!("<p><strong>{finds}</strong></p>{after}"),
+            "Show the answer",
+            &format!("<p><strong>{finds}</strong></p>{claim}{after}"),
         );
         format!(
-            r#"{claim}<p><a class="button" href="{address}">Search every schedule in Check</a></p>{answer}"#
+            r#"<ul>{assumptions}</ul><p class="ask">{question}</p><p><a class="button" href="{address}">Search every schedule in Check</a></p>{answer}"#
         )
     }
 
@@ -201,11 +233,11 @@ impl Writer<'_, '_> {
                 r#"<li><a class="to-run" href="{address}">Implementation {letter}</a></li>"#
             );
             let answer = match &suspect.solution {
-                None => "is right: no schedule unmasks it.".to_owned(),
+                None => "is correct.".to_owned(),
                 Some(solution) => {
                     let solution = escaped(&play(self.references, solution));
                     format!(
-                        r#"has the mistake {}: <a class="to-run" href="{solution}">the schedule</a>."#,
+                        r#"has mistake {}: <a class="to-run" href="{solution}">see it fail</a>."#,
                         escaped(&suspect.mistake)
                     )
                 }
@@ -214,7 +246,7 @@ impl Writer<'_, '_> {
         }
         let after =
             hunt.after.as_deref().map_or_else(String::new, |after| self.paragraph("after", after));
-        let answers = Self::details("Which is which", &format!("<ul>{answers}</ul>{after}"));
+        let answers = Self::details("Show the answer", &format!("<ul>{answers}</ul>{after}"));
         format!(r#"{ask}<ul class="suspects">{suspects}</ul>{answers}"#)
     }
 
@@ -232,23 +264,23 @@ impl Writer<'_, '_> {
         });
         let commands = commands.collect::<Vec<_>>().join("\n");
         let commands = Self::details(
-            "From a terminal",
-            &format!("<p>Each command has to succeed:</p><pre><code>{commands}</code></pre>"),
+            "Check from the command line",
+            &format!("<p>Every command must succeed:</p><pre><code>{commands}</code></pre>"),
         );
         let text = |text: &str| format!("<pre><code>{}</code></pre>", escaped(text));
-        let begin = Self::details("The text to begin with", &text(start.text()));
+        let begin = Self::details("Starter code", &text(start.text()));
         let lab = format!("{TO_ROOT}lab.html#/stage/{}", self.page.slug);
-        let lab = format!(r#"<p><a class="button" href="{lab}">Begin in the Lab</a></p>"#);
+        let lab = format!(r#"<p><a class="button" href="{lab}">Start in the Lab</a></p>"#);
         let wrong = items(write.wrong.iter().map(|wrong| {
             let (old, new) = (text(&wrong.replace), text(&wrong.with));
-            format!("{}{old}<p>became</p>{new}", self.text(&wrong.why))
+            format!("{}{old}<p>was changed to</p>{new}", self.text(&wrong.why))
         }));
-        let wrong = Self::details("Answers that do not pass", &format!("<ul>{wrong}</ul>"));
+        let wrong = Self::details("Common wrong answers", &format!("<ul>{wrong}</ul>"));
         let after =
             write.after.as_deref().map_or_else(String::new, |after| self.paragraph("after", after));
-        let answer = Self::details("An answer that passes", &(after + &text(answer.text())));
+        let answer = Self::details("Show a solution", &(after + &text(answer.text())));
         format!(
-            r#"<div class="goal"><p class="goal-title">Judged in every schedule</p><ul>{checks}</ul></div>{lab}{begin}{commands}{wrong}{answer}"#
+            r#"<div class="goal"><p class="goal-title">Your program must pass these checks</p><ul>{checks}</ul></div>{lab}{begin}{commands}{wrong}{answer}"#
         )
     }
 
@@ -269,7 +301,7 @@ impl Writer<'_, '_> {
             let _ = write!(rows, r#"<tr><th scope="row">{table}: {column}</th>{cells}</tr>"#);
         }
         format!(
-            r#"<table class="aspects"><thead><tr><td></td>{heads}</tr></thead><tbody>{rows}</tbody></table>"#
+            r#"<details><summary>Show the differences</summary><table class="aspects"><thead><tr><td></td>{heads}</tr></thead><tbody>{rows}</tbody></table></details>"#
         )
     }
 }

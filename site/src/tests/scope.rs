@@ -17,7 +17,7 @@ fn proof(query: &str, claim: &str) -> String {
 #[test]
 fn a_proof_searches_every_vote_unless_it_says_otherwise() {
     let all = complaints(&proof("crashes=0&goal=abort", "It never aborts."));
-    assert!(all[0].contains("there is such a schedule"), "{all:?}");
+    assert!(all[0].contains("the search found a run"), "{all:?}");
     let own = "crashes=0&goal=abort&votes=own";
     assert_eq!(complaints(&proof(own, "With three YES votes it never aborts.")), [""; 0]);
     let silent = complaints(&proof(own, "It never aborts."));

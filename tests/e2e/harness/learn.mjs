@@ -37,14 +37,14 @@ export async function tabTo(page, target, key = 'Tab') {
   assert.fail(`${key} does not come to ${target}`);
 }
 
-/** Says anything, and waits for the answer. */
+/** Submits the first choice, or the number 1, and waits for the feedback. */
 export async function predict(page, id) {
   const form = block(page, id);
   const input = form.locator('input').first();
   await tabTo(page, input);
   await page.keyboard.press((await input.getAttribute('type')) === 'radio' ? 'Space' : '1');
   await page.keyboard.press('Enter');
-  await form.getByRole('status').filter({ hasText: /^(Right|You said|Not so)/ }).waitFor();
+  await form.getByRole('status').filter({ hasText: /^(Correct|Not quite)/ }).waitFor();
 }
 
 /** Goes to a step of the run in a block. */
@@ -59,7 +59,7 @@ export async function stepTo(page, id, cursor) {
 
 /** Opens the menu of a process in the stage of a block, and chooses entries one after the other. */
 export async function act(page, id, name, entries) {
-  const stage = block(page, id).getByRole('group', { name: 'Stage' });
+  const stage = block(page, id).getByRole('group', { name: 'Network view', exact: true });
   const stop = stage.locator('[tabindex="0"][role=button]').first();
   await tabTo(page, stop, 'Shift+Tab');
   const process = stage.getByRole('button', { name: new RegExp(`^Process ${name}, `) });
@@ -86,11 +86,17 @@ export async function fix(page, id, words) {
   await tabTo(page, choices.first());
   await page.keyboard.press('Space');
   await tabTo(page, block(page, id).getByRole('radio', { name: words }), 'ArrowDown');
-  await block(page, id).getByText('Yes.', { exact: true }).waitFor();
+  await block(page, id).getByText('Correct.', { exact: true }).waitFor();
 }
 
-/** Asks the checker, and waits for its answer. */
-export async function prove(page, id) {
+/** Returns a block as its author wrote it. */
+export const definition = async (page, id) => JSON.parse(await block(page, id).getAttribute('data-block'));
+
+/** Makes a prediction, runs the search and waits for its report. */
+export async function prove(page, id, isCorrect = true) {
+  const { finds } = await definition(page, id);
+  await tabTo(page, block(page, id).getByRole('radio').first());
+  await page.keyboard.press(finds === isCorrect ? 'Space' : 'ArrowDown');
   await tabTo(page, block(page, id).getByRole('button', { name: 'Search every schedule' }));
   await page.keyboard.press('Enter');
   await block(page, id).locator('.covered').waitFor();

@@ -1,9 +1,10 @@
-//! Makes a page of Learn live: a page is complete as it comes, and each of its blocks is replaced by one that
-//! answers. It is a part of the page's program that only these pages fetch.
+//! Makes a generated Learn page interactive by replacing its static blocks with components. Only Learn loads this chunk.
 
 pub(crate) mod block_view;
 mod break_it;
+mod choices;
 mod compare;
+mod course;
 mod drill;
 mod figure;
 mod fix;
@@ -14,7 +15,10 @@ mod predict;
 mod progress_bar;
 mod prove;
 mod search;
+mod task_builder;
+mod task_draft;
 mod task_page;
+mod use_progress;
 
 use coordinator_learn::blocks::Block;
 use gloo_events::EventListener;
@@ -23,14 +27,18 @@ use wasm_bindgen::{JsCast as _, closure::Closure};
 use web_sys::{
     Document, Element, IntersectionObserver, IntersectionObserverEntry, IntersectionObserverInit,
 };
-use yew::AppHandle;
+use yew::{AppHandle, BaseComponent};
 
-use crate::platform::{focus, progress};
+use crate::{
+    platform::{dialog, focus, progress},
+    widgets::controls::header::SiteTools,
+};
 use block_view::{BlockView, BlockViewProps};
 use drill::Drill;
 use progress_bar::{ProgressBar, ProgressBarProps};
 use search::Search;
-use task_page::{TaskBuilder, TaskPage};
+use task_builder::TaskBuilder;
+use task_page::TaskPage;
 
 /// The attribute of a block: what it asks, as JSON.
 const ATTRIBUTE: &str = "data-block";
@@ -38,15 +46,22 @@ const ATTRIBUTE: &str = "data-block";
 /// The attribute of a page and of a block that are live, and of the parts that are empty until the page is.
 const LIVE: &str = "data-live";
 
+/// The id of the rail's table of contents.
+const CONTENTS: &str = "rail-contents";
+
 /// Makes the page live: its blocks, and what only a live page has.
 pub fn mount() {
     let Some(window) = web_sys::window() else { return };
     let Some(document) = window.document() else { return };
     progress::mark_links(&document);
-    // A page that one comes back to stands as it was left.
-    let shown = document.clone();
-    let again = EventListener::new(&window, "pageshow", move |_| progress::mark_links(&shown));
-    again.forget();
+    for event in ["pageshow", "storage", progress::CHANGED] {
+        let document = document.clone();
+        EventListener::new(&window, event, move |_| progress::mark_links(&document)).forget();
+    }
+    // A popover does not close by itself when one of its links scrolls the page.
+    if let Some(contents) = document.get_element_by_id(CONTENTS) {
+        EventListener::new(&contents, "click", |_| dialog::close_popover(CONTENTS)).forget();
+    }
     mount_parts(&document);
     if let Some(root) = document.document_element() {
         mount_near(&blocks(&root), root);
@@ -118,24 +133,20 @@ fn mount_parts(document: &Document) {
         let props = ProgressBarProps { exercises: exercises.unwrap_or_default() };
         yew::Renderer::<ProgressBar>::with_root_and_props(place, props).render();
     }
-    if let Some(element) = by_attribute(document, "data-task") {
-        yew::Renderer::<TaskPage>::with_root(element).render();
-    }
-    if let Some(element) = by_attribute(document, "data-task-builder") {
-        yew::Renderer::<TaskBuilder>::with_root(element).render();
-    }
-    if let Some(place) = part("search") {
-        yew::Renderer::<Search>::with_root(place).render();
-    }
-    if let Some(place) = part("drill") {
-        yew::Renderer::<Drill>::with_root(place).render();
-    }
+    mount_part::<SiteTools>(part("tools"));
+    mount_part::<TaskPage>(part("task"));
+    mount_part::<TaskBuilder>(part("task-builder"));
+    mount_part::<Search>(part("search"));
+    mount_part::<Drill>(part("drill"));
+    mount_part::<course::Continue>(part("continue"));
+    mount_part::<course::Rail>(part("rail"));
+    mount_part::<course::Finish>(part("finish"));
 }
 
-fn by_attribute(document: &Document, name: &str) -> Option<Element> {
-    let element = document.query_selector(&format!("[{name}]")).ok().flatten()?;
-    element.set_inner_html("");
-    Some(element)
+fn mount_part<C: BaseComponent<Properties = ()>>(place: Option<Element>) {
+    if let Some(place) = place {
+        yew::Renderer::<C>::with_root(place).render();
+    }
 }
 
 fn props_of(element: &Element) -> Option<BlockViewProps> {
@@ -143,6 +154,8 @@ fn props_of(element: &Element) -> Option<BlockViewProps> {
     Some(BlockViewProps {
         block: block.into(),
         id: element.id().into(),
+        title: element.get_attribute("data-exercise").map(Into::into),
+        is_opening: element.has_attribute("data-opening"),
         as_it_came: element.inner_html().into(),
     })
 }

@@ -1,9 +1,12 @@
-//! Where the record of progress is kept: the browser's storage, which it leaves only by hand.
+//! Saves the learner's progress and answers in local storage.
 
 use std::cell::RefCell;
 
-use coordinator_learn::progress::{Change, Record, RecordError};
-use web_sys::{Document, Element, HtmlAnchorElement};
+use coordinator_learn::{
+    course::Tally,
+    progress::{Answer, Change, Record, RecordError},
+};
+use web_sys::{Document, Element, Event, HtmlAnchorElement};
 
 use crate::{
     platform::{focus, storage},
@@ -15,12 +18,16 @@ use wasm_bindgen::JsCast as _;
 const KEY: &str = "coordinator-learn";
 /// The last import or reset.
 const CHANGE_KEY: &str = "coordinator-learn-change";
+/// The task that the learner last worked on, such as `tasks/saga`.
+const LAST_TASK_KEY: &str = "coordinator-learn-task";
+/// The window event that reports a change made in this tab. `storage` only fires in other tabs.
+pub(crate) const CHANGED: &str = "progresschange";
 /// The attribute of a text that stands on another page than its own: that page, as `interview/saga-or-2pc`.
 pub(crate) const PAGE: &str = "data-page";
 
 /// What is said where nothing can be kept.
 pub(crate) const DENIED: &str =
-    "The browser does not let this page keep anything: what you solve is forgotten when you leave.";
+    "Browser storage is unavailable, so your progress will be lost when you leave this page.";
 
 thread_local! {
     /// The record of a page that is not allowed to keep it.
@@ -44,14 +51,23 @@ pub(crate) fn load() -> Result<Record, RecordError> {
 pub(crate) fn keep(record: &Record) -> bool {
     let kept = storage::keep(KEY, &record.text());
     NOT_KEPT.set((!kept).then(|| record.clone()));
+    announce_change();
     kept
+}
+
+fn announce_change() {
+    if let (Some(window), Ok(event)) = (web_sys::window(), Event::new(CHANGED)) {
+        let _ = window.dispatch_event(&event);
+    }
 }
 
 /// Forgets the record and what could be undone.
 pub(crate) fn forget() {
     storage::forget(KEY);
     storage::forget(CHANGE_KEY);
+    storage::forget(LAST_TASK_KEY);
     NOT_KEPT.set(None);
+    announce_change();
 }
 
 /// The last import or reset, if it can be undone.
@@ -90,17 +106,42 @@ fn block(id: &str) -> Option<(Element, String)> {
     Some((block, format!("{page}#{id}")))
 }
 
-/// Notes that a block is solved.
-pub(crate) fn solved(id: &str) {
+/// Saves the answer to an exercise on this page. The record is reloaded first, because another tab may have changed it.
+pub(crate) fn submit(id: &str, answer: Answer) {
     let Some((block, name)) = block(id) else { return };
-    match load() {
-        Ok(mut record) => {
-            if record.solve(&name) && !keep(&record) {
-                warn_after(&block, DENIED);
-            }
-        }
-        Err(error) => warn_after(&block, &unreadable(&error)),
+    let mut record = match load() {
+        Ok(record) if record.submitted(&name) == Some(&answer) => return,
+        Ok(record) => record,
+        Err(error) => return warn_after(&block, &unreadable(&error)),
+    };
+    if let Some((task, _)) = name.split_once('#').filter(|_| name.starts_with("tasks/")) {
+        storage::keep(LAST_TASK_KEY, task);
     }
+    record.submit(&name, answer);
+    if !keep(&record) {
+        warn_after(&block, DENIED);
+    }
+}
+
+/// Returns the saved answer to an exercise on this page.
+pub(crate) fn submitted(id: &str) -> Option<String> {
+    Some(load().ok()?.submitted(&name_of(id))?.value.clone())
+}
+
+/// Returns the name under which the record stores an exercise on this page.
+pub(crate) fn name_of(id: &str) -> String {
+    block(id).map(|(_, name)| name).unwrap_or_default()
+}
+
+/// Returns whether a link leads to the task that the learner last worked on.
+pub(crate) fn is_last_task(link: &HtmlAnchorElement) -> bool {
+    storage::read(LAST_TASK_KEY) == Some(page_of(&link.pathname()))
+}
+
+/// Returns the progress on the page that a link leads to.
+pub(crate) fn tally(record: &Record, link: &HtmlAnchorElement) -> Tally {
+    let total = link.get_attribute("data-exercises").and_then(|total| total.parse().ok());
+    Tally::of(record, &page_of(&link.pathname()), total.unwrap_or_default())
 }
 
 /// Notes that a block of another page is solved, by its name in the record. Where nothing can be kept, or the record cannot
@@ -122,8 +163,8 @@ pub(crate) fn is_solved(id: &str) -> bool {
 /// What is said where the record cannot be read.
 pub(crate) fn unreadable(error: &RecordError) -> String {
     format!(
-        "Your progress in this browser cannot be read: {error}. It is left as it is, and nothing is added to it. The \
-         first page of Learn can save it as a file, and start over."
+        "Your saved progress cannot be read: {error}. New answers will not be saved. On Learn’s home page you can \
+         export the data and start over."
     )
 }
 
@@ -150,26 +191,22 @@ pub(crate) fn mark_links(document: &Document) {
     let Ok(links) = document.query_selector_all("a[data-exercises]") else { return };
     for element in focus::elements(&links) {
         let Some(link) = element.dyn_ref::<HtmlAnchorElement>() else { continue };
-        let solved = record.solved_on(&page_of(&link.pathname()));
-        let all = element.get_attribute("data-exercises").unwrap_or_default();
+        let tally = tally(&record, link);
+        let label = format!("{}{tally}", if tally.done == tally.total { "✓ " } else { "" });
         let mark = element.next_element_sibling().filter(is_mark);
-        match (solved, mark) {
-            (0, mark) => mark.iter().for_each(Element::remove),
-            (_, Some(mark)) => mark.set_text_content(Some(&words(solved, &all))),
+        match (tally.is_started(), mark) {
+            (false, mark) => mark.iter().for_each(Element::remove),
+            (_, Some(mark)) => mark.set_text_content(Some(&label)),
             (_, None) => {
                 if let Ok(mark) = document.create_element("span") {
                     mark.set_class_name(MARK);
-                    mark.set_text_content(Some(&words(solved, &all)));
+                    mark.set_text_content(Some(&label));
                     // A link stands in the page, so that there is a place after it.
                     let _ = element.after_with_node_1(&mark);
                 }
             }
         }
     }
-}
-
-fn words(solved: usize, all: &str) -> String {
-    format!("✓ {solved} of {all} done")
 }
 
 #[cfg(test)]

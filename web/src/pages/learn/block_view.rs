@@ -1,13 +1,13 @@
-//! A block, whichever it is.
+//! Selects the component for a block, and shows whether its exercise is done.
 
 use std::rc::Rc;
 
-use coordinator_learn::blocks::Block;
+use coordinator_learn::{blocks::Block, progress::Grade};
 use yew::prelude::*;
 
 use super::{
     break_it::BreakIt, compare::CompareRows, figure::LiveFigure, fix::FixIt, hunt::HuntDown,
-    predict::Prediction, prove::ProveIt,
+    predict::Prediction, prove::ProveIt, use_progress::use_progress,
 };
 use crate::platform::progress;
 
@@ -18,6 +18,10 @@ pub(crate) struct BlockViewProps {
     pub(crate) block: Rc<Block>,
     /// Its name on the page.
     pub(crate) id: AttrValue,
+    /// The heading of an exercise.
+    pub(crate) title: Option<AttrValue>,
+    /// Whether this is the first figure of a task.
+    pub(crate) is_opening: bool,
     /// What stood in its place: HTML that this project's build has made.
     pub(crate) as_it_came: AttrValue,
 }
@@ -25,10 +29,12 @@ pub(crate) struct BlockViewProps {
 /// A block.
 #[component]
 pub(crate) fn BlockView(props: &BlockViewProps) -> Html {
-    let BlockViewProps { block, id, as_it_came } = props.clone();
-    let before = use_memo(id.clone(), |id| progress::is_solved(id));
+    let BlockViewProps { block, id, title, is_opening, as_it_came } = props.clone();
+    let grade = use_progress().unwrap_or_default().grade(&progress::name_of(&id));
     let inside = match &*block {
-        Block::Run(figure) => html! { <LiveFigure figure={figure.clone()} {as_it_came} /> },
+        Block::Run(figure) => {
+            html! { <LiveFigure figure={figure.clone()} {is_opening} {as_it_came} /> }
+        }
         Block::Predict(predict) => html! { <Prediction predict={predict.clone()} {id} /> },
         Block::Break(task) => html! { <BreakIt task={task.clone()} {id} /> },
         Block::Fix(fix) => html! { <FixIt fix={fix.clone()} {id} /> },
@@ -40,8 +46,15 @@ pub(crate) fn BlockView(props: &BlockViewProps) -> Html {
     };
     html! {
         <>
-            if *before {
-                <p class="solved-count">{ "✓ Done before" }</p>
+            if let Some(title) = title {
+                <p class="exercise-title">
+                    { title }
+                    if grade == Grade::Done {
+                        <span class="is-done">{ "✓ Done" }</span>
+                    } else if grade == Grade::Wrong {
+                        <span class="is-wrong">{ "✗ To retry" }</span>
+                    }
+                </p>
             }
             { inside }
         </>
@@ -50,5 +63,5 @@ pub(crate) fn BlockView(props: &BlockViewProps) -> Html {
 
 /// Something that cannot be shown, which the build should have refused.
 pub(super) fn broken(why: &str) -> Html {
-    html! { <p role="alert">{ format!("This cannot be shown: {why}") }</p> }
+    html! { <p role="alert">{ format!("This part of the page failed to load: {why}") }</p> }
 }

@@ -1,14 +1,16 @@
-//! A goal to reach by acting on a run, with hints that look at the run.
+//! An exercise in which the learner injects faults to reach a goal.
 
 use coordinator_core::{
     analysis::formulas,
     protocol::{Convention, Formula},
-    scenario::Scenario,
+    scenario::{Link, Scenario},
     simulate::simulate,
 };
 use coordinator_learn::{
     blocks::Break,
     judge::{Judged, Score},
+    missed_goal,
+    progress::{Answer, Grade},
     run,
 };
 use yew::prelude::*;
@@ -23,7 +25,7 @@ use crate::{
 use super::{
     block_view::broken,
     goal_card::goal_card,
-    player::{Place, Player},
+    player::{END, Extra, Place, Player},
 };
 
 /// The properties of [`BreakIt`].
@@ -48,9 +50,18 @@ pub(super) fn BreakIt(props: &BreakItProps) -> Html {
     let seen = use_state_eq(Vec::<String>::new);
     let hints_home = use_node_ref();
     use_focus_rescued(&hints_home, seen.len());
+    let resume = use_memo((), |()| match answer {
+        Some(answer) => Some(Link { cursor: Some(END), ..Link::new(answer.clone()) }),
+        None => Link::parse_without_program(&progress::submitted(id)?).ok(),
+    });
     let on_place = {
-        let place = place.clone();
-        Callback::from(move |at: Place| place.set(Some(at)))
+        let (place, props) = (place.clone(), props.clone());
+        Callback::from(move |at: Place| {
+            if let Some(before) = &*place {
+                save(&props, before, &at);
+            }
+            place.set(Some(at));
+        })
     };
     let start = match run::read(&task.start) {
         Ok(start) => start,
@@ -65,29 +76,22 @@ pub(super) fn BreakIt(props: &BreakItProps) -> Html {
         Err(error) => return broken(&error.to_string()),
     };
     let solved = judged.is_solved();
-    if solved {
-        progress::solved(id);
-    }
     html! {
         <>
             { goal_card(&judged) }
             if let Some(offers) = task.offers() {
                 <p class="may">{ offers }</p>
             }
-            if let Some(answer) = answer {
-                <Player scenario={answer.clone()} may={task.may.clone()} {on_place} at={Some(u32::MAX)} />
-            } else {
-                <Player scenario={start} at={Some(0)} may={task.may.clone()} {on_place} />
-            }
-            if judged.at_end && !solved {
-                { unmet(&judged) }
+            <Player scenario={start} resume={(*resume).clone()} at={Some(0)} may={task.may.clone()} extra={Extra::Faults} {on_place} />
+            if let Some(place) = place.as_ref().filter(|_| judged.at_end && !solved) {
+                { unmet(task, place, &judged) }
             }
             if !solved {
                 <div ref={hints_home} class="hints-live" tabindex="-1">{ hints(task, place.as_ref(), &seen) }</div>
             }
             if solved {
                 <div class="solved">
-                    <p><strong>{ "The goal is reached." }</strong></p>
+                    <p><strong>{ "You reached the goal." }</strong></p>
                     if let Some(after) = &task.after {
                         <p>{ rich(after) }</p>
                     }
@@ -97,7 +101,7 @@ pub(super) fn BreakIt(props: &BreakItProps) -> Html {
             }
             if let Some(reference) = &task.solution {
                 <details>
-                    <summary>{ "Show a solution (it does not count as solved)" }</summary>
+                    <summary>{ "Show a solution" }</summary>
                     { solution(reference) }
                 </details>
             }
@@ -105,12 +109,29 @@ pub(super) fn BreakIt(props: &BreakItProps) -> Html {
     }
 }
 
-/// What the run that has ended does not fulfil, where one looks then: the goal itself is above the run.
-fn unmet(judged: &Judged) -> Html {
-    let open = judged.parts.iter().filter(|part| !part.holds);
-    let open = open.map(|part| format!("It is not so that {}.", part.words));
-    let why: Vec<String> = judged.against_the_rules.iter().cloned().chain(open).collect();
-    html! { <p class="unmet"><strong>{ "The goal is not reached. " }</strong>{ why.join(" ") }</p> }
+/// Saves the run when it is edited or reaches the goal. Later experiments do not replace a solution.
+fn save(
+    BreakItProps { task, id, .. }: &BreakItProps,
+    before: &Place,
+    Place { run, cursor }: &Place,
+) {
+    let grade = if *cursor == run.end() && task.judge(&run.trace).is_ok_and(|it| it.is_solved()) {
+        Grade::Done
+    } else if before.run.scenario() != run.scenario() && !progress::is_solved(id) {
+        Grade::Open
+    } else {
+        return;
+    };
+    let link = Link { cursor: Some(*cursor), ..Link::new(run.scenario().clone()) };
+    progress::submit(id, Answer { value: link.code(), grade });
+}
+
+/// Explains how the run ended instead of reaching the goal.
+fn unmet(task: &Break, place: &Place, judged: &Judged) -> Html {
+    let facts = missed_goal::instead(&task.goal, &place.run.trace).unwrap_or_default();
+    let mut why = judged.against_the_rules.clone();
+    why.extend((!facts.is_empty()).then(|| format!("In your run, {}.", facts.join("; "))));
+    html! { <p class="unmet"><strong>{ "Goal not reached. " }</strong>{ why.join(" ") }</p> }
 }
 
 /// The hints that were asked for, and the way to the next.
@@ -137,7 +158,7 @@ fn hints(task: &Break, place: Option<&Place>, seen: &UseStateHandle<Vec<String>>
             </ol>
             if let Some(onclick) = more {
                 <button type="button" {onclick}>
-                    { if seen.is_empty() { "A hint" } else { "Another hint" } }
+                    { if seen.is_empty() { "Show a hint" } else { "Show another hint" } }
                 </button>
             }
         </>
@@ -163,8 +184,8 @@ fn scores(task: &Break, place: Option<&Place>) -> Html {
         }
     };
     html! {
-        <table class="scores">
-            <thead><tr><td></td><th scope="col">{ "your run" }</th><th scope="col">{ "the model" }</th><th scope="col">{ "published, without faults" }</th></tr></thead>
+        <table class="scores" tabindex="0">
+            <thead><tr><td></td><th scope="col">{ "Your run" }</th><th scope="col">{ "Sample solution" }</th><th scope="col">{ "Formula without faults" }</th></tr></thead>
             <tbody>
                 { row("Faults", own.faults, known.faults, None) }
                 { row("Messages", own.messages, known.messages, published.messages.as_ref()) }
@@ -180,11 +201,11 @@ fn own(place: Option<&Place>, task: Option<&AttrValue>) -> Html {
     if let Some(task) = task {
         let href = routes::learn::with_answer(task, solved.scenario());
         return html! {
-            <p><a class="to-run" {href} target="_blank" rel="noopener">{ "Your answer as a link, to send to whoever set the task: it opens the task with your run, judged" }</a></p>
+            <p><a class="to-run" {href} target="_blank" rel="noopener">{ "Link to your answer (send it to the task’s author)" }</a></p>
         };
     }
     let href = format!("{}{}", page::root(), run::address(solved.scenario(), solved.digest));
-    html! { <p><a class="to-run" {href}>{ "Your run in Play, as a link to copy or to send" }</a></p> }
+    html! { <p><a class="to-run" {href}>{ "Open your run in Play" }</a></p> }
 }
 
 fn solution(reference: &str) -> Html {
@@ -192,7 +213,7 @@ fn solution(reference: &str) -> Html {
         Ok(scenario) => {
             let digest = simulate(&scenario).digest();
             let href = format!("{}{}", page::root(), run::address(&scenario, digest));
-            html! { <p><a class="to-run" {href}>{ "The solution in Play" }</a></p> }
+            html! { <p><a class="to-run" {href}>{ "Open the solution in Play" }</a></p> }
         }
         Err(error) => broken(&error.to_string()),
     }

@@ -1,4 +1,4 @@
-//! A few rows of the page's tables, side by side: where they differ, and folded away where not.
+//! Compares the protocols that the reader selects, with their differences grouped by table.
 
 use coordinator_learn::{
     blocks::Compare,
@@ -40,18 +40,24 @@ pub(super) fn CompareRows(props: &CompareRowsProps) -> Html {
         }
     };
     let aspects = compare.aspects(&chosen);
-    let (equal, different): (Vec<_>, Vec<_>) = aspects.iter().partition(|it| it.is_equal());
+    let (equal, different): (Vec<&Aspect<'_>>, Vec<_>) =
+        aspects.iter().partition(|it| it.is_equal());
     html! {
         <>
             <fieldset class="picks">
-                <legend>{ "Compare two to four" }</legend>
+                <legend>{ "Choose two to four to compare" }</legend>
                 { for compare.names().map(choice) }
             </fieldset>
-            <p class="visually-hidden" role="status">{ format!("{} rows differ, {} are equal.", different.len(), equal.len()) }</p>
-            { table(&chosen, &different) }
+            <p class="visually-hidden" role="status">{ format!("Differences: {}. Identical rows: {}.", different.len(), equal.len()) }</p>
+            for (index, group) in different.chunk_by(|one, next| one.table == next.table).enumerate() {
+                <details key={group[0].table} class="differences" open={index == 0}>
+                    <summary>{ rich(group[0].table) }</summary>
+                    { table(&chosen, group) }
+                </details>
+            }
             if !equal.is_empty() {
                 <details>
-                    <summary>{ format!("Equal in all: {}", equal.len()) }</summary>
+                    <summary>{ format!("Identical rows ({})", equal.len()) }</summary>
                     { table(&chosen, &equal) }
                 </details>
             }

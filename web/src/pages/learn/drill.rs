@@ -1,10 +1,10 @@
-//! The drill: interview questions at random, whose answers the learner rates. It brings back what was missed.
+//! The interview drill: flash cards with spaced repetition.
 
 use coordinator_core::num::bounded;
 use coordinator_learn::{drill::Deck, progress::Record};
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen_futures::spawn_local;
-use web_sys::{DomParser, Element, HtmlAnchorElement, SupportedType};
+use web_sys::{DomParser, Element, HtmlAnchorElement, HtmlSelectElement, SupportedType};
 use yew::prelude::*;
 
 use super::mount_blocks;
@@ -27,6 +27,9 @@ struct Question {
     name: String,
     words: String,
     address: String,
+    topic: String,
+    /// The position in the drill. Basic questions have low numbers.
+    number: u32,
 }
 
 /// How far a question has come.
@@ -49,7 +52,45 @@ struct Rated {
 /// The drill.
 #[component]
 pub(super) fn Drill() -> Html {
-    let questions = use_memo((), |()| questions());
+    let all = use_memo((), |()| questions());
+    let topic = use_state_eq(String::new);
+    let questions: Vec<Question> =
+        all.iter().filter(|it| topic.is_empty() || it.topic == *topic).cloned().collect();
+    let mut topics = Vec::new();
+    for Question { topic, .. } in all.iter() {
+        if !topic.is_empty() && !topics.contains(topic) {
+            topics.push(topic.clone());
+        }
+    }
+    let setter = topic.setter();
+    let onchange =
+        move |event: Event| setter.set(event.target_unchecked_into::<HtmlSelectElement>().value());
+    html! {
+        <section class="drill block" aria-labelledby="drill-title">
+            <h2 id="drill-title">{ "Drill" }</h2>
+            <p>{ "The drill starts with the basics. A question stays due until you know the answer, then returns after 2, 4, 8 and 16 days." }</p>
+            <p class="player-row">
+                <label for="drill-topic">{ "Topic" }</label>
+                <select id="drill-topic" {onchange}>
+                    <option value="" selected={topic.is_empty()}>{ "All topics" }</option>
+                    for name in topics {
+                        <option key={name.clone()} selected={name == *topic}>{ name.clone() }</option>
+                    }
+                </select>
+            </p>
+            <div><Round key={(*topic).clone()} {questions} /></div>
+        </section>
+    }
+}
+
+#[derive(PartialEq, Properties)]
+struct RoundProps {
+    questions: Vec<Question>,
+}
+
+/// Asks the questions of one topic.
+#[component]
+fn Round(RoundProps { questions }: &RoundProps) -> Html {
     let stage = use_state_eq(|| Stage::Idle);
     let home = use_node_ref();
     use_focus_on_stage(&home, &stage);
@@ -59,7 +100,7 @@ pub(super) fn Drill() -> Html {
             return html! { <p role="alert" class="not-kept">{ progress::unreadable(&error) }</p> };
         }
     };
-    let deck = deck(&questions, &record);
+    let deck = deck(questions, &record);
     let ask = {
         let (stage, all, deck) = (stage.clone(), questions.len(), deck.clone());
         Callback::from(move |_: MouseEvent| {
@@ -67,7 +108,7 @@ pub(super) fn Drill() -> Html {
                 Stage::Rated(place, _) => Some(*place),
                 Stage::Idle | Stage::Asked(_) | Stage::Answered(..) => None,
             };
-            if let Some(place) = deck.draw(all, before, dice()) {
+            if let Some(place) = deck.pick(all, before, dice()) {
                 stage.set(Stage::Asked(place));
             }
         })
@@ -85,33 +126,23 @@ pub(super) fn Drill() -> Html {
                 if !is_kept {
                     <p role="alert" class="not-kept">{ progress::DENIED }</p>
                 }
-                <button type="button" class="primary" onclick={ask}>{ "Ask me another" }</button>
+                <button type="button" class="primary" onclick={ask}>{ "Next question" }</button>
             </>
         },
     };
     html! {
-        <section ref={home} class="drill block" aria-labelledby="drill-title">
-            <h2 id="drill-title">{ "Drill" }</h2>
+        <div ref={home}>
             <p>{ state_of(&deck, questions.len()) }</p>
             { inside }
-        </section>
+        </div>
     }
 }
 
 fn state_of(deck: &Deck, all: usize) -> String {
     match deck.days_to_next {
-        None => format!(
-            "{} of {all} questions are due. One that you miss comes back today, after the others, and tomorrow; one \
-             that you know, after 2, 4, 8 and 16 days.",
-            deck.due.len()
-        ),
-        _ if !deck.missed.is_empty() => {
-            "No other question is due. Those that you missed today come again.".into()
-        }
-        Some(1) => "No question is due before tomorrow. You may be asked one all the same.".into(),
-        Some(days) => {
-            format!("No question is due for {days} days. You may be asked one all the same.")
-        }
+        None => format!("{} of {all} questions due.", deck.due.len()),
+        Some(1) => "Nothing is due until tomorrow, but you can keep practising.".into(),
+        Some(days) => format!("Nothing is due for {days} days, but you can keep practising."),
     }
 }
 
@@ -121,7 +152,8 @@ fn asked(question: &Question, place: usize, stage: &UseStateHandle<Stage>) -> Ht
         Callback::from(move |_: MouseEvent| {
             let (stage, address) = (stage.clone(), address.clone());
             spawn_local(async move {
-                let why = "The answer did not come; its page has it.";
+                let why =
+                    "The answer could not be loaded. Check your connection, or use the link below.";
                 let answer = text_of(&address).await.ok_or_else(|| why.to_owned());
                 stage.set(Stage::Answered(place, answer));
             });
@@ -161,7 +193,7 @@ fn answered(
                 },
                 Err(why) => html! { <p role="alert">{ why }</p> },
             } }
-            <p><a href={format!("{}#answer", question.address)}>{ "The question’s own page" }</a></p>
+            <p><a href={format!("{}#answer", question.address)}>{ "Open this question’s page" }</a></p>
             <div class="player-row" role="group" aria-label="Did you know it?">
                 <button type="button" class="primary" onclick={rate(true)}>{ "I knew it" }</button>
                 <button type="button" onclick={rate(false)}>{ "I missed it" }</button>
@@ -173,10 +205,11 @@ fn answered(
 /// When a question comes back.
 fn rated(record: &Record, name: &str) -> String {
     let card = record.cards().get(name);
-    match card.map(|card| (card.number(), card.due().saturating_sub(today()))) {
-        Some((place, 1)) => format!("Box {place} of 5: it comes back tomorrow."),
-        Some((place, days)) => format!("Box {place} of 5: it comes back in {days} days."),
-        None => "It is not noted: your record is full.".into(),
+    match card.map(|card| card.due().saturating_sub(today())) {
+        Some(0) => "This question stays due. You will see it again after the others.".into(),
+        Some(1) => "This question returns tomorrow.".into(),
+        Some(days) => format!("This question returns in {days} days."),
+        None => "This answer was not saved because your progress record is full.".into(),
     }
 }
 
@@ -235,9 +268,14 @@ fn questions() -> Vec<Question> {
         let link: HtmlAnchorElement = element.dyn_into().ok()?;
         let address = link.get_attribute("href")?;
         let name = routes::learn::stem(&address).to_owned();
-        Some(Question { name, words: link.text_content()?, address })
+        let topic = link.get_attribute("data-topic").unwrap_or_default();
+        let number =
+            link.get_attribute("data-number").and_then(|it| it.parse().ok()).unwrap_or(u32::MAX);
+        Some(Question { name, words: link.text_content()?, address, topic, number })
     };
-    focus::stops(".pages a[href]").into_iter().filter_map(question).collect()
+    let mut all: Vec<_> = focus::stops(".pages a[href]").into_iter().filter_map(question).collect();
+    all.sort_by_key(|question| question.number);
+    all
 }
 
 /// The answer on a question's page: HTML that this project's build has made.

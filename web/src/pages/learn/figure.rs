@@ -1,22 +1,27 @@
-//! A run in a text: drawn as it came, and played in its place on demand.
+//! A figure that turns into a player.
 
 use coordinator_learn::{blocks::Figure, run};
 use yew::prelude::*;
 
 use super::{block_view::broken, player::Player};
-use crate::{hooks::use_focus_rescued::use_focus_rescued, widgets::rich_text::rich};
+use crate::{
+    hooks::use_focus_rescued::use_focus_rescued, platform::media::reduced_motion,
+    widgets::rich_text::rich,
+};
 
 /// The properties of a [`LiveFigure`].
 #[derive(Clone, PartialEq, Properties)]
 pub(super) struct LiveFigureProps {
     pub(super) figure: Figure,
+    pub(super) is_opening: bool,
     pub(super) as_it_came: AttrValue,
 }
 
 /// A run, or two beside each other.
 #[component]
 pub(super) fn LiveFigure(props: &LiveFigureProps) -> Html {
-    let live = use_state_eq(|| false);
+    let live =
+        use_state_eq(|| props.is_opening && props.figure.beside.is_none() && !reduced_motion());
     let home = use_node_ref();
     use_focus_rescued(&home, *live);
     let begin = {
@@ -26,8 +31,7 @@ pub(super) fn LiveFigure(props: &LiveFigureProps) -> Html {
     let Figure { run, at, caption, beside, beside_caption } = &props.figure;
     if !*live {
         let picture = Html::from_html_unchecked(format!("<div>{}</div>", props.as_it_came).into());
-        let words =
-            if beside.is_some() { "▶ Play both here" } else { "▶ Play and break it here" };
+        let words = if beside.is_some() { "▶ Play these runs" } else { "▶ Play this run" };
         return html! {
             <>
                 { picture }
@@ -51,7 +55,7 @@ pub(super) fn LiveFigure(props: &LiveFigureProps) -> Html {
         <div ref={home} tabindex="-1" class={classes!(beside.is_some().then_some("two-live"))}>
             { one(run, *at, caption.as_ref()) }
             if let Some(beside) = beside {
-                { one(beside, None, beside_caption.as_ref()) }
+                { one(beside, Some(0), beside_caption.as_ref()) }
             }
         </div>
     }

@@ -1,9 +1,17 @@
-//! The same faults under another choice.
+//! An exercise in which the learner picks the design that survives a run's faults.
 
-use coordinator_learn::blocks::Fix;
+use coordinator_learn::{
+    blocks::Fix,
+    progress::{Answer, Grade},
+};
 use yew::prelude::*;
 
-use super::{block_view::broken, goal_card::goal_card, player::Player};
+use super::{
+    block_view::broken,
+    choices::choices,
+    goal_card::goal_card,
+    player::{END, Player},
+};
 use crate::{platform::progress, widgets::rich_text::rich};
 
 /// The properties of [`FixIt`].
@@ -17,51 +25,48 @@ pub(super) struct FixItProps {
 #[component]
 pub(super) fn FixIt(props: &FixItProps) -> Html {
     let FixItProps { fix, id } = props;
-    let chosen = use_state_eq(|| None::<usize>);
-    let choice = |place: usize| {
-        let onchange = {
-            let chosen = chosen.clone();
-            Callback::from(move |_: Event| chosen.set(Some(place)))
-        };
-        html! {
-            <label key={place} class="choice">
-                <input type="radio" name={format!("{id}-choice")} checked={*chosen == Some(place)} {onchange} />
-                { rich(&fix.choices[place].say) }
-            </label>
-        }
+    let chosen = use_state_eq(|| {
+        progress::submitted(id)?.parse().ok().filter(|index: &usize| *index < fix.choices.len())
+    });
+    // A restored answer does not start playing.
+    let play = use_state_eq(|| false);
+    let choose = {
+        let (FixItProps { fix, id }, chosen, play) =
+            (props.clone(), chosen.setter(), play.setter());
+        Callback::from(move |index: usize| {
+            let grade = Grade::of(fix.judge(&fix.choices[index]).is_ok_and(|it| it.is_solved()));
+            progress::submit(&id, Answer { value: index.to_string(), grade });
+            play.set(true);
+            chosen.set(Some(index));
+        })
     };
     html! {
         <>
             <p class="ask" id={format!("{id}-ask")}>{ rich(&fix.ask) }</p>
-            <div role="radiogroup" aria-labelledby={format!("{id}-ask")}>
-                { for (0..fix.choices.len()).map(choice) }
-            </div>
+            { choices(id, fix.choices.iter().map(|choice| &*choice.say), *chosen, false, &choose) }
             if let Some(place) = *chosen {
-                { under(fix, place, id) }
+                { under(fix, place, *play) }
             }
         </>
     }
 }
 
 /// What happens under a choice.
-fn under(fix: &Fix, place: usize, id: &str) -> Html {
+fn under(fix: &Fix, place: usize, play: bool) -> Html {
     let choice = &fix.choices[place];
     let (edited, judged) = match (fix.under(choice), fix.judge(choice)) {
         (Ok(edited), Ok(judged)) => (edited, judged),
         (Err(error), _) | (_, Err(error)) => return broken(&error.to_string()),
     };
     let solved = judged.is_solved();
-    if solved {
-        progress::solved(id);
-    }
     html! {
         <div key={place} class="answered">
             { goal_card(&judged) }
-            <p><strong>{ if solved { "Yes. " } else { "No. " } }</strong>{ rich(&choice.why) }</p>
+            <p><strong>{ if solved { "Correct. " } else { "Not quite. " } }</strong>{ rich(&choice.why) }</p>
             for line in &edited.left_out {
-                <p key={line.clone()} class="may">{ format!("Left out, since it means nothing there: {line}.") }</p>
+                <p key={line.clone()} class="may">{ format!("This fault does not apply to the chosen protocol and was skipped: {line}.") }</p>
             }
-            <Player scenario={edited.scenario} play=true />
+            <Player scenario={edited.scenario} {play} at={(!play).then_some(END)} />
             if let Some(after) = fix.after.as_ref().filter(|_| solved) {
                 <p class="solved">{ rich(after) }</p>
             }

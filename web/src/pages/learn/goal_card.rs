@@ -1,4 +1,4 @@
-//! A goal, rendered from the expression that judges: which of its parts hold.
+//! The checklist that shows which conditions of a goal are met.
 
 use coordinator_learn::judge::Judged;
 use yew::prelude::*;
@@ -9,11 +9,13 @@ pub(super) fn goal_card(judged: &Judged) -> Html {
     let state = if judged.is_solved() {
         "Reached."
     } else if !judged.against_the_rules.is_empty() {
-        "Not by these means."
+        "This run breaks the rules of the exercise."
+    } else if judged.at_end {
+        "Not reached."
     } else if open == 0 {
-        "All hold here: play to the end, where the goal is judged."
+        "All conditions are met so far. Play to the end to finish."
     } else {
-        "Judged at the end of your run."
+        "The goal is checked at the end of the run."
     };
     html! {
         <div class={classes!("goal", judged.is_solved().then_some("goal-reached"))}>
@@ -21,7 +23,7 @@ pub(super) fn goal_card(judged: &Judged) -> Html {
             <ul>
                 for part in &judged.parts {
                     <li key={part.text.clone()} class={if part.holds { "holds" } else { "open" }} title={part.text.clone()}>
-                        <span class="visually-hidden">{ if part.holds { "holds: " } else { "open: " } }</span>
+                        <span class="visually-hidden">{ if part.holds { "met: " } else { "not met: " } }</span>
                         { &part.words }
                     </li>
                 }

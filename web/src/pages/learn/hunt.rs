@@ -1,14 +1,18 @@
-//! Several implementations that look alike, of which one is right.
+//! An exercise in which the learner exposes the bugs in all but one of several implementations.
 
 use std::collections::BTreeSet;
 
-use coordinator_learn::{blocks::Hunt, judge};
+use coordinator_learn::{
+    blocks::Hunt,
+    judge,
+    progress::{Answer, Grade},
+};
 use yew::prelude::*;
 
 use super::{
     block_view::broken,
     goal_card::goal_card,
-    player::{Place, Player},
+    player::{Extra, Place, Player},
 };
 use crate::{platform::progress, widgets::rich_text::rich};
 
@@ -25,7 +29,7 @@ pub(super) fn HuntDown(props: &HuntDownProps) -> Html {
     let HuntDownProps { hunt, id } = props;
     let chosen = use_state_eq(|| 0_usize);
     let place = use_state_eq(|| None::<Place>);
-    let unmasked = use_state_eq(BTreeSet::<usize>::new);
+    let unmasked = use_state_eq(|| restore(props));
     let on_place = {
         let place = place.clone();
         Callback::from(move |at: Place| place.set(Some(at)))
@@ -45,13 +49,11 @@ pub(super) fn HuntDown(props: &HuntDownProps) -> Html {
     if is_unmasked && !unmasked.contains(&chosen) {
         let mut all = (*unmasked).clone();
         all.insert(*chosen);
+        save(props, &all);
         unmasked.set(all);
     }
     let all = hunt.suspects.len().saturating_sub(1);
     let done = unmasked.len() == all;
-    if done {
-        progress::solved(id);
-    }
     let suspect = |(nth, letter): (usize, char)| {
         let onchange = {
             let (chosen, place) = (chosen.clone(), place.clone());
@@ -60,7 +62,7 @@ pub(super) fn HuntDown(props: &HuntDownProps) -> Html {
                 chosen.set(nth);
             })
         };
-        let mark = if unmasked.contains(&nth) { " ✗ unmasked" } else { "" };
+        let mark = if unmasked.contains(&nth) { " ✗ bug found" } else { "" };
         html! {
             <label key={nth} class="choice">
                 <input type="radio" name={format!("{id}-suspect")} checked={*chosen == nth} {onchange} />
@@ -77,11 +79,11 @@ pub(super) fn HuntDown(props: &HuntDownProps) -> Html {
             if let Some(judged) = &judged {
                 { goal_card(judged) }
             }
-            <Player key={*chosen} {scenario} at={Some(0)} opens=false {on_place} />
-            <p role="status">{ format!("Unmasked: {} of {all}.", unmasked.len()) }</p>
+            <Player key={*chosen} {scenario} at={Some(0)} opens=false extra={Extra::Faults} {on_place} />
+            <p role="status">{ format!("Bugs found: {} of {all}.", unmasked.len()) }</p>
             if done {
                 <div class="solved">
-                    <p>{ "The one that is left is right: no schedule unmasks it." }</p>
+                    <p>{ "You found every bug. The remaining implementation is the correct one." }</p>
                     if let Some(after) = &hunt.after {
                         <p>{ rich(after) }</p>
                     }
@@ -89,4 +91,19 @@ pub(super) fn HuntDown(props: &HuntDownProps) -> Html {
             }
         </>
     }
+}
+
+/// Returns the indices of the implementations that the learner has already exposed.
+fn restore(HuntDownProps { hunt, id }: &HuntDownProps) -> BTreeSet<usize> {
+    let is_faulty =
+        |index: &usize| hunt.suspects.get(*index).is_some_and(|it| it.solution.is_some());
+    let saved = progress::submitted(id).unwrap_or_default();
+    saved.split(',').filter_map(|index| index.parse().ok()).filter(is_faulty).collect()
+}
+
+/// Adds to the saved set, which another tab may have extended.
+fn save(props: &HuntDownProps, exposed: &BTreeSet<usize>) {
+    let all: Vec<String> = restore(props).union(exposed).map(ToString::to_string).collect();
+    let grade = if all.len() + 1 >= props.hunt.suspects.len() { Grade::Done } else { Grade::Open };
+    progress::submit(&props.id, Answer { value: all.join(","), grade });
 }

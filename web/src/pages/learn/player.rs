@@ -1,8 +1,12 @@
-//! A run that can be played, stepped through and broken, within a text.
+//! The player embedded in a lesson.
 
-use std::rc::Rc;
+use std::{cell::RefCell, rc::Rc};
 
-use coordinator_core::scenario::{Link, Scenario};
+use coordinator_core::{
+    fault::FaultKind,
+    protocol::Convention,
+    scenario::{Link, Scenario},
+};
 use yew::prelude::*;
 
 use crate::{
@@ -12,8 +16,9 @@ use crate::{
     },
     platform::{media::reduced_motion, page},
     run::{
+        diagram::round,
         model::{at_cursor::AtCursor, run::Run},
-        store::{Action, Dispatch, State},
+        store::{Action, Dispatch, FaultButton, MenuRequest, Selection, State},
     },
     widgets::{
         causal_past::{self, PastOf},
@@ -22,6 +27,7 @@ use crate::{
             live_line::live_line,
             scrubber::scrubber,
         },
+        counters::Counters,
         menu::ActionMenu,
         scene::{self, scene},
         space_time::SpaceTime,
@@ -35,11 +41,23 @@ pub(super) struct Place {
     pub(super) cursor: u32,
 }
 
+/// An optional row of a player.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Extra {
+    /// The live counters. Figures omit them, because they would answer the questions that follow.
+    Counters,
+    /// Buttons for the faults that the exercise allows.
+    Faults,
+}
+
 /// The properties of a [`Player`].
 #[derive(Clone, PartialEq, Properties)]
 pub(super) struct PlayerProps {
     /// The run that it begins with. Another one starts it anew.
     pub(super) scenario: Scenario,
+    /// A saved attempt to show first. "Start again" still returns to `scenario`.
+    #[prop_or_default]
+    pub(super) resume: Option<Link>,
     /// Where it stands at first; without it, it plays from the beginning.
     #[prop_or_default]
     pub(super) at: Option<u32>,
@@ -52,27 +70,51 @@ pub(super) struct PlayerProps {
     /// The kinds of faults on offer, and votes, by their ids; without it, all.
     #[prop_or_default]
     pub(super) may: Option<Vec<String>>,
+    /// The extra row to show above the controls.
+    #[prop_or_default]
+    pub(super) extra: Option<Extra>,
     /// Hears of every run and cursor.
     #[prop_or_default]
     pub(super) on_place: Callback<Place>,
 }
 
+/// The cursor that opens a run at its end.
+pub(super) const END: u32 = u32::MAX;
+
+thread_local! {
+    /// The player that started most recently.
+    static ACTIVE: RefCell<Option<(NodeRef, Dispatch)>> = const { RefCell::new(None) };
+}
+
+/// Pauses the previous player when this one starts.
+#[hook]
+fn use_exclusive_playback(root: &NodeRef, playing: bool, dispatch: &Dispatch) {
+    let (root, dispatch) = (root.clone(), dispatch.clone());
+    use_effect_with(playing, move |playing| {
+        if *playing
+            && let Some((other, other_dispatch)) = ACTIVE.replace(Some((root.clone(), dispatch)))
+            && other != root
+        {
+            other_dispatch.dispatch(Action::Pause);
+        }
+    });
+}
+
+fn initial_state(props: &PlayerProps) -> State {
+    let start = || Link { cursor: props.at, ..Link::new(props.scenario.clone()) };
+    let mut state = State::new(&props.resume.clone().unwrap_or_else(start));
+    state.playing = props.play && !reduced_motion();
+    if props.play && reduced_motion() {
+        state.cursor = state.run.end();
+        state.furthest = state.cursor;
+    }
+    state
+}
+
 /// The player.
 #[component]
 pub(super) fn Player(props: &PlayerProps) -> Html {
-    let first = {
-        let (scenario, at, play) = (props.scenario.clone(), props.at, props.play);
-        move || {
-            let mut state = State::new(&Link { cursor: at, ..Link::new(scenario) });
-            state.playing = play && !reduced_motion();
-            if play && reduced_motion() {
-                state.cursor = state.run.end();
-                state.furthest = state.cursor;
-            }
-            state
-        }
-    };
-    let state: UseReducerHandle<State> = use_reducer(first);
+    let state: UseReducerHandle<State> = use_reducer(|| initial_state(props));
     let dispatch = Dispatch::from(state.dispatcher());
     use_playback(&state, &dispatch);
     use_auto_dismiss(state.notice.as_ref(), &dispatch);
@@ -95,6 +137,7 @@ pub(super) fn Player(props: &PlayerProps) -> Html {
     };
     let past = PastOf::shown(&state);
     let root = use_node_ref();
+    use_exclusive_playback(&root, state.playing, &dispatch);
     let buttons = (
         cursor == 0,
         cursor == run.end(),
@@ -104,7 +147,7 @@ pub(super) fn Player(props: &PlayerProps) -> Html {
     );
     use_focus_rescued(&root, buttons);
     html! {
-        <div ref={root} class="player" role="group" aria-label="A run" tabindex="-1" data-own-keys="" {onkeydown}>
+        <div ref={root} class="player" role="group" aria-label="Player" tabindex="-1" data-own-keys="" {onkeydown}>
             { scene(&state, &at, &dispatch, scene::Place::Text) }
             <div class="diagram-zone">
                 if let Some(past) = &past {
@@ -113,12 +156,49 @@ pub(super) fn Player(props: &PlayerProps) -> Html {
                 <SpaceTime run={run.clone()} {cursor} selection={state.selection}
                     over={past.as_ref().map(causal_past::over)} dispatch={dispatch.clone()} />
             </div>
+            if props.extra == Some(Extra::Counters) {
+                <Counters at={at.clone()} convention={Convention::RStar} />
+            } else if props.extra == Some(Extra::Faults) {
+                { fault_buttons(props.may.as_deref(), &dispatch) }
+            }
             { controls(&state, &at, &props.scenario, props.opens, &dispatch) }
             { live_line(&at, state.playing, state.notice.as_ref().map(|it| &*it.words)) }
             if let Some(request) = state.menu {
                 <ActionMenu run={run.clone()} {cursor} {request} {dispatch} may={props.may.clone()}
-                    past_of={state.past_of} />
+                    button={state.fault_button} past_of={state.past_of} />
             }
+        </div>
+    }
+}
+
+fn fault_buttons(may: Option<&[String]>, dispatch: &Dispatch) -> Html {
+    let is_allowed = |button: &FaultButton| {
+        let kind = match button {
+            FaultButton::Crash => FaultKind::Crash,
+            FaultButton::Drop => FaultKind::Drop,
+            FaultButton::Delay => FaultKind::Delay,
+            FaultButton::Partition => FaultKind::Cut,
+        };
+        may.is_none_or(|may| may.iter().any(|id| id == kind.info().id))
+    };
+    let button = |button: FaultButton| {
+        let dispatch = dispatch.clone();
+        let onclick = move |event: MouseEvent| {
+            let bounds =
+                event.target_unchecked_into::<web_sys::Element>().get_bounding_client_rect();
+            let request = MenuRequest {
+                target: Selection::None,
+                x: round(bounds.left()),
+                y: round(bounds.bottom()),
+            };
+            dispatch.dispatch(Action::OpenFaultMenu(button, request));
+        };
+        html! { <button type="button" aria-haspopup="menu" title={button.title()} {onclick}>{ button.name() }</button> }
+    };
+    html! {
+        <div class="player-row player-faults" role="group" aria-label="Inject a fault">
+            { for FaultButton::ALL.into_iter().filter(is_allowed).map(button) }
+            <span class="may">{ "Select a process or message to see all its actions." }</span>
         </div>
     }
 }
@@ -152,18 +232,18 @@ fn controls(
                 <span class="now-place">{ format!("step {cursor} of {}", run.end()) }</span>
             </p>
             <div class="player-row">
-                <IconButton icon={Icon::Back} name="One event back" hint="←"
+                <IconButton icon={Icon::Back} name="Previous event" hint="←"
                     disabled={*cursor == 0} onclick={act(Action::StepBack)} />
                 <button type="button" class="play-button" aria-label={name} title={format!("{name} (Space)")}
                     onclick={act(Action::TogglePlay)}>{ icon(shape) }</button>
-                <IconButton icon={Icon::On} name="One event on" hint="→"
+                <IconButton icon={Icon::On} name="Next event" hint="→"
                     disabled={*cursor == run.end()} onclick={act(Action::StepOn)} />
                 { scrubber(run, *cursor, (0, run.end()), dispatch) }
-                <button type="button" disabled={*cursor == run.end()} onclick={act(Action::Seek(run.end()))}>{ "To the end" }</button>
+                <button type="button" disabled={*cursor == run.end()} onclick={act(Action::Seek(run.end()))}>{ "Skip to end" }</button>
                 <IconButton icon={Icon::Undo} name="Undo" hint="Ctrl+Z"
                     disabled={!state.history.can_undo()} onclick={act(Action::Undo)} />
                 if changed {
-                    <button type="button" onclick={again}>{ "Begin again" }</button>
+                    <button type="button" onclick={again}>{ "Start again" }</button>
                 }
                 if opens {
                     <a class="to-run" href={format!("{}{}", page::root(), state.address())}>{ "Open in Play" }</a>

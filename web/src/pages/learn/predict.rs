@@ -1,11 +1,19 @@
-//! A prediction: first the visitor says, then the run answers.
+//! An exercise that asks for a prediction, then plays the run.
 
-use coordinator_core::simulate::simulate;
-use coordinator_learn::{blocks::Predict, run};
+use coordinator_core::{simulate::simulate, trace::Trace};
+use coordinator_learn::{
+    blocks::Predict,
+    progress::{Answer, Grade},
+    run,
+};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use super::{block_view::broken, player::Player};
+use super::{
+    block_view::broken,
+    choices::choices,
+    player::{END, Extra, Player},
+};
 use crate::{
     hooks::use_focus_rescued::use_focus_rescued, platform::progress, widgets::rich_text::rich,
 };
@@ -17,109 +25,105 @@ pub(super) struct PredictionProps {
     pub(super) id: AttrValue,
 }
 
-/// What was predicted.
-#[derive(Clone, Debug, PartialEq, Eq)]
-enum Said {
-    Number(i64),
-    Choice(usize),
+/// The state of the form. Its value is a number or the index of a choice.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Phase {
+    Editing,
+    Invalid,
+    Submitted(i64),
+    Restored(i64),
 }
 
-/// A question about a run that has not been seen.
+/// A question about a run that the learner has not seen yet.
 #[component]
 pub(super) fn Prediction(props: &PredictionProps) -> Html {
     let PredictionProps { predict, id } = props;
-    let said = use_state_eq(|| None::<Said>);
-    let chosen = use_state_eq(|| None::<usize>);
-    let (input, problem) = (use_node_ref(), use_state_eq(|| None::<&'static str>));
-    let answered = use_node_ref();
-    use_focus_rescued(&answered, said.is_some());
+    let value = use_state_eq(|| progress::submitted(id).unwrap_or_default());
+    let phase = use_state_eq(|| value.parse().map_or(Phase::Editing, Phase::Restored));
+    let guess = match *phase {
+        Phase::Submitted(guess) | Phase::Restored(guess) => Some(guess),
+        Phase::Editing | Phase::Invalid => None,
+    };
+    let (form, result) = (use_node_ref(), use_node_ref());
+    use_focus_rescued(if guess.is_some() { &result } else { &form }, guess);
     let scenario = match run::read(&predict.run) {
         Ok(scenario) => scenario,
         Err(error) => return broken(&error.to_string()),
     };
     let onsubmit = {
-        let (said, chosen, input, problem) =
-            (said.clone(), chosen.clone(), input.clone(), problem.clone());
-        let by_number = predict.answer.is_some();
-        let id = id.clone();
+        let (props, value, phase, scenario) =
+            (props.clone(), value.clone(), phase.setter(), scenario.clone());
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
-            let now = if by_number {
-                let typed = input.cast::<HtmlInputElement>().map(|input| input.value());
-                typed.and_then(|typed| typed.trim().parse().ok()).map(Said::Number)
-            } else {
-                chosen.map(Said::Choice)
-            };
-            match now {
-                Some(now) => {
-                    problem.set(None);
-                    progress::solved(&id);
-                    said.set(Some(now));
-                }
-                None if by_number => {
-                    problem.set(Some("Type a whole number first; a guess will do."));
-                }
-                None => problem.set(Some("Choose one first; a guess will do.")),
-            }
+            let Ok(guess) = value.trim().parse::<i64>() else { return phase.set(Phase::Invalid) };
+            let grade = Grade::of(feedback(&props.predict, guess, &simulate(&scenario)).0);
+            progress::submit(&props.id, Answer { value: guess.to_string(), grade });
+            phase.set(Phase::Submitted(guess));
         })
     };
-    let choice = |(place, words): (usize, &String)| {
-        let onchange = {
-            let chosen = chosen.clone();
-            Callback::from(move |_: Event| chosen.set(Some(place)))
-        };
-        html! {
-            <label key={place} class="choice">
-                <input type="radio" name={format!("{id}-choice")} disabled={said.is_some()} checked={*chosen == Some(place)} {onchange} />
-                { rich(words) }
-            </label>
-        }
+    let retry = {
+        let (value, phase) = (value.setter(), phase.setter());
+        Callback::from(move |_: MouseEvent| {
+            value.set(String::new());
+            phase.set(Phase::Editing);
+        })
     };
+    let play = matches!(*phase, Phase::Submitted(_));
     html! {
         <>
-            <form {onsubmit}>
-                <p class="ask" id={format!("{id}-ask")}>{ rich(&predict.ask) }</p>
-                if predict.answer.is_some() {
-                    <input ref={input} type="text" inputmode="numeric" class="number-input" disabled={said.is_some()}
-                        aria-labelledby={format!("{id}-ask")} />
-                } else {
-                    <div role="radiogroup" aria-labelledby={format!("{id}-ask")}>
-                        { for predict.choices.iter().map(|choice| &choice.say).enumerate().map(choice) }
-                    </div>
-                }
-                if said.is_none() {
-                    <button type="submit" class="primary">{ "See what happens" }</button>
-                }
-                if let Some(problem) = *problem {
-                    <p role="alert">{ problem }</p>
-                }
-            </form>
-            if let Some(said) = &*said {
+            <form ref={form} tabindex="-1" {onsubmit}>{ fields(props, &value, *phase) }</form>
+            if let Some((is_correct, text)) = guess.map(|guess| feedback(predict, guess, &simulate(&scenario))) {
                 <div class="answered">
-                    <p ref={answered} role="status" tabindex="-1"><strong>{ answer(predict, said, &simulate(&scenario)) }</strong></p>
+                    <p ref={result} role="status" tabindex="-1"><strong>{ rich(&text) }</strong></p>
                     <p>{ rich(&predict.why) }</p>
-                    <Player {scenario} play=true />
+                    if !is_correct {
+                        <button type="button" onclick={retry}>{ "Try again" }</button>
+                    }
+                    <Player {scenario} {play} at={(!play).then_some(END)} extra={predict.answer.as_ref().map(|_| Extra::Counters)} />
                 </div>
             }
         </>
     }
 }
 
-/// What the run answers, beside what was said.
-fn answer(predict: &Predict, said: &Said, trace: &coordinator_core::trace::Trace) -> Html {
-    match said {
-        Said::Number(said) => match predict.number(trace) {
-            Ok(Some(value)) if value == *said => html! { { format!("Right: {value}.") } },
-            Ok(Some(value)) => html! { { format!("You said {said}; the run has {value}.") } },
-            _ => html! { { "The run does not say." } },
-        },
-        Said::Choice(said) => {
-            let right = predict.right_choices(trace).unwrap_or_default();
-            if right.contains(said) {
-                return html! { { "Right." } };
+fn fields(props: &PredictionProps, value: &UseStateHandle<String>, phase: Phase) -> Html {
+    let PredictionProps { predict, id } = props;
+    let disabled = !matches!(phase, Phase::Editing | Phase::Invalid);
+    let setter = value.setter();
+    let set = Callback::from(move |text| setter.set(text));
+    let labels = predict.choices.iter().map(|choice| &*choice.say);
+    let missing =
+        if predict.answer.is_some() { "Enter a whole number" } else { "Choose an answer" };
+    html! {
+        <>
+            <p class="ask" id={format!("{id}-ask")}>{ rich(&predict.ask) }</p>
+            if predict.answer.is_some() {
+                <input type="text" inputmode="numeric" class="number-input" {disabled} value={(**value).clone()}
+                    aria-labelledby={format!("{id}-ask")}
+                    oninput={set.reform(|event: InputEvent| event.target_unchecked_into::<HtmlInputElement>().value())} />
+            } else {
+                { choices(id, labels, value.parse().ok(), disabled, &set.reform(|index: usize| index.to_string())) }
             }
-            let what = right.first().map(|place| rich(&predict.choices[*place].say));
-            html! { <>{ "Not so. What happens: " }{ what }</> }
+            if !disabled {
+                <button type="submit" class="primary">{ "See what happens" }</button>
+            }
+            if phase == Phase::Invalid {
+                <p role="alert">{ format!("{missing} first. A guess is fine.") }</p>
+            }
+        </>
+    }
+}
+
+/// Returns whether a guess is correct, and the feedback as HTML.
+fn feedback(predict: &Predict, guess: i64, trace: &Trace) -> (bool, String) {
+    let correct = predict.right_choices(trace).unwrap_or_default();
+    match (predict.number(trace), correct.first()) {
+        (Ok(Some(value)), _) if value == guess => (true, format!("Correct: {value}.")),
+        (Ok(Some(value)), _) => (false, format!("Not quite. The answer is {value}, not {guess}.")),
+        (_, Some(index)) if usize::try_from(guess) == Ok(*index) => (true, "Correct.".into()),
+        (_, Some(index)) => {
+            (false, format!("Not quite. The answer is: {}", predict.choices[*index].say))
         }
+        (_, None) => (false, "This run does not answer the question.".into()),
     }
 }

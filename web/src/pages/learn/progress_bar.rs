@@ -1,14 +1,16 @@
-//! How far the learner has come, and the ways to carry that elsewhere.
+//! Shows overall progress, with export, import, reset and undo.
 
 use coordinator_learn::progress::{Change, Record, RecordError};
 use wasm_bindgen::{JsCast as _, JsValue};
-use web_sys::{Event, EventTarget, HtmlInputElement};
+use web_sys::{Event, HtmlInputElement};
 use yew::prelude::*;
 
+use super::use_progress::use_progress;
 use crate::{
-    hooks::{use_focus_rescued::use_focus_rescued, use_listener::use_listener},
+    hooks::use_focus_rescued::use_focus_rescued,
     platform::{clipboard, files, progress},
     routes::learn::PROGRESS,
+    run::model::labels::count,
 };
 
 /// The name of the file that it is saved as.
@@ -43,23 +45,11 @@ impl Said {
 /// How far the learner has come.
 #[component]
 pub(super) fn ProgressBar(props: &ProgressBarProps) -> Html {
-    let said = use_state_eq(Said::default);
+    let said = use_state(Said::default);
     let line = use_node_ref();
-    let again = use_force_update();
-    // Another tab, or a page that one comes back from, may have solved something.
-    let heard = use_callback((), move |_: Event, ()| {
-        mark_links();
-        again.force_update();
-    });
-    use_listener(window, "pageshow", heard.clone());
-    use_listener(window, "storage", heard);
-    let act = {
-        let said = said.clone();
-        Callback::from(move |now: Said| {
-            said.set(now);
-            mark_links();
-        })
-    };
+    let record = use_progress();
+    let setter = said.setter();
+    let act = Callback::from(move |now: Said| setter.set(now));
     // A button that has done its work may be gone.
     use_focus_rescued(&line, (*said).clone());
     {
@@ -70,7 +60,6 @@ pub(super) fn ProgressBar(props: &ProgressBarProps) -> Html {
             }
         });
     }
-    let record = progress::load();
     let buttons = buttons(record.as_ref(), &act);
     html! {
         <section class="progress" aria-label="Your progress">
@@ -85,15 +74,15 @@ pub(super) fn ProgressBar(props: &ProgressBarProps) -> Html {
                 Err(error) => html! { <p role="alert" class="not-kept">{ progress::unreadable(error) }</p> },
             } }
             <details>
-                <summary>{ "Carry your progress elsewhere, or start over" }</summary>
-                <p class="about">{ "It stays in this browser unless you take it with you." }</p>
+                <summary>{ "Export, import or reset your progress" }</summary>
+                <p class="about">{ "Your progress and answers are saved only in this browser." }</p>
                 { buttons }
             </details>
             <p ref={line} role="status" tabindex="-1" class={classes!("said", said.is_bad.then_some("said-badly"))}>
                 { &said.words }
             </p>
             if let Some(link) = &said.link {
-                <input type="text" class="link-field" readonly=true value={link.clone()} aria-label="The link" />
+                <input type="text" class="link-field" readonly=true value={link.clone()} aria-label="Progress link" />
             }
         </section>
     }
@@ -120,7 +109,7 @@ fn buttons(record: Result<&Record, &RecordError>, act: &Callback<Said>) -> Html 
             <button type="button" onclick={on(save)}>{ "Save as a file" }</button>
             <button type="button" disabled={!readable} onclick={copy_link}>{ "Copy as a link" }</button>
             <label class="file">
-                <span>{ "Add a file" }</span>
+                <span>{ "Import a file" }</span>
                 <input type="file" accept=".json,application/json" disabled={!readable} onchange={open} />
             </label>
             if readable {
@@ -146,14 +135,20 @@ fn save() -> Said {
 }
 
 fn copy(act: &Callback<Said>) {
-    let Some(link) = link() else { return act.emit(Said::badly("There is no link.")) };
+    let Some(link) = link() else {
+        return act.emit(Said::badly(
+            "The link could not be created. Save your progress as a file instead.",
+        ));
+    };
     let act = act.clone();
     let shown = link.clone();
     let done = move |copied| {
         act.emit(if copied {
-            Said::well("The link is on the clipboard. It has all of your progress in it.")
+            Said::well(
+                "Link copied. Open it in another browser to import your progress and answers.",
+            )
         } else {
-            let words = "The browser did not copy the link: it stands below.";
+            let words = "The browser blocked copying. Copy the link from the field below.";
             Said { link: Some(shown.clone()), ..Said::badly(words) }
         });
     };
@@ -187,7 +182,7 @@ fn import(input: &HtmlInputElement, act: &Callback<Said>) {
     let done = move |read: Result<String, String>| {
         act.emit(match read {
             Ok(text) => add(&name, &text),
-            Err(why) => Said::badly(format!("Nothing was added. {why}")),
+            Err(why) => Said::badly(format!("Nothing was imported. {why}")),
         });
     };
     files::read(file, Callback::from(done));
@@ -202,14 +197,19 @@ fn add(from: &str, text: &str) -> Said {
         Ok((before.with(&other)?, before))
     });
     match added {
-        Err(error) => Said::badly(format!("Nothing was added from {from}: {error}.")),
-        Ok((after, before)) if after == before => Said::well(format!("Nothing in {from} is new.")),
+        Err(error) => Said::badly(format!("Nothing was imported from {from}: {error}.")),
+        Ok((after, before)) if after == before => {
+            Said::well(format!("You already have all the progress in {from}."))
+        }
         Ok((after, before)) => {
-            let solved = after.solved() - before.solved();
-            let questions = after.cards().len() - before.cards().len();
-            let words = format!(
-                "Added from {from}: {solved} solved exercises, {questions} interview questions."
+            let solved =
+                count(after.solved() - before.solved(), "solved exercise", "solved exercises");
+            let questions = count(
+                after.cards().len() - before.cards().len(),
+                "interview question",
+                "interview questions",
             );
+            let words = format!("Imported {solved} and {questions} from {from}.");
             change(before, after, &words)
         }
     }
@@ -218,7 +218,9 @@ fn add(from: &str, text: &str) -> Said {
 fn reset() -> Said {
     match progress::load() {
         Ok(before) if before.is_empty() => Said::well("There is nothing to reset."),
-        Ok(before) => change(before, Record::default(), "Your progress is empty again."),
+        Ok(before) => {
+            change(before, Record::default(), "Your progress and answers have been reset.")
+        }
         Err(error) => Said::badly(progress::unreadable(&error)),
     }
 }
@@ -228,7 +230,7 @@ fn change(before: Record, after: Record, words: &str) -> Said {
         return Said::badly(format!("{words} {}", progress::DENIED));
     }
     progress::remember_change(Some(&Change::new(before, after)));
-    Said::well(format!("{words} “Undo” takes that back."))
+    Said::well(format!("{words} You can undo this."))
 }
 
 fn undo() -> Said {
@@ -240,7 +242,9 @@ fn undo() -> Said {
         Ok(Some(record)) => {
             progress::remember_change(None);
             if progress::keep(&record) {
-                Said::well("Your progress is as it was, with what you have solved since.")
+                Said::well(
+                    "Your earlier progress has been restored. Anything you solved since then still counts.",
+                )
             } else {
                 Said::badly(progress::DENIED)
             }
@@ -252,15 +256,5 @@ fn undo() -> Said {
 
 fn start_over() -> Said {
     progress::forget();
-    Said::well("Your progress is empty.")
-}
-
-fn window() -> Option<EventTarget> {
-    web_sys::window().map(EventTarget::from)
-}
-
-fn mark_links() {
-    if let Some(document) = web_sys::window().and_then(|window| window.document()) {
-        progress::mark_links(&document);
-    }
+    Said::well("Your progress has been deleted.")
 }

@@ -1,7 +1,15 @@
-//! A question about every schedule, asked of the checker.
+//! An exercise in which the learner predicts the result of an exhaustive search, then runs it.
 
-use coordinator_core::{report::SearchResult, scenario::Link};
-use coordinator_learn::{blocks::Prove, run};
+use coordinator_core::{
+    explore::{Query, SearchSettings},
+    report::SearchResult,
+    scenario::Link,
+};
+use coordinator_learn::{
+    blocks::Prove,
+    progress::{Answer, Grade},
+    run,
+};
 use coordinator_worker::messages::Checked;
 use yew::prelude::*;
 
@@ -16,7 +24,7 @@ use crate::{
     },
 };
 
-use super::{block_view::broken, player::Player};
+use super::{block_view::broken, choices::choices, player::Player};
 
 /// The properties of [`ProveIt`].
 #[derive(Clone, PartialEq, Properties)]
@@ -25,61 +33,151 @@ pub(super) struct ProveItProps {
     pub(super) id: AttrValue,
 }
 
-/// A claim over every schedule.
+/// The predictions to choose from. The first one says that the search finds a run.
+const PREDICTIONS: [&str; 2] = ["Yes, in at least one schedule", "No, in none of them"];
+
+const fn is_correct(prove: &Prove, guess: usize) -> bool {
+    (guess == 0) == prove.finds
+}
+
+/// Asks for a prediction, then searches every schedule.
 #[component]
 pub(super) fn ProveIt(props: &ProveItProps) -> Html {
     let ProveItProps { prove, id } = props;
-    let search = use_search();
-    let chosen = use_state(ChosenRun::default);
-    let answer = use_node_ref();
-    use_focus_rescued(&answer, core::mem::discriminant(&search.state.stage));
-    let scenario = match run::read(&prove.run) {
-        Ok(scenario) => scenario,
-        Err(error) => return broken(&error.to_string()),
+    let guess = use_state_eq(|| {
+        progress::submitted(id)?.parse().ok().filter(|it: &usize| *it < PREDICTIONS.len())
+    });
+    let graded = use_state_eq(|| *guess);
+    let (attempt, home) = (use_state_eq(|| 0_u32), use_node_ref());
+    use_focus_rescued(&home, *attempt);
+    let (scenario, settings) = match (run::read(&prove.run), prove.settings()) {
+        (Ok(scenario), Ok(settings)) => (scenario, settings),
+        (Err(error), _) => return broken(&error.to_string()),
+        (_, Err(error)) => return broken(&error.to_string()),
     };
-    let settings = match prove.settings() {
-        Ok(settings) => settings,
-        Err(error) => return broken(&error.to_string()),
+    let code = Link::new(scenario.clone()).code();
+    let setter = guess.setter();
+    let choose = Callback::from(move |index| setter.set(Some(index)));
+    let on_proved = {
+        let (ProveItProps { prove, id }, guess, graded) = (props.clone(), *guess, graded.setter());
+        Callback::from(move |()| {
+            let Some(guess) = guess else { return };
+            let grade = Grade::of(is_correct(&prove, guess));
+            progress::submit(&id, Answer { value: guess.to_string(), grade });
+            graded.set(Some(guess));
+        })
     };
-    let goal = settings.goal.name();
-    let code = Link::new(scenario).code();
-    let begin = {
-        let (search, code) = (search.clone(), code.clone());
-        Callback::from(move |_: MouseEvent| search.start(code.clone(), settings.clone()))
+    let retry = {
+        let (guess, graded, attempt) = (guess.setter(), graded.setter(), attempt.clone());
+        Callback::from(move |_: MouseEvent| {
+            graded.set(None);
+            guess.set(None);
+            attempt.set(attempt.wrapping_add(1));
+        })
     };
-    let stop = {
-        let search = search.clone();
-        Callback::from(move |_: MouseEvent| search.stop())
-    };
-    let in_check = routes::check(&page::root(), &code, &prove.explicit_query());
+    html! {
+        <div ref={home} tabindex="-1">
+            { question(id, &settings.clone().of(scenario)) }
+            { choices(id, PREDICTIONS, *guess, graded.is_some(), &choose) }
+            <div aria-live="polite">{ graded.map(|guess| conclusion(prove, guess, retry)) }</div>
+            <div>
+                <ProofSearch key={*attempt} block={props.clone()} {code} {settings} has_guess={guess.is_some()}
+                    is_graded={graded.is_some()} {on_proved} />
+            </div>
+        </div>
+    }
+}
+
+fn question(id: &str, query: &Query) -> Html {
     html! {
         <>
-            <p class="claim">{ rich(&prove.claim) }</p>
-            <p class="may">
-                { "Goal of the search: " }{ goal }{ ". " }
-                <a href={in_check}>{ "Open in Check" }</a>
-            </p>
-            <div ref={answer} tabindex="-1">{ match &search.state.stage {
-                Stage::Idle => html! {
-                    <button type="button" class="primary" onclick={begin}>{ "Search every schedule" }</button>
-                },
+            <dl class="assumptions">
+                for (label, value) in Prove::assumptions(query) {
+                    <div key={label}><dt>{ label }</dt><dd>{ value }</dd></div>
+                }
+            </dl>
+            <p class="ask" id={format!("{id}-ask")}>{ Prove::question(query) }</p>
+        </>
+    }
+}
+
+fn conclusion(prove: &Prove, guess: usize, retry: Callback<MouseEvent>) -> Html {
+    let is_correct = is_correct(prove, guess);
+    html! {
+        <div class={if is_correct { "solved" } else { "unmet" }}>
+            <p class="conclusion"><strong>{ if is_correct { "Correct. " } else { "Not quite. " } }</strong>{ rich(&prove.claim) }</p>
+            if let Some(after) = &prove.after {
+                <p>{ rich(after) }</p>
+            }
+            if !is_correct {
+                <button type="button" onclick={retry}>{ "Try again" }</button>
+            }
+        </div>
+    }
+}
+
+#[derive(Clone, PartialEq, Properties)]
+struct ProofSearchProps {
+    block: ProveItProps,
+    code: String,
+    settings: SearchSettings,
+    has_guess: bool,
+    is_graded: bool,
+    /// Called when the search confirms the claim.
+    on_proved: Callback<()>,
+}
+
+/// Runs the search and shows its report.
+#[component]
+fn ProofSearch(props: &ProofSearchProps) -> Html {
+    let ProofSearchProps {
+        block: ProveItProps { prove, id },
+        code,
+        settings,
+        has_guess,
+        is_graded,
+        on_proved,
+    } = props.clone();
+    let search = use_search();
+    let (chosen, answer) = (use_state(ChosenRun::default), use_node_ref());
+    let stage = &search.state.stage;
+    use_focus_rescued(&answer, core::mem::discriminant(stage));
+    let expected = if prove.finds { SearchResult::Found } else { SearchResult::None };
+    let proved = matches!(stage, Stage::Done(checked) if checked.report.result == expected);
+    use_effect_with(proved, move |proved| {
+        if *proved {
+            on_proved.emit(());
+        }
+    });
+    let in_check = routes::check(&page::root(), &code, &prove.explicit_query());
+    let (starter, stopper) = (search.clone(), search.clone());
+    let begin = Callback::from(move |_: MouseEvent| starter.start(code.clone(), settings.clone()));
+    let stop = Callback::from(move |_: MouseEvent| stopper.stop());
+    html! {
+        <div ref={answer} tabindex="-1">
+            { match stage {
+                Stage::Idle => html! {},
                 Stage::Running(so_far) => html! {
-                    <p role="status">
-                        { format!("Searching, {} states so far. ", labels::grouped(so_far.unwrap_or_default().states.into())) }
-                        <button type="button" onclick={stop}>{ "Stop" }</button>
-                    </p>
+                    <p role="status">{ format!("Searching: {} states so far.", labels::grouped(so_far.unwrap_or_default().states.into())) }</p>
                 },
                 Stage::Failed(why) => html! { <p role="alert">{ labels::sentence(why) }</p> },
-                Stage::Done(checked) => html! {
-                    <>
-                        { done(prove, checked, id, &chosen) }
-                        if checked.report.result == SearchResult::Stopped {
-                            <button type="button" onclick={begin}>{ "Search again" }</button>
-                        }
-                    </>
-                },
-            } }</div>
-        </>
+                Stage::Done(checked) => done(checked, &id, &chosen),
+            } }
+            <p class="player-row proof-actions">
+                if matches!(stage, Stage::Running(_)) {
+                    <button type="button" onclick={stop}>{ "Stop" }</button>
+                } else if !proved {
+                    <button type="button" class={classes!((!is_graded).then_some("primary"))} disabled={!has_guess} onclick={begin}>
+                        { if is_graded { "Search again" } else { "Search every schedule" } }
+                    </button>
+                }
+                if has_guess {
+                    <a href={in_check}>{ "Open in Check" }</a>
+                } else {
+                    <span class="may">{ "Make a prediction first." }</span>
+                }
+            </p>
+        </div>
     }
 }
 
@@ -91,16 +189,8 @@ struct ChosenRun {
     clicks: u32,
 }
 
-fn done(prove: &Prove, checked: &Checked, id: &str, chosen: &UseStateHandle<ChosenRun>) -> Html {
+fn done(checked: &Checked, id: &str, chosen: &UseStateHandle<ChosenRun>) -> Html {
     let report = &checked.report;
-    let proves = match report.result {
-        SearchResult::Found => prove.finds,
-        SearchResult::None => !prove.finds,
-        SearchResult::Limit | SearchResult::Stopped => false,
-    };
-    if proves {
-        progress::solved(id);
-    }
     let link = chosen.link.as_ref().or(report.link.as_ref());
     let run = link.and_then(|link| Some(Link::parse_without_program(link).ok()?.scenario));
     let player = format!("[data-proof=\"{id}\"]");
@@ -122,9 +212,6 @@ fn done(prove: &Prove, checked: &Checked, id: &str, chosen: &UseStateHandle<Chos
             <p class="covered about">{ &report.covered }</p>
             if let Some(scenario) = run {
                 <div data-proof={id.to_owned()}><Player key={chosen.clicks} {scenario} play=true /></div>
-            }
-            if let Some(after) = prove.after.as_ref().filter(|_| proves) {
-                <p class="solved">{ rich(after) }</p>
             }
         </div>
     }

@@ -1,4 +1,4 @@
-//! Finds texts and runs by a question.
+//! The search box for pages and runs.
 
 use coordinator_learn::directory::Entry;
 use wasm_bindgen::{JsCast as _, JsValue};
@@ -49,7 +49,7 @@ pub(super) fn Search() -> Html {
     html! {
         <section class="search" role="search">
             <input type="search" aria-label="Ask a question" value={(*query).clone()} {oninput} {onkeydown}
-                placeholder="Ask a question, or name a symptom" />
+                placeholder="Search by question, symptom or term" />
             if !is_asked {
                 <p class="examples">{ "For example: " }{ for EXAMPLES.into_iter().map(example) }</p>
             }
@@ -82,9 +82,9 @@ pub(super) fn Search() -> Html {
 
 fn counted(found: usize) -> String {
     match found {
-        0 => "Nothing answers to that: try other words.".into(),
-        1 => "1 answer.".into(),
-        _ => format!("{found} answers, best first."),
+        0 => "No results. Try different words.".into(),
+        1 => "1 result.".into(),
+        _ => format!("{found} results."),
     }
 }
 

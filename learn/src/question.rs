@@ -1,0 +1,72 @@
+//! The prediction that precedes a proof. It is derived from the search, so it cannot give the result away.
+
+use coordinator_core::{
+    explore::{Goal, Grain, Query, Timing},
+    protocol::OptionKind,
+    report::goal_in_words,
+    scenario::Scenario,
+};
+
+use crate::blocks::Prove;
+
+impl Prove {
+    /// Returns a question whose answer is yes if the search finds a run.
+    pub fn question(query: &Query) -> String {
+        match &query.goal {
+            Goal::Violated => "Can any of the protocol’s guarantees be violated?".into(),
+            Goal::Safety => "Can a safety property be violated?".into(),
+            Goal::Blocked => "Can a process end up blocked?".into(),
+            Goal::Undecided => {
+                "Can a process stay undecided after every failure is repaired?".into()
+            }
+            Goal::Decided(decision) => format!("Can any process {}?", decision.name()),
+            goal => format!(
+                "Can this happen: {}?",
+                goal_in_words(query).unwrap_or_else(|_| goal.name())
+            ),
+        }
+    }
+
+    /// Returns the assumptions of the question, as labels and values.
+    pub fn assumptions(query: &Query) -> Vec<(&'static str, String)> {
+        let Query { scenario, budget, .. } = query;
+        let info = scenario.info();
+        let mut rows = protocol(scenario);
+        let votes: Vec<_> = scenario.votes.iter().map(|vote| info.outcome(*vote)).collect();
+        let (label, any) = if info.family.info().has_steps {
+            ("Services", "any step may be refused")
+        } else {
+            ("Participants", "any combination of votes")
+        };
+        let which = if budget.all_votes { any.into() } else { votes.join(", ") };
+        rows.push((label, format!("{} ({which})", votes.len())));
+        rows.push(("Faults", if budget.has_faults() { budget.to_string() } else { "none".into() }));
+        if query.grain == Grain::Step {
+            rows.push(("Crashes", "only between one input and the next".into()));
+        }
+        if query.timing == Timing::Asynchronous {
+            rows.push(("Timing", "a timeout can fire while a message is still in flight".into()));
+        }
+        rows
+    }
+}
+
+/// Returns the variant, and the options that differ from its defaults.
+fn protocol(scenario: &Scenario) -> Vec<(&'static str, String)> {
+    let info = scenario.info();
+    let variant = info.variant_of(&scenario.options);
+    let defaults = info.options_of(variant);
+    let mut rows = vec![("Protocol", variant.name.to_owned())];
+    for (option, (value, default)) in
+        info.options.iter().zip(scenario.options.values().zip(defaults.values()))
+    {
+        match option.kind {
+            _ if value == default => {}
+            OptionKind::Choice(choices) => {
+                rows.push((option.name, choices[usize::from(value)].name.into()));
+            }
+            OptionKind::Number { .. } => rows.push((option.name, value.to_string())),
+        }
+    }
+    rows
+}

@@ -1,0 +1,115 @@
+// The path through the course, and the work that survives a reload.
+import assert from 'node:assert/strict';
+import { block, exercises, live, prove, record } from './harness/learn.mjs';
+import { eventually } from './harness/patience.mjs';
+import { button, link } from './harness/play.mjs';
+import { suite } from './harness/suite.mjs';
+
+const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
+const STILL = { reducedMotion: 'reduce' };
+const TASK = 'learn/tasks/two-phase-commit.html';
+const rail = (page) => page.getByRole('navigation', { name: 'Task progress' });
+const onTask = (page, number) => page.getByRole('heading', { level: 1, name: new RegExp(`^${number}\\. `) }).waitFor();
+
+async function guess(page, number) {
+  await rail(page).locator('a[href="#predict-1"]').click();
+  await block(page, 'predict-1').getByRole('textbox').fill(number);
+  await page.keyboard.press('Enter');
+}
+
+suite('the course', (test) => {
+  test('leads from the introduction and the home page along the fast track', async ({ page, url }) => {
+    await page.goto(`${url}learn/reference/start-here.html`);
+    await page.getByRole('link', { name: /^Next/ }).click();
+    await onTask(page, 1);
+    await page.goto(`${url}learn/index.html`);
+    await page.locator('main .button').click();
+    for (const number of [1, 2, 4, 10, 11, 14]) {
+      await onTask(page, number);
+      await page.getByRole('region', { name: 'Next step' }).getByRole('link').last().click();
+    }
+    await page.waitForURL(/interview\/index/);
+  }, { javaScriptEnabled: false });
+
+  test('marks a wrong answer for a retry, and merges the answers of two tabs', async ({ page, open, context }) => {
+    await open(TASK);
+    const other = await context.newPage();
+    await other.goto(page.url());
+    await live(other);
+    await guess(page, '7');
+    await rail(other).getByText(/^0 of \d+ done, 1 to retry$/).waitFor();
+    assert.equal((await rail(page).boundingBox()).y, 0);
+
+    const proof = block(other, 'prove-1');
+    assert.ok(await button(proof, 'Search every schedule').isDisabled());
+    assert.equal(await proof.locator('.conclusion, .claim').count(), 0);
+    await proof.getByRole('radio').first().focus();
+    await prove(other, 'prove-1', false);
+    await rail(page).getByText('2 to retry').waitFor();
+    await button(proof, 'Try again').click();
+    await prove(other, 'prove-1');
+
+    await button(block(page, 'predict-1'), 'Try again').click();
+    await guess(page, '12');
+    await rail(other).getByText(/^2 of \d+ done$/).waitFor();
+  }, { ...PHONE, ...STILL });
+
+  test('counts progress that was saved without answers', async ({ page, open }) => {
+    await open(TASK);
+    const solved = (await exercises(page)).map((id) => `tasks/two-phase-commit#${id}`);
+    await page.evaluate((text) => localStorage.setItem('coordinator-learn', text), JSON.stringify({ version: 1, solved }));
+    await page.reload();
+    await page.getByText('Task complete.').waitFor();
+  }, STILL);
+
+  test('restores an unfinished run, which can be started again', async ({ page, open }) => {
+    await open(`${TASK}#break-1`);
+    const exercise = block(page, 'break-1');
+    const faults = exercise.getByRole('group', { name: 'Inject a fault' });
+    await button(faults, 'Crash').click();
+    assert.equal(await button(faults, 'Partition').count(), 0);
+    await page.getByRole('menuitem', { name: /p1/ }).first().click();
+    await eventually(async () => assert.deepEqual((await record(page))?.solved, []));
+    await page.reload();
+    await exercise.scrollIntoViewIfNeeded();
+    const crashed = exercise.getByRole('button', { name: /^Process p1, .*down/ });
+    await crashed.waitFor();
+    await button(exercise, 'Start again').click();
+    await crashed.waitFor({ state: 'detached' });
+  }, STILL);
+
+  test('opens with a live figure, which pauses when another player starts', async ({ page, open }) => {
+    await page.clock.install();
+    await open(TASK);
+    const [first, second] = [block(page, 'run-1'), block(page, 'break-1')];
+    assert.ok((await first.locator('.player').boundingBox()).y < 500);
+    await live(page);
+    // With the clock stopped, a player cannot pause by reaching its end.
+    await page.clock.pauseAt(Date.now() + 60_000);
+    if (await button(first, 'Play').count()) await button(first, 'Play').click();
+    await button(first, 'Pause').waitFor();
+    await button(second, 'Play').click();
+    await button(first, 'Play').waitFor();
+    await button(second, 'Pause').waitFor();
+  }, PHONE);
+});
+
+suite('the task builder', (test) => {
+  test('names the run, removes its faults, and keeps a draft for each tab', async ({ page, open, context }) => {
+    await open('learn/task-builder.html#1_wvuhQEKAgABBAA');
+    assert.equal(await page.getByLabel('Starting run').inputValue(), '2pc-coordinator-crash');
+    await page.getByLabel('Title').fill('Block <p1>');
+    await button(page, 'p1 is blocked').click();
+    await button(page, 'Start without its faults').click();
+    await link(page, 'Open the task').waitFor();
+
+    const other = await context.newPage();
+    await other.goto(page.url());
+    assert.equal(await other.getByLabel('Title').inputValue(), 'Block <p1>');
+    await other.getByLabel('Title').fill('Another task');
+
+    await page.reload();
+    await link(page, 'Open the task').click();
+    await page.getByRole('heading', { level: 1, name: 'Block <p1>' }).waitFor();
+  }, STILL);
+});
