@@ -72,7 +72,7 @@ impl Program {
         }
         sets += "Participants == 1..N\n\n";
         if has(Role::Acceptor) {
-            acceptors = "    A,           \\* how many acceptors there are\n";
+            acceptors = "    A,           \\* the number of acceptors\n";
             sets += "Acceptors == (N + 1)..(N + A)\n\n";
         }
         let all: Vec<&str> = self.roles().iter().map(|info| set_of(info.role)).collect();
@@ -84,16 +84,16 @@ impl Program {
             "\\* {name}: a protocol from Coordinator's Lab. Each branch names the line of its handler there.\n\n\
              EXTENDS Naturals, Sequences, FiniteSets\n\n\
              CONSTANTS\n    \
-             N,           \\* how many participants there are: processes 1 to N\n\
+             N,           \\* the number of participants: processes 1 to N\n\
              {acceptors}    \
-             Refusing,    \\* those that cannot commit\n    \
-             Reading,     \\* those that have only read\n    \
-             Crashes,     \\* how many there may be\n    \
+             Refusing,    \\* participants that cannot commit\n    \
+             Reading,     \\* read-only participants\n    \
+             Crashes,     \\* the maximum number of each fault\n    \
              Restarts,\n    \
              Losses,      \\* of messages\n    \
              Synchronous  \\* whether a timer fires only if what it waits for is missing\n\n\
              {sets}Processes == {all}\n\n\
-             \\* The vote that a message is.\n\
+             \\* The vote that a message carries.\n\
              Vote(message) ==\n    {votes}{{}}\n\n",
             name = self.name().replace(char::is_control, " "),
             all = all.join(" \\cup "),
@@ -121,7 +121,7 @@ fn dispatch(roles: &[RoleText<'_>]) -> String {
     let rule = "-".repeat(77);
     let on =
         |role: RoleText<'_>| format!("On{}(self, s, input, from, data)", name_of(role.info.role));
-    format!("{rule}\n\\* What is to be known of a process, by its role.\n\n")
+    format!("{rule}\n\\* Operators that dispatch on a process's role.\n\n")
         + &by_role("New(self)", &|role| role.new_process())
         + &by_role("On(self, s, input, from, data)", &on)
         + &by_role("Awaits(self, s, timer)", &|role| role.awaits())

@@ -177,7 +177,7 @@ fn processes_of_one_machine_crash_and_recover_together_and_are_never_cut() {
     assert!(trace.snapshot(trace.len()).processes.iter().all(|process| process.up));
     let cut = Fault::Cut { from: ProcessSet::one(C), to: ProcessSet::one(P1), both_ways: true };
     let error = shared().with(Trigger::Step(6), cut).build().expect_err("they share a machine");
-    assert!(error.to_string().contains("one machine"), "{error}");
+    assert!(error.to_string().contains("the same machine"), "{error}");
 }
 
 /// The longest search for who is blocked that a link can ask for ends soon, and says if it gave up.

@@ -162,7 +162,7 @@ fn sentence(query: &Query, result: SearchResult, limit: Option<QueryLimit>) -> S
         Target::Violated => format!("{a} property can be violated"),
         Target::Safety => format!("{a} safety property can be violated"),
         Target::Properties(ids) => {
-            format!("The property {} {can} be violated", property_labels(query, &ids))
+            format!("The {} property {can} be violated", property_labels(query, &ids))
         }
         Target::Blocked => format!("{a} process can be blocked"),
         Target::Undecided => format!("{a} process can stay undecided forever"),

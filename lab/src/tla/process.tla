@@ -1,6 +1,6 @@
 -----------------------------------------------------------------------------
-\* What a process may ask for, to be carried out in this order. `s` is all that it knows: its state and its
-\* variables, which timers are armed (each with its `attempt`), whether it prepares.
+\* The effects that a process can request, which are executed in order. `s` holds its state, its variables,
+\* its armed timers (each with its `attempt`) and whether it is preparing.
 
 Goto(s, state) == [s EXCEPT !.state = state]
 
@@ -15,7 +15,7 @@ Write(s, record) == [s EXCEPT !.todo = Append(@, <<"append", record>>)]
 
 Prepare(s) == [s EXCEPT !.todo = Append(@, <<"prepare">>)]
 
-\* Those of a set on one side of a process, and the one at a place, counted from 0.
+\* The members of a set before or after a process, and the member at a zero-based index.
 Before(p, set) == {q \in set : q < p}
 
 After(p, set) == {q \in set : q > p}
@@ -30,7 +30,7 @@ Send(s, message, to) ==
     LET each == [place \in 1..Cardinality(to) |-> <<"send", message, Nth(to, place - 1)>>]
     IN  [s EXCEPT !.todo = @ \o each]
 
-\* Whether a log has a record of this name, whether it ends with one, and the latest.
+\* Whether a log contains or ends with a record of this name, and the latest such record.
 Has(log, name) == \E place \in DOMAIN log : log[place][1] = name
 
 EndsWith(log, name) == log # <<>> /\ log[Len(log)][1] = name

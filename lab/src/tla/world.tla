@@ -1,12 +1,12 @@
 -----------------------------------------------------------------------------
-\* The processes, the network between them, and what may fail.
+\* The processes, the network and the possible faults.
 
 VARIABLES
-    node,   \* what each process knows; a crash empties it
-    disk,   \* what each has written, and how many of these records a crash keeps
+    node,   \* each process's volatile state, which a crash resets
+    disk,   \* each process's log, and how many of its records survive a crash
     msgs,   \* the messages in flight
-    faults, \* who is down, who ever crashed, between whom a message was lost, and what may still fail
-    seen    \* votes and decisions so far, and whether anything has failed, or was taken for failed
+    faults, \* current and past crashes, links that lost a message, and the remaining fault budget
+    seen    \* votes and decisions so far, and whether any failure occurred or was suspected
 
 vars == <<node, disk, msgs, faults, seen>>
 
@@ -16,7 +16,7 @@ Decided(p, s, votes) ==
     THEN {}
     ELSE {<<p, outcome>> : outcome \in Outcome(p, s.state)}
 
-\* What a process knows from now on. A decision counts once every record before it is written.
+\* Updates a process's state. A decision counts once every record before it is written.
 Becomes(p, s, history) ==
     /\ node' = [node EXCEPT ![p] = s]
     /\ seen' = [history EXCEPT !.decisions = @ \cup Decided(p, s, history.votes)]
@@ -39,7 +39,7 @@ Init ==
 
 Busy(p) == node[p].todo # <<>>
 
-\* A process carries out the next thing that it has asked for.
+\* A process executes its next pending effect.
 Advance(p) ==
     LET next == Head(node[p].todo)
         s == [node[p] EXCEPT !.todo = Tail(@)]
@@ -59,7 +59,7 @@ Advance(p) ==
            /\ Becomes(p, [s EXCEPT !.prepares = TRUE], seen)
            /\ UNCHANGED <<disk, msgs, faults>>
 
-\* A message is gone without having arrived. Only timers that know it ask between whom it was.
+\* A message is lost. Its sender and receiver matter only under synchronous timing.
 Vanishes(m, left) ==
     /\ msgs' = msgs \ {m}
     /\ faults' = [left EXCEPT !.lost = IF Synchronous THEN @ \cup {<<m.from, m.to>>} ELSE {}]
@@ -78,7 +78,7 @@ Lose(m) ==
     /\ faults.losses > 0 /\ m.from # m.to
     /\ Vanishes(m, [faults EXCEPT !.losses = @ - 1])
 
-\* Local work ends as the constants say; who cannot commit has voted NO by that.
+\* The constants determine the result of local work. A refusal counts as a NO vote.
 Finish(p) ==
     LET vote == IF p \in Refusing THEN "no" ELSE IF p \in Reading THEN "read" ELSE "yes"
         s == [node[p] EXCEPT !.prepares = FALSE]
@@ -87,14 +87,14 @@ Finish(p) ==
         /\ Becomes(p, Answer(p, s, "prepare " \o vote, p, <<>>), [seen EXCEPT !.votes = votes])
         /\ UNCHANGED <<disk, msgs, faults>>
 
-\* Nothing from one process is on its way to another, and something may have been.
+\* No message is in flight from one process to the other, and the sender is down or a message was lost.
 Misses(p, other) ==
     /\ other \in faults.down \/ {<<p, other>>, <<other, p>>} \cap faults.lost # {}
     /\ \A m \in msgs : m.from # other \/ m.to # p
 
 Quiet == (\A p \in Processes : ~ node[p].prepares) /\ \A m \in msgs : m.to \in faults.down
 
-\* Under synchronous timing a timer fires if all that it waits for is missing, or if nothing else can happen.
+\* Under synchronous timing, a timer fires if every awaited message is missing or nothing else can happen.
 MayFire(p, timer) ==
     \/ ~ Synchronous
     \/ Quiet
@@ -108,7 +108,7 @@ Fire(p) ==
            IN  Becomes(p, Answer(p, s, "timeout " \o armed[1], p, <<>>), [seen EXCEPT !.failed = TRUE])
         /\ UNCHANGED <<disk, msgs, faults>>
 
-\* Records that were not forced are lost, or had all reached the disk. One process never crashes.
+\* Unforced records are either all lost or all kept. One process never crashes.
 Crash(p) ==
     /\ faults.crashes > 0 /\ p \notin faults.down
     /\ Processes \ (faults.crashed \cup {p}) # {}
@@ -119,7 +119,7 @@ Crash(p) ==
     /\ seen' = [seen EXCEPT !.failed = TRUE]
     /\ UNCHANGED msgs
 
-\* Who has written nothing begins as at the first time, but the transaction does not begin again.
+\* A process with an empty log restarts in its initial state, without starting the transaction again.
 Restart(p) ==
     LET log == disk[p].log
     IN  /\ faults.restarts > 0 /\ p \in faults.down
@@ -127,7 +127,7 @@ Restart(p) ==
         /\ Becomes(p, IF log = <<>> THEN New(p) ELSE Answer(p, New(p), "boot", p, log), seen)
         /\ UNCHANGED <<disk, msgs>>
 
-\* While a process has something to carry out, only it moves: what others do meanwhile they can as well do
+\* While a process has pending effects, no other process takes a step. Any such step could equally happen
 \* before or after.
 Next ==
     \/ \E p \in Processes :
@@ -140,7 +140,7 @@ Next ==
 Spec == Init /\ [][Next]_vars
 
 -----------------------------------------------------------------------------
-\* What holds in every state.
+\* Invariants.
 
 TypeOK ==
     /\ \A p \in Processes : NodeOK(p, node[p])
@@ -148,13 +148,13 @@ TypeOK ==
     /\ \A m \in msgs : {m.from, m.to} \subseteq Processes
     /\ faults.down \subseteq faults.crashed
 
-\* All processes that decide decide the same.
+\* No two processes reach different decisions.
 AC1 == \A one, other \in seen.decisions : one[2] = other[2]
 
 \* No process reverses its decision.
 AC2 == \A p \in Processes : ~ {<<p, "commit">>, <<p, "abort">>} \subseteq seen.decisions
 
-\* Commit is decided only if every participant has voted YES, or has only read.
+\* Commit is decided only if every participant has voted YES or is read-only.
 AC3 ==
     (\E made \in seen.decisions : made[2] = "commit")
         => \A p \in Participants : {<<p, "yes">>, <<p, "read">>} \cap seen.votes # {}

@@ -143,7 +143,7 @@ fn instances_are_bounded() {
     let sentence = refused(Instance { max_ballot: 4, ..paxos });
     assert_eq!(sentence, "the highest ballot of PaxosCommit must be 0 to 3, not 4");
     let sentence = refused(Instance { resource_managers: 4, ..paxos });
-    assert!(sentence.contains("states of 66 bits"), "{sentence}");
+    assert!(sentence.contains("66 bits per state"), "{sentence}");
 }
 
 #[test]

@@ -57,7 +57,7 @@ fn malformed_scripts_are_refused_with_place_and_reason() {
         ("r(x); w(k)", "T2, operation 1: unknown key `k`; expected one of x, y, z, stock"),
         ("r(x) w y", "T1, operation 2: cannot parse `w`; write an operation such as `r(x)`"),
         ("r(x))", "unknown key `x)`"),
-        ("T2: r(x)", "`T2:` stands where T1 begins"),
+        ("T2: r(x)", "expected `T1:`, found `T2:`"),
         ("r(x); r(x); r(x); r(x); r(x)", "transaction 5 exceeds the limit of 4 transactions"),
         ("r(x) r(x) r(x) r(x) r(x) r(x) r(x) r(x) r(x)", "T1 is too long"),
     ];
