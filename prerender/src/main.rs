@@ -37,13 +37,16 @@ const NARROW: Windows = Windows {
 
 fn main() -> Result<()> {
     let runtime = Builder::new_current_thread().build()?;
-    let page = inert(LocalSet::new().block_on(&runtime, page())?)?;
+    let page = inert(&LocalSet::new().block_on(&runtime, page())?)?;
     println!(r#"<div class="first-visit">{page}</div>"#);
     Ok(())
 }
 
 /// Disables the run's controls, since no event handler is attached yet. Links to other pages keep working.
-fn inert(page: String) -> Result<String> {
+fn inert(page: &str) -> Result<String> {
+    // Until the page is live, the loading message is its only `main` element.
+    let page = exchanged(page, "<main ", r#"<section aria-label="Preview" "#)?;
+    let page = exchanged(&page, "</main>", "</section>")?;
     let tags = [
         r#"<div class="page-tools""#,
         r#"<section aria-label="Network view""#,

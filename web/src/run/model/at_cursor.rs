@@ -90,7 +90,7 @@ impl AtCursor {
         let blocked = self.blocked();
         if !blocked.is_empty() {
             said += " Blocked: ";
-            said += &self.run.trace.setup.names(blocked);
+            said += &self.run.trace.setup.display_names(blocked);
             said += ".";
         }
         if self.cursor == self.run.end() {

@@ -128,7 +128,7 @@ impl State {
             return;
         };
         if !self.run.may_change_vote(process, self.cursor) {
-            let name = self.run.trace.setup.name(process);
+            let name = self.run.trace.setup.display_name(process);
             return self.refuse(&format!(
                 "{name} has already voted. Go back to an earlier step to change its vote."
             ));

@@ -197,7 +197,7 @@ pub(super) struct Around<'a> {
 impl Around<'_> {
     /// What a process is called.
     pub(super) fn name(&self, id: ProcessId) -> &str {
-        self.run.trace.setup.name(id)
+        self.run.trace.setup.display_name(id)
     }
 
     /// A process.

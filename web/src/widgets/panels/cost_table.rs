@@ -268,7 +268,7 @@ fn by_process(run: &Run, so_far: &MeasuredCosts) -> Html {
             <tbody>
                 for (id, counts) in setup.ids().zip(&so_far.by_process) {
                     <tr key={id.0}>
-                        <th scope="row">{ setup.name(id) }</th>
+                        <th scope="row">{ setup.display_name(id) }</th>
                         <td>{ counts.messages }</td>
                         <td>{ counts.forced_writes }</td>
                         <td>{ counts.lock_ticks }</td>

@@ -4,7 +4,7 @@
 use coordinator_core::{
     event::Event,
     protocol::{OutcomeStatus, Work},
-    scenario::{Entry, entry},
+    scenario::{Entry, LIBRARY},
     trace::Trace,
 };
 use yew::prelude::*;
@@ -42,20 +42,17 @@ pub fn event_terms(at: &AtCursor) -> Html {
             if let Some((here, other)) = at.run.entry.and_then(|it| Some((it, compared_with(it)?))) {
                 { " " }
                 <a href={routes::compare::of_runs(&[other.id, here.id])}>
-                    { format!("Compare with {}", other.id) }
+                    { "Compare the two runs" }
                 </a>
             }
         </p>
     }
 }
 
-/// The run that the words about another one name.
+/// Returns the run whose title is quoted in this run's description. Titles repeat, so the same group is preferred.
 fn compared_with(here: &Entry) -> Option<&'static Entry> {
-    let mut names = here
-        .watch_for
-        .split(|it: char| it != '-' && !it.is_alphanumeric())
-        .filter(|word| word.contains('-'));
-    names.find_map(entry)
+    let (title, _) = here.watch_for.split_once('“')?.1.split_once('”')?;
+    LIBRARY.iter().filter(|it| it.title == title).min_by_key(|it| it.group != here.group)
 }
 
 /// The concept that an event is about, and its words for it.
@@ -115,7 +112,7 @@ fn of_message(name: &str) -> Option<&'static str> {
 mod tests {
     use std::collections::BTreeSet;
 
-    use coordinator_core::{scenario::LIBRARY, simulate::simulate};
+    use coordinator_core::{scenario::entry, simulate::simulate};
 
     use super::*;
     use crate::widgets::controls::term::tests::exists;

@@ -65,7 +65,7 @@ fn describe(run: &Run, snapshot: &Snapshot, selection: Selection) -> Option<Stri
             let outcome_status =
                 labels::outcome_status(setup, id, view.status.outcome_status, family);
             let outcome_status = outcome_status.map(|it| format!(", {it}")).unwrap_or_default();
-            format!("{}: {}{outcome_status}{up}", setup.name(id), view.status.state)
+            format!("{}: {}{outcome_status}{up}", setup.display_name(id), view.status.state)
         }
         Selection::Message(id) => message(run, id)?,
         Selection::Link(a, b) => {
@@ -75,7 +75,11 @@ fn describe(run: &Run, snapshot: &Snapshot, selection: Selection) -> Option<Stri
                 (false, false) => "cut both ways",
                 _ => "cut one way",
             };
-            format!("The link between {} and {}: {state}", setup.name(a), setup.name(b))
+            format!(
+                "The link between {} and {}: {state}",
+                setup.display_name(a),
+                setup.display_name(b)
+            )
         }
     })
 }
@@ -95,7 +99,7 @@ fn message(run: &Run, id: MessageId) -> Option<String> {
             format!("lost in step {}: {why}", step + 1)
         }
     };
-    let (from, to) = (setup.name(message.from), setup.name(message.to));
+    let (from, to) = (setup.display_name(message.from), setup.display_name(message.to));
     Some(format!(
         "{} from {from} to {to}: sent in step {}, {fate}",
         message.name,

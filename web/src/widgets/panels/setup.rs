@@ -214,7 +214,7 @@ pub fn votes(props: &Choices) -> Html {
     let scenario = props.run.scenario();
     let outcomes = scenario.info().outcomes;
     let setup = &props.run.trace.setup;
-    let names: Vec<&str> = setup.workers().into_iter().map(|id| setup.name(id)).collect();
+    let names: Vec<&str> = setup.workers().into_iter().map(|id| setup.display_name(id)).collect();
     let choices: Vec<_> = outcomes.iter().map(|it| AttrValue::from(it.name)).collect();
     let vote = |place: usize, vote: &WorkOutcome| {
         let id = AttrValue::from(format!("vote-{}", place + 1));

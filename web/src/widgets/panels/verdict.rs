@@ -121,13 +121,13 @@ fn details(at: &AtCursor, dispatch: &Dispatch) -> Html {
         let fault = repair.fault;
         let onclick = Callback::from(move |_| dispatch.dispatch(Action::Intervene(fault)));
         let name = match fault {
-            Fault::Recover(process) => format!("Restart {}", setup.name(process)),
+            Fault::Recover(process) => format!("Restart {}", setup.display_name(process)),
             _ => "Heal the network".into(),
         };
         html! {
             <li key={name.clone()}>
                 <button type="button" {onclick}>{ name }</button>
-                { format!(" unblocks {}", setup.names(repair.frees)) }
+                { format!(" unblocks {}", setup.display_names(repair.frees)) }
             </li>
         }
     };
@@ -167,7 +167,7 @@ fn decisions(at: &AtCursor) -> Html {
             <tbody>
                 for (id, decision) in setup.ids().zip(&at.verdict().decisions).filter(decides) {
                     <tr key={id.0}>
-                        <th scope="row">{ setup.name(id) }</th>
+                        <th scope="row">{ setup.display_name(id) }</th>
                         <td class={decision.map(Decision::name)}>
                             { decision.map_or(family.info().ended.open, |it| it.past_tense(family)) }
                         </td>
