@@ -93,7 +93,7 @@ fn numbers_conditions_and_cells_are_held_against_the_runs() {
     for (text, wrong) in [
         (
             "`= mesages`",
-            "6: `mesages`: column 1: there is no counter `mesages`; the nearest is `messages`",
+            "6: `mesages`: column 1: unknown counter `mesages`. Did you mean `messages`?",
         ),
         ("a\n\n`= messages @ 9pc`", "8: cannot open the run `9pc`"),
         ("[x](<claim: blocked(p1)>)", "6: `blocked(p1)` does not hold in `2pc-commit`"),
@@ -153,7 +153,7 @@ fn a_task_is_tried_from_three_sides() {
         ),
         ("may = [\"crash\"]", "may = [\"crash\", \"bomb\"]", "`may`: unknown fault type `bomb`"),
         ("up(C)", "down(C)", "no hint applies at step 0"),
-        ("up(C)", "up(X)", "`up(X)`: column 4: there is no process `X`"),
+        ("up(C)", "up(X)", "`up(X)`: column 4: unknown process `X`"),
     ] {
         assert!(BREAK.contains(part), "{part}");
         let found = complaints(&BREAK.replacen(part, instead, 1));
@@ -187,7 +187,7 @@ fn exactly_one_choice_of_a_prediction_holds() {
                    [[choices]]\nsay = \"a\"\nif = \"messages = 4N\"\n[[choices]]\nsay = \"b\"\nif = \"blocked\"\n```\n";
     assert_eq!(complaints(predict), [""; 0]);
     let unknown = complaints(&predict.replacen("why = \"\"", "why = \"`= mesages`\"", 1));
-    assert!(unknown[0].contains("there is no counter `mesages`"), "{unknown:?}");
+    assert!(unknown[0].contains("unknown counter `mesages`"), "{unknown:?}");
     let both = complaints(&predict.replace("\"blocked\"", "\"not blocked\""));
     assert!(both[0].contains("exactly one choice must hold"), "{both:?}");
 }
@@ -210,7 +210,7 @@ fn a_claim_over_every_schedule_is_searched() {
     for (part, instead, wrong) in [
         ("true", "false", "`finds` is false, but the search found a run. "),
         ("crashes=1", "crashes=0", "`finds` is true, but the search found no run"),
-        ("crashes=1", "crash=1", "`query`: `crash=1`: there is no such setting of a search"),
+        ("crashes=1", "crash=1", "`query`: `crash=1`: unknown search setting"),
         ("goal=blocked", "goal=blocked&timeouts=1", "`query`: goal `blocked` needs unlimited"),
         ("goal=blocked", "goal=state:PRECOMMITTED", "`query`: goal `state:PRECOMMITTED` does not"),
         ("crashes=1", "crashes=9&losses=9&async", "`query`: no answer after"),

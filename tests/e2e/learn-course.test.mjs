@@ -46,6 +46,7 @@ suite('the course', (test) => {
     await proof.getByRole('radio').first().focus();
     await prove(other, 'prove-1', false);
     await rail(page).getByText('2 to retry').waitFor();
+    assert.ok((await proof.locator('.conclusion').boundingBox()).y > 48, 'the feedback is below the rail');
     await button(proof, 'Try again').click();
     await prove(other, 'prove-1');
 
@@ -67,7 +68,7 @@ suite('the course', (test) => {
     const exercise = block(page, 'break-1');
     const faults = exercise.getByRole('group', { name: 'Inject a fault' });
     await button(faults, 'Crash').click();
-    assert.equal(await button(faults, 'Partition').count(), 0);
+    assert.equal(await button(faults, 'Delay').count(), 0);
     await page.getByRole('menuitem', { name: /p1/ }).first().click();
     await eventually(async () => assert.deepEqual((await record(page))?.solved, []));
     await page.reload();

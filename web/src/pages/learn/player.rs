@@ -149,6 +149,12 @@ pub(super) fn Player(props: &PlayerProps) -> Html {
     html! {
         <div ref={root} class="player" role="group" aria-label="Player" tabindex="-1" data-own-keys="" {onkeydown}>
             { scene(&state, &at, &dispatch, scene::Place::Text) }
+            if props.extra == Some(Extra::Counters) {
+                <Counters at={at.clone()} convention={Convention::RStar} />
+            } else if props.extra == Some(Extra::Faults) {
+                { fault_buttons(props.may.as_deref(), &dispatch) }
+            }
+            { controls(&state, &at, &props.scenario, props.opens, &dispatch) }
             <div class="diagram-zone">
                 if let Some(past) = &past {
                     { causal_past::words(past, &dispatch) }
@@ -156,12 +162,6 @@ pub(super) fn Player(props: &PlayerProps) -> Html {
                 <SpaceTime run={run.clone()} {cursor} selection={state.selection}
                     over={past.as_ref().map(causal_past::over)} dispatch={dispatch.clone()} />
             </div>
-            if props.extra == Some(Extra::Counters) {
-                <Counters at={at.clone()} convention={Convention::RStar} />
-            } else if props.extra == Some(Extra::Faults) {
-                { fault_buttons(props.may.as_deref(), &dispatch) }
-            }
-            { controls(&state, &at, &props.scenario, props.opens, &dispatch) }
             { live_line(&at, state.playing, state.notice.as_ref().map(|it| &*it.words)) }
             if let Some(request) = state.menu {
                 <ActionMenu run={run.clone()} {cursor} {request} {dispatch} may={props.may.clone()}

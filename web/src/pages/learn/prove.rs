@@ -154,7 +154,9 @@ fn ProofSearch(props: &ProofSearchProps) -> Html {
     let begin = Callback::from(move |_: MouseEvent| starter.start(code.clone(), settings.clone()));
     let stop = Callback::from(move |_: MouseEvent| stopper.stop());
     html! {
-        <div ref={answer} tabindex="-1">
+        <div>
+            // Focusing the whole report would scroll the conclusion out of view.
+            <div ref={answer} class="focus-anchor" tabindex="-1"></div>
             { match stage {
                 Stage::Idle => html! {},
                 Stage::Running(so_far) => html! {
