@@ -66,7 +66,7 @@ suite('a question', (test) => {
     await page.getByRole('searchbox', { name: 'Find a run' }).fill('why does 2PC block');
     const texts = page.getByRole('navigation', { name: 'In Learn' });
     await texts.locator('a[href*="when-does-2pc-block"]').waitFor();
-    await page.getByRole('button', { name: /2pc-coordinator-crash/ }).waitFor();
+    await page.locator('.library li').getByRole('button', { name: /coordinator crash/i }).first().waitFor();
     await assertAccessible(page);
     await texts.locator('a[href*="when-does-2pc-block"]').click();
     await page.locator('#answer').waitFor();
@@ -99,7 +99,7 @@ suite('the ways from the playground into Learn', (test) => {
     await open('#/play/2pc-coordinator-crash@999');
     await leads(stage(page).getByRole('link', { name: 'blocked' }), 'Blocking');
     await showPanel(page, 'Verdict');
-    await leads(link(page, 'agreement'), /AC1/);
+    await leads(link(page, 'Agreement'), /AC1/);
     await showPanel(page, 'Cost');
     await leads(link(page, 'forced writes'), /^Forced write/);
     await showPanel(page, 'Processes');
