@@ -6,6 +6,7 @@ import { mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { launch } from '../tests/e2e/harness/browser.mjs';
+import { showPanel } from '../tests/e2e/harness/play.mjs';
 import { serve } from '../tests/e2e/harness/server.mjs';
 
 const DIST = fileURLToPath(new URL('../dist', import.meta.url));
@@ -18,16 +19,10 @@ const openMenu = (name) => async (page) => {
   await page.keyboard.press('Enter');
   await page.getByRole('menu').waitFor();
 };
-const showHelp = async (page) => {
-  // On a phone help stands in the menu of files.
-  const help = page.getByRole('button', { name: 'Help', exact: true });
-  if (!(await help.first().isVisible())) await page.getByRole('button', { name: 'Menu' }).click();
-  await help.locator('visible=true').click();
-};
+const showHelp = (page) => page.getByRole('button', { name: 'Help', exact: true }).click();
 const showTab = (name) => async (page) => {
-  const tab = page.getByRole('tab', { name, exact: true });
-  // On a desktop the diagram is always there, and has no tab.
-  if (await tab.isVisible()) await tab.click();
+  // A desktop always shows the diagram, so it has no button for it.
+  if (name !== 'Diagram' || !(await page.locator('.diagram-zone').isVisible())) await showPanel(page, name);
 };
 const showCostByN = async (page) => {
   await showTab('Cost by N')(page);
@@ -58,9 +53,9 @@ const fillTable = async (page) => {
 };
 
 const playMany = async (page) => {
-  await page.getByRole('button', { name: /^Play [\d,]+ runs of each$/ }).click();
-  await page.getByText(/runs were played/).waitFor({ state: 'attached' });
-  await page.getByText('What came of the runs').scrollIntoViewIfNeeded();
+  await page.getByRole('button', { name: /^Simulate [\d,]+ runs of each$/ }).click();
+  await page.getByText(/runs completed/).waitFor({ state: 'attached' });
+  await page.getByText('Simulation results').scrollIntoViewIfNeeded();
 };
 
 /** A name, an address, and what to do before the picture is taken. */
@@ -71,6 +66,7 @@ const SCENES = [
   ['partition', '#/play/2pc-partition@24'],
   ['menu-of-a-process', '#/play/2pc-commit@6', openMenu(/^Process p1/)],
   ['menu-of-a-message', '#/play/2pc-commit@4', openMenu(/^Message /)],
+  ['menu-of-a-fault-button', '#/play/2pc-commit@4', openMenu(/^Drop$/)],
   ['broken-link', '#/play/2pc-comit'],
   ['help', '#/play/2pc-commit', showHelp],
   ['library', '#/play/2pc-commit', (page) => page.getByRole('button', { name: /^Run:/ }).click()],
@@ -85,15 +81,15 @@ const SCENES = [
   }],
   ['lab-checked', 'lab.html', async (page) => {
     await page.getByRole('button', { name: 'Check', exact: true }).last().dispatchEvent('click');
-    await page.getByText(/^No property can be violated/).waitFor();
+    await page.getByText(/^No safety property can be violated/).waitFor();
     await page.getByRole('button', { name: 'Is each log write needed?' }).dispatchEvent('click');
-    await page.getByText(/could cost less/).waitFor();
+    await page.getByText(/could be removed/).waitFor();
   }],
   ['lab-stage', 'lab.html#/stage/collect-votes', (page) => page.getByRole('heading', { name: /^1\. / }).waitFor()],
   ['lab-stage-fails', 'lab.html#/stage/survive-a-participant', async (page) => {
     await page.getByRole('heading', { name: /^2\. / }).waitFor();
     await page.getByRole('button', { name: 'Check', exact: true }).last().click();
-    await page.getByRole('button', { name: 'A hint' }).click();
+    await page.getByRole('button', { name: 'Show a hint' }).click();
   }],
   ['lab-from-a-link', 'lab.html#/lab/3pc'],
   ['check', '#/check/2pc-commit'],

@@ -2,20 +2,20 @@
 import assert from 'node:assert/strict';
 import { eventually, settled } from './harness/patience.mjs';
 import {
-  addressAfter, button, choose, fragment, lastStep, menu, problem, process, said, seek, stage, step, tab, told,
+  addressAfter, button, choose, fragment, lastStep, menu, problem, process, said, seek, stage, step, showPanel, tab, told,
 } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 /** An invalid link without a suggested run, and one with. `tests/links/error_messages.rs` covers the other errors. */
 const BAD = [
-  ['half decoded', '#/play/1%E0%A4%A', /the character %/i],
+  ['half decoded', '#/play/1%E0%A4%A', /character.* %/i],
   ['unknown', '#/play/2pc-comit', /no run in the library is called 2pc-comit; the nearest name is 2pc-commit/i],
 ];
 
 suite('the address', (test) => {
   test('holds the run, the step and the view', async ({ page, open, browserContext }) => {
     await open('#/play/2pc-commit@17');
-    await tab(page, 'Verdict').click();
+    await showPanel(page, 'Verdict');
     const before = await addressAfter(page, '#/play/2pc-commit@17');
     await choose(page, process(page, 'p2'), 'Crash here');
     await eventually(async () => assert.match(await said(page), /p2 crashes/));
@@ -28,7 +28,7 @@ suite('the address', (test) => {
       await other.goto(page.url());
       await stage(other).waitFor();
       assert.deepEqual(await told(other), here);
-      assert.equal(await tab(other, 'Verdict').getAttribute('aria-selected'), 'true');
+      assert.equal(await tab(other, 'Results').getAttribute('aria-selected'), 'true');
       await other.close();
     });
   });
@@ -65,10 +65,10 @@ suite('the address', (test) => {
     await seek(page, 12);
     await eventually(async () => assert.equal(await fragment(page), '#/play/2pc-partition@12'));
     // Another panel leaves the name readable.
-    await tab(page, 'Verdict').click();
+    await showPanel(page, 'Verdict');
     await eventually(async () => assert.equal(await fragment(page), '#/play/2pc-partition@12/2'));
     await page.reload();
-    await eventually(async () => assert.equal(await tab(page, 'Verdict').getAttribute('aria-selected'), 'true'));
+    await eventually(async () => assert.equal(await tab(page, 'Results').getAttribute('aria-selected'), 'true'));
     assert.equal(await step(page), 12);
   });
 
@@ -148,7 +148,7 @@ suite('the address', (test) => {
     test(`explains a link that is ${kind}, and the page stays usable`, async ({ page, open }) => {
       await open(link);
       await problem(page).getByText(why).waitFor();
-      await problem(page).getByRole('button', { name: /^Go on/ }).click();
+      await problem(page).getByRole('button', { name: 'Keep the current run' }).click();
       await problem(page).waitFor({ state: 'detached' });
       await page.keyboard.press('ArrowRight');
       await eventually(async () => assert.equal(await step(page), 1));

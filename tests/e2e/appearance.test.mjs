@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { eventually, settled } from './harness/patience.mjs';
-import { button, invitation, link, menu, playToEnd, problem, process, seek, step, tab, told } from './harness/play.mjs';
+import { button, invitation, link, menu, playToEnd, problem, process, seek, step, showPanel, told } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const DEVICES = {
@@ -18,7 +18,7 @@ suite('the page in every appearance', (test) => {
     test(`on a ${device} a run with faults has no violation that axe sees`, async ({ page, open }) => {
       await open('#/play/2pc-coordinator-crash@30');
       for (const panel of PANELS) {
-        await tab(page, panel).click();
+        await showPanel(page, panel);
         await assertAccessible(page);
       }
     }, context);
@@ -26,7 +26,7 @@ suite('the page in every appearance', (test) => {
     test(`on a ${device} a saga has none`, async ({ page, open }) => {
       await open('#/play/checkout-last-item@30');
       for (const panel of ['Saga', 'Cost', 'Cost by N']) {
-        await tab(page, panel).click();
+        await showPanel(page, panel);
         await assertAccessible(page);
       }
     }, context);
@@ -38,10 +38,7 @@ suite('the page in every appearance', (test) => {
       await assertAccessible(page);
       await page.keyboard.press('Escape');
       await menu(page).waitFor({ state: 'detached' });
-      // On a phone help stands in the menu of files.
-      const help = button(page, 'Help');
-      if (!(await help.first().isVisible())) await button(page, 'Menu').click();
-      await help.locator('visible=true').click();
+      await button(page, 'Help').click();
       await page.getByRole('dialog').waitFor();
       await assertAccessible(page);
       await page.keyboard.press('Escape');
@@ -57,7 +54,7 @@ suite('the page in every appearance', (test) => {
       await button(page, 'Start').click();
       await button(page, 'Open in Play').waitFor();
       await assertAccessible(page);
-      await link(page, 'Protocols × fault models').click();
+      await link(page, 'Fault matrix').click();
       await button(page, 'Check all').click();
       await button(page, /^safe, non-blocking: 2pc under no fault/).waitFor();
       await button(page, 'Stop').click();
@@ -98,10 +95,10 @@ suite('the page in every appearance', (test) => {
     const light = await ground();
     await page.emulateMedia({ colorScheme: 'dark' });
     await eventually(async () => assert.notEqual(await ground(), light));
-    await page.getByRole('button', { name: /^Colours: system/ }).click();
+    await page.getByRole('button', { name: /^Theme: system/ }).click();
     await eventually(async () => assert.equal(await ground(), light));
     await page.reload();
-    await page.getByRole('button', { name: /^Colours: light/ }).waitFor();
+    await page.getByRole('button', { name: /^Theme: light/ }).waitFor();
     await eventually(async () => assert.equal(await ground(), light));
   });
 

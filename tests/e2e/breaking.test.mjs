@@ -37,7 +37,7 @@ suite('breaking a run', (test) => {
 
   test('by mouse: local work that fails is a vote NO', async ({ page, open }) => {
     await open('#/play/2pc-commit@1');
-    await choose(page, process(page, 'p1'), /^Local work, locks/, 'Its local work fails from now on');
+    await choose(page, process(page, 'p1'), /^Local work, locks/, 'Make its local work fail every time');
     await page.keyboard.press('End');
     await stage(page).getByText(/^aborted: /).waitFor();
   });
@@ -48,17 +48,17 @@ suite('breaking a run', (test) => {
     await link.dispatchEvent('click', { detail: 1, clientX: 400, clientY: 300 });
     await menu(page).getByRole('menuitem', { name: 'Cut both ways' }).click();
     await stage(page).getByRole('button', { name: 'Link between C and p3, cut' }).waitFor();
-    await choose(page, process(page, 'p1'), 'Heal every cut');
+    await choose(page, process(page, 'p1'), 'Heal the network');
     await stage(page).getByRole('button', { name: 'Link between C and p3', exact: true }).waitFor();
   });
 
   test('by mouse: the network is cut in two, with those whom a process keeps', async ({ page, open }) => {
     await open('#/play/2pc-commit@1');
     await process(page, 'C').click();
-    await menu(page).getByRole('menuitem', { name: 'Cut the network in two…' }).click();
-    const side = menu(page).getByRole('group', { name: 'Stays connected with C' });
+    await menu(page).getByRole('menuitem', { name: 'Partition the network…' }).click();
+    const side = menu(page).getByRole('group', { name: 'On the same side as C' });
     await side.getByRole('menuitemcheckbox', { name: 'p3' }).click();
-    await side.getByRole('menuitem', { name: /^Cut here/ }).filter({ hasText: 'C, p3 | p1, p2' }).click();
+    await side.getByRole('menuitem', { name: /^Create the partition/ }).filter({ hasText: 'C, p3 | p1, p2' }).click();
     await stage(page).getByRole('button', { name: 'Link between C and p1, cut' }).waitFor();
     await stage(page).getByRole('button', { name: 'Link between C and p3', exact: true }).waitFor();
   });
@@ -162,7 +162,7 @@ suite('breaking a run', (test) => {
     await choose(page, process(page, 'p1'), 'Crash here');
     await eventually(async () => assert.match(await said(page), /p1 crashes/));
     await button(page, 'Branches').click();
-    await page.getByRole('heading', { name: 'Runs of this visit' }).waitFor();
+    await page.getByRole('heading', { name: 'Runs in this session' }).waitFor();
     await page.getByRole('button', { name: /^2PC · 3 participants.*: crash p1/ }).waitFor();
     // What is done in it later is told as well.
     await page.keyboard.press('Escape');

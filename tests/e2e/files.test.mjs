@@ -8,7 +8,7 @@ import { suite } from './harness/suite.mjs';
 
 /** Saves the run, and returns the file's text. */
 async function saved(page, format) {
-  await button(page, 'Present and export').click();
+  await button(page, 'Export').click();
   const downloading = page.waitForEvent('download');
   await button(page, format).click();
   const download = await downloading;
@@ -17,7 +17,7 @@ async function saved(page, format) {
 
 /** Opens a file on the page. */
 async function opened(page, name, text) {
-  await button(page, 'Present and export').click();
+  await button(page, 'Export').click();
   await page.getByLabel('JSON file', { exact: true }).setInputFiles({ name, mimeType: 'application/json', buffer: Buffer.from(text) });
 }
 
@@ -65,14 +65,14 @@ suite('files', (test) => {
     // What takes them comes after the page: until then a drop is tried again.
     await eventually(async () => {
       await give('dragover', 'text', '');
-      await page.getByText('Drop a link or a JSON file of a run to open it').waitFor({ timeout: 200 });
+      await page.getByText('Drop a link or a JSON file to open the run').waitFor({ timeout: 200 });
     });
     await give('drop', 'file', '{"coordinator": 1, "protocol": "3pc"}');
     await page.getByRole('button', { name: /^Run: 3PC/ }).waitFor();
     await give('paste', 'text', 'https://example.org/#/play/2pc-partition');
     await page.getByRole('button', { name: /^Run: 2PC/ }).waitFor();
     await give('paste', 'text', 'a shopping list');
-    await page.getByText('What was pasted is neither a link to a run nor a JSON file of one.').first().waitFor();
+    await page.getByText('The pasted text is neither a link to a run nor a run in JSON format.').first().waitFor();
   });
 
   test('runs of the reader are kept, and one that is removed comes back', async ({ page, open }) => {
@@ -119,7 +119,7 @@ suite('files', (test) => {
           animation.pause();
           animation.currentTime = part * animation.effect.getTiming().duration;
         }
-        const row = document.querySelector('svg.moving');
+        const row = document.querySelector('svg.moving:has(.now)');
         const moved = new DOMMatrix(getComputedStyle(row.firstElementChild).transform).m41;
         return moved / Number(row.getAttribute('width'));
       }, moment);
@@ -145,7 +145,7 @@ suite('files', (test) => {
     await open('#/play/2pc-commit@20');
     await opened(page, 'torn.json', '{ "coordinator": 1,');
     await problem(page).getByText(/torn\.json: .*line 1 column/i).waitFor();
-    await page.getByRole('button', { name: /^Go on/ }).click();
+    await page.getByRole('button', { name: 'Keep the current run' }).click();
     await opened(page, 'whole.json', '{ "coordinator": 1, "protocol": "2pc", "participants": 5 }');
     await process(page, 'p5').waitFor();
   });
@@ -163,11 +163,11 @@ suite('files', (test) => {
   const VERSION = Number(messages.match(/const VERSION: \w+ = (\d+);/)[1]);
   // A browser may keep the worker of an older page, whose address is the same.
   const WORKERS = [
-    ['of another version', 'postMessage({ version: 99, ticket: 0, body: "Ready" })', /different versions, 99 and \d+: reload the page/],
-    ['of before messages were objects', 'postMessage(Uint8Array.of(1, 0, 0, 0, 0, 0))', /answered what no version of it says: reload the page/],
-    ['that answers what nobody says', `postMessage({ version: ${VERSION}, body: Uint8Array.of(0, 99) })`, /answered what no version of it says: reload the page/],
-    ['that speaks another language', 'postMessage({ ready: true })', /answered what no version of it says: reload the page/],
-    ['that does not start', 'throw new Error("too old")', /could not start the worker/],
+    ['of another version', 'postMessage({ version: 99, ticket: 0, body: "Ready" })', /different versions \(99 and \d+\); reload the page/],
+    ['of before messages were objects', 'postMessage(Uint8Array.of(1, 0, 0, 0, 0, 0))', /sent an invalid reply; reload the page/],
+    ['that answers what nobody says', `postMessage({ version: ${VERSION}, body: Uint8Array.of(0, 99) })`, /sent an invalid reply; reload the page/],
+    ['that speaks another language', 'postMessage({ ready: true })', /sent an invalid reply; reload the page/],
+    ['that does not start', 'throw new Error("too old")', /could not start the background worker/],
   ];
   for (const [kind, script, words] of WORKERS) {
     test(`a worker ${kind} loses nothing`, async ({ page, open, expectProblem }) => {
@@ -176,10 +176,10 @@ suite('files', (test) => {
       await broken(page, open);
       await settled(page);
       const before = await onStage(page);
-      await button(page, 'Present and export').click();
+      await button(page, 'Export').click();
       await button(page, 'JSON file of the run').click();
       await eventually(async () => assert.match(await said(page), words));
-      assert.match(await said(page), /The file 2pc\.json is not saved/);
+      assert.match(await said(page), /Could not save 2pc\.json/);
       await settled(page);
       assert.deepEqual(await onStage(page), before);
       await page.unroute('**/worker_loader.js*');

@@ -29,7 +29,7 @@ async function openWithoutProgram(page, url) {
 
 /** What stands where, of what both the drawn page and the live one have; the diagram's lanes are drawn for a laptop. */
 const places = (page) => page.evaluate(() => {
-  const seen = [...document.querySelectorAll('.node, .picker, .screens, .scene, .inspector, .event-row, .transport')];
+  const seen = [...document.querySelectorAll('.node, .picker, .screens, .scene, .play-intro, .dashboard, .inspector, .event-row, .transport')];
   const rows = seen.filter((element) => element.checkVisibility()).map((element) => {
     const { x, y, width, height } = element.getBoundingClientRect();
     return [element.className.split(' ')[0], ...[x, y, width, height].map(Math.round)];
@@ -87,6 +87,7 @@ suite('a first visit', (test) => {
       await page.getByText('Loading the playground…').waitFor();
       await finishAnimations(page);
       await assertAccessible(page);
+      await page.getByRole('link', { name: 'Start the course' }).click({ trial: true });
       const before = await places(page);
       arrive();
       await page.locator('.first-visit').waitFor({ state: 'detached' });

@@ -44,7 +44,7 @@ suite('the page', (test) => {
     await page.route('**/*.wasm', (route) => route.abort());
     await page.goto(url);
     await page.getByText('Loading the playground…').waitFor();
-    await page.getByText(/If it does not come, reload the page/).waitFor();
+    await page.getByText(/If nothing appears, reload the page/).waitFor();
     await finishAnimations(page);
     await assertAccessible(page);
   });
@@ -54,7 +54,7 @@ suite('the page', (test) => {
     expectProblem(/Failed to fetch/);
     for (const part of ['compare', 'learn']) await page.route(`**/split_${part}.wasm`, (route) => route.abort());
     await page.goto(`${url}compare.html`);
-    await page.getByText(/If it does not come, reload the page/).waitFor();
+    await page.getByText(/If nothing appears, reload the page/).waitFor();
     await page.goto(`${url}learn/tasks/two-phase-commit.html`);
     await page.getByRole('heading', { level: 1, name: '1. Two-phase commit' }).waitFor();
     assert.equal(await page.getByRole('alert').count(), 0);
@@ -78,7 +78,7 @@ suite('the page', (test) => {
 
   test('asks for JavaScript where there is none', async ({ page, url }) => {
     await page.goto(url);
-    await page.getByText(/needs JavaScript/).waitFor();
+    await page.getByText(/requires JavaScript/).waitFor();
   }, { javaScriptEnabled: false });
 
   test('has no accessibility violation that axe can see once the first run has been played', async ({ page, open }) => {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { eventually, settled } from './harness/patience.mjs';
-import { button, choose, fragment, library, pill, process, seek, step, tab } from './harness/play.mjs';
+import { button, choose, fragment, library, panelButton, pill, process, seek, step, showPanel, tab } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const field = (page) => page.getByRole('searchbox', { name: 'Find a run' });
@@ -10,9 +10,9 @@ const field = (page) => page.getByRole('searchbox', { name: 'Find a run' });
 suite('the panels', (test) => {
   test('the counters draw what is published, and simulate points on it', async ({ page, open }) => {
     await open('#/play/2pc-commit');
-    await tab(page, 'Cost by N').click();
+    await showPanel(page, 'Cost by N');
     await page.getByRole('img', { name: /^messages by participants/i }).waitFor();
-    await page.getByText('The numbers as a table').click();
+    await page.getByText('Show as a table').click();
     const row = page.getByRole('row').filter({ hasText: '2PC, presumed commit' });
     await eventually(async () => {
       const cells = await row.getByRole('cell').allTextContents();
@@ -31,26 +31,26 @@ suite('the panels', (test) => {
     await open('#/play/2pc-presumed-abort@0');
     const terms = page.locator('.event-terms');
     await terms.getByRole('link', { name: '2PC, presumed abort' }).waitFor();
-    await terms.getByRole('link', { name: 'Compare with 2pc-abort' }).click();
+    await terms.getByRole('link', { name: 'Compare the two runs' }).click();
     await page.waitForURL(/compare\.html#\/compare\/2pc-abort,2pc-presumed-abort/);
   });
 
   test('after a click on a tab the arrow keys go on stepping through the run', async ({ page, open }) => {
     await open('#/play/2pc-commit@5');
-    await tab(page, 'Verdict').click();
+    await showPanel(page, 'Verdict');
     await page.keyboard.press('ArrowRight');
     await eventually(async () => assert.equal(await step(page), 6));
-    assert.equal(await tab(page, 'Verdict').getAttribute('aria-selected'), 'true');
+    assert.equal(await tab(page, 'Results').getAttribute('aria-selected'), 'true');
     // With the focus on them they are tabs as any others.
-    await tab(page, 'Verdict').focus();
+    await tab(page, 'Results').focus();
     await page.keyboard.press('ArrowRight');
-    await eventually(async () => assert.equal(await tab(page, 'Cost').getAttribute('aria-selected'), 'true'));
+    await eventually(async () => assert.equal(await tab(page, 'Setup').getAttribute('aria-selected'), 'true'));
     assert.equal(await step(page), 6);
   });
 
   test('the verdict says what keeps processes blocked, and does what frees them', async ({ page, open }) => {
     await open('#/play/2pc-coordinator-crash@999');
-    await tab(page, 'Verdict').click();
+    await showPanel(page, 'Verdict');
     await page.getByText('p1, p2 and p3 hold their locks.').waitFor();
     await assertAccessible(page);
     await button(page, 'Restart C').click();
@@ -60,7 +60,7 @@ suite('the panels', (test) => {
 
   test('a saga stands beside its compensations, and follows the cursor', async ({ page, open }) => {
     await open('#/play/saga-refused@0');
-    await tab(page, 'Saga').click();
+    await showPanel(page, 'Saga');
     const first = page.getByRole('row').nth(1);
     await eventually(async () => assert.match(await first.textContent(), /T1.*not requested.*C1.*not requested/));
     await seek(page, Number(await page.locator('input[type=range]').getAttribute('max')));
@@ -70,7 +70,7 @@ suite('the panels', (test) => {
 
   test('a checkout of two shows both sagas, and what the shop holds', async ({ page, open }) => {
     await open('#/play/checkout-last-item@999');
-    await tab(page, 'Saga').click();
+    await showPanel(page, 'Saga');
     await eventually(async () => assert.equal(await page.locator('.sagas table').count(), 2));
     await eventually(async () =>
       assert.match(await page.locator('.sagas').textContent(), /stock: 0.*balance of customer 1/));
@@ -78,13 +78,13 @@ suite('the panels', (test) => {
 
   test('commit protocols have no panel of sagas', async ({ page, open }) => {
     await open('#/play/2pc-commit');
-    await tab(page, 'Cost').waitFor();
-    assert.equal(await tab(page, 'Saga').count(), 0);
+    await showPanel(page, 'State');
+    assert.equal(await panelButton(page, 'Saga').count(), 0);
   });
 
   test('costs show only what the run has', async ({ page, open }) => {
     await open('#/play/2pc-commit@999');
-    await tab(page, 'Cost').click();
+    await showPanel(page, 'Cost');
     const phases = page.getByRole('table').filter({ hasText: 'By phase' }).getByRole('rowheader');
     const expected = ['voting', 'decision', 'acknowledgement'];
     await eventually(async () => assert.deepEqual(await phases.allTextContents(), expected));
@@ -102,11 +102,11 @@ suite('the panels', (test) => {
     await runs.first().waitFor();
     await settled(page);
     await page.keyboard.press('ArrowDown');
-    const name = await runs.first().locator('code').textContent();
+    const name = await runs.first().getAttribute('title');
     await page.keyboard.press('Enter');
-    await eventually(async () => assert.ok((await fragment(page)).includes(name.split(' ')[0])));
+    await eventually(async () => assert.ok((await fragment(page)).includes(name)));
     // Next time it is a list again, and Enter takes the first that is found; the panel stays.
-    await tab(page, 'Cost').click();
+    await showPanel(page, 'Cost');
     await library(page).click();
     await eventually(async () => assert.equal(await field(page).inputValue(), ''));
     await field(page).fill('x12');
@@ -114,14 +114,14 @@ suite('the panels', (test) => {
     await page.keyboard.press('Enter');
     await eventually(async () => assert.match(await library(page).textContent(), /2PC.*The network splits after the votes/));
     await eventually(async () => assert.equal(await runs.count(), 0, 'it is closed'));
-    await eventually(async () => assert.equal(await tab(page, 'Cost').getAttribute('aria-selected'), 'true'));
+    await eventually(async () => assert.equal(await panelButton(page, 'Cost').getAttribute('aria-pressed'), 'true'));
   });
 
   test('faults by hand keep their meaning among more participants', async ({ page, open }) => {
     await open('#/play/2pc-commit@18');
     await choose(page, pill(page, 'YES', 'p2', 'C'), 'Drop');
     await choose(page, process(page, 'C'), 'Crash here');
-    await tab(page, 'Setup').click();
+    await showPanel(page, 'Setup');
     const faults = page.locator('.fault-words');
     const anchored = [
       'once the 1st YES from p2 to C is in flight: drop the 1st YES from p2 to C',
@@ -145,7 +145,7 @@ suite('the panels', (test) => {
 
   test('another protocol keeps the faults that it has a place for, and says which it has not', async ({ page, open }) => {
     await open('#/play/2pc-coordinator-crash');
-    await tab(page, 'Setup').click();
+    await showPanel(page, 'Setup');
     const protocol = page.getByRole('combobox', { name: 'Protocol' });
     await protocol.focus();
     await protocol.selectOption({ index: 1 });
@@ -156,7 +156,7 @@ suite('the panels', (test) => {
     assert.equal(await page.locator('.fault').count(), 1);
     const sagas = await protocol.locator('option').allTextContents();
     await protocol.selectOption({ index: sagas.findIndex((name) => /choreographed/i.test(name)) });
-    await page.locator('.notice').getByText(/^1 fault of the run before is left out/).waitFor();
+    await page.locator('.notice').getByText(/^1 fault from the previous run is left out/).waitFor();
     await button(page, 'Undo').click();
     await eventually(async () => assert.equal(await page.locator('.fault').count(), 1));
     await page.getByRole('button', { name: /^Remove: / }).click();
@@ -166,7 +166,7 @@ suite('the panels', (test) => {
 
   test('a crash shows what was about to happen, and not what was known before', async ({ page, open }) => {
     await open('#/play/2pc-coordinator-crash@22');
-    await tab(page, 'Processes').click();
+    await showPanel(page, 'Processes');
     const card = page.locator('.card').first();
     const tells = async (does) => {
       await eventually(async () => assert.match(await card.textContent(), does));
@@ -176,13 +176,13 @@ suite('the panels', (test) => {
     await tells(/about toforce-write commit, then send COMMIT to p1, p2, p3/);
     await seek(page, 23);
     await tells(/was about toforce-write commit, then send COMMIT to p1, p2, p3/);
-    await tab(page, 'Verdict').click();
-    await page.getByRole('heading', { name: /AC4 .*not applicable/ }).waitFor();
+    await showPanel(page, 'Verdict');
+    await page.getByRole('heading', { name: /\(AC4\) .*not applicable/ }).waitFor();
   });
 
   test('no decision yet: there are no delays to count', async ({ page, open }) => {
     await open('#/play/2pc-commit@3');
-    await tab(page, 'Cost').click();
+    await showPanel(page, 'Cost');
     const delays = page.locator('.costs tr').filter({ has: page.getByText('delays', { exact: true }) }).first();
     await eventually(async () => assert.match(await delays.getByRole('cell').first().textContent(), /no decision yet/));
     await seek(page, 39);
@@ -191,12 +191,12 @@ suite('the panels', (test) => {
 
   test('a phone has room for a panel, and its menu has what the bar has not', async ({ page, open }) => {
     await open('#/play/2pc-commit@30');
-    await tab(page, 'Verdict').click();
+    await showPanel(page, 'Verdict');
     await settled(page);
     const room = await page.locator('#panel').boundingBox();
     assert.ok(room.height > 220, `${room.height} px for the panel`);
     await button(page, 'Menu').click();
-    for (const name of ['Redo', 'Help']) await button(page, name).waitFor();
+    for (const name of ['Redo', 'Present']) await button(page, name).waitFor();
     await settled(page);
     assert.equal(await page.locator('#exports').getByRole('button', { name: 'Branches' }).count(), 0);
     await page.keyboard.press('Escape');
@@ -204,10 +204,10 @@ suite('the panels', (test) => {
     await field(page).fill('x5');
     await settled(page);
     await page.keyboard.press('Enter');
-    await eventually(async () => assert.match(await library(page).textContent(), /inconsistent on the two sides/));
+    await eventually(async () => assert.match(await library(page).textContent(), /the two sides disagree/));
     await button(page, 'Menu').click();
     await page.locator('#exports').getByRole('button', { name: 'Branches' }).click();
-    await page.getByRole('heading', { name: 'Runs of this visit' }).waitFor();
+    await page.getByRole('heading', { name: 'Runs in this session' }).waitFor();
   }, { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
 
   test('a phone has the screens in a menu, the same in Play and in Learn', async ({ page, open }) => {

@@ -4,11 +4,11 @@ import { readFile } from 'node:fs/promises';
 import { pathToFileURL } from 'node:url';
 import { assertAccessible } from './harness/axe.mjs';
 import { eventually, settled } from './harness/patience.mjs';
-import { addressAfter, button, fragment, seek, slider, step, tab, tapThrough } from './harness/play.mjs';
+import { addressAfter, button, fragment, seek, slider, step, showPanel, tapThrough } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const caption = (page) => page.locator('.caption');
-const files = (page) => page.getByRole('button', { name: /Present and export|Menu/ });
+const files = (page) => page.getByRole('button', { name: /^(Export|Menu)$/ });
 const note = (page) => page.getByRole('textbox', { name: /^Note at step/ });
 
 /** Writes a note at a step. */
@@ -22,7 +22,7 @@ async function write(page, at, text) {
 suite('a run that is shown to others', (test) => {
   test('has a title and notes, in its link and in its history', async ({ page, open }) => {
     await open('#/play/2pc-commit@4');
-    await tab(page, 'Notes').click();
+    await showPanel(page, 'Notes');
     await page.getByRole('textbox', { name: 'Title' }).fill('Why it blocks');
     await write(page, 4, 'The coordinator asks.');
     await write(page, 9, 'All have voted.');
@@ -44,7 +44,7 @@ suite('a run that is shown to others', (test) => {
   test('stops at a note when it plays', async ({ page, open }) => {
     await page.clock.install();
     await open('#/play/2pc-commit@0');
-    await tab(page, 'Notes').click();
+    await showPanel(page, 'Notes');
     await write(page, 6, 'Look.');
     await seek(page, 2);
     await button(page, 'Play').click();
@@ -55,12 +55,11 @@ suite('a run that is shown to others', (test) => {
 
   test('fills the screen before an audience, and is moved by keys', async ({ page, open }) => {
     await open('#/play/2pc-coordinator-crash@3');
-    await files(page).click();
-    await button(page, 'Present on the whole screen').click();
+    await button(page, 'Present').click();
     const place = page.locator('.present-head p');
     await eventually(async () => assert.match(await place.textContent(), /^3 \//));
     const keys = page.locator('.present-keys');
-    await keys.filter({ hasText: 'step by step' }).waitFor();
+    await keys.filter({ hasText: 'previous or next event' }).waitFor();
     await page.keyboard.press('ArrowRight');
     await keys.waitFor({ state: 'detached' });
     await eventually(async () => assert.match(await place.textContent(), /^4 \//));
@@ -76,7 +75,7 @@ suite('a run that is shown to others', (test) => {
   test('is presented on a phone by taps', async ({ page, open }) => {
     await open('#/play/2pc-coordinator-crash@0');
     await button(page, 'Menu').tap();
-    await button(page, 'Present on the whole screen').tap();
+    await button(page, 'Present').tap();
     await tapThrough(page);
     await slider(page).waitFor();
   }, { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
@@ -103,8 +102,8 @@ suite('a run that is shown to others', (test) => {
     const dialog = page.getByRole('dialog', { name: 'Embed this run' });
     await dialog.getByRole('spinbutton', { name: 'To step' }).fill('12');
     await dialog.getByRole('spinbutton', { name: 'To step' }).blur();
-    await dialog.getByRole('combobox', { name: 'Colours' }).selectOption('Dark');
-    const text = dialog.getByRole('textbox', { name: 'For the HTML of your page' });
+    await dialog.getByRole('combobox', { name: 'Theme' }).selectOption('Dark');
+    const text = dialog.getByRole('textbox', { name: 'HTML to paste into your page' });
     await eventually(async () => assert.match(await text.inputValue(), /to=12&amp;theme=dark/));
     const frame = dialog.frameLocator('iframe');
     await frame.getByRole('slider').waitFor();
@@ -121,7 +120,7 @@ suite('a run that is shown to others', (test) => {
     }, snippet);
     const there = page.frameLocator('iframe');
     await eventually(async () => assert.equal(await there.getByRole('slider').getAttribute('max'), '12'));
-    await there.getByRole('button', { name: 'One event on' }).click();
+    await there.getByRole('button', { name: 'Next event' }).click();
     await eventually(async () => assert.equal(await there.getByRole('slider').inputValue(), '1'));
     await eventually(async () => {
       const last = await page.evaluate(() => window.heights.at(-1));
@@ -140,11 +139,11 @@ suite('a run that is shown to others', (test) => {
     await page.getByRole('dialog').getByRole('link', { name: /#\/play\/2pc-commit@7$/ }).waitFor();
     await assertAccessible(page);
     await page.keyboard.press('Escape');
-    await tab(page, 'Notes').click();
+    await showPanel(page, 'Notes');
     await write(page, 7, 'Very long. '.repeat(27).trim());
     await files(page).click();
     await button(page, 'QR code of the link').click();
-    await page.getByText(/A phone reads a code of at most 400/).waitFor();
+    await page.getByText(/hard to scan from a distance above 400/).waitFor();
   });
 
   test('is saved as a picture in pixels', async ({ page, open }) => {
@@ -176,7 +175,7 @@ suite('a run that is shown to others', (test) => {
     await download.saveAs(path);
     await file.goto(pathToFileURL(path).href);
     await file.getByRole('slider').waitFor();
-    await file.getByRole('button', { name: 'One event on' }).click();
+    await file.getByRole('button', { name: 'Next event' }).click();
     await eventually(async () => assert.equal(await file.getByRole('slider').inputValue(), '1'));
     assert.ok(await file.title());
     const back = file.getByRole('link', { name: 'Open in Coordinator' });
@@ -195,6 +194,6 @@ suite('a run that is shown to others', (test) => {
 
   test('an address that a frame cannot read is explained', async ({ page, open }) => {
     await open('embed.html#/embed/2pc-commit?show=all');
-    await page.getByRole('alert').getByText(/`show` is one of/).waitFor();
+    await page.getByRole('alert').getByText(/`show` must be one of/).waitFor();
   });
 });

@@ -39,7 +39,7 @@ async function insert(page, text) {
 suite('a slow device', (test) => {
   const edits = [
     ['typed', 'lab.html', (page) => insert(page, 'mine'), /mine/],
-    ['adopted', 'lab.html#/lab/3pc', (page) => button(page, 'Make it mine').click(), /"Three-phase commit"/],
+    ['adopted', 'lab.html#/lab/3pc', (page) => button(page, 'Edit a copy').click(), /"Three-phase commit"/],
   ];
   for (const [how, address, edit, saved] of edits) {
     test(`saves a text that was ${how} just before the Lab is left`, async ({ page, open }) => {

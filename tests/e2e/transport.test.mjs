@@ -35,11 +35,11 @@ suite('the transport', (test) => {
 
   test('goes one event back and on', async ({ page, open }) => {
     await open('#/play/2pc-commit@10');
-    await button(page, 'One event on').click();
+    await button(page, 'Next event').click();
     await at(page, 11);
-    await button(page, 'One event back').click();
+    await button(page, 'Previous event').click();
     await at(page, 10);
-    await button(page, 'One event back').click();
+    await button(page, 'Previous event').click();
     await at(page, 9);
     await page.keyboard.press('ArrowRight');
     await at(page, 10);
@@ -57,10 +57,10 @@ suite('the transport', (test) => {
     await open('#/play/2pc-commit@10');
     await page.keyboard.press('End');
     await at(page, 39);
-    await eventually(async () => assert.ok(await button(page, 'One event on').isDisabled()));
+    await eventually(async () => assert.ok(await button(page, 'Next event').isDisabled()));
     await page.keyboard.press('Home');
     await at(page, 0);
-    await eventually(async () => assert.ok(await button(page, 'One event back').isDisabled()));
+    await eventually(async () => assert.ok(await button(page, 'Previous event').isDisabled()));
   });
 
   test('keeps the row of the step in view, and stays where it is scrolled to', async ({ page, open }) => {
