@@ -84,6 +84,8 @@ suite('the course', (test) => {
     await open(TASK);
     const [first, second] = [block(page, 'run-1'), block(page, 'break-1')];
     assert.ok((await first.locator('.player').boundingBox()).y < 500);
+    await eventually(async () => assert.ok((await first.getByRole('slider').inputValue()) > 1));
+    assert.equal(await page.evaluate(() => window.scrollY), 0, 'playback does not scroll the page');
     await live(page);
     // With the clock stopped, a player cannot pause by reaching its end.
     await page.clock.pauseAt(Date.now() + 60_000);

@@ -179,6 +179,7 @@ suite('a task that a visitor makes', (test) => {
     await student.getByRole('menuitem', { name: 'Crash here' }).press('Enter');
     await student.keyboard.press('End');
     await student.getByText('Reached.', { exact: true }).waitFor();
+    await student.reload();
     const answer = await student.getByRole('link', { name: /^Link to your answer/ }).evaluate((it) => it.href);
     const teacher = await (await browserContext({ reducedMotion: 'reduce' })).newPage();
     await teacher.goto(answer);

@@ -17,7 +17,7 @@ use yew::prelude::*;
 
 use crate::{
     hooks::use_focus_rescued::use_focus_rescued,
-    platform::{page, progress},
+    platform::{page, progress, storage},
     routes,
     widgets::rich_text::rich,
 };
@@ -27,6 +27,9 @@ use super::{
     goal_card::goal_card,
     player::{END, Extra, Place, Player},
 };
+
+/// The tab's latest attempt at a custom task, which is not part of the course's progress.
+const ATTEMPT_KEY: &str = "coordinator-task-attempt";
 
 /// The properties of [`BreakIt`].
 #[derive(Clone, PartialEq, Properties)]
@@ -52,7 +55,7 @@ pub(super) fn BreakIt(props: &BreakItProps) -> Html {
     use_focus_rescued(&hints_home, seen.len());
     let resume = use_memo((), |()| match answer {
         Some(answer) => Some(Link { cursor: Some(END), ..Link::new(answer.clone()) }),
-        None => Link::parse_without_program(&progress::submitted(id)?).ok(),
+        None => Link::parse_without_program(&saved(id, address.as_deref())?).ok(),
     });
     let on_place = {
         let (place, props) = (place.clone(), props.clone());
@@ -111,7 +114,7 @@ pub(super) fn BreakIt(props: &BreakItProps) -> Html {
 
 /// Saves the run when it is edited or reaches the goal. Later experiments do not replace a solution.
 fn save(
-    BreakItProps { task, id, .. }: &BreakItProps,
+    BreakItProps { task, id, address, .. }: &BreakItProps,
     before: &Place,
     Place { run, cursor }: &Place,
 ) {
@@ -123,7 +126,16 @@ fn save(
         return;
     };
     let link = Link { cursor: Some(*cursor), ..Link::new(run.scenario().clone()) };
-    progress::submit(id, Answer { value: link.code(), grade });
+    match address {
+        Some(task) => storage::keep_in_tab(ATTEMPT_KEY, &format!("{task} {}", link.code())),
+        None => progress::submit(id, Answer { value: link.code(), grade }),
+    }
+}
+
+/// Returns the link code of the saved run.
+fn saved(id: &str, custom_task: Option<&str>) -> Option<String> {
+    let Some(task) = custom_task else { return progress::submitted(id) };
+    Some(storage::read_in_tab(ATTEMPT_KEY)?.strip_prefix(task)?.strip_prefix(' ')?.to_owned())
 }
 
 /// Explains how the run ended instead of reaching the goal.

@@ -145,9 +145,13 @@ pub(super) fn Player(props: &PlayerProps) -> Html {
         run.scenario() == &props.scenario,
         state.notice.is_some(),
     );
-    use_focus_rescued(&root, buttons);
+    // A player that started by itself must not take the focus, which would scroll the page.
+    let focus_home = use_state_eq(NodeRef::default);
+    use_focus_rescued(&focus_home, buttons);
+    let (setter, focused) = (focus_home.setter(), root.clone());
+    let onfocusin = move |_| setter.set(focused.clone());
     html! {
-        <div ref={root} class="player" role="group" aria-label="Player" tabindex="-1" data-own-keys="" {onkeydown}>
+        <div ref={root} class="player" role="group" aria-label="Player" tabindex="-1" data-own-keys="" {onkeydown} {onfocusin}>
             { scene(&state, &at, &dispatch, scene::Place::Text) }
             if props.extra == Some(Extra::Counters) {
                 <Counters at={at.clone()} convention={Convention::RStar} />
