@@ -13,7 +13,10 @@ impl Prove {
     /// Returns a question whose answer is yes if the search finds a run.
     pub fn question(query: &Query) -> String {
         match &query.goal {
-            Goal::Violated => "Can any of the protocol’s guarantees be violated?".into(),
+            Goal::Violated if has_concurrent_sagas(&query.scenario) => {
+                "Can any correctness property be violated, including isolation?".into()
+            }
+            Goal::Violated => "Can any correctness property be violated?".into(),
             Goal::Safety => "Can a safety property be violated?".into(),
             Goal::Blocked => "Can a process end up blocked?".into(),
             Goal::Undecided => {
@@ -49,6 +52,10 @@ impl Prove {
         }
         rows
     }
+}
+
+fn has_concurrent_sagas(scenario: &Scenario) -> bool {
+    scenario.info().option("sagas").is_some_and(|option| scenario.options.get(option) > 1)
 }
 
 /// Returns the variant, and the options that differ from its defaults.

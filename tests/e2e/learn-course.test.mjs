@@ -111,6 +111,7 @@ suite('the task builder', (test) => {
     assert.equal(await other.getByLabel('Title').inputValue(), 'Block <p1>');
     await other.getByLabel('Title').fill('Another task');
 
+    await link(page, 'Skip to content').press('Enter');
     await page.reload();
     await link(page, 'Open the task').click();
     await page.getByRole('heading', { level: 1, name: 'Block <p1>' }).waitFor();

@@ -41,10 +41,12 @@ pub(crate) fn stored() -> Option<String> {
 
 /// The record.
 pub(crate) fn load() -> Result<Record, RecordError> {
-    if let Some(record) = NOT_KEPT.with_borrow(Clone::clone) {
-        return Ok(record);
+    let saved = stored().map_or_else(|| Ok(Record::default()), |text| Record::parse(&text))?;
+    match NOT_KEPT.with_borrow(Clone::clone) {
+        // Another tab may have saved more since this one failed to.
+        Some(unsaved) => unsaved.with(&saved),
+        None => Ok(saved),
     }
-    stored().map_or_else(|| Ok(Record::default()), |text| Record::parse(&text))
 }
 
 /// Keeps a record, at once: a page may be closed at any time. Tells whether it will be there after that.

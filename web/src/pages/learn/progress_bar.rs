@@ -125,7 +125,7 @@ fn buttons(record: Result<&Record, &RecordError>, act: &Callback<Said>) -> Html 
 }
 
 fn save() -> Said {
-    let text = progress::stored().or_else(|| progress::load().ok().map(|it| it.text()));
+    let text = progress::load().ok().map(|it| it.text()).or_else(progress::stored);
     let saved = text.is_some_and(|text| files::download(FILE, "application/json", &text));
     if saved {
         Said::well(format!("Saved as {FILE}."))

@@ -26,8 +26,9 @@ impl Draft {
                 task: TaskLink { run: "2pc-commit".into(), ..TaskLink::default() },
                 ..Self::default()
             });
-        if let Some(code) = page::fragment().strip_prefix('#') {
-            draft.task.run = run::read(code).map_or_else(|_| code.to_owned(), reference);
+        // The fragment may also be an anchor, such as the skip link's.
+        if let Some(Ok(run)) = page::fragment().strip_prefix('#').map(run::read) {
+            draft.task.run = reference(run);
             if draft.save() {
                 // Otherwise a reload would undo later changes to the run.
                 page::write_address("#");
