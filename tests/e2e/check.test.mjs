@@ -14,6 +14,8 @@ const LONG = '#/check/2pc-commit?crashes=4&recoveries=4&losses=6&duplicates=4&as
 suite('every schedule', (test) => {
   test('each question runs with its own bounds, regardless of the form', async ({ page, open }) => {
     await open('#/check/2pc-commit?crashes=0&async&symmetry&skip=3&goal=commit');
+    await field(page, 'Participants').fill('2');
+    await field(page, 'Participants').press('Tab');
     await page.getByRole('button', { name: 'Can it block?' }).click();
     await answer(page).getByRole('heading', { name: /^A process can be blocked/ }).waitFor();
     await page.getByRole('button', { name: 'Is it safe?' }).click();

@@ -136,7 +136,7 @@ suite('the Lab', (test) => {
   test('draws the states, with who is where, and leads to the handlers', async ({ page, open }) => {
     await open('lab.html');
     await button(page, 'States').click();
-    const coordinator = page.getByRole('region', { name: 'States of a coordinator' });
+    const coordinator = page.getByRole('region', { name: 'States of the coordinator' });
     await coordinator.getByRole('listitem').filter({ hasText: /^INITIAL\s*C$/ }).waitFor();
     await page.keyboard.press('End');
     await coordinator.getByRole('listitem').filter({ hasText: /^END\s*C$/ }).waitFor();
@@ -181,7 +181,7 @@ suite('the Lab', (test) => {
     await eventually(async () => assert.ok((await lastStep(page)) > 0));
     await slider(page).fill('9');
     await button(page, 'Share').click();
-    await page.getByRole('alert').filter({ hasText: 'is on the clipboard' }).waitFor();
+    await page.getByRole('alert').filter({ hasText: 'Copied a link' }).waitFor();
     const link = await page.evaluate(() => navigator.clipboard.readText());
     const other = await (await browserContext()).newPage();
     await other.goto(link);
@@ -240,7 +240,7 @@ suite('the Lab', (test) => {
         field.setSelectionRange(start, field.value.indexOf('}\n\nrole participant'));
       });
       await page.keyboard.insertText(handlers);
-      await problems(page).getByText(/No errors|warning/).waitFor();
+      await problems(page).getByText(/^(No errors|\d+ warnings?)$/).waitFor();
     };
     await open('learn/stages/collect-votes.html');
     await live(page);
