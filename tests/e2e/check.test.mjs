@@ -14,14 +14,13 @@ const LONG = '#/check/2pc-commit?crashes=4&recoveries=4&losses=6&duplicates=4&as
 suite('every schedule', (test) => {
   test('each question runs with its own bounds, regardless of the form', async ({ page, open }) => {
     await open('#/check/2pc-commit?crashes=0&async&symmetry&skip=3&goal=commit');
-    await field(page, 'Participants').fill('2');
-    await field(page, 'Participants').press('Tab');
     await page.getByRole('button', { name: 'Can it block?' }).click();
     await answer(page).getByRole('heading', { name: /^A process can be blocked/ }).waitFor();
     await page.getByRole('button', { name: 'Is it safe?' }).click();
     await answer(page).getByRole('heading', { name: /^No safety property can be violated within these bounds/ }).waitFor();
-    assert.match(await page.getByRole('group', { name: 'Bounds' }).textContent(), /every combination.*1 crash.*1 recovery.*1 lost message/i);
-    await eventually(async () => assert.match(await fragment(page), /recoveries=1&losses=1.*goal=safety/));
+    assert.match(await page.getByRole('group', { name: 'Bounds' }).textContent(), /every combination.*1 crash.*1 recovery/i);
+    assert.equal(await answer(page).getByText(/smaller case/).count(), 0);
+    await eventually(async () => assert.match(await fragment(page), /recoveries=1.*goal=safety/));
     assert.equal(await answer(page).getByText(/^The form has changed/).count(), 0);
   });
 

@@ -56,6 +56,20 @@ suite('work in the Lab', (test) => {
     await hasSource(page, /^old work$/);
   }, STILL);
 
+  test('a program is not overwritten while its backup cannot be saved', async ({ page, open }) => {
+    await page.addInitScript(() => {
+      localStorage.setItem('coordinator-lab', 'my work');
+      Storage.prototype.setItem = function (key, value) {
+        if (key.endsWith('versions')) throw new DOMException('full', 'QuotaExceededError');
+        this[key] = value;
+      };
+    });
+    await openStage(page, open, 1);
+    await editor(page).press('x');
+    assert.equal(await page.evaluate(() => localStorage.getItem('coordinator-lab')), 'my work');
+    await page.getByText(/^Autosave failed/).waitFor();
+  }, STILL);
+
   test('a stage opens at the line to edit, with only its own warnings', async ({ page, open }) => {
     await openStage(page, open, 1);
     await eventually(async () => {

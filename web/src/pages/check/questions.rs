@@ -1,7 +1,7 @@
 //! The two one-click questions above the form.
 
 use coordinator_core::{
-    explore::{Budget, Goal, SearchSettings},
+    explore::{Budget, Change, Goal, Grain, SearchSettings},
     protocol::ProtocolFamily,
     scenario::Link,
 };
@@ -29,9 +29,9 @@ const ONE_CRASH: Budget = Budget { crashes: 1, all_votes: true, ..Budget::NONE }
 
 const SAFETY: Question = Question {
     title: "Is it safe?",
-    description: "Looks for a safety violation with up to 1 crash, 1 recovery and 1 lost message.",
+    description: "Looks for a safety violation with up to 1 crash and 1 recovery.",
     goal: Goal::Safety,
-    budget: Budget { recoveries: 1, losses: 1, ..ONE_CRASH },
+    budget: Budget { recoveries: 1, ..ONE_CRASH },
 };
 
 const BLOCKING: Question = Question {
@@ -68,7 +68,15 @@ pub(super) fn use_quick_search(
         move |(is_running, smaller)| {
             *is_quick.borrow_mut() &= *is_running;
             let smaller = smaller.clone().filter(|_| *is_quick.borrow());
-            if let Some(case) = smaller {
+            if let Some(mut case) = smaller {
+                // Coarser crash points hide bugs between a write and a send, so first try reducing only the size.
+                if search.state.changes.is_empty()
+                    && case.changes.iter().any(|it| *it != Change::Grain)
+                {
+                    case.changes.retain(|it| *it != Change::Grain);
+                    case.grain = Grain::Effect;
+                }
+
                 search.reduce(case);
             }
         }
@@ -113,7 +121,7 @@ pub(super) fn questions(
             { button(SAFETY) }
             { button(if is_saga { SAGA_BLOCKING } else { BLOCKING }) }
             <p class="about">
-                { format!("Both check {} with N = {}, all vote combinations and no premature timeouts. Very large searches switch to a smaller case.",
+                { format!("Both check {} with N = {}, all vote combinations, a reliable network and no premature timeouts. Very large searches switch to a smaller case.",
                     state.run.protocol(), scenario.votes.len()) }
             </p>
         </section>

@@ -89,6 +89,9 @@ fn texts(state: &UseReducerHandle<Autosaved>) -> Html {
                 <h2>{ "New from a template" }</h2>
                 <ul>{ for TEMPLATES.iter().map(|it| item(it.name.into(), String::new(), it.source.into(), true)) }</ul>
                 <h2>{ "Earlier versions" }</h2>
+                if state.stage.is_some() {
+                    <p class="about">{ "Opening a version or a file replaces this stage’s solution. To avoid that, leave the stage first." }</p>
+                }
                 if versions.all().is_empty() {
                     <p class="about">{ "When you replace or delete a program, a backup appears here. The ten most recent are saved." }</p>
                 }

@@ -35,6 +35,8 @@ pub(super) struct Autosaved {
     solution: Option<(String, Rc<str>)>,
     /// The stage being loaded, if it continues from the source in the editor.
     carried_to: Option<Rc<str>>,
+    /// Whether a replaced program has yet to be written to the version list.
+    has_unsaved_versions: bool,
     is_saved: bool,
 }
 
@@ -59,7 +61,14 @@ impl Autosaved {
         });
         let state = Rc::new(State { stage, ..State::new(document) });
         let state = state.reduce(Action::Open(routes::lab::parse(&page::fragment())));
-        Self { state, stored, solution, carried_to: None, is_saved: true }
+        Self {
+            state,
+            stored,
+            solution,
+            carried_to: None,
+            has_unsaved_versions: false,
+            is_saved: true,
+        }
     }
 
     /// Returns `false` if the browser refused the last write.
@@ -184,13 +193,16 @@ impl Reducible for Autosaved {
         if Rc::ptr_eq(&next.state, &self.state) {
             return self;
         }
-        if text_and_stage(&next) != text_and_stage(&self) {
+        // A replaced program must reach the version list before its stored copy is overwritten.
+        if self.has_unsaved_versions || next.document.versions != self.document.versions {
+            next.has_unsaved_versions = !next.save_versions();
+        }
+        if next.has_unsaved_versions {
+            next.is_saved = false;
+        } else if self.has_unsaved_versions || text_and_stage(&next) != text_and_stage(&self) {
             let is_saved = next.save_solution();
             next.save_text_and_stage(next.document.to_save() != self.document.to_save());
             next.is_saved &= is_saved;
-        }
-        if next.document.versions != self.document.versions {
-            next.is_saved &= next.save_versions();
         }
         Rc::new(next)
     }

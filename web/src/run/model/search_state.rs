@@ -211,7 +211,7 @@ mod tests {
         assert!(!state.is_too_large());
         assert_eq!(state.searched.as_ref().unwrap().0, "3");
         assert_eq!(state.asked.as_ref().unwrap().0, "1");
-        assert_eq!(state.differences(), "participants: 1 instead of 3");
+        assert_eq!(state.differences(), "participants reduced from 3 to 1");
         let state = state.reduce(checked(SearchResult::None));
         let result = state.result().unwrap();
         assert_eq!(result, "A sentence. This result applies only to a smaller case.");
