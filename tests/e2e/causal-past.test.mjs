@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { eventually, settled } from './harness/patience.mjs';
-import { button, choose, process, tab } from './harness/play.mjs';
+import { button, choose, panelButton, process } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const words = (page) => page.getByText(/^\w+ (cannot know|could have heard) /);
@@ -13,7 +13,7 @@ const DECIDED = '#/play/2pc-commit@23';
 suite('what a process can know', (test) => {
   test('is asked for in its menu, and stays while the run goes on', async ({ page, open }) => {
     await open(DECIDED);
-    await choose(page, process(page, 'p2'), 'See what it can know');
+    await choose(page, process(page, 'p2'), 'Show the events it can know about');
     await tells(page, 'p2 cannot know yet that C decided to commit or that p1 and p3 voted YES.');
     await settled(page);
     await assertAccessible(page);
@@ -33,9 +33,9 @@ suite('what a process can know', (test) => {
 
   test('brings the diagram to the front on a phone', async ({ page, open }) => {
     await open(DECIDED);
-    await choose(page, process(page, 'p2'), 'See what it can know');
+    await choose(page, process(page, 'p2'), 'Show the events it can know about');
     await words(page).waitFor({ state: 'visible' });
-    await eventually(async () => assert.equal(await tab(page, 'Diagram').getAttribute('aria-selected'), 'true'));
+    await eventually(async () => assert.equal(await panelButton(page, 'Diagram').getAttribute('aria-pressed'), 'true'));
     await button(page, 'Show all events').click();
     await words(page).waitFor({ state: 'detached' });
   }, { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });

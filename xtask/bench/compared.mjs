@@ -36,7 +36,7 @@ export async function measureCompared(browser, url) {
 export async function measureBatch(browser, url) {
   const page = await browser.newPage({ viewport: VIEWPORT });
   await page.goto(`${url}compare.html#/compare/2pc?runs=${BATCH}&latency=5-to-15&crash=50&loss=10`);
-  await page.getByRole('button', { name: /^Play .* runs/ }).click();
+  await page.getByRole('button', { name: /^Simulate .* runs/ }).click();
   const told = page.getByText(new RegExp(`^${BATCH.toLocaleString('en')} of .* per second`));
   await told.waitFor({ timeout: 120_000 });
   const measured = await told.innerText();

@@ -36,3 +36,38 @@ impl StageInput<'_> {
         Some(if lines.is_empty() { "none accepted".into() } else { lines.join("\n") })
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use std::rc::Rc;
+
+    use coordinator_core::scenario::entry;
+
+    use super::*;
+    use crate::run::{
+        diagram::{Size, nodes::StageLayout},
+        model::run::Run,
+        store::Selection,
+    };
+
+    #[test]
+    fn acceptors_show_their_votes_on_a_phone() {
+        let run = Rc::new(Run::of(
+            &entry("paxos-commit-happy").expect("it is in the library").scenario(),
+        ));
+        let setup = &run.trace.setup;
+        let input = StageInput {
+            run: &run,
+            cursor: run.end(),
+            snapshot: &run.trace.snapshot(run.end()),
+            layout: &StageLayout::new(setup, Size { width: 372, height: 274 }),
+            consequences: &[],
+            selection: Selection::None,
+            tab_stop: Selection::None,
+            reduced: false,
+            playing: false,
+        };
+        let votes: Vec<_> = setup.ids().filter_map(|id| input.votes(id)).collect();
+        assert_eq!(votes, ["YES: p1 p2 p3", "YES: p1 p2 p3", "none accepted"]);
+    }
+}
