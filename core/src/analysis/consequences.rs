@@ -1,11 +1,11 @@
 //! Describes violated properties by their effect on a process, such as "Payment: charged twice".
 
 use alloc::{format, string::String, vec::Vec};
+use core::cell::LazyCell;
 
-use super::verdict::{AtomicCommitReason, Reason, SagaReason, Verdict};
+use super::verdict::{AtomicCommitReason, Monitor, Reason, SagaReason, Verdict};
 use crate::{
-    event::Event,
-    protocol::{Decision, Note, ProcessId, Setup},
+    protocol::{Decision, ProcessId, Setup},
     trace::Trace,
 };
 
@@ -32,11 +32,11 @@ impl Consequence {
 ///
 /// Violations that belong to no single process, such as a disagreement, have no entry.
 pub fn at(trace: &Trace, cursor: u32, verdict: &Verdict) -> Vec<Consequence> {
-    let events = trace.events_until(cursor.min(trace.len()));
+    let monitor = LazyCell::new(|| Monitor::at(trace, cursor));
     let of_process = |process| {
         let found = verdict.properties.iter().filter_map(|property| {
             let text = match &property.reason {
-                Reason::Saga(reason) => of_saga(trace, events, process, *reason)?,
+                Reason::Saga(reason) => of_saga(trace, cursor, &monitor, process, *reason)?,
                 Reason::AtomicCommit(reason) => of_commit(process, reason)?.into(),
                 Reason::Transactions(_) | Reason::Program(_) => return None,
             };
@@ -64,18 +64,20 @@ fn of_commit(id: ProcessId, reason: &AtomicCommitReason) -> Option<&'static str>
     (process == id).then_some(text)
 }
 
-fn of_saga(trace: &Trace, events: &[Event], id: ProcessId, reason: SagaReason) -> Option<String> {
+fn of_saga(
+    trace: &Trace,
+    cursor: u32,
+    monitor: &Monitor,
+    id: ProcessId,
+    reason: SagaReason,
+) -> Option<String> {
     let setup = &trace.setup;
     let (step, _) = (0..=u8::MAX).zip(setup.workers()).find(|(_, worker)| *worker == id)?;
     let (done, undone) = setup.story_role(id).map_or(("executed", "undone"), |role| role.verbs);
-    let count = |wanted: Note| {
-        events
-            .iter()
-            .filter(|it| matches!(it, Event::Noted { note, .. } if *note == wanted))
-            .count()
-    };
     let counts =
-        |saga| (count(Note::Applied { saga, step }), count(Note::Compensated { saga, step }));
+        |saga| monitor.step_counts(saga, step).map_or((0, 0), |it| (it.applied, it.compensated));
+    // Until the run ends, a missing effect may still arrive.
+    let never = if cursor < trace.len() { "not" } else { "never" };
     let is_here = |at| trace.events_of(at).iter().any(|event| event.process() == Some(id));
     Some(match reason {
         SagaReason::Repeated { place, .. } => match counts(place.saga) {
@@ -86,9 +88,9 @@ fn of_saga(trace: &Trace, events: &[Event], id: ProcessId, reason: SagaReason) -
             _ => return None,
         },
         SagaReason::HalfDone(it) => match (it.decision, counts(it.place.saga)) {
-            (_, (0, 1..)) => format!("{undone}, never {done}"),
-            (Decision::Abort, (1.., 0)) => format!("{done}, never {undone}"),
-            (Decision::Commit, (0, 0)) if !setup.is_read_only(step) => format!("never {done}"),
+            (_, (0, 1..)) => format!("{undone}, {never} {done}"),
+            (Decision::Abort, (1.., 0)) => format!("{done}, {never} {undone}"),
+            (Decision::Commit, (0, 0)) if !setup.is_read_only(step) => format!("{never} {done}"),
             (Decision::Commit, (_, 1..)) => format!("wrongly {undone}"),
             _ => return None,
         },

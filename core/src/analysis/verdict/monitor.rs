@@ -231,4 +231,10 @@ impl Monitor {
             Memory::Saga(observed) => observed.decisions[id.index()],
         }
     }
+
+    /// Returns how often a saga's step and its compensation have taken effect.
+    pub(crate) fn step_counts(&self, saga: u8, step: u8) -> Option<saga::StepCounts> {
+        let Memory::Saga(observed) = &self.memory else { return None };
+        observed.step_counts(saga, step)
+    }
 }

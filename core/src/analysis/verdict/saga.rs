@@ -36,6 +36,13 @@ pub(super) const RULES: [Rule<Observations, SagaReason>; COUNT] = [
     (Liveness, |observed, _, future| release(observed, future)),
 ];
 
+impl Observations {
+    pub(super) fn step_counts(&self, saga: u8, step: u8) -> Option<StepCounts> {
+        let (_, saga) = self.sagas.iter().find(|(id, _)| *id == saga)?;
+        saga.steps.get(usize::from(step)).copied()
+    }
+}
+
 fn all_or_none(observed: &Observations) -> SagaReason {
     match observed.half_done {
         Some(half_done) => SagaReason::HalfDone(half_done),
