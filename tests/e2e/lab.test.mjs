@@ -244,7 +244,7 @@ suite('the Lab', (test) => {
     };
     await open('learn/stages/collect-votes.html');
     await live(page);
-    await tabTo(page, page.getByRole('link', { name: 'Begin in the Lab' }));
+    await tabTo(page, page.getByRole('link', { name: 'Start in the Lab' }));
     await page.keyboard.press('Enter');
     await page.getByRole('heading', { name: '1. Collect votes' }).waitFor();
     await eventually(async () => assert.match(await text(page), /ignore YES, NO \/\/ count them here/));
