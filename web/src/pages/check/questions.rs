@@ -34,6 +34,14 @@ const SAFETY: Question = Question {
     budget: Budget { recoveries: 1, ..ONE_CRASH },
 };
 
+/// With a recovery, even the smallest case of Paxos Commit exceeds the default memory limit.
+const PAXOS_SAFETY: Question = Question {
+    title: "Is it safe?",
+    description: "Looks for a safety violation with up to 1 crash and no recovery.",
+    goal: Goal::Safety,
+    budget: ONE_CRASH,
+};
+
 const BLOCKING: Question = Question {
     title: "Can it block?",
     description: "Looks for a process left waiting forever, with up to 1 crash and no recovery.",
@@ -118,7 +126,7 @@ pub(super) fn questions(
     let is_saga = scenario.info().family == ProtocolFamily::Saga;
     html! {
         <section class="check-questions" aria-label="Quick checks">
-            { button(SAFETY) }
+            { button(if scenario.info().id == "paxos-commit" { PAXOS_SAFETY } else { SAFETY }) }
             { button(if is_saga { SAGA_BLOCKING } else { BLOCKING }) }
             <p class="about">
                 { format!("Both check {} with N = {}, all vote combinations, a reliable network and no premature timeouts. Very large searches switch to a smaller case.",
