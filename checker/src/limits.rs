@@ -1,24 +1,24 @@
-//! Bounds of a search.
+//! Resource limits for a search.
 
-/// Bounds of a search: it ends with [`SearchOutcome::Stopped`](crate::SearchOutcome::Stopped) before it exceeds one.
+/// Resource limits. A search ends with [`SearchOutcome::Stopped`](crate::SearchOutcome::Stopped) before exceeding one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
-    /// The greatest number of distinct states that it may store.
+    /// The maximum number of distinct states to store.
     pub states: u32,
-    /// The greatest number of bytes that it may allocate, those of the model included ([`Model::bytes`]).
+    /// The maximum number of bytes to allocate, including the model's ([`Model::bytes`]).
     ///
     /// [`Model::bytes`]: crate::Model::bytes
     pub bytes: u64,
 }
 
 impl Default for Limits {
-    /// 2³² - 1 states, the most that can be numbered, and 2 GiB.
+    /// Returns limits of 2³² - 1 states, the most that can be numbered, and 2 GiB.
     fn default() -> Self {
         Self { states: u32::MAX, bytes: 2 << 30 }
     }
 }
 
-/// The one of the [`Limits`] that ended a search.
+/// Identifies which of the [`Limits`] ended a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Limit {
     /// [`Limits::states`].

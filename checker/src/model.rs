@@ -23,33 +23,33 @@ pub trait Model: Sized {
     /// [`Progress::transitions`]: crate::Progress::transitions
     fn successors(&mut self, state: Self::State, found: impl FnMut(Self::Action, Self::State));
 
-    /// The claims that the search checks in every state, in this order.
+    /// Returns the invariants to check in every state, in order.
     fn invariants(&self) -> Vec<Invariant<Self>>;
 
-    /// A state as text.
+    /// Formats a state as text.
     fn describe(&self, state: Self::State) -> String;
 
-    /// Symmetry reduction: the representative of all states that differ from `state` only in the names
-    /// of components that behave alike. The search stores representatives only.
+    /// Returns the representative of all states that differ from `state` only in the names of equivalent components
+    /// (symmetry reduction). The search stores only representatives.
     ///
-    /// Renaming must be a symmetry of the whole system, invariants included, and the representatives of two
-    /// states must be equal exactly if one can be renamed into the other. The default is no reduction.
+    /// Renaming must be a symmetry of the whole system, including its invariants. Two states must have the same
+    /// representative if and only if one can be renamed into the other. The default performs no reduction.
     fn canonical(&mut self, state: Self::State) -> Self::State {
         state
     }
 
-    /// How many bytes the model's caches have allocated; they count against
-    /// [`Limits::bytes`](crate::Limits::bytes). The default is 0, for a model without caches.
+    /// Returns the number of bytes allocated by the model's caches, which count against
+    /// [`Limits::bytes`](crate::Limits::bytes). The default is 0.
     fn bytes(&self) -> u64 {
         0
     }
 }
 
-/// A claim about every single state, as stateright's `Property::always`.
+/// A condition that must hold in every state, like stateright's `Property::always`.
 pub struct Invariant<M: Model> {
-    /// Its name, as [`SearchOutcome::Violated`](crate::SearchOutcome::Violated) reports it: `TCConsistent`.
+    /// The name reported by [`SearchOutcome::Violated`](crate::SearchOutcome::Violated), such as `TCConsistent`.
     pub name: &'static str,
-    /// Whether it holds in this state. With symmetry reduction it is asked of representatives.
+    /// Tests the invariant in a state. With symmetry reduction, it is called on representatives.
     pub holds: fn(&M, M::State) -> bool,
 }
 
@@ -58,8 +58,8 @@ pub struct Invariant<M: Model> {
 /// Implemented for `u64`, `u128`, `[u32; W]` and `[u64; W]`. A model that learns only at run time how many
 /// words it needs is generic over `W`, takes the next larger of a few widths, and leaves the rest zero.
 pub trait State: Copy + Eq {
-    /// A hash, the same on every platform, whose high bits and low bits both depend on every bit of the
-    /// state. A bad one makes a search slow, never wrong: states are compared in full.
+    /// Returns a platform-independent hash whose high and low bits both depend on every bit of the state. A poor hash
+    /// slows the search but cannot change its result, because states are compared in full.
     fn hash64(&self) -> u64;
 
     #[doc(hidden)]

@@ -2,12 +2,12 @@
 
 use alloc::{string::String, vec::Vec};
 
-/// A path through a model: an initial state, then transitions, each from the state before it.
+/// A path through a model: an initial state followed by a sequence of transitions.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Path<S, A> {
     /// The initial state.
     pub initial: S,
-    /// The actions in their order, each with the state that it leads to.
+    /// The actions in order, each with the resulting state.
     pub steps: Vec<(A, S)>,
 }
 

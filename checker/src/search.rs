@@ -1,4 +1,4 @@
-//! Breadth-first search, a slice at a time.
+//! Incremental breadth-first search.
 
 use alloc::{string::ToString, vec::Vec};
 
@@ -13,29 +13,29 @@ const PLACED: u32 = 16;
 /// The state of a search: unfinished, or its result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SearchOutcome {
-    /// The frontier is not empty: [`Search::advance`] goes on.
+    /// The frontier is not empty. Call [`Search::advance`] to continue.
     Unfinished,
     /// Every reachable state was visited, and every invariant holds in each.
     Holds,
-    /// The invariant of this name is violated in the state that was found last, number
-    /// [`Search::found`]` - 1`. No state of a smaller depth violates one.
+    /// The named invariant is violated in the last state found, number [`Search::found`]` - 1`. No state at a smaller
+    /// depth violates an invariant.
     Violated(&'static str),
     /// A limit ended the search. It says nothing about states beyond [`Progress::complete_depth`].
     Stopped(Limit),
 }
 
-/// The figures of a search. A depth counts states, so that an initial state has depth 1.
+/// Search statistics. Depth is measured in states, so an initial state has depth 1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Progress {
-    /// Unfinished, or the result.
+    /// The current outcome of the search.
     pub outcome: SearchOutcome,
     /// The number of distinct states found; with symmetry reduction, of distinct representatives.
     pub states: u64,
-    /// The number of transitions taken, those that change nothing included.
+    /// The number of transitions taken, including self-loops.
     pub transitions: u64,
-    /// The greatest depth of a state that was found: the states on a shortest path to it.
+    /// The maximum depth of any state found, measured as the number of states on a shortest path to it.
     pub depth: u32,
-    /// The depth up to which every reachable state was found and checked; 0 if not even every initial one was.
+    /// The depth up to which every reachable state has been checked, or 0 if some initial states have not.
     pub complete_depth: u32,
     /// The number of states found and not expanded yet.
     pub frontier: u64,
@@ -43,24 +43,24 @@ pub struct Progress {
     pub bytes: u64,
 }
 
-/// A breadth-first search through all reachable states of a model.
+/// A breadth-first search of all reachable states of a model.
 ///
 /// # The state graph
 ///
-/// States are numbered from 0 in the order in which they were found, which is by depth: initial states first. A client can
-/// therefore analyse the graph of a finished search, or of the part that an unfinished one has visited, with plain
-/// arrays: [`found`](Self::found) is the number of nodes, [`state`](Self::state) and [`model`](Self::model) tell what a
-/// node is, [`follow`](Self::follow) lists its edges, and [`path_to`](Self::path_to) gives a shortest run to it. This is
-/// how to check what is no invariant, as "from every state a decision can be reached": mark the nodes with a decision,
-/// then mark the nodes with an edge to a marked one until there are no more (`tests/state_graph.rs` does).
+/// States are numbered from 0 in discovery order, which is by depth. Callers can therefore analyse the visited graph
+/// with plain arrays, even before the search ends: [`found`](Self::found) returns the number of nodes,
+/// [`state`](Self::state) and [`model`](Self::model) describe a node, [`follow`](Self::follow) lists its edges, and
+/// [`path_to`](Self::path_to) returns a shortest path to it. Use this for properties that are not invariants. To check
+/// that a decision is reachable from every state, for example, mark the nodes with a decision, then repeatedly mark
+/// their predecessors (see `tests/state_graph.rs`).
 pub struct Search<M: Model> {
     model: M,
     invariants: Vec<Invariant<M>>,
     limits: Limits,
     store: StateStore<M::State>,
-    /// The number of the first state that was not expanded; it and those after it are the frontier.
+    /// The number of the first unexpanded state, where the frontier starts.
     next: u32,
-    /// The depth of that state less one, and the number of the first state that lies deeper.
+    /// The depth of state `next` minus one, and the number of the first state in the next level.
     level: u32,
     level_end: u32,
     transitions: u64,
@@ -72,7 +72,7 @@ pub struct Search<M: Model> {
 /// A state that may be new.
 struct Candidate<S> {
     state: S,
-    /// The number of the state that it follows; `None` for an initial state.
+    /// The number of the predecessor, or `None` for an initial state.
     parent: Option<u32>,
     hash: u64,
     home: u64,
@@ -103,7 +103,7 @@ impl<M: Model> Search<M> {
         search
     }
 
-    /// Changes the model, whose caches stay, and searches it from the beginning.
+    /// Applies `change` to the model and restarts the search, preserving the model's caches.
     pub fn restart(&mut self, change: impl FnOnce(&mut M)) {
         change(&mut self.model);
         self.store = StateStore::new(self.limits);
@@ -119,8 +119,8 @@ impl<M: Model> Search<M> {
         self.descend();
     }
 
-    /// Expands up to `states` states and tells how far the search has come. It expands fewer if the search ends, or
-    /// if the time goes into rehashing. Once there is a result, it does nothing.
+    /// Expands up to `states` states and returns the progress. Fewer are expanded if the search ends or has to rehash.
+    /// Does nothing once the search has a result.
     pub fn advance(&mut self, states: u32) -> Progress {
         let mut left = states;
         while left > 0 && self.outcome == SearchOutcome::Unfinished {
@@ -143,7 +143,7 @@ impl<M: Model> Search<M> {
         self.progress()
     }
 
-    /// The current figures.
+    /// Returns the current statistics.
     pub fn progress(&self) -> Progress {
         let found = self.store.len();
         Progress {
@@ -157,8 +157,8 @@ impl<M: Model> Search<M> {
         }
     }
 
-    /// A shortest path to a violated invariant; `None` unless the outcome is [`SearchOutcome::Violated`]. With symmetry
-    /// reduction too it is a path of the model itself, not one of representatives.
+    /// Returns a shortest path to the violation, or `None` unless the outcome is [`SearchOutcome::Violated`]. Even with
+    /// symmetry reduction, the path consists of actual model states rather than representatives.
     pub fn counterexample(&mut self) -> Option<Path<M::State, M::Action>> {
         let SearchOutcome::Violated(_) = self.outcome else {
             return None;
@@ -166,11 +166,10 @@ impl<M: Model> Search<M> {
         self.path_to(self.store.len() - 1)
     }
 
-    /// A shortest path to the state of this number. With symmetry reduction it ends in a state of which that one is the
-    /// representative.
+    /// Returns a shortest path to state `number` or, with symmetry reduction, to a state that it represents.
     ///
-    /// `None` if the model breaks its contract: it no longer has the transitions that the search has seen, or
-    /// [`Model::canonical`] is no symmetry.
+    /// Returns `None` if the model breaks its contract: its transitions have changed since the search saw them, or
+    /// [`Model::canonical`] is not a symmetry.
     ///
     /// # Panics
     ///
@@ -194,12 +193,12 @@ impl<M: Model> Search<M> {
         Some(Path { initial, steps })
     }
 
-    /// The number of states found. They are numbered from 0 in the order in which they were found.
+    /// Returns the number of states found. States are numbered from 0 in discovery order.
     pub const fn found(&self) -> u32 {
         self.store.len()
     }
 
-    /// The state of this number; with symmetry reduction, the representative.
+    /// Returns state `number`. With symmetry reduction, this is a representative.
     ///
     /// # Panics
     ///
@@ -208,9 +207,9 @@ impl<M: Model> Search<M> {
         self.store.state(number)
     }
 
-    /// Calls `found` with each transition from the state of this number: its action and the number of the state that it
-    /// leads to. That is `None` only if the search has not come there: in a finished search that
-    /// [`Holds`](SearchOutcome::Holds) it never is.
+    /// Calls `found` with the action and target state number of each transition from state `number`. The target is
+    /// `None` if the search has not reached it, which never happens once the outcome is
+    /// [`Holds`](SearchOutcome::Holds).
     ///
     /// # Panics
     ///
@@ -225,12 +224,12 @@ impl<M: Model> Search<M> {
         }
     }
 
-    /// The model, with its caches as the search has left them.
+    /// Returns the model, including the caches filled by the search.
     pub const fn model(&self) -> &M {
         &self.model
     }
 
-    /// Puts the successors of the next state among the candidates.
+    /// Adds the successors of the next state to the candidates.
     fn expand(&mut self) {
         let (number, state) = (self.next, self.store.state(self.next));
         self.next += 1;
@@ -244,11 +243,10 @@ impl<M: Model> Search<M> {
         self.transitions += transitions;
     }
 
-    /// Stores the candidates that are new and checks the invariants in them.
+    /// Stores the new candidates and checks their invariants.
     ///
-    /// A search spends nearly all its time waiting for memory, so this makes three passes over the
-    /// candidates: the first loads the slots of all, the second the states that these name, and only
-    /// what is undecided after that is looked up one by one.
+    /// Memory latency dominates a search, so this makes three passes: the first loads every candidate's slot, the
+    /// second loads the states in those slots, and the third looks up the remaining candidates individually.
     fn take_in(&mut self) {
         let others = self.other_bytes();
         if self.store.bytes() + others > self.limits.bytes {
@@ -282,7 +280,7 @@ impl<M: Model> Search<M> {
         }
     }
 
-    /// Goes on to the next level if this one is expanded, or ends if there is none.
+    /// Moves to the next level once the current one is expanded, or ends the search if none remains.
     fn descend(&mut self) {
         if self.outcome != SearchOutcome::Unfinished || self.next < self.level_end {
             return;
@@ -295,13 +293,13 @@ impl<M: Model> Search<M> {
         }
     }
 
-    /// The number of bytes allocated outside of the store.
+    /// Returns the number of bytes allocated outside the store.
     fn other_bytes(&self) -> u64 {
         let candidates = self.candidates.capacity() * size_of::<Candidate<M::State>>();
         candidates as u64 + self.model.bytes()
     }
 
-    /// The stored states from an initial one to this one.
+    /// Returns the stored states on the path from an initial state to state `number`.
     fn parents_of(&self, number: u32) -> Vec<M::State> {
         let numbers = core::iter::successors(Some(number), |number| self.store.parent(*number));
         let mut states: Vec<M::State> = numbers.map(|number| self.store.state(number)).collect();

@@ -19,7 +19,7 @@ const FEWEST_SLOTS: usize = 1 << 10;
 const SLOT_BYTES: u64 = size_of::<u64>() as u64;
 /// A free slot.
 const FREE: u64 = 0;
-/// Stands for the parent of an initial state: no state has this number.
+/// The sentinel parent of an initial state. No state has this number.
 const NONE: u32 = u32::MAX;
 
 /// A set of states, numbered from zero.
@@ -27,9 +27,9 @@ pub(crate) struct StateStore<S> {
     segments: Vec<Segment<S>>,
     len: u32,
     slots: Vec<u64>,
-    /// The number of states, from the first on, that have a slot: fewer than all only while a new table is filled.
+    /// The number of leading states that have a slot. It is less than the total only during rehashing.
     placed: u32,
-    /// Shifts a hash to the number of a slot.
+    /// The shift that converts a hash to a slot index.
     shift: u32,
     limits: Limits,
 }
@@ -46,52 +46,52 @@ enum Place {
 }
 
 impl<S: State> StateStore<S> {
-    /// An empty store.
+    /// Creates an empty store.
     pub(crate) const fn new(limits: Limits) -> Self {
         Self { segments: Vec::new(), len: 0, slots: Vec::new(), placed: 0, shift: 63, limits }
     }
 
-    /// The number of states.
+    /// Returns the number of states.
     pub(crate) const fn len(&self) -> u32 {
         self.len
     }
 
-    /// The number of bytes allocated, in use or not.
+    /// Returns the number of bytes allocated, including unused capacity.
     pub(crate) const fn bytes(&self) -> u64 {
         self.segments.len() as u64 * Self::SEGMENT_BYTES + self.slots.len() as u64 * SLOT_BYTES
     }
 
-    /// Changes the greatest number of bytes that it may allocate.
+    /// Sets the memory limit, in bytes.
     pub(crate) const fn allow(&mut self, bytes: u64) {
         self.limits.bytes = bytes;
     }
 
-    /// The state of this number, which must be less than [`StateStore::len`].
+    /// Returns state `number`, which must be less than [`StateStore::len`].
     #[inline]
     pub(crate) fn state(&self, number: u32) -> S {
         self.segments[number as usize / SEGMENT].states[number as usize % SEGMENT]
     }
 
-    /// The number of the state that this one was first reached from; `None` for an initial state.
+    /// Returns the state from which state `number` was first reached, or `None` for an initial state.
     pub(crate) fn parent(&self, number: u32) -> Option<u32> {
         let parent = self.segments[number as usize / SEGMENT].parents[number as usize % SEGMENT];
         (parent != NONE).then_some(parent)
     }
 
-    /// The content of the first slot for this hash, for [`StateStore::is_known_at_home`]. Reading it brings it into
-    /// the cache.
+    /// Returns the contents of the first slot for `hash`, for [`StateStore::is_known_at_home`]. The read also brings
+    /// the slot into the cache.
     #[inline]
     pub(crate) fn home(&self, hash: u64) -> u64 {
         self.slots.get(self.home_of(hash)).copied().unwrap_or(FREE)
     }
 
-    /// Whether the first slot of a state names it. Most states that are stored are found in this way, not all.
+    /// Returns whether `state` is in its first slot. This finds most stored states, but not all.
     #[inline]
     pub(crate) fn is_known_at_home(&self, home: u64, state: S, hash: u64) -> bool {
         home != FREE && is_tagged(home, hash) && self.state(number_in(home)) == state
     }
 
-    /// Adds a state; `false` if it was stored already.
+    /// Inserts a state. Returns `false` if it was already present.
     pub(crate) fn insert(
         &mut self,
         state: S,
@@ -120,9 +120,9 @@ impl<S: State> StateStore<S> {
         Ok(true)
     }
 
-    /// Doubles the slots when three quarters are in use, beyond which probing gets slow, and gives at most
-    /// `states` states their slot: rehashing many millions at once would make a slice take seconds. `false` if
-    /// some states have no slot yet; until then nothing can be looked up or inserted.
+    /// Doubles the table when it is three-quarters full, beyond which probing is slow, and rehashes at most `states`
+    /// states, since millions at once would take seconds. Returns `false` while rehashing is incomplete; no lookup or
+    /// insertion is possible until it finishes.
     pub(crate) fn make_room(&mut self, states: u32) -> Result<bool, Limit> {
         if self.placed == self.len && self.len as usize >= self.slots.len() / 4 * 3 {
             self.double_slots()?;
@@ -137,7 +137,7 @@ impl<S: State> StateStore<S> {
         Ok(self.placed == self.len)
     }
 
-    /// The number of a state; `None` if it is not stored.
+    /// Returns the number of `state`, or `None` if it is not stored.
     pub(crate) fn number(&self, state: S) -> Option<u32> {
         match self.find(state, state.hash64()) {
             Place::Known(number) => Some(number),
@@ -207,7 +207,7 @@ impl<S: State> StateStore<S> {
     }
 }
 
-/// The low half of the hash beside the number: a tag, so that states that differ are hardly ever compared.
+/// Packs a state number with the low half of its hash, a tag that avoids most comparisons of unequal states.
 const fn slot_of(number: u32, hash: u64) -> u64 {
     hash << 32 | (number as u64 + 1)
 }

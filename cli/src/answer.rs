@@ -1,4 +1,4 @@
-//! What a command answers, and how that reaches the terminal.
+//! Command results and their output to the terminal.
 
 use std::{
     fmt::{Display, Formatter, Result as Written},
@@ -30,18 +30,18 @@ impl Status {
     }
 }
 
-/// What a command has to say.
+/// The output and exit status of a command.
 #[derive(Debug)]
 pub(crate) struct Answer {
-    /// For standard output.
+    /// The text for standard output.
     pub(crate) text: String,
-    /// For standard error: what a reader might not expect, as a sentence.
+    /// A sentence for standard error about anything unexpected.
     pub(crate) note: Option<String>,
     pub(crate) status: Status,
 }
 
 impl Answer {
-    /// An answer with nothing wrong in it.
+    /// Creates a successful result.
     pub(crate) fn fine(text: String) -> Self {
         Self { text, note: None, status: Status::Fine }
     }
@@ -53,17 +53,17 @@ impl Answer {
     }
 }
 
-/// Why there is no answer: a sentence, or one for each mistake in a file.
+/// A command error, with one message per problem.
 #[derive(Debug)]
 pub(crate) struct Problem(Vec<String>);
 
 impl Problem {
-    /// What is wrong.
+    /// Creates an error with one message.
     pub(crate) fn new(sentence: impl Display) -> Self {
         Self(vec![sentence.to_string()])
     }
 
-    /// Everything that is wrong.
+    /// Creates an error with several messages.
     pub(crate) fn several(sentences: impl Iterator<Item = String>) -> Self {
         Self(sentences.collect())
     }
@@ -81,7 +81,7 @@ impl Display for Problem {
     }
 }
 
-/// Interventions as lines, those last that only order events.
+/// Formats one line per intervention, with reorderings last.
 pub(crate) fn interventions(all: &[String], ordering: &[String]) -> Vec<String> {
     let (last, first): (Vec<_>, Vec<_>) = all.iter().partition(|it| ordering.contains(it));
     let mut lines: Vec<String> = first.into_iter().map(|it| format!("  {it}")).collect();
@@ -92,13 +92,13 @@ pub(crate) fn interventions(all: &[String], ordering: &[String]) -> Vec<String> 
     lines
 }
 
-/// A value as JSON, with a line end.
+/// Formats a value as JSON with a trailing newline.
 pub(crate) fn json(value: &impl Serialize) -> String {
     let text = serde_json::to_string_pretty(value);
     text.expect("every key is a string") + "\n"
 }
 
-/// Says an answer, and what the exit status is.
+/// Prints a result and returns its exit status.
 pub(crate) fn give(answer: Result<Answer, Problem>) -> ExitCode {
     let (answer, written) = match answer {
         Ok(answer) => {
@@ -116,25 +116,25 @@ pub(crate) fn give(answer: Result<Answer, Problem>) -> ExitCode {
     ExitCode::from(answer.status as u8)
 }
 
-/// Says what is wrong; the exit status is that of bad input.
+/// Prints an error and returns the exit status for invalid input.
 pub(crate) fn refuse(text: &str) -> ExitCode {
     tell(text);
     ExitCode::from(Status::BadInput as u8)
 }
 
-/// A sentence as it stands on standard error.
+/// Formats a message for standard error.
 fn complaint(sentence: &str) -> String {
     let sentence = legible(sentence);
     let stop = if sentence.ends_with(['.', '?', '!']) { "" } else { "." };
     format!("coordinator: {sentence}{stop}")
 }
 
-/// Nobody is left to be told if standard error is closed.
+/// Writes to standard error. Failures are ignored because they cannot be reported.
 fn tell(text: &str) {
     let _ = write(io::stderr().lock(), text);
 }
 
-/// Writes everything. That a reader has heard enough, as `head` has, is not an error.
+/// Writes all of `text`. A closed pipe, as with `head`, is not an error.
 fn write(mut out: impl Write, text: &str) -> io::Result<()> {
     match out.write_all(text.as_bytes()).and_then(|()| out.flush()) {
         Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(()),

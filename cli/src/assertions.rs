@@ -13,12 +13,12 @@ use crate::answer::Problem;
 pub(crate) struct Assertion {
     /// The expression as parsed.
     expression: String,
-    /// What it says.
+    /// The expression in words.
     sentence: String,
     holds: bool,
     /// The first part that fails.
     failed: Option<String>,
-    /// After how many steps it fails.
+    /// The step at which the assertion fails.
     step: Option<u32>,
 }
 
@@ -41,13 +41,13 @@ pub(crate) fn evaluate(texts: &[String], played: &Played) -> Result<Vec<Assertio
     texts.iter().map(evaluate).collect()
 }
 
-/// Whether one of them fails.
+/// Returns whether any assertion fails.
 pub(crate) fn any_fails(assertions: &[Assertion]) -> bool {
     assertions.iter().any(|it| !it.holds)
 }
 
 impl Assertion {
-    /// A line for people.
+    /// Formats the result as a line of text.
     pub(crate) fn line(&self) -> String {
         let Self { expression, sentence, failed, step, .. } = self;
         match (failed, step) {

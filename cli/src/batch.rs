@@ -1,4 +1,4 @@
-//! `coordinator batch`: thousands of runs that differ by their seed.
+//! `coordinator batch`: simulates a run with many seeds.
 
 use std::{borrow::Cow, collections::BTreeSet, num::NonZero, ops::Range, thread};
 
@@ -20,7 +20,7 @@ use crate::{
     compare::run_or_variant,
 };
 
-/// How much memory a search may take, in MiB.
+/// The memory limit of a search, in MiB.
 const SEARCH_MEMORY: u32 = 2048;
 
 #[derive(Serialize)]
@@ -38,7 +38,7 @@ struct Seeds {
     to: u32,
 }
 
-/// What came of the runs of one scenario.
+/// The results for one scenario.
 #[derive(Serialize)]
 struct Summary {
     protocol: &'static str,
@@ -56,13 +56,13 @@ struct Summary {
     tally: Tally,
 }
 
-/// Summary that have something in common, and the first of them.
+/// A group of runs with a common result, and its first run.
 #[derive(Serialize)]
 struct Share {
     /// How the transaction ended.
     #[serde(skip_serializing_if = "Option::is_none")]
     ending: Option<&'static str>,
-    /// Which property is violated.
+    /// The violated property.
     #[serde(skip_serializing_if = "Option::is_none")]
     property: Option<Cow<'static, str>>,
     runs: u32,
@@ -182,7 +182,7 @@ impl Summary {
             || self.search.as_ref().is_some_and(|it| it.status() == Status::Failed)
     }
 
-    /// Kinds of runs that one may want to look at.
+    /// Returns the groups of runs worth inspecting.
     fn to_open(&self) -> impl Iterator<Item = (String, &Share)> {
         let blocked = self.blocked.iter().map(|it| ("a process is blocked".to_owned(), it));
         let violated = self.violated.iter();
@@ -192,7 +192,7 @@ impl Summary {
         }))
     }
 
-    /// How many of all, in percent.
+    /// Formats a group's share of all runs as a percentage.
     fn percent(&self, group: Option<Group>) -> String {
         let Some(Group { runs, .. }) = group else {
             return "0".into();
@@ -210,7 +210,7 @@ const fn id(ending: Ending) -> &'static str {
     }
 }
 
-/// The seeds are shared out among the cores; what they come to does not depend on it.
+/// Distributes the seeds across all cores. The result does not depend on the distribution.
 fn on_every_core(batch: &Batch, seeds: Range<u32>) -> Tally {
     let cores = thread::available_parallelism().map_or(1, NonZero::get);
     let part = (seeds.end - seeds.start).div_ceil(bounded(cores));
@@ -267,7 +267,7 @@ impl Report {
         lines.join("\n") + "\n"
     }
 
-    /// What is left to chance, a sentence each.
+    /// Describes each source of randomness in a sentence.
     fn chances(&self) -> Vec<String> {
         let mut said = Vec::new();
         if self.crash > 0 {
@@ -285,7 +285,7 @@ impl Report {
         said
     }
 
-    /// The rows that say how many runs there are of a kind.
+    /// Returns the table rows that count each kind of run.
     fn shares(&self) -> Vec<(String, Vec<String>)> {
         let row = |name: String, group: &dyn Fn(&Tally) -> Option<Group>| {
             (name, self.runs.iter().map(|it| it.percent(group(&it.tally))).collect())
@@ -340,7 +340,7 @@ impl Report {
     }
 }
 
-/// Every schedule, with one of each kind of fault that has a rate.
+/// Searches every schedule, allowing one fault of each kind that has a rate.
 fn searched(
     scenario: &Scenario,
     rates: FaultRates,

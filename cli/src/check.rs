@@ -31,7 +31,7 @@ pub(crate) struct Report {
 const WITHOUT_STATERIGHT: &str = "this build does not include stateright: remove --engine, or rebuild with \
 `--features stateright`";
 
-/// Searches for what is asked.
+/// Runs the `check` command.
 pub(crate) fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
     let (link, origin) = input::run_or_protocol(&args.scenario)?;
     let query = args.settings.query(&link.scenario, origin)?;

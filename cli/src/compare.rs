@@ -1,4 +1,4 @@
-//! `coordinator compare`: runs beside each other.
+//! `coordinator compare`: compares runs side by side.
 
 use coordinator_core::{
     compare::{MOST_RUNS, Under, as_variant},
@@ -15,11 +15,11 @@ use crate::{
     input,
 };
 
-/// What is to be compared.
+/// An argument to compare.
 enum Operand<'a> {
     /// A run.
     Run(Scenario),
-    /// The id of a variant, of which a run has yet to be made.
+    /// A variant id that has not yet been converted to a run.
     Variant(&'a str),
 }
 
@@ -75,7 +75,7 @@ fn operand(text: &str) -> Result<Operand<'_>, Problem> {
     }
 }
 
-/// A run, or a failure-free one of a variant.
+/// Reads a run, or creates the failure-free run of a variant.
 pub(crate) fn run_or_variant(text: &str) -> Result<Scenario, Problem> {
     match operand(text)? {
         Operand::Run(scenario) => Ok(scenario),

@@ -1,4 +1,4 @@
-//! What a failure-free run costs, measured, and what the literature says that it costs.
+//! `coordinator cost`: the measured and published costs of a failure-free run.
 
 use coordinator_core::{
     analysis::{
@@ -56,7 +56,7 @@ fn unknown(found: &str) -> Problem {
     Problem::new(format_args!("unknown protocol `{found}`; expected one of {}", known.join(", ")))
 }
 
-/// The failure-free run that the convention describes, with the votes that were asked for.
+/// Returns the convention's failure-free run with the requested votes.
 fn described(protocol: ProtocolId, variant: &Variant, args: &Cost) -> Result<Scenario, Problem> {
     let info = protocol.info();
     let (least, greatest) = info.participants;
@@ -74,7 +74,7 @@ fn described(protocol: ProtocolId, variant: &Variant, args: &Cost) -> Result<Sce
     draft.build().map_err(Problem::new)
 }
 
-/// How many crashes it survives, where it can be told.
+/// Returns the number of crashes tolerated, if the protocol has such a setting.
 fn faults_of(scenario: &Scenario) -> Option<u8> {
     scenario.info().option("faults").map(|place| scenario.options.get(place))
 }
@@ -105,8 +105,7 @@ fn set_faults(
     }
 }
 
-/// First those that vote YES, then those that only read, then those that vote NO; and the one that
-/// is named.
+/// Returns the votes in the order YES, READ-ONLY, NO, then applies the vote of the named participant.
 fn votes(args: &Cost) -> Result<Vec<WorkOutcome>, Problem> {
     let Cost { participants, no_votes, read_only, .. } = *args;
     if args.fail_at.is_some() && (no_votes, read_only) != (0, 0) {

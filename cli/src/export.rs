@@ -1,4 +1,4 @@
-//! A run as a file for other tools.
+//! `coordinator export`: converts a run for use in other tools.
 
 use std::{fs, path::Path};
 
@@ -15,7 +15,7 @@ use crate::{
     input,
 };
 
-/// Writes a run to a file, or answers with it.
+/// Writes a run to a file or to standard output.
 pub(crate) fn export(args: &args::Export, base: &BaseUrl) -> Result<Answer, Problem> {
     let link = input::read(&args.scenario)?;
     let played = Played::whole(link)?;
@@ -39,7 +39,7 @@ pub(crate) fn export(args: &args::Export, base: &BaseUrl) -> Result<Answer, Prob
     Ok(Answer { note, ..Answer::fine(String::new()) })
 }
 
-/// Writes a module, which is called like its file, and its configuration beside it.
+/// Writes a TLA+ module named after its file, and its configuration next to it.
 fn module(scenario: &Scenario, path: &Path) -> Result<Answer, Problem> {
     if path.extension().is_none_or(|extension| extension != "tla") {
         return Err(Problem::new(format_args!(

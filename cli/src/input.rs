@@ -1,5 +1,5 @@
-//! SCENARIO: a link, a bare code, a library name, or a file as JSON or as text, and the run that it is. A protocol of
-//! one's own is a run without faults of three participants.
+//! Reads the SCENARIO argument: a link, a bare code, a library name, or a JSON or text file. A Lab program becomes a
+//! failure-free run with three participants.
 
 use std::{
     fmt::Display,
@@ -15,11 +15,11 @@ use coordinator_core::{
 
 use crate::{answer::Problem, lab};
 
-/// What stands before the code in a link.
+/// The prefix of the code in a link.
 pub(crate) const ROUTE: &str = "#/play/";
-/// How long a file may be. The longest scenario there can be is far shorter.
+/// The maximum file size, which is far above that of any valid scenario.
 const MAX_BYTES: u64 = 1024 * 1024;
-/// How many take part in a run of a protocol that is read without one.
+/// The default number of participants.
 pub(crate) const PARTICIPANTS: u8 = 3;
 
 /// The kind of input that a scenario came from, which decides the defaults of a search.
@@ -49,7 +49,7 @@ pub(crate) fn protocol(id: &str) -> Result<Scenario, Problem> {
     Draft { options, ..Draft::new(protocol, PARTICIPANTS) }.build().map_err(Problem::new)
 }
 
-/// Reads SCENARIO. What could be several things is a library name first, then a file.
+/// Reads SCENARIO. An ambiguous argument is tried as a library name first, then as a file.
 pub(crate) fn read(text: &str) -> Result<Link, Problem> {
     read_with_origin(text).map(|(link, _)| link)
 }
@@ -80,7 +80,7 @@ fn read_with_origin(text: &str) -> Result<(Link, Origin), Problem> {
     as_link()
 }
 
-/// A run with more lines, as a scenario file has them.
+/// Returns the scenario with extra lines in scenario file syntax.
 pub(crate) fn with_lines(scenario: &Scenario, lines: &[String]) -> Result<Scenario, Problem> {
     let mut text = scenario.to_text();
     for line in lines {
@@ -164,13 +164,13 @@ fn from_file(name: impl Display, file: impl Read, is_lab: bool) -> Result<(Link,
     Ok((Link::new(scenario), Origin::Run))
 }
 
-/// Whether a file is in the form that a person writes, which begins with a comment or with its protocol.
+/// Returns whether a file is a text scenario, which starts with a comment or its protocol.
 fn is_text(text: &str) -> bool {
     let text = text.trim_start();
     text.starts_with('#') || text.to_ascii_lowercase().starts_with("protocol")
 }
 
-/// Whether a file is a protocol in the Lab's language, which begins with its version.
+/// Returns whether a file is a Lab program, which starts with its version.
 fn is_program(text: &str) -> bool {
     let mut lines = text.lines().map(str::trim);
     let first = lines.find(|line| !line.is_empty() && !line.starts_with("//"));

@@ -1,4 +1,4 @@
-//! `coordinator lab`: protocols of one's own, written in the Lab's language.
+//! `coordinator lab`: commands for programs written in the Lab's language.
 
 mod story;
 
@@ -30,7 +30,7 @@ use crate::{
 };
 use story::Story;
 
-/// Does what is asked.
+/// Runs a `lab` subcommand.
 pub(crate) fn lab(command: &args::Lab, base: &BaseUrl) -> Result<Answer, Problem> {
     match command {
         args::Lab::Check(args) => check(args, base),
@@ -41,7 +41,7 @@ pub(crate) fn lab(command: &args::Lab, base: &BaseUrl) -> Result<Answer, Problem
     }
 }
 
-/// Reads a protocol; every mistake in it is a sentence with its place.
+/// Reads a program, reporting each error with its location.
 fn read(args: &args::Program) -> Result<Program, Problem> {
     let program = program(&args.file, &input::text(&args.file)?)?;
     match args.judge {
@@ -52,7 +52,7 @@ fn read(args: &args::Program) -> Result<Program, Problem> {
     }
 }
 
-/// The protocol in a text.
+/// Parses a program from its source.
 pub(crate) fn program(file: impl Display, text: &str) -> Result<Program, Problem> {
     Program::parse(text).map_err(|errors| mistakes(file, &errors))
 }
@@ -73,7 +73,7 @@ struct Checked {
     search: check::Report,
     #[serde(flatten)]
     story: Story,
-    /// What no schedule reaches, if that is asked for and every schedule was searched.
+    /// The unreachable code, if it was requested and the search was exhaustive.
     unreached: Option<Vec<Unreached>>,
     #[serde(skip)]
     coverage: bool,
@@ -145,7 +145,7 @@ fn writes(args: &args::Writes, base: &BaseUrl) -> Result<Answer, Problem> {
     Ok(Answer { text, note: None, status: Status::inconclusive_if(is_open) })
 }
 
-/// The writes of a protocol, a line each.
+/// Formats one line per log write.
 fn told(report: &WritesReport) -> String {
     let width = report.writes.iter().map(|it| it.write.chars().count()).max().unwrap_or(0);
     let mut text = String::from("  line\n");

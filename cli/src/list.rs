@@ -1,4 +1,4 @@
-//! What there is to run: the library and the protocols.
+//! `coordinator list`: lists the library runs and the protocols.
 
 use coordinator_core::{
     protocols::ProtocolId,

@@ -1,7 +1,7 @@
-//! The command line: the same core from a terminal and from CI.
+//! The command-line interface to the simulator and the model checker.
 //!
-//! A command turns its arguments into an [`Answer`] or a [`Problem`]; only
-//! [`answer`] writes, and [`answer::Status`] lists the exit statuses.
+//! Each command returns an [`Answer`] or a [`Problem`]. Only [`answer`] prints output, and [`answer::Status`] lists the
+//! exit statuses.
 
 mod answer;
 mod args;
@@ -58,7 +58,7 @@ fn execute(args: &Args) -> Result<Answer, Problem> {
     }
 }
 
-/// Prints the help that was asked for, or says what cannot be said on the command line.
+/// Prints the requested help or a usage error.
 fn explain(usage: &clap::Error) -> ExitCode {
     if !usage.use_stderr() {
         // Nobody is left to be helped if standard output is closed.

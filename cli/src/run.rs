@@ -1,4 +1,4 @@
-//! A run, played: what happens, the verdict, and what it cost.
+//! `coordinator run`: simulates a run and prints its events, verdict and cost.
 
 use coordinator_core::{
     analysis::{
@@ -89,7 +89,7 @@ struct Report<'a> {
     assertions: Option<&'a [Assertion]>,
 }
 
-/// A run in words.
+/// The text format of a run.
 struct Words<'a>(&'a Played, &'a [Assertion]);
 
 impl Words<'_> {
@@ -114,7 +114,7 @@ impl Words<'_> {
         lines.join("\n")
     }
 
-    /// Which run it is: its name in the library, its protocol, what differs from the defaults.
+    /// Returns the run's library name, protocol and non-default settings.
     fn heading(&self) -> Vec<String> {
         let scenario = &self.0.trace.scenario;
         let info = scenario.info();

@@ -1,4 +1,4 @@
-//! Every reachable state of a published specification, and what TLC would say of it.
+//! `coordinator spec`: model-checks a published specification, with results comparable to TLC's.
 
 #![expect(
     clippy::disallowed_types,
@@ -18,7 +18,7 @@ use crate::{
     args::Spec,
 };
 
-/// How many states are expanded between two looks at the outcome.
+/// The number of states to expand between checks for a result.
 const SLICE: u32 = 1 << 16;
 
 /// Checks `TCConsistent` in every state.

@@ -1,4 +1,4 @@
-//! The other engine: stateright's breadth-first checker, with every core, over the same world.
+//! An alternative engine that runs stateright's breadth-first checker on the same model, using every core.
 
 use coordinator_core::{
     checker::{Progress, SearchOutcome},
@@ -44,7 +44,7 @@ pub(crate) fn check(query: &Query, args: &Schedules) -> Result<Check, Problem> {
     Check::searched(&query, result, progress).map_err(Problem::new)
 }
 
-/// Searches to the end, whatever memory it takes.
+/// Searches to completion, with no memory limit.
 fn searched(query: &Query) -> Result<(QueryResult, Progress), Problem> {
     struct Search<'a>(&'a Query);
     impl Visit for Search<'_> {

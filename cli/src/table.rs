@@ -1,4 +1,4 @@
-//! The fault matrix: each protocol under each class of faults, searched.
+//! `coordinator table`: computes the fault matrix by searching each protocol under each fault class.
 
 use coordinator_core::{
     checker::Limits,
@@ -47,7 +47,7 @@ fn filled(row: &Row, class: FaultClass, limits: Limits) -> Result<Cell, Problem>
     Ok(search.cell().clone())
 }
 
-/// Rows for which less was searched than their columns say.
+/// Describes the rows that were searched with tighter bounds than their columns state.
 fn restrictions(rows: &[&Row]) -> String {
     let said = |row: &&Row| row.extent.restriction().map(|why| format!("{}: {why}\n", row.variant));
     rows.iter().filter_map(said).collect()

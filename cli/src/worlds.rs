@@ -1,5 +1,4 @@
-//! Our world, for stateright: the same schedules, of which it knows only what may happen next and where
-//! that leads.
+//! Adapts the reference model to stateright, which sees only the enabled actions and their successor states.
 
 use std::fmt::{self, Debug, Formatter};
 
@@ -12,11 +11,11 @@ use coordinator_core::{
 };
 use stateright::{Model, Property};
 
-/// Every schedule that a query is about.
+/// A stateright model of all schedules of a query.
 #[derive(Clone)]
 pub(crate) struct Worlds<P: Protocol>(pub(crate) ReferenceModel<P>);
 
-/// What may happen next, and where it leads, so as not to be worked out twice.
+/// An enabled action with its cached successor state.
 #[derive(Clone, PartialEq)]
 pub(crate) struct Successor<P: Protocol> {
     pub(crate) step: Step<P>,

@@ -1,7 +1,7 @@
-//! Many runs of a scenario, a seed each: how often they commit, block and violate a property, and what they cost.
+//! Runs a scenario with many seeds, and counts commits, blocking, violations and costs.
 //!
-//! The seed decides all that is random in a run, so that each is a scenario as any other: it has a link, and plays the
-//! same everywhere. [`Tally`]s are merged: how seeds are shared out among threads changes nothing.
+//! The seed determines every random choice, so each run is an ordinary, reproducible scenario with a link. [`Tally`]s
+//! can be merged, and the result does not depend on how seeds are divided among threads.
 //!
 //! ```
 //! use coordinator_core::{
@@ -39,26 +39,26 @@ use crate::{
     trace::{Refused, Trace},
 };
 
-/// What a rate is a share of.
+/// The denominator of a rate.
 const THOUSAND: u32 = 1000;
 
-/// Keeps what is drawn for a message apart from what is drawn for the crashes and latencies of the same seed.
+/// A salt that separates the random draws for messages from those for crashes and latencies.
 const OF_MESSAGES: u32 = 0x5bd1_e995;
 
-/// How often a fault happens by chance.
+/// The rates of random faults.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FaultRates {
-    /// Of a thousand messages between machines, how many are lost.
+    /// The number of messages lost per thousand sent between machines.
     pub lost: u16,
-    /// Of a thousand processes, how many crash: once in a run, at a tick that is drawn from the length of the run
-    /// without these faults.
+    /// The number of processes per thousand that crash. Each crashes once, at a random tick within the length of the
+    /// run without random faults.
     pub crashed: u16,
-    /// After how many ticks a process that crashed by chance recovers; absent if it stays down.
+    /// The ticks until a process recovers from a random crash, or `None` if it stays down.
     pub recover_after: Option<u32>,
 }
 
 impl FaultRates {
-    /// One of each kind of fault that can happen: what a search of every schedule may use, to be compared with the runs.
+    /// Returns a budget with one fault of each possible kind, for comparing an exhaustive search with the runs.
     pub fn budget(&self) -> Budget {
         let some = |happens: bool| u8::from(happens);
         Budget {
@@ -70,13 +70,13 @@ impl FaultRates {
     }
 }
 
-/// Why there are no such runs.
+/// An error in a set of fault rates.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum BadRates {
-    /// More than all.
+    /// A rate exceeds 1,000.
     #[error("a fault rate must be between 0 and {THOUSAND}, not {0}")]
     Rate(u16),
-    /// Beyond every run.
+    /// The recovery delay is 0 or exceeds `MAX_TICK`.
     #[error("the recovery delay must be 1 to {MAX_TICK} ticks, not {0}")]
     RecoverAfter(u32),
 }
@@ -87,12 +87,12 @@ pub struct Batch {
     scenario: Scenario,
     rates: FaultRates,
     convention: Convention,
-    /// Of the run without random faults, in ticks.
+    /// The length of the run without random faults, in ticks.
     length: u32,
 }
 
 impl Batch {
-    /// Runs with the interventions of this scenario and random faults besides.
+    /// Creates a batch that adds random faults to the scenario's own interventions.
     pub fn new(
         scenario: &Scenario,
         rates: FaultRates,
@@ -111,7 +111,7 @@ impl Batch {
         Ok(Self { scenario: scenario.clone(), rates, convention, length })
     }
 
-    /// The run of a seed. Its scenario holds only those random faults that take effect.
+    /// Simulates the run for a seed. Its scenario includes only the random faults that take effect.
     pub fn run(&self, seed: u32) -> Trace {
         let given = self.scenario.interventions.len();
         let mut draft = Draft { seed, ..self.scenario.draft() };
@@ -138,7 +138,7 @@ impl Batch {
         }
     }
 
-    /// Plays a run for each seed, and counts.
+    /// Simulates a run for each seed and tallies the results.
     pub fn tally(&self, seeds: Range<u32>) -> Tally {
         let mut tally = Tally::default();
         for seed in seeds {
@@ -171,7 +171,7 @@ impl Batch {
     }
 }
 
-/// A scenario to which only seed, crashes, recoveries and losses have been added.
+/// Builds a draft that differs from a valid scenario only in its seed, crashes, recoveries and losses.
 fn valid(draft: Draft) -> Scenario {
     draft.build().expect("its ticks, processes and messages are those of a run")
 }

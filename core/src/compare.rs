@@ -1,5 +1,5 @@
-//! Runs beside each other, best under one list of faults: what each cost and came to, where they part, and which of
-//! their cursors belong together.
+//! Compares runs, ideally under one fault list: their costs and outcomes, where they diverge and how their cursors
+//! align.
 //!
 //! ```
 //! use coordinator_core::{
@@ -38,5 +38,5 @@ pub use measures::{Measure, Value, measures};
 pub(crate) use measures::{Run, measures_of};
 pub use script::{FaultFate, ListedFault, Side, Under, as_variant};
 
-/// How many runs can be compared at once.
+/// The maximum number of runs in a comparison.
 pub const MOST_RUNS: usize = 4;

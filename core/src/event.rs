@@ -1,4 +1,4 @@
-//! What may happen in a world, in words that need no protocol's types.
+//! The protocol-independent events of a run.
 
 use alloc::{borrow::Cow, vec::Vec};
 
@@ -10,75 +10,75 @@ use crate::{
     },
 };
 
-/// A message of a run: its place in [`crate::trace::Trace::messages`].
+/// The index of a message in [`crate::trace::Trace::messages`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct MessageId(pub u32);
 
 impl MessageId {
-    /// The place as an index.
+    /// Returns the id as an index.
     pub const fn index(self) -> usize {
         self.0 as usize
     }
 }
 
-/// A fault in a run: its message is one that is or was in flight there.
+/// A fault resolved against a run, so that it refers to a message that is or was in flight.
 pub type WorldFault = Fault<ProcessId, ProcessSet, MessageId>;
 
-/// Something that an observer could have seen.
+/// An observable part of a step.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Event {
     /// The transaction begins: the client asks for it to be committed.
     Began,
-    /// A process took an input and will do this, in this order.
+    /// A process handled an input and queued its effects.
     Planned {
         /// The process that took the input.
         process: ProcessId,
-        /// What stands in its list of effects.
+        /// The queued effects, in order.
         plan: Vec<Planned>,
     },
-    /// The state of a process changed, and everything that the state rests on is written.
+    /// A process changed state, and all records that the new state depends on are written.
     Changed {
-        /// The process whose state it is.
+        /// The process that changed state.
         process: ProcessId,
-        /// Its state from now on.
+        /// The new status.
         status: Status,
-        /// What the state before meant for the outcome.
+        /// The outcome status of the previous state.
         was: OutcomeStatus,
     },
-    /// A message left.
+    /// A message was sent.
     Sent {
-        /// Its identity in this run.
+        /// The id of the message in this run.
         message: MessageId,
-        /// From whom.
+        /// The sender.
         from: ProcessId,
-        /// To whom.
+        /// The receiver.
         to: ProcessId,
-        /// What it says.
+        /// The name given by the protocol.
         name: Cow<'static, str>,
-        /// Which part of the protocol it belongs to.
+        /// The protocol phase of the message.
         phase: Phase,
-        /// The vote that its sender casts by it, if it is one.
+        /// The vote that the message casts, if any.
         vote: Option<WorkOutcome>,
-        /// Whether it repeats an earlier one.
+        /// Whether the message is a retransmission.
         again: bool,
         /// Whether both processes run on one machine, so that it costs nothing and cannot fail.
         local: bool,
     },
-    /// A message was taken in.
+    /// A message was delivered.
     Received {
-        /// The message, which is in flight no more.
+        /// The message, which is no longer in flight.
         message: MessageId,
-        /// By whom.
+        /// The process at which the event occurred.
         process: ProcessId,
     },
     /// A message will never arrive.
     Lost {
-        /// The message, which is in flight no more.
+        /// The message, which is no longer in flight.
         message: MessageId,
-        /// The fault that lost it.
+        /// The cause of the loss.
         why: Loss,
     },
-    /// A message is in flight a second time.
+    /// A message was duplicated.
     Duplicated {
         /// The message that was copied.
         message: MessageId,
@@ -92,11 +92,11 @@ pub enum Event {
     },
     /// A record was written.
     Wrote {
-        /// By whom.
+        /// The process at which the event occurred.
         process: ProcessId,
-        /// What it says.
+        /// The name given by the protocol.
         name: Cow<'static, str>,
-        /// What it is for.
+        /// The purpose of the record.
         purpose: Purpose,
         /// Whether the process waited until it was stable. A forced write makes every record
         /// before it stable too.
@@ -104,14 +104,14 @@ pub enum Event {
     },
     /// Local work started.
     WorkBegan {
-        /// By whom.
+        /// The process at which the event occurred.
         process: ProcessId,
         /// The work that started.
         work: Work,
     },
     /// Local work ended.
     WorkEnded {
-        /// By whom.
+        /// The process at which the event occurred.
         process: ProcessId,
         /// The work that ended.
         work: Work,
@@ -120,30 +120,30 @@ pub enum Event {
     },
     /// A timer was started.
     Armed {
-        /// By whom.
+        /// The process at which the event occurred.
         process: ProcessId,
         /// The timer with its number of earlier attempts.
         timer: Timer,
     },
     /// A timer was stopped.
     Disarmed {
-        /// By whom.
+        /// The process at which the event occurred.
         process: ProcessId,
-        /// The timer's place among the timers of the protocol.
+        /// The index among the protocol's timers.
         kind: u8,
     },
     /// A timer fired.
     TimedOut {
-        /// The process whose timer it is.
+        /// The owner of the timer.
         process: ProcessId,
-        /// The timer, which is armed no more.
+        /// The timer, which is no longer armed.
         timer: Timer,
     },
     /// A process stopped; its volatile state is gone.
     Crashed {
         /// The process that is down now.
         process: ProcessId,
-        /// How many records were not stable yet and are gone too.
+        /// The number of records lost because they were not yet stable.
         lost_records: u32,
     },
     /// A process started again from its log.
@@ -153,41 +153,41 @@ pub enum Event {
     },
     /// No message gets from any of `from` to any of `to`.
     Cut {
-        /// From these.
+        /// The senders.
         from: ProcessSet,
-        /// To these.
+        /// The receivers.
         to: ProcessSet,
     },
-    /// Every cut is mended.
+    /// All cuts were healed.
     Healed,
     /// Another transaction asked a process for the same rows, and waits for the locks.
     RivalWaits {
-        /// Whom it asked.
+        /// The process that holds the locks.
         process: ProcessId,
     },
     /// Another transaction wrote the same rows.
     RivalWrote {
-        /// At which process.
+        /// The process that stores the rows.
         process: ProcessId,
     },
-    /// A process tells observers something that they judge by.
+    /// A process reported a fact that is used to evaluate properties.
     Noted {
-        /// The process that tells it.
+        /// The reporting process.
         process: ProcessId,
-        /// What it tells.
+        /// The reported fact.
         note: Note,
     },
-    /// A fault at a process of which there is no more to say than what it is.
+    /// A fault at a process that has no more specific event.
     Fault {
-        /// The process that it befell.
+        /// The affected process.
         process: ProcessId,
-        /// What happened to it.
+        /// The fault.
         fault: WorldFault,
     },
 }
 
 impl Event {
-    /// The process at which it happened, if it happened at one.
+    /// Returns the process at which the event occurred, if any.
     pub const fn process(&self) -> Option<ProcessId> {
         match self {
             Self::Planned { process, .. }
@@ -215,7 +215,7 @@ impl Event {
         }
     }
 
-    /// The message that it is about, if it is about one.
+    /// Returns the message that the event concerns, if any.
     pub const fn message(&self) -> Option<MessageId> {
         match self {
             Self::Sent { message, .. }
@@ -233,14 +233,14 @@ impl Event {
 pub enum Planned {
     /// A message.
     Send {
-        /// To whom.
+        /// The receiver.
         to: ProcessId,
-        /// What it says.
+        /// The name given by the protocol.
         name: Cow<'static, str>,
     },
     /// A log write.
     Write {
-        /// What it says.
+        /// The name given by the protocol.
         name: Cow<'static, str>,
         /// Whether the process waits for it.
         forced: bool,
@@ -249,13 +249,13 @@ pub enum Planned {
     Work(Work),
 }
 
-/// Why a message will never arrive.
+/// The reason why a message will never arrive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Loss {
-    /// A fault dropped it.
+    /// A fault dropped the message.
     Dropped,
-    /// The link was cut when it would have arrived.
+    /// The link was cut when the message would have arrived.
     Cut,
-    /// Its receiver was down when it would have arrived.
+    /// The receiver was down when the message would have arrived.
     ReceiverDown,
 }

@@ -1,5 +1,5 @@
-//! Every schedule and every fault within a budget, searched exhaustively over the very [`World`](crate::world::World)
-//! that a simulated run animates.
+//! Exhaustive search of all schedules and faults within a budget, using the same [`World`](crate::world::World) as the
+//! simulator.
 //!
 //! [`explore`] takes a [`Query`]: a scenario, a fault budget, a timing assumption and a [`Goal`]. What it finds is an
 //! ordinary [`Scenario`](crate::scenario::Scenario) with a shortest run to the goal. The search engine is

@@ -26,34 +26,33 @@ fn printable(character: char) -> char {
     if character.is_control() || is_special { ' ' } else { character }
 }
 
-/// How a format is offered.
+/// The metadata of an export format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FormatInfo {
-    /// Its name on the command line; never changes.
+    /// The stable id used on the command line.
     pub id: &'static str,
-    /// What a file of it is: the words of a button.
+    /// The label of the export button.
     pub name: &'static str,
-    /// The end of a file's name, without its dot.
+    /// The file extension, without the dot.
     pub extension: &'static str,
-    /// The type of a file in a browser.
+    /// The media type.
     pub media_type: &'static str,
 }
 
-/// Makes the table: how a format is offered apart from the function that writes it, so that a page can list formats
-/// without carrying their code.
+/// Defines the formats, separating metadata from writers so that a page can list formats without linking their code.
 macro_rules! formats {
     ($($format:ident: $id:literal, $name:literal, $extension:literal, $media_type:literal, $write:expr;)*) => {
-        /// What a run can be written as.
+        /// An export format for a run.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub enum Format {
             $(#[doc = $name] $format,)*
         }
 
         impl Format {
-            /// Every format, in the order in which they are offered.
+            /// All formats, in display order.
             pub const ALL: &[Self] = &[$(Self::$format),*];
 
-            /// Its names, and what a file of it is like.
+            /// Returns the format's metadata.
             pub const fn info(self) -> FormatInfo {
                 match self {
                     $(Self::$format => FormatInfo {
@@ -65,7 +64,7 @@ macro_rules! formats {
                 }
             }
 
-            /// The run in this format.
+            /// Exports a run in this format.
             ///
             /// ```
             /// use coordinator_core::{export::Format, scenario, simulate::simulate};
@@ -96,7 +95,7 @@ formats! {
 }
 
 impl Format {
-    /// The format with this id.
+    /// Returns the format with this id.
     pub fn named(id: &str) -> Option<Self> {
         Self::ALL.iter().copied().find(|format| format.info().id.eq_ignore_ascii_case(id))
     }

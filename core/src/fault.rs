@@ -1,14 +1,12 @@
-//! Every kind of fault, once: what it is called, at whom it may be directed, and how a search budgets it.
+//! The single definition of each kind of fault: its name, its target and its search budget.
 //!
-//! A [`Fault`] is what an intervention of a scenario does to a run. The same type is what a world lets
-//! happen ([`crate::world::Action::Fault`]), what a trace shows, and what a search chooses: they differ
-//! only in how a message is named. Budgets, the command line and the JavaScript module take their lists
-//! of kinds from [`FAULTS`]; for faults at a disk ([`Target::Log`], [`Target::Write`]) so do searches and
-//! the page's menu. What a kind does, how it is worded and where it is drawn is code: ARCHITECTURE.md
-//! lists the places of a new one.
+//! A [`Fault`] is the action of an intervention. Worlds ([`crate::world::Action::Fault`]), traces and searches use the
+//! same type, and differ only in how they refer to messages. Budgets, the CLI and the JavaScript module list the kinds
+//! from [`FAULTS`], as do searches and the web menu for disk faults ([`Target::Log`], [`Target::Write`]). The
+//! behaviour, wording and drawing of each kind are implemented in code; ARCHITECTURE.md lists the places to change.
 //!
-//! Some kinds are no faults: a [`Nature::Repair`] ends the effect of one, and a [`Nature::Order`] lets
-//! something happen earlier or later that would have happened anyway.
+//! Some kinds are not failures: a [`Nature::Repair`] ends one, and a [`Nature::Order`] changes the timing of an event
+//! that would have happened anyway.
 //!
 //! The docs of [`Fault`] are the descriptions in `docs/scenario.schema.json`.
 
@@ -115,12 +113,12 @@ pub enum Fault<P = ProcessId, S = ProcessSet, M = MessageRef<P>> {
 }
 
 impl<P, S, M> Fault<P, S, M> {
-    /// Whether it is a fault at all, or repairs one, or only orders events.
+    /// Returns whether this is a fault, a repair or a reordering.
     pub const fn nature(&self) -> Nature {
         self.kind().info().nature
     }
 
-    /// Its kind.
+    /// Returns the kind of fault.
     pub const fn kind(&self) -> FaultKind {
         match self {
             Self::Deliver(_) => FaultKind::Deliver,
@@ -144,7 +142,7 @@ impl<P, S, M> Fault<P, S, M> {
         }
     }
 
-    /// The number that it has beside its target: ticks, a timer's place, how many times, how many records.
+    /// Returns the numeric argument, if any: ticks, a timer index, a repeat count or a record count.
     pub const fn number(&self) -> Option<u32> {
         match self {
             Self::Delay { ticks, .. } => Some(*ticks),
@@ -169,7 +167,7 @@ impl<P, S, M> Fault<P, S, M> {
         }
     }
 
-    /// The process at which it is directed, if it is directed at one.
+    /// Returns the target process, if any.
     pub const fn process(&self) -> Option<&P> {
         match self {
             Self::Crash(process)
@@ -193,7 +191,7 @@ impl<P, S, M> Fault<P, S, M> {
         }
     }
 
-    /// The message at which it is directed, if it is directed at one.
+    /// Returns the target message, if any.
     pub const fn message(&self) -> Option<&M> {
         match self {
             Self::Deliver(message)
@@ -217,7 +215,7 @@ impl<P, S, M> Fault<P, S, M> {
         }
     }
 
-    /// The same, to be changed.
+    /// Returns a mutable reference to the target message, if any.
     pub(crate) const fn message_mut(&mut self) -> Option<&mut M> {
         match self {
             Self::Deliver(message)
@@ -241,11 +239,10 @@ impl<P, S, M> Fault<P, S, M> {
         }
     }
 
-    /// The same fault with processes, sets of them and messages named in another way, where each has
-    /// such a name.
+    /// Converts the fault's references to processes, process sets and messages.
     ///
     /// # Errors
-    /// The first error of the three.
+    /// Returns the first error from the three conversions.
     pub fn try_map<Q, T, N, E>(
         &self,
         process: &impl Fn(&P) -> Result<Q, E>,
@@ -285,11 +282,11 @@ impl<P, S, M> Fault<P, S, M> {
     }
 }
 
-/// A fault at a disk, which no message has to do with.
+/// A disk fault, which never refers to a message.
 pub type DiskFault = Fault<ProcessId, ProcessSet, Infallible>;
 
 impl DiskFault {
-    /// The same fault among such as may be about messages.
+    /// Converts a disk fault to a fault with any message type.
     pub fn widened<M>(&self) -> Fault<ProcessId, ProcessSet, M> {
         match self.try_map_message(|never| match *never {}) {
             Ok(fault) => fault,
@@ -299,10 +296,10 @@ impl DiskFault {
 }
 
 impl<M> Fault<ProcessId, ProcessSet, M> {
-    /// The same fault with its message named in another way, where it has such a name.
+    /// Converts the fault's message reference.
     ///
     /// # Errors
-    /// That of `message`.
+    /// Returns any error from `message`.
     pub fn try_map_message<N, E>(
         &self,
         message: impl Fn(&M) -> Result<N, E>,

@@ -1,10 +1,8 @@
-//! One expression language for what should be true of a run: `blocked(p1) and up(C)`, `messages <= 4N`,
-//! `ever state(p2) = READY`.
+//! An expression language for conditions on a run: `blocked(p1) and up(C)`, `messages <= 4N`, `ever state(p2) = READY`.
 //!
-//! An [`Expression`] is parsed for the processes, states and properties of one run, so that a misspelt name is an
-//! error with its place and the nearest known word. It is evaluated at a cursor of the run's trace, printed back
-//! exactly, and put into words by the same structure that is evaluated: the sentence on a goal card is what is
-//! checked.
+//! An [`Expression`] is parsed against the processes, states and properties of one run, so a misspelt name is reported
+//! with its position and a suggestion. The same syntax tree is evaluated at a cursor, printed back exactly and rendered
+//! in English, so the sentence on a goal card always matches the check.
 //!
 //! ```text
 //! expression   = and { "or" and }
@@ -21,10 +19,11 @@
 //! factor       = DIGITS | "N" | counter [ "(" process ")" ] | "(" number ")"
 //! ```
 //!
-//! A predicate without processes asks for at least one: `blocked` is "some process is blocked"; with several it asks
-//! for all of them. `N` is the number of participants. A state whose name has a space is written with `_`. `ever`
-//! looks at every step up to the cursor, and takes only what is seen in a single state: no counters, no properties. A
-//! [search](crate::explore) takes the same and `violated`, but no `ever` and no `at end`, since it looks at every state.
+//! A predicate without arguments applies to at least one process: `blocked` means "some process is blocked". With
+//! arguments, it applies to all of them. `N` is the number of participants. Spaces in state names are written as `_`.
+//! `ever` examines every step up to the cursor, and accepts only conditions on a single state, not counters or
+//! properties. A [search](crate::explore) accepts those conditions and `violated`, but not `ever` or `at end`, because
+//! it already examines every state.
 //!
 //! ```
 //! use coordinator_core::{goal::{Expression, TraceCursor}, scenario, simulate::simulate};
@@ -58,27 +57,27 @@ use crate::protocol::{Decision, ProcessId};
 /// A condition on a run at a cursor.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Expression {
-    /// All of these hold; at least two.
+    /// A conjunction of at least two expressions.
     And(Vec<Self>),
-    /// One of these holds; at least two.
+    /// A disjunction of at least two expressions.
     Or(Vec<Self>),
-    /// This does not hold.
+    /// A negation.
     Not(Box<Self>),
-    /// This holds at the cursor, or did at a step before.
+    /// The expression holds at the cursor or at an earlier step.
     Ever(Box<Self>),
-    /// A condition with no parts.
+    /// An atomic condition.
     Atom(Atom),
 }
 
-/// A condition with no parts.
+/// An atomic condition.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Atom {
     /// The cursor is at the end of the run.
     AtEnd,
-    /// All of these processes, or some process if none is named, are so.
+    /// The predicate holds for all listed processes, or for some process if the list is empty.
     Is(Predicate, Vec<ProcessId>),
-    /// This process, or some process if none is named, has decided so by now, be it up or down. One that reversed its
-    /// decision has decided both.
+    /// The given process, or any process if `None`, has made this decision, even if it is now down. A process that
+    /// reversed its decision has made both.
     Decided(Decision, Option<ProcessId>),
     /// The process is up and in a state of this name, one of
     /// [`ProtocolInfo::states`](crate::protocol::ProtocolInfo::states).
@@ -87,14 +86,14 @@ pub enum Atom {
     Holds(&'static str),
     /// The property with this id, or some property if none is named, is violated.
     Violated(Option<&'static str>),
-    /// Two numbers compare so.
+    /// A comparison of two numbers.
     Compare(Number, Comparison, Number),
 }
 
-/// What a process may be.
+/// A condition on a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Predicate {
-    /// Up, in doubt, and freed by nothing but a repair.
+    /// Up, in doubt, and unable to decide without a repair.
     Blocked,
     /// Up and in doubt.
     InDoubt,
@@ -108,7 +107,7 @@ pub enum Predicate {
     Knows,
 }
 
-/// How two numbers compare.
+/// A comparison operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Comparison {
     /// `=`
@@ -125,14 +124,14 @@ pub enum Comparison {
     AtLeast,
 }
 
-/// A whole number, worked out in 64 bits; what does not fit makes a comparison false.
+/// An integer expression, evaluated in 64 bits. Overflow makes a comparison false.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Number {
-    /// As written.
+    /// An integer literal.
     Literal(u32),
     /// The number of participants.
     Participants,
-    /// What was counted up to the cursor, of one process or in total.
+    /// The value of a counter at the cursor, for one process or in total.
     Counted(Counter, Option<ProcessId>),
     /// A sum.
     Add(Box<Self>, Box<Self>),
@@ -142,7 +141,7 @@ pub enum Number {
     Multiply(Box<Self>, Box<Self>),
 }
 
-/// What is counted: see [`Counts`](crate::analysis::costs::Counts).
+/// A measured quantity; see [`Counts`](crate::analysis::costs::Counts).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Counter {
     /// Messages between machines, without repeats and duplicates.
@@ -165,11 +164,11 @@ pub enum Counter {
     DoubtTicks,
     /// Ticks under lock.
     LockTicks,
-    /// Steps up to the cursor; of no single process.
+    /// Steps up to the cursor. Not available per process.
     Steps,
-    /// Ticks up to the cursor; of no single process.
+    /// Ticks up to the cursor. Not available per process.
     Ticks,
-    /// Faults that took effect up to the cursor, without repairs and changes of order; of no single process.
+    /// Faults that took effect up to the cursor, excluding repairs and reorderings. Not available per process.
     Faults,
 }
 
@@ -190,7 +189,7 @@ impl Predicate {
 }
 
 impl Comparison {
-    /// Longer signs come first: a scanner takes the first that fits.
+    /// All operators, longest first, because the scanner takes the first match.
     const ALL: [Self; 6] =
         [Self::NotEqual, Self::AtMost, Self::AtLeast, Self::Equal, Self::Less, Self::More];
 
@@ -241,7 +240,7 @@ impl Counter {
         }
     }
 
-    /// Whether it is counted for each process apart.
+    /// Returns whether the counter is available per process.
     const fn is_per_process(self) -> bool {
         !matches!(self, Self::Steps | Self::Ticks | Self::Faults)
     }

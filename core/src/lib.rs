@@ -1,9 +1,9 @@
-//! Protocols of distributed transactions, from two-phase commit to sagas, as sans-I/O state machines,
-//! and a deterministic world to run them in.
+//! Distributed transaction protocols, from two-phase commit to sagas, as sans-I/O state machines with a deterministic
+//! simulator.
 //!
-//! A run is data. A [`Scenario`](scenario::Scenario) says everything that there is to choose: the
-//! protocol and its options, how long things take, and what intervenes. [`simulate`](simulate::simulate)
-//! plays it and gives a [`Trace`](trace::Trace); everything else is read off the trace.
+//! A [`Scenario`](scenario::Scenario) fully specifies a run: the protocol and its options, the timing and the
+//! interventions. [`simulate`](simulate::simulate) executes it and returns a [`Trace`](trace::Trace), from which all
+//! analyses are derived.
 //!
 //! ```text
 //! Scenario ──► simulate ──► Trace ──┬──► Snapshot     the world at any step
@@ -11,7 +11,7 @@
 //!     │           ▼                 ├──► Verdict      AC1 to AC5, isolation, who is blocked
 //!   link,       World ◄── Protocol  ├──► narrate      a sentence a step
 //!   file,                           └──► export       pictures, diagrams, logs
-//!   library             formulas ──► what was published, to hold the measured costs against
+//!   library             formulas ──► what was published, for comparison with measured costs
 //! ```
 //!
 //! ```
@@ -44,10 +44,10 @@
 //! # Ok::<(), coordinator_core::scenario::Invalid>(())
 //! ```
 //!
-//! [`explore`] searches every schedule and every fault of a scenario with the model checker in [`checker`];
-//! [`tla_models`] holds the checker against published TLA+ specifications.
+//! [`explore`] searches every schedule and every fault of a scenario with the model checker in [`checker`].
+//! [`tla_models`] tests the checker against published TLA+ specifications.
 //!
-//! Read [`protocol`] first, then `protocols/two_phase.rs` beside its papers, then [`world`].
+//! Read [`protocol`] first, then `protocols/two_phase.rs` alongside its papers, then [`world`].
 #![no_std]
 #![warn(clippy::std_instead_of_core, clippy::std_instead_of_alloc, clippy::alloc_instead_of_core)]
 

@@ -1,16 +1,16 @@
-//! Conversions of integers that cannot fail, because a bound keeps the number small.
+//! Integer conversions that cannot fail because the value is bounded.
 //!
-//! The bounds are checked where input comes in: a scenario has at most 64 participants and
-//! [`MAX_INTERVENTIONS`](crate::scenario::MAX_INTERVENTIONS), a run at most
-//! [`MAX_STEPS`](crate::scenario::MAX_STEPS), each with a few hundred events at most; what a search stores is numbered by
-//! `u32`. So a conversion that fails is a programmer's error, and must not go on with a wrong number. Where a number may
-//! really be too large, the code does not use this module: it saturates or refuses, and says so.
+//! The bounds are checked on input. A scenario has at most 64 participants and
+//! [`MAX_INTERVENTIONS`](crate::scenario::MAX_INTERVENTIONS), a run has at most
+//! [`MAX_STEPS`](crate::scenario::MAX_STEPS) with up to a few hundred events each, and searches use `u32` ids. A failed
+//! conversion is therefore a bug, and panics. Code whose values can really overflow does not use this module, but
+//! explicitly saturates or returns an error.
 
-/// The same number as another type, which holds every value that the number's bound allows.
+/// Converts a number to a type that can hold every value within the number's bound.
 ///
 /// # Panics
 ///
-/// If the type does not hold the number: its bound is broken.
+/// If the number does not fit, which means that its bound was violated.
 #[track_caller]
 pub fn bounded<T>(number: impl TryInto<T>) -> T {
     let Ok(number) = number.try_into() else { beyond() };
@@ -23,7 +23,7 @@ fn beyond() -> ! {
     panic!("a number is beyond its bound")
 }
 
-/// The low 32 bits.
+/// Returns the low 32 bits.
 #[expect(clippy::cast_possible_truncation, reason = "the low half is wanted")]
 pub const fn low_half(number: u64) -> u32 {
     number as u32

@@ -1,9 +1,8 @@
-//! The contract: what a protocol is, with no world, clock, network or randomness in it.
+//! The interface that protocols implement, free of any clock, network or randomness.
 //!
-//! A process consumes one [`Input`] and answers with an ordered list of [`Effect`]s. The order is
-//! the contract: "write the record before the message leaves" is the record standing before the
-//! message in the list, and a crash may fall between any two entries. A restart is no special case:
-//! [`Machine::boot`] gets what the stable log holds, which is nothing the first time.
+//! A process consumes one [`Input`] and returns an ordered list of [`Effect`]s. The order matters: to write a record
+//! before sending a message, put the record first. A crash may occur between any two effects. A restart is not a
+//! special case: [`Machine::boot`] always receives the stable log, which is empty on the first start.
 
 mod config;
 mod cost;
@@ -50,25 +49,25 @@ pub use timer::{Timer, TimerKind};
 #[doc(hidden)]
 pub use crate::compat::items::protocol::*;
 
-/// The state machine that a process of a protocol is: pure functions.
+/// The state machine of a protocol's processes, as pure functions.
 pub trait Machine: Copy + Debug + Eq + Hash + Send + Sync + 'static {
-    /// The options of a run, typed.
+    /// The typed options of a run.
     type Config: Copy + Debug + Send + Sync + 'static;
     /// The volatile state of one process: lost in a crash.
     type Node: Clone + Debug + Eq + Hash + Send + Sync;
-    /// What travels between processes.
+    /// A message between processes.
     type Message: Clone + Debug + Eq + Hash + Send + Sync + MessageInfo;
-    /// What the stable log of a process holds.
+    /// A record in the stable log of a process.
     type Record: Clone + Debug + Eq + Hash + Send + Sync + RecordInfo;
     /// The timers that processes arm.
     type Timer: TimerKind;
 
-    /// The options that a setup was made from.
+    /// Returns the options that a setup was made from.
     fn config(setup: &Setup) -> &Self::Config {
         setup.config.get()
     }
 
-    /// Starts a process from what its stable log holds, which is nothing the first time.
+    /// Starts a process from its stable log, which is empty on the first start.
     fn boot(cx: Context<'_, Self>, log: &[Self::Record], out: &mut Outbox<Self>) -> Self::Node;
 
     /// Consumes one input. Pure: no clock, no randomness, no I/O.
@@ -79,22 +78,22 @@ pub trait Machine: Copy + Debug + Eq + Hash + Send + Sync + 'static {
         out: &mut Outbox<Self>,
     );
 
-    /// What an observer may know of a process.
+    /// Returns the observable state of a process.
     fn status(cx: Context<'_, Self>, node: &Self::Node) -> Status;
 
-    /// From whom something is missing when this timer fires. Under synchronous timing a timer fires only
-    /// if nothing from any of these can still come.
+    /// Returns the processes that a timer waits for. Under synchronous timing, the timer fires only if no message can
+    /// still arrive from any of them.
     fn awaits(cx: Context<'_, Self>, node: &Self::Node, timer: Self::Timer) -> ProcessSet;
 
-    /// Renames processes in what a process knows.
+    /// Renames the processes in a volatile state.
     fn rename_node(_node: &mut Self::Node, _names: &Names) {}
 
-    /// What [`Self::boot`] runs of a program; nothing of a protocol of the registry.
+    /// Returns the parts of a Lab program that [`Self::boot`] executes. Empty for a built-in protocol.
     fn reached_by_boot(_cx: Context<'_, Self>, _log: &[Self::Record]) -> Reached {
         Reached::new()
     }
 
-    /// What [`Self::step`] runs of a program; nothing of a protocol of the registry.
+    /// Returns the parts of a Lab program that [`Self::step`] executes. Empty for a built-in protocol.
     fn reached_by_step(
         _cx: Context<'_, Self>,
         _node: &Self::Node,
@@ -104,7 +103,7 @@ pub trait Machine: Copy + Debug + Eq + Hash + Send + Sync + 'static {
     }
 }
 
-/// A protocol: its machine, and what is to be known about it.
+/// A protocol: a state machine and its metadata.
 pub trait Protocol: Machine<Config: Configuration> {
     /// Name, source, roles, options, assumptions and the published costs.
     const INFO: ProtocolInfo;
@@ -113,20 +112,20 @@ pub trait Protocol: Machine<Config: Configuration> {
     #[deprecated(note = "use `INFO`")]
     const SPEC: ProtocolInfo = Self::INFO;
 
-    /// The processes of a run, in the order in which diagrams show them. If the protocol plays a
-    /// script, a client for each of its transactions comes before them, called `T1`, `T2`, …
+    /// Returns the processes of a run in diagram order. If the protocol has a script, they are preceded by one client
+    /// per transaction, named `T1`, `T2`, …
     fn processes(config: &Self::Config, participants: u8) -> Vec<Process>;
 
-    /// Whether participants that vote alike behave alike in everything but their names. Then a search
-    /// may keep one of all states that differ only in them, with the help of the renamings.
+    /// Returns whether participants with the same vote differ only in name. If so, a search may use the renaming
+    /// methods for symmetry reduction.
     fn interchangeable(_setup: &Setup) -> bool {
         false
     }
 
-    /// Renames processes in what a message says.
+    /// Renames the processes in a message.
     fn rename_message(_message: &mut Self::Message, _names: &Names) {}
 
-    /// Renames processes in what a record holds.
+    /// Renames the processes in a record.
     fn rename_record(_record: &mut Self::Record, _names: &Names) {}
 
     /// Returns the label for a log record, if it differs from the name. Names cannot change, because digests include them.
@@ -139,14 +138,14 @@ pub trait Protocol: Machine<Config: Configuration> {
         &[]
     }
 
-    /// What a step of a saga, counted from 0, and its compensation are called.
+    /// Returns the names of a saga step, counted from 0, and of its compensation.
     fn step_names(_config: &Self::Config, step: u8) -> (Cow<'static, str>, Cow<'static, str>) {
         let number = u16::from(step) + 1;
         (format!("T{number}").into(), format!("C{number}").into())
     }
 }
 
-/// Which process is running, and in which run.
+/// The identity of the running process and the setup of its run.
 #[derive(Clone, Copy, Debug)]
 pub struct Context<'a, M: Machine> {
     /// The process that consumes the input.
@@ -158,60 +157,59 @@ pub struct Context<'a, M: Machine> {
 }
 
 impl<'a, M: Machine> Context<'a, M> {
-    /// The context of a process.
+    /// Creates the context of a process.
     pub fn new(setup: &'a Setup, me: ProcessId) -> Self {
         Self { me, setup, config: M::config(setup) }
     }
 
-    /// This process.
+    /// Returns the running process.
     pub fn process(self) -> &'a Process {
         &self.setup.processes[self.me.index()]
     }
 }
 
-/// What a process may be given.
+/// An event delivered to a process.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Input<M, T> {
-    /// The transaction begins. Every process hears it once, at the beginning of the run; a process
-    /// that crashes does not hear it again, so a recovered process knows only what its log says.
+    /// The transaction begins. Every process receives this once, at the start of the run. It is not repeated after a
+    /// crash, so a recovered process has only its log.
     Start,
     /// A message has arrived.
     Message {
-        /// Who sent it.
+        /// The sender.
         from: ProcessId,
-        /// What it says.
+        /// The content.
         message: M,
     },
     /// Local work that the process asked for has ended.
     Finished {
         /// The work that ended.
         work: Work,
-        /// How it ended.
+        /// The result of the work.
         outcome: WorkOutcome,
     },
     /// An armed timer has fired.
     Timeout(Timer<T>),
 }
 
-/// What a process may ask for, to be carried out in this order.
+/// An action requested by a process. Effects are executed in order.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Effect<M, R> {
     /// Sends a message.
     Send {
-        /// To whom.
+        /// The receiver.
         to: ProcessId,
-        /// What it says.
+        /// The content.
         message: M,
-        /// Whether this repeats a message of this process; repeats are counted apart.
+        /// Whether this is a retransmission. Retransmissions are counted separately.
         again: bool,
     },
     /// Writes a record and waits until it, and every record before it, is on stable storage.
     ///
-    /// If the write fails, the process does not go on: it stops, and recovers from what its log really
-    /// holds. After a failed `fsync` it is unknown what is on the disk, and trying again may report
-    /// success for pages that were dropped (Rebello et al., "Can Applications Recover from fsync
-    /// Failures?", USENIX ATC 2020); `PostgreSQL`, `InnoDB` and etcd stop as well. So no protocol has to
-    /// handle a failed write, and it can do no harm that a crash at the same place could not.
+    /// If the write fails, the process stops and recovers from the actual contents of its log. After a failed `fsync`
+    /// the state of the disk is unknown, and a retry may report success for pages that were dropped (Rebello et al.,
+    /// "Can Applications Recover from fsync Failures?", USENIX ATC 2020). `PostgreSQL`, `InnoDB` and etcd also stop.
+    /// Protocols therefore need not handle a failed write, which can do no more harm than a crash at the same point.
     Force(R),
     /// Writes a record that a crash may lose as long as no forced record follows it.
     Append(R),
@@ -221,8 +219,8 @@ pub enum Effect<M, R> {
     Arm(Timer),
     /// Stops the timer of this kind, if it is armed.
     Disarm(u8),
-    /// Tells observers what the last write, or the input, meant. No process sees it, it takes no
-    /// time, and no crash falls between it and the effect before it.
+    /// Reports the meaning of the last write or input to observers. A note is invisible to processes, takes no time,
+    /// and is atomic with the preceding effect.
     Note(Note),
 }
 
@@ -273,7 +271,7 @@ impl<M: Machine> Outbox<M> {
         self.effects.push(Effect::Perform(work));
     }
 
-    /// Starts a timer: one that has not fired yet, by its kind, or one that has, once more.
+    /// Starts a new timer of a kind, or restarts a timer that has fired.
     pub fn arm(&mut self, timer: impl Into<Timer<M::Timer>>) {
         self.effects.push(Effect::Arm(timer.into().on_the_wire()));
     }
@@ -283,24 +281,24 @@ impl<M: Machine> Outbox<M> {
         self.effects.push(Effect::Disarm(kind.place()));
     }
 
-    /// Tells observers something.
+    /// Reports a fact to observers.
     pub fn note(&mut self, note: Note) {
         self.effects.push(Effect::Note(note));
     }
 
-    /// The effects so far, in order, for a known mistake to change what the rules ask for.
+    /// Returns the effects so far, in order, so that an enabled mistake can modify them.
     pub(crate) const fn effects_mut(&mut self) -> &mut Vec<Effect<M::Message, M::Record>> {
         &mut self.effects
     }
 
-    /// Takes the effects out, in order.
+    /// Removes and returns the effects, in order.
     pub fn drain(&mut self) -> impl Iterator<Item = Effect<M::Message, M::Record>> + '_ {
         self.effects.drain(..)
     }
 }
 
 impl<M: MessageInfo, R: RecordInfo> Effect<M, R> {
-    /// The line of the program that asks for it, if a program does and it is a message or a record.
+    /// Returns the source line of a send or write requested by a Lab program.
     pub fn line(&self) -> Option<u32> {
         match self {
             Self::Send { message, .. } => message.line(),
@@ -313,7 +311,7 @@ impl<M: MessageInfo, R: RecordInfo> Effect<M, R> {
 /// Local work that takes time and may fail.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Work {
-    /// Makes ready to commit; its outcome is the vote.
+    /// Prepares to commit. The result is the vote.
     Prepare,
     /// Carries out a step of a saga, counted from 0.
     Step(u8),
@@ -321,7 +319,7 @@ pub enum Work {
     Compensate(u8),
 }
 
-/// How local work ended.
+/// The result of local work.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum WorkOutcome {
     /// Done; as a vote, YES.
@@ -330,12 +328,12 @@ pub enum WorkOutcome {
     Refused,
     /// There was nothing to write; as a vote, READ.
     ReadOnly,
-    /// It could not be done now, and nothing was done; it may be tried again.
+    /// The work failed without any effect, and may be retried.
     Failed,
 }
 
 impl WorkOutcome {
-    /// The word in files: `yes`, `no`, `read`, `fail`.
+    /// Returns the id used in files: `yes`, `no`, `read` or `fail`.
     pub const fn id(self) -> &'static str {
         match self {
             Self::Done => "yes",
@@ -345,7 +343,7 @@ impl WorkOutcome {
         }
     }
 
-    /// The vote that this outcome of [`Work::Prepare`] is. Who fails to prepare votes NO.
+    /// Returns the vote for this result of [`Work::Prepare`]. A participant that fails to prepare votes NO.
     pub const fn vote(self) -> &'static str {
         match self {
             Self::Done => "YES",

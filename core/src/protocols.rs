@@ -1,4 +1,5 @@
-//! The registry: a module and a line a protocol. Menus, tables, links, the checker and the tests iterate it.
+//! The registry of built-in protocols, with one module and entry each. Menus, tables, links, the checker and tests use
+//! it.
 
 // Outside of the macro, where rustfmt finds them.
 pub mod kv;
@@ -24,9 +25,9 @@ use crate::protocol::{
 
 /// Runs generic code for the protocol that an id names.
 pub trait Visit {
-    /// What comes out.
+    /// The result type.
     type Out;
-    /// Is called with the protocol.
+    /// Runs the visitor for protocol `P`.
     fn visit<P: Protocol>(self) -> Self::Out;
 }
 
@@ -62,14 +63,14 @@ protocols! {
     kv::KeyValue,
 }
 
-/// A protocol of the registry. Two are equal if their ids are.
+/// A handle to a registered protocol. Handles are equal if their ids are.
 ///
-/// It holds the code that plays a run, and so names no other protocol: a program that plays one without a look at the
-/// registry has that one alone.
+/// A handle refers only to its own protocol's code, so a binary that never consults the registry links no other
+/// protocol.
 #[derive(Clone, Copy)]
 pub struct ProtocolId(&'static dyn Registered);
 
-/// What a run asks of its protocol. [`ProtocolId::with`] is for the rest.
+/// The operations that a run needs from its protocol. Use [`ProtocolId::with`] for all others.
 trait Registered: Sync {
     fn info(&self) -> &'static ProtocolInfo;
     fn step_names(&self, options: &Options, step: u8) -> (Cow<'static, str>, Cow<'static, str>);
@@ -115,30 +116,30 @@ impl fmt::Debug for ProtocolId {
 }
 
 impl ProtocolId {
-    /// Whatever a program describes. It is in no menu: a run of it needs the program.
+    /// The protocol of Lab programs. It appears in no menu, because it needs a program to run.
     pub const LAB: Self = Self::of::<scripted::Scripted>();
 
-    /// The id of a protocol that is, or comes to be, in the registry.
+    /// Returns the handle for a protocol type.
     pub(crate) const fn of<P: Protocol>() -> Self {
         Self(&Of::<P>(PhantomData))
     }
 
-    /// Whether a run of it needs a program.
+    /// Returns whether the protocol needs a Lab program.
     pub fn takes_program(self) -> bool {
         self.info().id == BY_PROGRAM
     }
 
-    /// Every protocol, in the order of the menu.
+    /// Returns every protocol, in the order of the menu.
     pub fn all() -> impl Iterator<Item = Self> {
         ALL.iter().copied()
     }
 
-    /// The protocol whose [`ProtocolInfo`] has this id, in any case.
+    /// Returns the protocol whose [`ProtocolInfo`] has this id, ignoring case.
     pub fn named(id: &str) -> Option<Self> {
         Self::all().find(|protocol| protocol.info().id.eq_ignore_ascii_case(id))
     }
 
-    /// The protocol and the variant with this id, in any case.
+    /// Returns the variant with this id and its protocol, ignoring case.
     pub fn variant(id: &str) -> Option<(Self, &'static Variant)> {
         Self::all().find_map(|protocol| {
             let variant =
@@ -147,20 +148,20 @@ impl ProtocolId {
         })
     }
 
-    /// What is to be known about it.
+    /// Returns the protocol's metadata.
     pub fn info(self) -> &'static ProtocolInfo {
         self.0.info()
     }
 
-    /// What a step of a saga, counted from 0, and its compensation are called.
+    /// Returns the names of a saga step, counted from 0, and of its compensation.
     pub fn step_names(self, options: &Options, step: u8) -> (Cow<'static, str>, Cow<'static, str>) {
         self.0.step_names(options, step)
     }
 
-    /// The processes of a run: a client for each transaction of its script, and the protocol's.
+    /// Creates the setup of a run, with one client per scripted transaction followed by the protocol's processes.
     ///
     /// # Panics
-    /// If an option has a value that it does not have.
+    /// If an option value is out of range.
     pub fn setup(self, options: &Options, participants: u8, script: &Script) -> Setup {
         let (code, config, own) = self.0.processes(options, participants);
         let hosts = own.iter().map(|process| process.host + 1).max().unwrap_or(0);

@@ -1,5 +1,5 @@
-//! Runs and searches as plain data, for every front end: the command line prints it as JSON, a script in a page
-//! gets it as objects, and the page's worker sends it to the page. Field names are public, and so append-only.
+//! Reports of runs and searches as plain data, shared by the CLI's JSON output, the JavaScript API and the web worker.
+//! Field names are public, so fields may only be added.
 
 mod bounds;
 mod check;
@@ -35,49 +35,49 @@ use crate::{
 #[doc(hidden)]
 pub use crate::compat::report::*;
 
-/// A run that was played, and what is to be said of its first steps.
+/// A simulated run, analysed up to a cursor.
 #[derive(Clone, Debug)]
 pub struct Played {
-    /// All of it.
+    /// The complete trace.
     pub trace: Trace,
-    /// After how many steps it is judged.
+    /// The number of steps analysed.
     pub cursor: u32,
-    /// Which promises were kept until there.
+    /// The verdict at the cursor.
     pub verdict: Verdict,
-    /// What it cost until there.
+    /// The costs up to the cursor.
     pub measures: MeasuredCosts,
-    /// Opens the run where it is judged.
+    /// A link to the run at the last analysed step.
     pub link: Link,
 }
 
-/// Why the run of a link cannot be judged.
+/// An error from replaying a link.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum Unplayable {
-    /// It plays differently here.
+    /// The run differs from the one for which the link was created.
     #[error(
         "this version of Coordinator simulates the run differently from the version that created the link (checksum \
             {here:08x}, expected {there:08x}): open the link on the site that created it"
     )]
     Differs {
-        /// The check value of the link.
+        /// The checksum in the link.
         there: u32,
-        /// The check value of the run.
+        /// The digest of the replayed run.
         here: u32,
     },
-    /// It ends before the step at which it is to be judged.
+    /// The run ends before the requested step.
     #[error("the link points to step {cursor}, but this run has only {steps} steps")]
     Beyond {
-        /// Where the link stands.
+        /// The requested cursor.
         cursor: u32,
-        /// How many steps there are.
+        /// The number of steps in the run.
         steps: u32,
     },
-    /// Some of its interventions have no effect. A sentence for each.
+    /// Some interventions have no effect. Holds an explanation for each.
     #[error("{}", several(.0))]
     Refused(Vec<String>),
 }
 
-/// The first of several sentences, and how many more there are.
+/// Returns the first sentence, followed by the number of remaining ones.
 fn several(sentences: &[String]) -> String {
     let first = sentences.first().map_or("", |first| first.trim_end_matches('.'));
     match sentences.len() {
@@ -87,8 +87,7 @@ fn several(sentences: &[String]) -> String {
     }
 }
 
-/// A text from outside, as it can stand in a sentence: on one line, without control characters, and
-/// cut where it is endless.
+/// Prepares untrusted text for a one-line message by escaping control characters and truncating long input.
 ///
 /// ```
 /// use coordinator_core::report::legible;
@@ -114,16 +113,16 @@ pub fn legible(text: &str) -> String {
 }
 
 impl Played {
-    /// Plays a run and judges it where its link stands; a link at step 0 means the end of the run.
+    /// Simulates a run and analyses it at the link's cursor. A cursor of 0 means the end of the run.
     ///
     /// # Errors
-    /// If the run plays differently here, has no such step, or an intervention before that step has no effect.
+    /// If the checksum does not match, the step does not exist, or an earlier intervention has no effect.
     pub fn new(link: Link) -> Result<Self, Unplayable> {
         let cursor = link.cursor.filter(|step| *step > 0);
         Self::judged(link, cursor)?.effective()
     }
 
-    /// Plays a run and judges it after `cursor` steps, wherever its link stands.
+    /// Simulates a run and analyses it after `cursor` steps, instead of at the link's cursor.
     ///
     /// # Errors
     /// As for [`Self::new`].
@@ -131,10 +130,10 @@ impl Played {
         Self::judged(link, Some(cursor))?.effective()
     }
 
-    /// Plays a run and judges it at its end, wherever its link stands, even if interventions have no effect.
+    /// Simulates a run and analyses it at its end, allowing interventions that have no effect.
     ///
     /// # Errors
-    /// If the run plays differently here, or does not have the step at which its link stands.
+    /// If the checksum does not match, or the link's cursor is beyond the end of the run.
     pub fn whole(link: Link) -> Result<Self, Unplayable> {
         let cursor = link.cursor.unwrap_or(0);
         let played = Self::judged(link, None)?;
@@ -162,10 +161,10 @@ impl Played {
         })
     }
 
-    /// The same, if every intervention has an effect in the steps that are judged, or may have one later.
+    /// Returns `self` if every intervention takes effect in the analysed steps or may do so later.
     ///
     /// # Errors
-    /// A sentence for each that has none.
+    /// Returns an explanation for each intervention that has no effect.
     pub fn effective(self) -> Result<Self, Unplayable> {
         let sentences: Vec<String> = self
             .trace
@@ -177,7 +176,7 @@ impl Played {
         if sentences.is_empty() { Ok(self) } else { Err(Unplayable::Refused(sentences)) }
     }
 
-    /// What each process has decided, in one word, in the order of the run.
+    /// Returns the name and one-word decision of each process, in setup order.
     pub fn decisions(&self) -> Vec<(&str, &'static str)> {
         let made = self.verdict.decisions.iter();
         let word = |made: &Option<Decision>| made.map_or("undecided", Decision::name);
@@ -185,25 +184,25 @@ impl Played {
     }
 }
 
-/// A run that was played.
+/// The report of a simulated run.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
 pub struct Run<'a> {
     /// The id of the variant.
     pub protocol: &'static str,
-    /// After how many steps it is judged.
+    /// The number of steps analysed.
     pub steps: u32,
-    /// Those steps.
+    /// The analysed steps.
     pub story: Vec<Step>,
-    /// What each process has decided.
+    /// The decision of each process.
     pub decisions: Decisions<'a>,
     /// The processes that are blocked.
     pub blocked: Vec<&'a str>,
-    /// The properties of its protocol.
+    /// The ruling on each property of the protocol.
     pub properties: Vec<Property<'a>>,
-    /// What it cost.
+    /// The measured costs.
     pub measures: Measured,
-    /// Opens the run where it is judged.
+    /// A link to the run at the last analysed step.
     pub link: String,
 }
 
@@ -211,19 +210,19 @@ pub struct Run<'a> {
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
 pub struct Step {
-    /// When it happened, in simulated time.
+    /// The simulated time of the step.
     pub tick: u32,
-    /// The line of the program that is carried out, if a program runs.
+    /// The source line executed, if the protocol is a Lab program.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "typescript", tsify(optional))]
     pub line: Option<u32>,
-    /// What happened, as a sentence.
+    /// A description of the step.
     pub sentence: String,
-    /// The same, a sentence an event.
+    /// The description, split into one sentence per event.
     pub events: Vec<String>,
 }
 
-/// What each process has decided, by its name, in the order of the processes.
+/// The decision of each process, keyed by name, in setup order.
 #[derive(Clone, Debug)]
 #[cfg_attr(
     feature = "typescript",
@@ -238,25 +237,25 @@ impl Serialize for Decisions<'_> {
     }
 }
 
-/// A property, and whether the run keeps it.
+/// A property and its ruling in a run.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
 pub struct Property<'a> {
-    /// As the literature numbers it.
+    /// The id used in the literature.
     pub id: &'static str,
-    /// Whether it is not violated.
+    /// `true` unless the property is violated.
     pub holds: bool,
-    /// Whether the run keeps it.
+    /// The ruling.
     pub ruling: Ruling,
-    /// Why, as a sentence.
+    /// The reason for the ruling, as a sentence.
     pub why: &'a str,
 }
 
-/// What a run cost. Times are in ticks; of several processes, their sum.
+/// The costs of a run. Times are in ticks, summed over processes.
 #[derive(Clone, Copy, Debug, Serialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
 pub struct Measured {
-    /// The id of the convention by which it was counted.
+    /// The id of the counting convention.
     pub convention: &'static str,
     /// Messages sent from machine to machine, without repeats and duplicates.
     pub messages: u32,
@@ -268,13 +267,13 @@ pub struct Measured {
     pub write_delays: u32,
     /// Messages that never arrived.
     pub lost: u32,
-    /// Messages that the network doubled.
+    /// Messages that the network duplicated.
     pub duplicated: u32,
     /// Messages that a process sent again.
     pub repeated: u32,
     /// Time blocked.
     pub blocked_ticks: u32,
-    /// Of a saga: time in which its effects stood while they might still be undone; over services, the sum.
+    /// Time for which a saga's effects were visible but could still be undone, summed over services.
     pub semantic_lock_ticks: u32,
 }
 
@@ -303,7 +302,7 @@ impl<'a> Run<'a> {
 }
 
 impl Step {
-    /// Tells a step of a run, which there must be.
+    /// Reports a step, which must exist in the trace.
     pub fn of(trace: &Trace, step: u32) -> Self {
         let events = narrate::sentences(trace, step);
         let trace::Step { at, line, .. } = trace.steps[step as usize];
@@ -312,7 +311,7 @@ impl Step {
 }
 
 impl Measured {
-    /// Reports what a run cost.
+    /// Reports the costs of a run.
     pub fn of(measures: &MeasuredCosts) -> Self {
         let total = &measures.total;
         Self {
@@ -330,13 +329,13 @@ impl Measured {
     }
 }
 
-/// Those of the interventions of a run that only order events, a phrase each.
+/// Returns a phrase for each intervention that only reorders events.
 pub fn ordering(scenario: &Scenario) -> Vec<String> {
     let phrases = interventions(scenario).into_iter().zip(&scenario.interventions);
     phrases.filter(|(_, it)| it.fault.nature() == Nature::Order).map(|(phrase, _)| phrase).collect()
 }
 
-/// The interventions of a run, a phrase each.
+/// Returns a phrase for each intervention.
 pub fn interventions(scenario: &Scenario) -> Vec<String> {
     let setup = scenario.setup();
     let sentence = |it| narrate::intervention(&setup, scenario.info(), it);

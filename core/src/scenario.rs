@@ -1,5 +1,5 @@
-//! Every choice of a run, validated once. A run is data: a [`Scenario`] is all that there is to it,
-//! and trace, diagrams, counters and verdicts are derived from it by replay.
+//! The validated inputs of a run. A [`Scenario`] determines a run completely: its trace, diagrams, counters and
+//! verdicts are all derived by replay.
 
 mod bounds;
 mod convert;
@@ -47,36 +47,35 @@ use crate::{
 #[doc(hidden)]
 pub use crate::compat::items::scenario::*;
 
-/// How many interventions a run may have.
+/// The maximum number of interventions in a run.
 pub const MAX_INTERVENTIONS: usize = 512;
-/// How many steps a run may have; it ends there.
+/// The number of steps after which a run is cut off.
 pub const MAX_STEPS: u32 = 200_000;
 
-/// A run that can be played: every field is within its bounds, and the options make sense together.
+/// A validated specification of a run: every field is in range, and the options are compatible.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Scenario(Draft);
 
-/// The choices of a run, not yet validated: [`Draft::build`] does it.
+/// An unvalidated scenario. Call [`Draft::build`] to validate it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Draft {
-    /// Which protocol runs.
+    /// The protocol to run.
     pub protocol: ProtocolId,
-    /// Its options.
+    /// The protocol's options.
     pub options: Options,
-    /// How each participant's local work ends, which is its vote. Its length is the number of
-    /// participants.
+    /// The vote of each participant, which is the result of its local work. The length is the number of participants.
     pub votes: Vec<WorkOutcome>,
-    /// What the transactions do; empty if the protocol plays no script.
+    /// The transactions. Empty for protocols without scripts.
     pub script: Script,
     /// The program that runs, if [`Self::protocol`] [takes one](ProtocolId::takes_program).
     pub program: Option<Program>,
-    /// How long things take.
+    /// The latencies, durations and timeouts.
     pub environment: Environment,
-    /// Where the pseudo-random latencies start.
+    /// The seed for random latencies.
     pub seed: u32,
-    /// What happens that the protocol and the environment would not have let happen.
+    /// The faults, repairs and reorderings to inject.
     pub interventions: Vec<Intervention>,
-    /// What its author says about it.
+    /// The author's title and notes.
     pub notes: Notes,
 }
 
@@ -177,19 +176,19 @@ pub enum Trigger<P = ProcessId, M = MessageRef<P>> {
     },
 }
 
-/// Why a draft is not a scenario.
+/// An error from validating a draft.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum Invalid {
-    /// The number of participants.
+    /// The number of participants is out of range.
     #[error("{protocol} supports {least} to {greatest} participants, not {found}")]
     Participants {
         /// The protocol's name.
         protocol: &'static str,
-        /// The least that it takes.
+        /// The minimum.
         least: u8,
-        /// The most that it takes.
+        /// The maximum.
         greatest: u8,
-        /// What was asked for.
+        /// The requested number.
         found: usize,
     },
     /// The protocol has no such option.
@@ -197,10 +196,10 @@ pub enum Invalid {
     UnknownOption {
         /// The protocol's name.
         protocol: &'static str,
-        /// What was asked for.
+        /// The unknown id.
         id: String,
     },
-    /// An option has a value that it does not have.
+    /// An option has an invalid value.
     #[error("value {value} is out of range for the option `{option}` of {protocol}")]
     Option {
         /// The protocol's name.
@@ -210,63 +209,63 @@ pub enum Invalid {
         /// The value.
         value: u8,
     },
-    /// Local work cannot end so in this protocol.
+    /// The protocol does not support this result of local work.
     #[error("participant {participant} cannot vote `{found}` in {protocol}")]
     WorkOutcome {
         /// The protocol's name.
         protocol: &'static str,
-        /// Whose work, counted from 1.
+        /// The participant, counted from 1.
         participant: usize,
-        /// How it was to end.
+        /// The requested result.
         found: &'static str,
     },
-    /// What the transactions do.
+    /// The script is invalid.
     #[error("invalid script: {0}")]
     Script(#[from] ScriptError),
-    /// It is about a program, and there is none or it cannot be read; or it has one and is not about it.
+    /// The program is missing or invalid, or was given for a protocol that takes none.
     #[error("{0}")]
     Program(String),
     /// The options contradict each other.
     #[error("{0}")]
     Combination(&'static str),
-    /// A number of the environment is out of range.
+    /// An environment setting is out of range.
     #[error("`{field}` must be {least} to {greatest}, not {found}")]
     Environment {
-        /// Its key in a scenario file.
+        /// The setting's key in a scenario file.
         field: &'static str,
-        /// The least that it may be.
+        /// The minimum.
         least: u32,
-        /// The most that it may be.
+        /// The maximum.
         greatest: u32,
-        /// What it is.
+        /// The given value.
         found: u32,
     },
-    /// A range of latencies ends before it begins.
+    /// The minimum latency exceeds the maximum.
     #[error("`latency`: the maximum ({greatest}) is less than the minimum ({least})")]
     Latency {
-        /// The least.
+        /// The minimum.
         least: u16,
-        /// The greatest.
+        /// The maximum.
         greatest: u16,
     },
     /// There are too many interventions.
     #[error("a run can have at most {MAX_INTERVENTIONS} interventions, not {0}")]
     TooMany(usize),
-    /// What its author says is too long, or stands at what no run has.
+    /// The title or notes are too long, or a note has an impossible trigger.
     #[error("{0}")]
     Notes(#[from] InvalidNotes),
-    /// An intervention makes no sense in any run.
+    /// An intervention is impossible in any run.
     #[error("intervention {place}: {why}")]
     Intervention {
-        /// Its place, counted from 1.
+        /// The position in the list, counted from 1.
         place: usize,
-        /// Why, as a sentence without its stop.
+        /// The reason, as a sentence without a full stop.
         why: String,
     },
 }
 
 impl Draft {
-    /// A failure-free run in which every participant votes YES.
+    /// Creates a failure-free run in which every participant votes YES.
     pub fn new(protocol: ProtocolId, participants: u8) -> Self {
         Self {
             protocol,
@@ -288,7 +287,7 @@ impl Draft {
         self
     }
 
-    /// The processes of the run; the number of participants and every option must be in range.
+    /// Returns the setup of the run. The number of participants and all options must be in range.
     pub fn setup(&self) -> Setup {
         // More are refused by `build`.
         let participants = u8::try_from(self.votes.len()).unwrap_or(u8::MAX);
@@ -296,7 +295,7 @@ impl Draft {
         self.with_program(setup)
     }
 
-    /// Validates every choice.
+    /// Validates the draft and converts it to a scenario.
     pub fn build(mut self) -> Result<Scenario, Invalid> {
         self.notes.tidy();
         self.check_program()?;
@@ -336,12 +335,12 @@ impl Draft {
 }
 
 impl Scenario {
-    /// The choices, to change some of them.
+    /// Returns an editable copy of the scenario.
     pub fn draft(&self) -> Draft {
         self.0.clone()
     }
 
-    /// Whether nothing intervenes.
+    /// Returns whether the scenario has no interventions.
     pub fn is_undisturbed(&self) -> bool {
         self.interventions.is_empty()
     }

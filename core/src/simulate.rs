@@ -1,8 +1,7 @@
-//! The timed driver: a scenario in, a trace out.
+//! The discrete-event simulator, which turns a scenario into a trace.
 //!
-//! At each step the intervention whose trigger has come is applied, in the order of the scenario;
-//! else the earliest entry of the agenda happens, in `(tick, sequence)` order. Equal scenarios give
-//! equal traces on every platform.
+//! Each step applies an intervention whose trigger has fired, in scenario order, or else executes the earliest agenda
+//! entry, in `(tick, sequence)` order. Equal scenarios give equal traces on every platform.
 
 mod anchor;
 mod blocked;
@@ -37,7 +36,7 @@ use crate::{
 /// Snapshots copy both, so their memory would grow quadratically.
 const MAX_BACKLOG: usize = 4_096;
 
-/// Plays a scenario to its end.
+/// Runs a scenario to its end and returns the trace.
 ///
 /// ```
 /// use coordinator_core::{scenario, simulate::simulate};
@@ -51,8 +50,8 @@ pub fn simulate(scenario: &Scenario) -> Trace {
     Simulation::new(scenario).run()
 }
 
-/// Plays a scenario in which messages between machines are lost by chance, too. The scenario of the trace has each loss
-/// as an intervention, at most [`MAX_INTERVENTIONS`](crate::scenario::MAX_INTERVENTIONS) in all.
+/// Runs a scenario with additional random losses between machines. The trace's scenario records each loss as an
+/// intervention, up to [`MAX_INTERVENTIONS`](crate::scenario::MAX_INTERVENTIONS) in total.
 pub(crate) fn simulate_with_losses(
     scenario: &Scenario,
     is_lost: &dyn Fn(MessageId) -> bool,
@@ -67,10 +66,10 @@ struct Simulation<'a> {
     world: World<Erased>,
     clockwork: Scheduler,
     interventions: Interventions,
-    /// Which messages between machines are lost by chance.
+    /// A predicate that selects the messages between machines to lose at random.
     is_lost: Option<&'a dyn Fn(MessageId) -> bool>,
     trace: Trace,
-    /// What was done in each step, to do it again.
+    /// The action of each step, for replay.
     actions: Vec<(u32, Action)>,
     /// The last step at each process.
     last_of: Vec<Option<u32>>,
@@ -78,7 +77,7 @@ struct Simulation<'a> {
     changed_at: Tick,
     /// The value of `changed_at` when the run was last prolonged, and until when.
     prolonged: Option<(Tick, Tick)>,
-    /// Who has said READ, and so has no part in the outcome any more.
+    /// The processes that have voted READ, and so have left the transaction.
     left: ProcessSet,
 }
 
@@ -119,7 +118,7 @@ impl<'a> Simulation<'a> {
         self.trace
     }
 
-    /// Lets happen what happens, and tells why nothing more does.
+    /// Runs the simulation, and returns the reason why it ended.
     fn play(&mut self) -> End {
         loop {
             if self.trace.len() >= MAX_STEPS || self.is_overgrown() {
@@ -147,7 +146,7 @@ impl<'a> Simulation<'a> {
         }
     }
 
-    /// A run goes on for some time although nothing changes, so that it shows who repeats what.
+    /// Returns the tick at which an unchanging run ends. It continues until then to show the retries.
     fn deadline(&self) -> Tick {
         let last = self.interventions.last_tick().max(self.changed_at);
         Tick(last.0.saturating_add(self.scenario.environment.patience_ticks))
@@ -187,7 +186,7 @@ impl<'a> Simulation<'a> {
         true
     }
 
-    /// Lets the next entry of the agenda happen.
+    /// Executes the next agenda entry.
     fn happen(&mut self) {
         let Some(due) = self.clockwork.take() else {
             return;
@@ -205,8 +204,8 @@ impl<'a> Simulation<'a> {
         debug_assert!(done.is_ok(), "the agenda holds only what can happen: {due:?}, {done:?}");
     }
 
-    /// What an entry of the agenda means, and which process must be free for it; nothing if it was
-    /// overtaken.
+    /// Returns the action for an agenda entry and the process that must be idle for it, or `None` if the entry is
+    /// obsolete.
     fn action(&self, due: Due) -> Option<(Option<ProcessId>, Action)> {
         Some(match due {
             Due::Begin => (None, Action::Begin),
@@ -226,7 +225,7 @@ impl<'a> Simulation<'a> {
         })
     }
 
-    /// Takes one step, or none if it cannot be taken.
+    /// Takes one step, or returns an error if the action is impossible.
     fn step(&mut self, intervention: Option<u16>, action: &Action) -> Result<(), ActionError> {
         let step = self.trace.len();
         let first = self.trace.events.len();
@@ -253,8 +252,8 @@ impl<'a> Simulation<'a> {
         Ok(())
     }
 
-    /// The line at which a program breaks on the input that the events from `first` on are about, or the first that it
-    /// runs with an effect to carry out.
+    /// Returns the source line for the input in the events from `first` on: the line of a runtime error, or else of the
+    /// first effect.
     fn first_line(&self, first: usize) -> Option<u32> {
         let events = &self.trace.events[first..];
         let broken = events.iter().find_map(|event| match event {
@@ -269,8 +268,7 @@ impl<'a> Simulation<'a> {
         running.queue.iter().find_map(Effect::line)
     }
 
-    /// What a process that has said READ takes for the outcome after a restart, without a record,
-    /// is no decision of the transaction's.
+    /// Ignores the outcome that a READ voter assumes after restarting without a record, because it is not a decision.
     fn let_leave(&mut self, first: usize) {
         for event in &mut self.trace.events[first..] {
             match event {
@@ -289,7 +287,7 @@ impl<'a> Simulation<'a> {
         }
     }
 
-    /// Notes what the events from `first` on entail.
+    /// Processes the consequences of the events from `first` on.
     fn follow(&mut self, first: usize) {
         for event in &self.trace.events[first..] {
             self.clockwork.observe(event);

@@ -1,6 +1,6 @@
-//! What an observer may see of a world at one cursor, with no protocol's types in it.
+//! The observable, protocol-independent state of a world at one cursor.
 //!
-//! A snapshot is nothing but its events, applied in order: [`Snapshot::apply`].
+//! A snapshot is built entirely by passing events, in order, to [`Snapshot::apply`].
 
 use alloc::{borrow::Cow, collections::VecDeque, vec, vec::Vec};
 
@@ -19,88 +19,88 @@ pub struct Snapshot {
     pub processes: Vec<ProcessView>,
     /// Every message in flight, oldest first.
     pub flights: Vec<FlightView>,
-    /// Links that let nothing through.
+    /// The cuts in effect.
     pub cuts: Vec<CutView>,
 }
 
 /// A process at one cursor.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ProcessView {
-    /// Whether it runs.
+    /// Whether the process is running.
     pub up: bool,
-    /// Its volatile state. Of a process that is down: the state that it lost.
+    /// The volatile state or, if the process is down, the state that it lost.
     pub status: Status,
-    /// Its stable log, oldest record first.
+    /// The stable log, oldest record first.
     pub log: Vec<RecordView>,
-    /// The effects that it has yet to carry out, next first.
+    /// The pending effects, in execution order.
     pub plan: VecDeque<Planned>,
-    /// Local work that is going on.
+    /// The local work in progress.
     pub work: Vec<Work>,
     /// Armed timers, at most one of a kind.
     pub timers: Vec<Timer>,
     /// Another transaction that wants the same rows.
     pub rival: Rival,
-    /// How often its local work is going to fail; 0: always.
+    /// The number of upcoming failures of local work, where 0 means unlimited.
     pub failing: Option<u16>,
 }
 
 /// A record in a log.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct RecordView {
-    /// What it says.
+    /// The name given by the protocol.
     pub name: Cow<'static, str>,
-    /// What it is for.
+    /// The purpose of the record.
     pub purpose: Purpose,
-    /// Whether its process waited for it.
+    /// Whether the write was forced.
     pub forced: bool,
-    /// Whether it survives a crash: it was forced, or a later record was.
+    /// Whether the record survives a crash: it or a later record was forced, or the log was flushed.
     pub stable: bool,
 }
 
 /// A message in flight.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct FlightView {
-    /// Its identity in this run.
+    /// The id of the message in this run.
     pub id: MessageId,
-    /// From whom.
+    /// The sender.
     pub from: ProcessId,
-    /// To whom.
+    /// The receiver.
     pub to: ProcessId,
-    /// What it says.
+    /// The name given by the protocol.
     pub name: Cow<'static, str>,
-    /// Which part of the protocol it belongs to.
+    /// The protocol phase of the message.
     pub phase: Phase,
     /// Whether both processes run on one machine.
     pub local: bool,
 }
 
-/// A set of links that let nothing through.
+/// A set of links that deliver no messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct CutView {
-    /// From these.
+    /// The senders.
     pub from: ProcessSet,
-    /// To these.
+    /// The receivers.
     pub to: ProcessSet,
 }
 
-/// What another transaction that wants the same rows is doing.
+/// The state of another transaction that requests the same rows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Rival {
-    /// There is none.
+    /// There is no rival.
     Absent,
-    /// It waits for the locks.
+    /// The rival is waiting for the locks.
     Waiting,
-    /// It has written.
+    /// The rival has written the rows.
     Wrote,
 }
 
 impl Snapshot {
-    /// The state of a process; nothing of one that is down.
+    /// Returns the status of a process, or `None` if it is down.
     pub fn status(&self, id: ProcessId) -> Option<&Status> {
         self.processes.get(id.index()).filter(|process| process.up).map(|process| &process.status)
     }
 
-    /// A world in which nothing has happened yet.
+    /// Creates the snapshot before the first event.
     pub fn new(statuses: impl IntoIterator<Item = Status>) -> Self {
         let view = |status| ProcessView {
             up: true,
@@ -115,17 +115,17 @@ impl Snapshot {
         Self { processes: statuses.into_iter().map(view).collect(), flights: vec![], cuts: vec![] }
     }
 
-    /// Whether a message from one process to another would get through.
+    /// Returns whether a message from one process to another would get through.
     pub fn connected(&self, from: ProcessId, to: ProcessId) -> bool {
         !self.cuts.iter().any(|cut| cut.from.contains(from) && cut.to.contains(to))
     }
 
-    /// The message in flight with this identity.
+    /// Returns the message in flight with this identity.
     pub fn flight(&self, id: MessageId) -> Option<&FlightView> {
         self.flights.iter().find(|flight| flight.id == id)
     }
 
-    /// Lets one event happen.
+    /// Applies an event to the snapshot.
     pub fn apply(&mut self, event: &Event) {
         match event {
             Event::Sent { message, from, to, name, phase, local, .. } => {
@@ -185,7 +185,7 @@ impl Snapshot {
 }
 
 impl ProcessView {
-    /// Whether it runs, has promised to commit and does not know the outcome.
+    /// Returns whether the process is up, has voted YES and does not know the outcome.
     pub fn in_doubt(&self) -> bool {
         self.up && self.status.outcome_status == OutcomeStatus::InDoubt
     }

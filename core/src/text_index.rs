@@ -1,7 +1,7 @@
-//! Finds texts by the words that people use in reports and questions.
+//! Full-text search, tuned to the words used in bug reports and questions.
 //!
-//! Words may come in any order. Hyphens, case, endings, and words such as “why” do not matter. Another word for the
-//! same, and the beginning of a word, count less than the word.
+//! Word order, hyphens, case, suffixes and stop words such as “why” are ignored. Synonyms and prefixes score lower than
+//! exact matches.
 
 use alloc::{
     collections::BTreeMap,
@@ -11,12 +11,12 @@ use alloc::{
 };
 use core::{cmp::Reverse, fmt::Write as _};
 
-/// Words that say nothing about a text.
+/// Common words that searches ignore.
 const STOP_WORDS: &str = "a about after an and are as at be between by can do does explain for from has have how i if \
                           in into is it its me mean means my not of on or should so tell that the then there to versus \
                           vs was what when where which while who why will with without would you";
 
-/// What is written as several words, and the one word that it is taken for.
+/// Multi-word phrases, each with the single term that replaces it.
 const PHRASES: [(&str, &str); 12] = [
     ("in doubt", "indoubt"),
     ("resource manager", "participant"),
@@ -32,7 +32,7 @@ const PHRASES: [(&str, &str); 12] = [
     ("timed out", "timeout"),
 ];
 
-/// Words that mean the same here, without their endings.
+/// Groups of stems that are treated as synonyms.
 const SYNONYMS: [&str; 14] = [
     "participant cohort rm",
     "coordinator orchestrator tm",
@@ -50,16 +50,16 @@ const SYNONYMS: [&str; 14] = [
     "compar differ",
 ];
 
-/// A part of a text. Words count more in one that says what the text is about.
+/// A field of a document. Matches score higher in fields that state its topic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
-    /// What people say who look for it.
+    /// Terms that people use when looking for the document.
     Symptoms,
-    /// A name: who types all of its words finds its text first.
+    /// A name. A query with all of its words ranks the document first.
     Name,
     /// The title.
     Title,
-    /// What it is about, in a sentence or two.
+    /// A summary in one or two sentences.
     Summary,
     /// The rest, which may mention many things in passing.
     Body,
@@ -78,7 +78,7 @@ impl Part {
         }
     }
 
-    /// Its letter in an index.
+    /// Returns the letter that encodes the field in an index.
     fn letter(self) -> char {
         match self {
             Self::Symptoms => 's',
@@ -90,10 +90,10 @@ impl Part {
     }
 }
 
-/// An index of some texts, each known by its place.
+/// An inverted index of documents, which are identified by position.
 ///
-/// It is kept as it is written: a line a word, with the texts that have it. A page fetches it as a file, and a search
-/// reads only the lines that it needs.
+/// The index stays in its serialised form: one line per word, listing the documents that contain it. A page fetches it
+/// as a file, and a search parses only the lines that it needs.
 ///
 /// ```
 /// use coordinator_core::text_index::{Part, TextIndex};
@@ -109,13 +109,13 @@ impl Part {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TextIndex(String);
 
-/// What stands before a name as a whole.
+/// The prefix of a term for a whole name.
 const NAME: char = '=';
 
-/// What answers to a query.
+/// The results of a query.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Found {
-    /// The places of the texts, best first.
+    /// The indices of the matching documents, best first.
     pub texts: Vec<usize>,
     /// The words of the query that no text has.
     pub unknown: Vec<String>,
@@ -124,7 +124,7 @@ pub struct Found {
 }
 
 impl TextIndex {
-    /// The index of some texts, of which each has its parts.
+    /// Builds an index from documents, each given as a list of fields.
     pub fn new<'a, T>(texts: impl IntoIterator<Item = T>) -> Self
     where
         T: IntoIterator<Item = (Part, &'a str)>,
@@ -162,18 +162,19 @@ impl TextIndex {
         Self(lines)
     }
 
-    /// An index that was written as text.
+    /// Loads an index from its serialised form.
     pub const fn of_text(text: String) -> Self {
         Self(text)
     }
 
-    /// The index as text, which [`Self::of_text`] takes back.
+    /// Returns the serialised index, which [`Self::of_text`] accepts.
     pub fn text(&self) -> &str {
         &self.0
     }
 
-    /// The texts that answer to a query: those of that name; then those that have most of its words, and have them
-    /// where they count most. A text that has only half as many words as the best, or fewer, does not answer.
+    /// Returns the documents that match a query. Name matches come first, then documents ranked by the number of
+    /// matching words and the weight of their fields. Those that match at most half as many words as the best are
+    /// omitted.
     pub fn find(&self, query: &str) -> Found {
         let wanted = words(query);
         let mut found = Found::default();
@@ -209,12 +210,12 @@ impl TextIndex {
         found
     }
 
-    /// Each word, and what stands behind it.
+    /// Returns each word with its posting list.
     fn lines(&self) -> impl Iterator<Item = (&str, &str)> {
         self.0.lines().filter_map(|line| line.split_once('\t'))
     }
 
-    /// What a word counts in each text that has it: the most of what it counts anywhere in it.
+    /// Returns a word's highest score in each document that contains it.
     fn scores(&self, word: &Word) -> BTreeMap<usize, u32> {
         let mut scores = BTreeMap::new();
         for (term, texts) in self.lines() {
@@ -233,10 +234,10 @@ impl TextIndex {
     }
 }
 
-/// How much a word counts for itself; others for the same count less.
+/// The weight of an exact match. Synonyms weigh less.
 const SAME: u32 = 3;
 
-/// The texts that an index has behind a word, and where the word stands in them.
+/// Parses a posting list into documents and fields.
 fn places(texts: &str) -> impl Iterator<Item = (usize, Part)> {
     texts.split('\t').flat_map(|group| {
         let part = Part::ALL.into_iter().find(|part| group.starts_with(part.letter()));
@@ -245,7 +246,7 @@ fn places(texts: &str) -> impl Iterator<Item = (usize, Part)> {
     })
 }
 
-/// A name as terms: one that all has which says the same in other words, and one that only the name itself has.
+/// Returns two terms for a name: one shared by synonymous names, and one for the exact name.
 fn whole(name: &str) -> [String; 2] {
     let mut stems: Vec<String> = words(name).into_iter().map(|word| word.stem).collect();
     stems.sort_unstable();
@@ -253,17 +254,17 @@ fn whole(name: &str) -> [String; 2] {
     [format!("{NAME}{}", stems.join(" ")), format!("{NAME}{NAME}{written}")]
 }
 
-/// A word that says something.
+/// A word that is not a stop word.
 struct Word {
-    /// As a person writes it.
+    /// The word as written.
     written: String,
-    /// Without its ending.
+    /// The word without its suffix.
     stem: String,
-    /// Its row in [`SYNONYMS`].
+    /// The row in [`SYNONYMS`].
     synonyms: Option<&'static str>,
 }
 
-/// The words of a text that say something.
+/// Splits a text into words, omitting stop words.
 fn words(text: &str) -> Vec<Word> {
     let plain = |letter: char| {
         if letter.is_ascii_alphanumeric() { letter.to_ascii_lowercase() } else { ' ' }
@@ -289,7 +290,7 @@ fn has(row: &str, word: &str) -> bool {
     row.split_ascii_whitespace().any(|own| own == word)
 }
 
-/// A word without the endings of English verbs and plurals, if enough is left of it to be told by.
+/// Strips English verb and plural suffixes, if the remainder is long enough to be distinctive.
 fn stem(word: &str) -> &str {
     const ENDINGS: [&str; 13] = [
         "ations", "ation", "ating", "ated", "ates", "ate", "ings", "ing", "ies", "ed", "es", "s",

@@ -1,5 +1,5 @@
-//! The specifications of Gray and Lamport, "Consensus on Transaction Commit" (ACM TODS 31(1), 2006), as
-//! models: what it is to commit a transaction, how two-phase commit does it, and how Paxos Commit does.
+//! Models of the specifications in Gray and Lamport, "Consensus on Transaction Commit" (ACM TODS 31(1), 2006):
+//! transaction commit itself, two-phase commit and Paxos Commit.
 //!
 //! | model | what it says |
 //! | --- | --- |
@@ -7,11 +7,10 @@
 //! | [`TwoPhase`] | a transaction manager collects `Prepared` and announces the decision |
 //! | [`PaxosCommit`] | an instance of Paxos for every resource manager's vote |
 //!
-//! They are transcriptions of the TLA⁺ modules of these names, with the modules' own names for actions,
-//! and no part of our protocols: here a message that was sent stays in a set, no process crashes, and
-//! a message that is never received stands for a lost one. TLC has counted their states, so they prove the
-//! checker right. The configurations that come with the modules check types only; here `TCConsistent` is
-//! checked.
+//! The models are transcriptions of the TLA⁺ modules and keep their action names. They are independent of this crate's
+//! protocols: sent messages stay in a set, no process crashes, and a message that is never received models a loss.
+//! Their state counts are known from TLC, and so serve to validate the checker. The modules' own configurations check
+//! only types, whereas these models check `TCConsistent`.
 
 mod packed;
 mod paxos_commit;
@@ -39,10 +38,10 @@ pub enum Specification {
 }
 
 impl Specification {
-    /// Every one, what is to be implemented first.
+    /// All specifications, with the abstract one first.
     pub const ALL: [Self; 3] = [Self::TCommit, Self::TwoPhase, Self::PaxosCommit];
 
-    /// The name of the module.
+    /// Returns the name of the module.
     pub const fn name(self) -> &'static str {
         match self {
             Self::TCommit => "TCommit",
@@ -51,7 +50,7 @@ impl Specification {
         }
     }
 
-    /// The specification of this name.
+    /// Returns the specification of this name.
     pub fn named(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|it| it.name().eq_ignore_ascii_case(name))
     }
@@ -60,12 +59,11 @@ impl Specification {
 /// A specification with its constants.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Instance {
-    /// The specification that the constants are of.
+    /// The specification to instantiate.
     pub specification: Specification,
-    /// How many resource managers there are: the set `RM`.
+    /// The number of resource managers, which is the size of `RM`.
     pub resource_managers: u32,
-    /// For Paxos Commit, how many acceptors there are: the set `Acceptor`. Every set of more than half of
-    /// them is a majority.
+    /// For Paxos Commit, the size of `Acceptor`. Any set of more than half of the acceptors is a majority.
     pub acceptors: u32,
     /// For Paxos Commit, the highest ballot: the set `Ballot` goes from 0 to it.
     pub max_ballot: u32,
@@ -74,7 +72,7 @@ pub struct Instance {
 }
 
 impl Instance {
-    /// With the constants that the published configuration gives it.
+    /// Creates an instance with the constants of the published configuration.
     pub const fn of(specification: Specification) -> Self {
         let resource_managers = match specification {
             Specification::TCommit | Specification::TwoPhase => 3,
@@ -84,7 +82,7 @@ impl Instance {
     }
 }
 
-/// Why an [`Instance`] cannot be checked.
+/// The reason why an [`Instance`] cannot be checked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Invalid {
     /// Too few resource managers, or too many.
@@ -92,40 +90,40 @@ pub enum Invalid {
     ResourceManagers {
         /// The module's name.
         specification: &'static str,
-        /// The most that a state has room for.
+        /// The maximum that fits in a state.
         greatest: u32,
-        /// How many were given.
+        /// The given number.
         found: u32,
     },
     /// Too few acceptors, or too many.
     #[error("PaxosCommit supports 1 to {greatest} acceptors, not {found}")]
     Acceptors {
-        /// The most that are allowed.
+        /// The maximum.
         greatest: u32,
-        /// How many were given.
+        /// The given number.
         found: u32,
     },
     /// Too many ballots.
     #[error("the highest ballot of PaxosCommit must be 0 to {greatest}, not {found}")]
     MaxBallot {
-        /// The highest that is allowed.
+        /// The maximum.
         greatest: u32,
-        /// What was given.
+        /// The given ballot.
         found: u32,
     },
-    /// Each is allowed, all together are too many.
+    /// Each constant is in range, but together they make a state too large.
     #[error(
         "PaxosCommit with {resource_managers} resource managers, {acceptors} acceptors and ballots up to \
             {max_ballot} needs {bits} bits per state, but the limit is 64: use a smaller model"
     )]
     TooWide {
-        /// How many resource managers were given.
+        /// The number of resource managers.
         resource_managers: u32,
-        /// How many acceptors.
+        /// The number of acceptors.
         acceptors: u32,
         /// The highest ballot.
         max_ballot: u32,
-        /// How many bits a state would have.
+        /// The number of bits that a state would need.
         bits: u32,
     },
 }

@@ -21,31 +21,30 @@ pub use cuts::Cut;
 use digest::Fnv;
 pub(crate) use occurrences::{after, counts};
 
-/// Simulated time. A tick means nothing but its order and its ratio to other ticks.
+/// Simulated time. Ticks have no physical unit; only their order and ratios matter.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Tick(pub u32);
 
 /// Everything that happened in a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Trace {
-    /// The run that this is the trace of.
+    /// The scenario that was simulated.
     pub scenario: Scenario,
     /// The processes of the run.
     pub setup: Setup,
-    /// The steps, in order. A cursor `s` stands after `s` of them.
+    /// The steps, in order. Cursor `s` is the position after `s` steps.
     pub steps: Vec<Step>,
     /// The events of all steps, in order.
     pub events: Vec<Event>,
-    /// Every message that was ever in flight; a [`MessageId`] is a place in this list.
+    /// Every message that was ever in flight, indexed by [`MessageId`].
     pub messages: Vec<MessageView>,
-    /// Who was blocked when: each entry holds from its cursor on, until the next.
+    /// The blocked processes over time. Each entry applies from its cursor until the next entry.
     pub blocked: Vec<(u32, ProcessSet)>,
-    /// Up to which cursor it is known who was blocked: in a run of very many interventions it would
-    /// take too long to find out for all of it.
+    /// The cursor up to which blocking was analysed. With very many interventions, a full analysis would take too long.
     pub blocked_until: u32,
-    /// Why the run ends where it does.
+    /// The reason why the run ended.
     pub end: End,
-    /// Interventions that did not take effect, by their place in the scenario.
+    /// The interventions that did not take effect, by their index in the scenario.
     pub refused: Vec<Refused>,
     /// A superset of the events that could follow the last step without a fault or a repair; `None` if it is not known.
     pub(crate) outlook: Option<Vec<Event>>,
@@ -55,65 +54,64 @@ pub struct Trace {
     keyframes: Vec<Snapshot>,
 }
 
-/// One step: a thing that the simulator, or an intervention, let happen.
+/// One transition, caused by the scheduler or by an intervention.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Step {
-    /// The tick at which it happened.
+    /// The time of the step.
     pub at: Tick,
-    /// The intervention that caused it, by its place in the scenario.
+    /// The index of the intervention that caused the step, if any.
     pub intervention: Option<u16>,
-    /// The steps that it follows from: the one before it at each of its processes, and the one that
-    /// put the message in flight that it is about. In ascending order.
+    /// The direct causal predecessors, in ascending order: the previous step at each process involved, and the step
+    /// that sent the message involved.
     pub causes: Vec<u32>,
-    /// The line of the program whose statement is carried out, or is the first to be carried out for the input that
-    /// is taken in; absent for a protocol of the registry.
+    /// The source line executed, or the first one executed for an input. `None` for a built-in protocol.
     pub line: Option<u32>,
     /// Whether a timer fired while no message, work or effect was pending.
     pub(crate) is_idle_timeout: bool,
     first_event: u32,
 }
 
-/// A message from its sending to its end.
+/// A message and its history.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct MessageView {
-    /// From whom.
+    /// The sender.
     pub from: ProcessId,
-    /// To whom.
+    /// The receiver.
     pub to: ProcessId,
-    /// Its number among the messages that the one sent to the other, from 1; a copy has that of its
+    /// The position among the messages from sender to receiver, counted from 1. A duplicate shares it with the
     /// original.
     pub nth: u16,
-    /// 0 for a message that a process sent, else the number of the network's copy of it.
+    /// The number of the duplicate, or 0 for the original.
     pub copy: u16,
-    /// What it says.
+    /// The name given by the protocol.
     pub name: Cow<'static, str>,
-    /// Which part of the protocol it belongs to.
+    /// The protocol phase of the message.
     pub phase: Phase,
-    /// The vote that its sender casts by it, if it is one.
+    /// The vote that the message casts, if any.
     pub vote: Option<WorkOutcome>,
     /// Whether both processes run on one machine.
     pub local: bool,
-    /// Whether it repeats an earlier message.
+    /// Whether the message is a retransmission.
     pub again: bool,
-    /// The step that put it in flight.
+    /// The step that put the message in flight.
     pub sent_in: u32,
-    /// What became of it.
+    /// The final state of the message.
     pub fate: Fate,
 }
 
-/// What became of a message.
+/// The final state of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Fate {
-    /// It was in flight when the run ended.
+    /// Still in flight when the run ended.
     InFlight,
-    /// It was taken in, in this step.
+    /// Delivered in this step.
     Received(u32),
-    /// It was lost, in this step.
+    /// Lost in this step.
     Lost(u32, Loss),
 }
 
 impl Fate {
-    /// The step in which it left the network, if it did.
+    /// Returns the step in which the message was delivered or lost, if any.
     pub const fn step(self) -> Option<u32> {
         match self {
             Self::InFlight => None,
@@ -122,12 +120,12 @@ impl Fate {
     }
 }
 
-/// Why a run ends.
+/// The reason why a run ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum End {
     /// Nothing is left to happen.
     Quiet,
-    /// For as long as the environment has patience nothing has changed, and only retries are left.
+    /// Nothing has changed for `patience_ticks`, and only retries remain.
     Patience,
     /// The greatest number of steps was reached, or a process's log or pending work grew beyond 4,096 entries.
     StepLimit,
@@ -136,19 +134,19 @@ pub enum End {
 /// An intervention that did not take effect.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Refused {
-    /// Its place in the scenario.
+    /// The index among the scenario's interventions.
     pub intervention: u16,
-    /// The step before which it should have happened; absent if its trigger never came.
+    /// The step before which the intervention was due, or `None` if its trigger never fired.
     pub step: Option<u32>,
-    /// What kept it from taking effect.
+    /// The reason why the intervention had no effect.
     pub why: ActionError,
 }
 
-/// How many steps lie between two stored snapshots: a cursor replays at most this number.
+/// The number of steps between stored snapshots, which bounds the replay needed to reach a cursor.
 const KEYFRAME_STEPS: usize = 256;
 
 impl Trace {
-    /// A trace of a run that has not begun.
+    /// Creates an empty trace.
     pub(crate) fn new(scenario: Scenario, setup: Setup, initial: Snapshot) -> Self {
         Self {
             scenario,
@@ -167,22 +165,22 @@ impl Trace {
         }
     }
 
-    /// How many steps the run has.
+    /// Returns the number of steps.
     pub fn len(&self) -> u32 {
         bounded(self.steps.len())
     }
 
-    /// Whether nothing happened at all.
+    /// Returns whether the trace has no steps.
     pub fn is_empty(&self) -> bool {
         self.steps.is_empty()
     }
 
-    /// The events of a step; none for a step that is not there.
+    /// Returns the events of a step, or an empty slice if the step does not exist.
     pub fn events_of(&self, step: u32) -> &[Event] {
         self.events.get(self.event_range(step)).unwrap_or_default()
     }
 
-    /// The events of the first `cursor` steps.
+    /// Returns the events of the first `cursor` steps.
     pub fn events_until(&self, cursor: u32) -> &[Event] {
         let end = self
             .steps
@@ -191,13 +189,13 @@ impl Trace {
         &self.events[..end]
     }
 
-    /// The time at a cursor: that of the last step before it.
+    /// Returns the time of the last step before a cursor.
     pub fn at(&self, cursor: u32) -> Tick {
         let last = (cursor as usize).min(self.steps.len());
         last.checked_sub(1).map_or(Tick(0), |step| self.steps[step].at)
     }
 
-    /// The world after the first `cursor` steps.
+    /// Returns the world after the first `cursor` steps.
     pub fn snapshot(&self, cursor: u32) -> Snapshot {
         let cursor = cursor.min(self.len());
         let keyframe = cursor as usize / KEYFRAME_STEPS;
@@ -212,13 +210,13 @@ impl Trace {
         snapshot
     }
 
-    /// Who is blocked at a cursor.
+    /// Returns the processes that are blocked at a cursor.
     pub fn blocked_at(&self, cursor: u32) -> ProcessSet {
         let next = self.blocked.partition_point(|(step, _)| *step <= cursor);
         next.checked_sub(1).map_or(ProcessSet::EMPTY, |entry| self.blocked[entry].1)
     }
 
-    /// Whether a message is named so.
+    /// Returns whether a message matches a reference.
     pub(crate) fn is_named(&self, message: MessageId, named: MessageRef) -> bool {
         let it = &self.messages[message.index()];
         let is_alike = (it.from, it.to, it.copy) == (named.from, named.to, named.copy)
@@ -226,7 +224,7 @@ impl Trace {
         is_alike && self.message(named) == Some(message)
     }
 
-    /// A check value of everything that happened: equal scenarios give equal values everywhere.
+    /// Returns a hash of the run's events. Equal scenarios give equal digests on every platform.
     pub fn digest(&self) -> u32 {
         let mut hasher = Fnv::default();
         // Published links carry the check value of the steps within the patience.
@@ -263,8 +261,8 @@ impl Trace {
         });
     }
 
-    /// Closes the open step: notes the messages that it put in flight, what became of others, and
-    /// what it follows from. `last_of` is the last step at each process, `line` is [`Step::line`].
+    /// Closes the open step, recording its sent messages, the fates of other messages, and its causes. `last_of` is the
+    /// last step at each process, and `line` is [`Step::line`].
     pub(crate) fn close_step(&mut self, last_of: &mut [Option<u32>], line: Option<u32>) {
         let step = self.len() - 1;
         let mut causes = Vec::new();
@@ -286,7 +284,7 @@ impl Trace {
         }
     }
 
-    /// Notes what an event means for the messages; the step that put its message in flight.
+    /// Updates the message list from an event, and returns the step that sent the event's message.
     fn note(&mut self, event: usize, step: u32) -> Option<u32> {
         match &mut self.events[event] {
             Event::Sent { message, from, to, name, phase, vote, again, local } => {
@@ -348,13 +346,13 @@ impl Trace {
 }
 
 impl MessageView {
-    /// How a scenario names it.
+    /// Returns the reference by which a scenario identifies the message.
     pub const fn named(&self) -> MessageRef {
         MessageRef { from: self.from, to: self.to, nth: self.nth, copy: self.copy, label: None }
     }
 }
 
-/// How many messages, without copies, one process has sent to another.
+/// Returns the number of messages from one process to another, excluding duplicates.
 fn originals(messages: &[MessageView], from: ProcessId, to: ProcessId) -> u16 {
     let sent = |it: &&MessageView| it.from == from && it.to == to && it.copy == 0;
     messages.iter().rev().find(sent).map_or(0, |message| message.nth)

@@ -1,8 +1,8 @@
-//! All processes and the network as one value, and the only place where that value changes.
+//! The state of all processes and the network, and the only code that changes it.
 //!
-//! A world has no clock and no luck: whoever drives it says which [`Action`] comes next, and
-//! [`World::apply`] does it, or says why it cannot be done and changes nothing. A process carries
-//! out its effects one by one, so that a crash can fall between any two of them.
+//! A world has no clock or randomness. Its driver chooses the next [`Action`], and [`World::apply`] either executes it
+//! or returns an error without changing anything. Effects are executed one at a time, so a crash can occur between any
+//! two of them.
 
 mod action;
 mod faults;
@@ -42,7 +42,7 @@ pub struct World<P: Machine> {
 }
 
 impl<P: Machine> World<P> {
-    /// Every process booted from an empty log, and no message in flight.
+    /// Creates a world with every process booted from an empty log and no message in flight.
     pub fn new(setup: &Setup) -> Self {
         let boot = |me| {
             let running = Running::boot(Context::new(setup, me), &[]);
@@ -57,17 +57,17 @@ impl<P: Machine> World<P> {
         Self { nodes: setup.ids().map(boot).collect(), network: Network::default(), begun: false }
     }
 
-    /// A process.
+    /// Returns the state of a process.
     pub fn node(&self, id: ProcessId) -> &Node<P> {
         &self.nodes[id.index()]
     }
 
-    /// Every process, in the order of the setup.
+    /// Returns every process, in the order of the setup.
     pub fn nodes(&self) -> &[Node<P>] {
         &self.nodes
     }
 
-    /// The network.
+    /// Returns the network.
     pub fn network(&self) -> &Network<P::Message> {
         &self.network
     }
@@ -79,12 +79,12 @@ impl<P: Machine> World<P> {
             && running.all(|it| it.work.is_empty() && it.queue.is_empty())
     }
 
-    /// What an observer would see, had nothing happened before.
+    /// Returns a snapshot of the processes' statuses, as if no event had occurred.
     pub fn snapshot(&self) -> Snapshot {
         Snapshot::new(self.nodes.iter().map(|node| node.status.clone()))
     }
 
-    /// Lets one thing happen, or says why it cannot and changes nothing.
+    /// Executes an action, or returns an error and leaves the world unchanged.
     pub fn apply(
         &mut self,
         setup: &Setup,
@@ -234,7 +234,7 @@ impl<P: Machine> World<P> {
         if running.queue.is_empty() { Ok(running) } else { Err(ActionError::Busy(id)) }
     }
 
-    /// Tells the observer which effects stand in the list of a process that has taken an input.
+    /// Reports the effects that a process has queued in response to an input.
     fn plan(&self, id: ProcessId, out: &mut dyn Observer) {
         let Some(running) = &self.nodes[id.index()].running else {
             return;
@@ -248,8 +248,7 @@ impl<P: Machine> World<P> {
         }
     }
 
-    /// Carries out what takes no time and cannot be interrupted: timers, notes, and the observed
-    /// state.
+    /// Applies the instantaneous, uninterruptible changes: timers, notes and the observed state.
     fn settle(&mut self, setup: &Setup, id: ProcessId, out: &mut dyn Observer) {
         let node = &mut self.nodes[id.index()];
         let Some(running) = &mut node.running else {

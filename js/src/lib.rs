@@ -1,8 +1,7 @@
-//! The engine for JavaScript: a run is played, or every schedule of it is searched, and comes back as
-//! plain data. The fields are those that the command line prints as JSON; `docs/javascript.md` shows how
-//! it is used. `coordinator.d.ts` is made from the types that are read and reported.
+//! JavaScript bindings for the simulator and the model checker. Results are plain data with the same fields as the
+//! CLI's JSON output; see `docs/javascript.md`. `coordinator.d.ts` is generated from the input and output types.
 //!
-//! A scenario is read as a scenario file is, so that one description of it is enough. Whatever is wrong with it is thrown as an `Error` with a sentence.
+//! Scenarios use the scenario file format. Invalid input throws an `Error` that describes the problem.
 
 mod limits;
 mod participants;
@@ -19,12 +18,12 @@ use serde::Serialize;
 use tsify::Tsify;
 use wasm_bindgen::prelude::*;
 
-/// How many states are searched between two looks at the answer.
+/// The number of states to search between checks for a result.
 const SLICE: u32 = 100_000;
 
-/// Plays a run and judges it: where its link stands, or at its end. `options` overrides its size and votes.
+/// Simulates a run and evaluates it at the link's cursor, or else at its end. `options` overrides its size and votes.
 ///
-/// Throws an `Error` if `scenario` is none, or if something that intervenes in it has no effect.
+/// Throws an `Error` if `scenario` is invalid or one of its interventions has no effect.
 #[wasm_bindgen(unchecked_return_type = "Run")]
 pub fn simulate(
     #[wasm_bindgen(unchecked_param_type = "Scenario")] scenario: &JsValue,
@@ -41,11 +40,10 @@ pub fn simulate(
     object(&report::Run::of(&played))
 }
 
-/// Searches every schedule within a fault budget, to the end. A protocol name is searched with every
-/// combination of votes, and a run with its own votes.
-/// Nothing else happens in the page meanwhile: see `Search` for a search that can be stopped.
+/// Searches every schedule within a fault budget. A protocol name is searched with every combination of votes, and a
+/// run with its own votes. This call blocks until the search ends; use `Search` for an interruptible search.
 ///
-/// Throws an `Error` if `scenario` is none, or if `limits` says something that cannot be searched.
+/// Throws an `Error` if `scenario` or `limits` is invalid.
 #[wasm_bindgen(unchecked_return_type = "Answer")]
 pub fn check(
     #[wasm_bindgen(unchecked_param_type = "Scenario")] scenario: &JsValue,
@@ -58,7 +56,7 @@ pub fn check(
     search.answer()
 }
 
-/// A search that goes on only while it is told to: a slice, then whatever else the page has to do.
+/// An incremental search. It runs only during calls to `advance`, so the page can do other work in between.
 #[wasm_bindgen]
 pub struct Search {
     check: Check,
@@ -67,19 +65,19 @@ pub struct Search {
     seconds: f64,
 }
 
-/// How far a search is.
+/// The progress of a search.
 #[derive(Serialize, Tsify)]
 #[tsify(rename = "Progress")]
 struct Told {
-    /// Whether there is an answer.
+    /// Whether the search has ended.
     done: bool,
     /// Distinct states found.
     states: u64,
-    /// Transitions between them tried.
+    /// Transitions explored.
     transitions: u64,
-    /// Steps on the shortest way to the farthest state.
+    /// The number of states on a shortest path to the deepest state.
     depth: u32,
-    /// Up to which depth every state was found.
+    /// The depth up to which every state has been found.
     complete_depth: u32,
     /// States found whose successors are not known yet.
     frontier: u64,
@@ -89,7 +87,7 @@ struct Told {
     seconds: f64,
 }
 
-/// A search that has come to its end.
+/// A finished search and its duration.
 #[derive(Serialize, Tsify)]
 #[tsify(rename = "Answer")]
 struct Timed<'a> {
@@ -101,9 +99,9 @@ struct Timed<'a> {
 
 #[wasm_bindgen]
 impl Search {
-    /// Begins a search, as `check` does.
+    /// Starts a search with the same arguments as `check`.
     ///
-    /// Throws an `Error` if `scenario` is none, or if `limits` says something that cannot be searched.
+    /// Throws an `Error` if `scenario` or `limits` is invalid.
     #[wasm_bindgen(constructor)]
     pub fn new(
         #[wasm_bindgen(unchecked_param_type = "Scenario")] scenario: &JsValue,
@@ -116,9 +114,9 @@ impl Search {
         Ok(Self { check, progress, answer: None, seconds: 0.0 })
     }
 
-    /// Searches so many states more, or fewer if it comes to its end before, and says how far it is.
+    /// Searches up to `states` more states and returns the progress.
     ///
-    /// Throws an `Error` if `states` is not a whole number from 1 to 4294967295.
+    /// Throws an `Error` if `states` is not an integer from 1 to 4294967295.
     #[wasm_bindgen(unchecked_return_type = "Progress")]
     pub fn advance(&mut self, states: f64) -> Result<JsValue, JsError> {
         let slice = limits::whole(states).filter(|states| *states > 0).ok_or_else(|| {
@@ -131,7 +129,7 @@ impl Search {
         self.progress()
     }
 
-    /// How far it is.
+    /// Returns the progress of the search.
     #[wasm_bindgen(getter, unchecked_return_type = "Progress")]
     pub fn progress(&self) -> Result<JsValue, JsError> {
         object(&Told {
@@ -146,7 +144,7 @@ impl Search {
         })
     }
 
-    /// The answer, once there is one.
+    /// Returns the result once the search has ended.
     #[wasm_bindgen(getter, unchecked_return_type = "Answer | undefined")]
     pub fn answer(&self) -> Result<JsValue, JsError> {
         match &self.answer {
@@ -167,12 +165,12 @@ impl Search {
     }
 }
 
-/// A value as a JavaScript object.
+/// Converts a value to a JavaScript object.
 fn object(value: &impl Serialize) -> Result<JsValue, JsError> {
     Ok(value.serialize(&serde_wasm_bindgen::Serializer::json_compatible())?)
 }
 
-/// What JavaScript's own JSON makes of a value; nothing for what has no such form.
+/// Returns the result of `JSON.stringify`, or `None` if the value has no JSON representation.
 fn text(value: &JsValue) -> Option<String> {
     JSON::stringify(value).ok()?.as_string()
 }

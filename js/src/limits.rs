@@ -1,4 +1,4 @@
-//! What a script may say of a search: a budget of faults, what is looked for, and what it may use up.
+//! Search options: the fault budget, the goal and resource limits.
 
 use std::fmt::{self, Formatter};
 
@@ -20,19 +20,19 @@ use crate::{
     text,
 };
 
-/// How much memory a search takes if nothing is said, in MiB.
+/// The default memory limit, in MiB.
 const MEMORY: u32 = 1024;
-/// How much it may take: a page has 4096, and what grows is copied.
+/// The maximum memory limit, in MiB. Only 4096 are addressable, and growing a buffer copies it.
 const MOST_MEMORY: u32 = 2048;
 
-/// What a search may do and use up. What is left out is 0, or as usual.
+/// The fault budget, goal and resource limits of a search. Omitted fields are 0 or have their usual default.
 #[derive(Default, Tsify)]
 #[tsify(rename = "Limits")]
 #[serde(default)]
 pub(crate) struct Asked {
     #[serde(skip)]
     budget: Budget,
-    /// Timers that fire; if absent, as many as may.
+    /// The maximum number of timeouts; unlimited by default.
     timeouts: Option<Count>,
     /// Whether every process may have crashed at some time.
     total_failure: bool,
@@ -43,21 +43,21 @@ pub(crate) struct Asked {
     /// One vote for each participant, or `"all"` for every combination, which is the default for a protocol name.
     #[tsify(type = "\"all\" | Vote[]")]
     votes: Option<Votes>,
-    /// When timers fire: only if what they wait for is missing (`"sync"`), or whenever they are armed.
+    /// The timing model: timers fire only if the awaited message is missing (`"sync"`), or at any time while armed.
     #[tsify(type = "Timing")]
     timing: TimingName,
-    /// Where a crash may fall: between any two effects (`"effect"`), or only between two inputs.
+    /// The crash granularity: between any two effects (`"effect"`), or only between inputs.
     #[tsify(type = "Grain")]
     grain: GrainName,
-    /// What the search looks for; a violated property if absent.
+    /// The condition to search for; by default, a property violation.
     goal: Goal,
-    /// How much memory it may take, in MiB: 1024 if absent, at most 2048.
+    /// The memory limit in MiB: 1024 by default, at most 2048.
     memory: Option<Count>,
-    /// How many states it may store.
+    /// The maximum number of states to store.
     states: Option<Count>,
 }
 
-/// The fields beside those of the fault budget, which its table names.
+/// The names of the fields that are not in the fault budget's table.
 const OTHER_FIELDS: [&str; 10] = [
     "timeouts",
     "total_failure",
@@ -71,7 +71,7 @@ const OTHER_FIELDS: [&str; 10] = [
     "states",
 ];
 
-/// Every field.
+/// The names of all fields.
 pub(crate) const FIELDS: [&str; BUDGET_KINDS.len() + OTHER_FIELDS.len()] = {
     let mut fields = [""; BUDGET_KINDS.len() + OTHER_FIELDS.len()];
     let mut place = 0;
@@ -144,7 +144,7 @@ fn few<E: Error>(name: &str, Count(count): Count) -> Result<u8, E> {
 #[serde(try_from = "f64")]
 pub(crate) struct Count(pub(crate) u32);
 
-/// When timers fire.
+/// The timing model.
 #[derive(Default, Deserialize, Tsify)]
 #[tsify(rename = "Timing")]
 #[serde(rename_all = "kebab-case")]
@@ -154,7 +154,7 @@ enum TimingName {
     Async,
 }
 
-/// Where a crash may fall.
+/// The crash granularity.
 #[derive(Default, Deserialize, Tsify)]
 #[tsify(rename = "Grain")]
 #[serde(rename_all = "kebab-case")]
@@ -173,7 +173,7 @@ impl TryFrom<f64> for Count {
     }
 }
 
-/// The whole number that a script's number is.
+/// Converts a JavaScript number to `u32`, if it is an integer in range.
 pub(crate) fn whole(number: f64) -> Option<u32> {
     let fits = number.fract() == 0.0 && (0.0..=f64::from(u32::MAX)).contains(&number);
     #[expect(
@@ -184,7 +184,7 @@ pub(crate) fn whole(number: f64) -> Option<u32> {
     fits.then_some(number as u32)
 }
 
-/// The query that a script asks about a run.
+/// Builds the query for a run from the caller's options.
 pub(crate) fn query(
     scenario: &Scenario,
     is_protocol: bool,

@@ -1,4 +1,4 @@
-//! What a script may give as a scenario.
+//! Parses the `scenario` argument.
 
 use coordinator_core::{
     protocols::ProtocolId,

@@ -1,4 +1,4 @@
-//! What of `coordinator.d.ts` no single type says. The rest is derived from the types that are read and reported.
+//! The parts of `coordinator.d.ts` that cannot be derived from a single Rust type.
 
 use wasm_bindgen::prelude::*;
 
@@ -12,13 +12,13 @@ const SCENARIO: &str = r#"
 export type Scenario = string | ScenarioFile;
 "#;
 
-/// The fault budget: a field for each kind that a search budgets. Declarations of one interface add up.
+/// Declares one field per kind of budgeted fault. TypeScript merges declarations of the same interface.
 #[allow(dead_code, reason = "rustc does not see that it goes into the `.wasm`")]
 const FAULT_BUDGET: &str = {
     const BYTES: [u8; LENGTH] = fault_budget::<LENGTH>().0;
     const LENGTH: usize = fault_budget::<0>().1;
 
-    /// The first `N` bytes of the declaration, and how many it has.
+    /// Returns the first `N` bytes of the declaration and its full length.
     const fn fault_budget<const N: usize>() -> ([u8; N], usize) {
         let mut text = ([0; N], 0);
         text = written(text, "export interface Limits {\n");

@@ -1,4 +1,4 @@
-//! Looks up every name of a tree and finds the kind of every value. What comes out can be run.
+//! Resolves names and type-checks a syntax tree, producing executable code.
 
 mod body;
 
@@ -18,32 +18,32 @@ use crate::{
     vocabulary::{EVENTS, ROLES, is_reserved, word},
 };
 
-/// The most that one text may declare of a sort.
+/// The maximum number of declarations of each kind.
 const MAX_DECLARATIONS: usize = 64;
-/// The most values that a message, a record or a function may take.
+/// The maximum number of parameters of a message, record or function.
 const MAX_PARAMETERS: usize = 8;
-/// The most characters of a name: diagrams and lists show it.
+/// The maximum length of a name in characters, so that it fits in diagrams and lists.
 const MAX_NAME: usize = 40;
 
-/// What a tree declares and does.
+/// The declarations and code of a checked program.
 pub(crate) struct Checked {
     pub(crate) name: String,
     pub(crate) judge: Judge,
-    /// Where the judge's word stands.
+    /// The span of the word after `judge`.
     pub(crate) judge_span: Span,
     pub(crate) messages: Vec<MessageInfo>,
     pub(crate) records: Vec<RecordInfo>,
     pub(crate) roles: Vec<RoleInfo>,
     pub(crate) timers: Vec<TimerInfo>,
-    /// What each timer awaits.
+    /// The `awaits` expression of each timer.
     pub(crate) awaits: Vec<Expression>,
     pub(crate) words: Vec<String>,
-    /// What the processes of each role do.
+    /// The code of each role.
     pub(crate) code: Vec<RoleCode>,
     pub(crate) design: Design,
 }
 
-/// Checks a tree; complaints go to `errors`.
+/// Checks a syntax tree, appending diagnostics to `errors`.
 pub(crate) fn check(protocol: &Protocol<'_>, errors: &mut Vec<Diagnostic>) -> Checked {
     let mut missing = |text: &str, message: &str| {
         let span = Span { at: Position { line: 1, column: 1 }, ..Span::default() };
@@ -96,7 +96,7 @@ pub(crate) fn check(protocol: &Protocol<'_>, errors: &mut Vec<Diagnostic>) -> Ch
 struct Checker<'e> {
     errors: &'e mut Vec<Diagnostic>,
     judge: Judge,
-    /// The roles that the text describes.
+    /// The declared roles.
     cast: Vec<Role>,
     messages: Vec<MessageInfo>,
     records: Vec<RecordInfo>,
@@ -110,7 +110,7 @@ impl Checker<'_> {
         self.errors.push(Diagnostic::error(span, message));
     }
 
-    /// Complains of names that are declared twice, and of too many.
+    /// Reports duplicate names and too many declarations.
     fn names<'a>(&mut self, what: &str, names: impl Iterator<Item = Name<'a>>) {
         let mut seen = BTreeSet::new();
         for name in names {
@@ -133,7 +133,7 @@ impl Checker<'_> {
         }
     }
 
-    /// Complains of a name that means something already where variables and functions are called by name.
+    /// Reports a variable or function name that is already taken.
     fn free(&mut self, name: Name<'_>) {
         if is_reserved(name.text) {
             let message = format!("`{}` is a reserved word. Choose another name.", name.text);
@@ -141,7 +141,7 @@ impl Checker<'_> {
         }
     }
 
-    /// Complains of too many values.
+    /// Reports an error if there are too many parameters.
     fn limit(&mut self, parameters: &[syntax::Parameter<'_>]) {
         if let Some(last) = parameters.get(MAX_PARAMETERS) {
             self.complain(
@@ -200,7 +200,7 @@ impl Checker<'_> {
         }
     }
 
-    /// Each role is described once, and there is one that does the work.
+    /// Checks that no role is declared twice and that the role that does the work is present.
     fn cast(&mut self, protocol: &Protocol<'_>) {
         let name =
             |role: &RoleDeclaration<'_>| Name { text: word(ROLES, &role.role), span: role.span };
@@ -326,7 +326,7 @@ impl Checker<'_> {
 }
 
 impl Purpose {
-    /// Whether a record of this purpose says what became of a step of a saga.
+    /// Returns whether records with this purpose describe the outcome of a saga step.
     pub(crate) const fn is_of_a_step(self) -> bool {
         matches!(
             self,

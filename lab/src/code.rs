@@ -1,4 +1,4 @@
-//! What the evaluator runs: names are looked up, kinds are checked.
+//! The resolved, type-checked code that the evaluator runs.
 
 use alloc::{boxed::Box, vec, vec::Vec};
 use core::cell::Cell;
@@ -9,12 +9,12 @@ use crate::{
     vocabulary::Builtin,
 };
 
-/// What the processes of a role do.
+/// The code of a role.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct RoleCode {
-    /// The first value of each variable.
+    /// The initial value of each variable.
     pub(crate) initial: Vec<(Position, Expression)>,
-    /// What an observer is told when a process enters a state, by state.
+    /// The information reported to observers on entering each state.
     pub(crate) states: Vec<StateCode>,
     pub(crate) handlers: Vec<Handler>,
     pub(crate) functions: Vec<Block>,
@@ -30,18 +30,18 @@ pub(crate) struct StateCode {
 pub(crate) struct Handler {
     pub(crate) span: Span,
     pub(crate) events: Vec<Event>,
-    /// Whether what the input carries lies in the first locals.
+    /// Whether the input's arguments are bound to the first locals.
     pub(crate) names_arguments: bool,
-    /// Whether the sender lies in the next one.
+    /// Whether the sender is bound to the next local.
     pub(crate) names_sender: bool,
-    /// Bit `n` stands for state `n`.
+    /// The states in which the handler applies, as a bit set.
     pub(crate) states: u64,
     pub(crate) guard: Option<Expression>,
-    /// None of an `ignore`.
+    /// The body, or `None` for `ignore`.
     pub(crate) body: Option<Block>,
 }
 
-/// What a handler answers.
+/// An input that triggers a handler.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Event {
     Boot,
@@ -73,12 +73,12 @@ pub(crate) enum StatementKind {
     Call { function: u8, arguments: Vec<Expression> },
 }
 
-/// Where a value lies.
+/// The storage location of a value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Place {
-    /// In the node: until a crash.
+    /// A variable of the process, lost in a crash.
     Variable(u8),
-    /// In the handler or function that runs.
+    /// A local of the current handler or function.
     Local(u8),
 }
 
@@ -94,7 +94,7 @@ pub(crate) enum Expression {
     /// `participants`: every process of a role.
     All(Role),
     Set(Vec<Self>),
-    /// Whether the log has a record, or ends with it. What it holds goes into the locals from `first` on.
+    /// Tests whether the log contains or ends with a record, and binds its arguments to locals starting at `first`.
     Log {
         last: bool,
         record: u8,
@@ -113,7 +113,7 @@ pub(crate) enum Expression {
 }
 
 impl RoleCode {
-    /// Whether no statement asks for an order among processes.
+    /// Returns whether no statement depends on the order of processes.
     pub(crate) fn is_symmetric(&self) -> bool {
         let guards = self.handlers.iter().filter_map(|handler| handler.guard.as_ref());
         let initial = self.initial.iter().map(|(_, value)| value);
@@ -143,7 +143,7 @@ fn is_symmetric(block: &Block) -> bool {
 }
 
 impl StatementKind {
-    /// The values that a statement works out itself, not in its blocks.
+    /// Returns the statement's expressions, excluding those in nested blocks.
     pub(crate) fn expressions(&self) -> Vec<&Expression> {
         match self {
             Self::Send { arguments, to, .. } => arguments.iter().chain([to]).collect(),
@@ -160,12 +160,12 @@ impl StatementKind {
 }
 
 impl Expression {
-    /// Whether it depends on the order of processes.
+    /// Returns whether the expression depends on the order of processes.
     pub(crate) fn orders(&self) -> bool {
         matches!(self, Self::Call { function, .. } if *function != Builtin::Count)
     }
 
-    /// Whether this, or any part of it, is so.
+    /// Returns whether this expression or any subexpression satisfies the predicate.
     pub(crate) fn any(&self, is: &dyn Fn(&Self) -> bool) -> bool {
         is(self)
             || match self {
@@ -185,7 +185,7 @@ impl Expression {
             }
     }
 
-    /// The variables that it reads: bit `n` stands for variable `n`.
+    /// Returns the variables that the expression reads, as a bit set.
     pub(crate) fn variables(&self) -> u64 {
         let read = Cell::new(0);
         self.any(&|part| {
@@ -199,7 +199,7 @@ impl Expression {
 }
 
 impl Place {
-    /// The bit of a variable; none of a local place.
+    /// Returns the bit mask of a variable, or 0 for a local.
     pub(crate) const fn variable(self) -> u64 {
         match self {
             Self::Variable(place) => 1_u64.wrapping_shl(place as u32),

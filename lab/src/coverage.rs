@@ -1,4 +1,4 @@
-//! Which parts of a text were ever reached.
+//! Code coverage for programs.
 
 use alloc::{collections::BTreeSet, vec, vec::Vec};
 
@@ -7,11 +7,11 @@ use crate::{
     code::{Block, RoleCode, StatementKind},
 };
 
-/// Where the handlers and statements begin that have run.
+/// The start positions of the handlers and statements that have run.
 pub type Reached = BTreeSet<Position>;
 
 impl Program {
-    /// What an input reaches; the process stays as it is.
+    /// Returns the code that `input` would execute, without changing the process.
     pub fn reached_by_step(&self, context: &Context, node: &Node, input: Input<'_>) -> Reached {
         let (mut node, mut out, mut reached) = (node.clone(), Outbox::new(), Reached::new());
         if node.failure().is_none()
@@ -23,7 +23,7 @@ impl Program {
         reached
     }
 
-    /// What a process reaches that restarts with this log.
+    /// Returns the code that a process executes when it restarts with `log`.
     pub fn reached_by_boot(&self, context: &Context, log: &[Record]) -> Reached {
         let (mut out, mut reached) = (Outbox::new(), Reached::new());
         let mut node = self.boot(context, &[], &mut out);
@@ -33,9 +33,8 @@ impl Program {
         reached
     }
 
-    /// What was not reached, in the order of the text: a handler by its first words, else the first statement of a
-    /// branch or a function. What lies within it was not reached either, and is left out, and so is what is ignored on
-    /// purpose.
+    /// Returns the spans of unreached code in source order: the first words of a handler, or the first statement of a
+    /// branch or function. Code nested in an unreached part is omitted, as are `ignore` handlers.
     pub fn unreached(&self, reached: &Reached) -> Vec<Span> {
         let mut unreached = vec![];
         for RoleCode { handlers, functions, .. } in &self.code {
@@ -57,7 +56,7 @@ impl Program {
     }
 }
 
-/// A block runs from its beginning or not at all.
+/// Collects unreached spans. A block is unreached if its first statement is.
 fn add_unreached(block: &Block, reached: &Reached, unreached: &mut Vec<Span>) {
     match block.first() {
         Some(first) if !reached.contains(&first.span.at) => return unreached.push(first.span),

@@ -1,10 +1,10 @@
-//! What a text declares: messages, records, roles, states, variables, timers.
+//! The declarations of a program: messages, records, roles, states, variables and timers.
 
 use alloc::{string::String, vec::Vec};
 
 use crate::{Kind, Span};
 
-/// What a protocol claims to be, and is judged as.
+/// The specification against which a protocol is checked.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Judge {
     /// Atomic commitment: all commit or all abort. `judge commit`.
@@ -17,24 +17,24 @@ pub enum Judge {
 /// The outcome of a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Decision {
-    /// Everything happens.
+    /// All changes take effect.
     Commit,
-    /// Nothing happens.
+    /// No change takes effect.
     Abort,
 }
 
-/// What a process is in a protocol.
+/// The role of a process in a protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Role {
-    /// One process that asks for votes and decides.
+    /// The single process that collects votes and decides.
     Coordinator,
-    /// Each holds a part of the data and votes.
+    /// A process that holds part of the data and votes.
     Participant,
-    /// Each remembers votes.
+    /// A process that stores votes.
     Acceptor,
-    /// One process that sends the commands of a saga.
+    /// The single process that sends a saga's commands.
     Orchestrator,
-    /// Each carries out a step of a saga.
+    /// A process that executes one step of a saga.
     Service,
 }
 
@@ -43,36 +43,36 @@ pub enum Role {
 pub enum Phase {
     /// `request`: asks that a transaction be committed.
     Request,
-    /// `voting`: asks for votes and answers them.
+    /// `voting`: requests or casts a vote.
     Voting,
-    /// `pre-commit`: makes sure that no process is uncertain any more before one commits.
+    /// `pre-commit`: ensures that no process is still uncertain when one commits.
     PreCommit,
     /// `forward`: carries out a step of a saga.
     Forward,
     /// `compensation`: undoes a step of a saga.
     Compensation,
-    /// `decision`: tells the decision.
+    /// `decision`: announces the decision.
     Decision,
-    /// `acknowledgement`: confirms that a decision was written down.
+    /// `acknowledgement`: confirms that a decision was logged.
     Acknowledgement,
-    /// `recovery`: asks for a decision after a failure, or brings one about.
+    /// `recovery`: requests or reaches a decision after a failure.
     Recovery,
-    /// `receipt`: confirms a message to its sender, as a transport does.
+    /// `receipt`: confirms delivery, like a transport-level acknowledgement.
     Receipt,
 }
 
-/// The vote that a message is.
+/// The vote that a message carries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Vote {
-    /// To commit.
+    /// A vote to commit.
     Yes,
-    /// To abort.
+    /// A vote to abort.
     No,
-    /// Only read: commit or abort are the same to the sender.
+    /// A read-only vote: the outcome does not affect the sender.
     Read,
 }
 
-/// What a log record is for.
+/// The purpose of a log record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Purpose {
     /// `begin`: a transaction began.
@@ -87,11 +87,11 @@ pub enum Purpose {
     PreCommit,
     /// `accept`: an acceptor's vote in an instance of consensus.
     Accept,
-    /// `promise`: takes no part in older rounds.
+    /// `promise`: the process will not take part in older rounds.
     Promise,
-    /// `progress`: how far a saga has come.
+    /// `progress`: records a saga's progress.
     Progress,
-    /// `receipt`: what a receipt is given for.
+    /// `receipt`: records the information that a receipt confirms.
     Receipt,
     /// `applies`: the effect of a saga's step, whose number is the record's first parameter.
     Applies,
@@ -99,7 +99,7 @@ pub enum Purpose {
     Compensates,
     /// `refuses`: the step had no effect and never will have one.
     Refuses,
-    /// `settles`: the step counts as undone although there was nothing to undo; it must not come any more.
+    /// `settles`: the step counts as compensated although it had no effect, and must not be applied later.
     Settles,
     /// `reserves`: the step holds a resource until it is applied, compensated or released.
     Reserves,
@@ -107,10 +107,10 @@ pub enum Purpose {
     Releases,
 }
 
-/// What a state means for the outcome.
+/// A process's knowledge of the outcome in a given state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Standing {
-    /// `undecided`: free to abort alone.
+    /// `undecided`: may abort unilaterally.
     Undecided,
     /// `in doubt`: has promised to commit and does not know the outcome.
     InDoubt,
@@ -118,11 +118,11 @@ pub enum Standing {
     Decided(Decision),
     /// `not involved`: has no part in the outcome, or has forgotten it.
     NotInvolved,
-    /// `parked`: a saga that was handed to people.
+    /// `parked`: the saga was handed to an operator.
     Parked,
 }
 
-/// How local work ended.
+/// The result of local work.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Outcome {
     /// `yes`: done; as a vote, YES.
@@ -131,93 +131,94 @@ pub enum Outcome {
     Refused,
     /// `read`: there was nothing to write; as a vote, READ.
     ReadOnly,
-    /// `fail`: not now; it may be tried again.
+    /// `fail`: a transient failure; the work may be retried.
     Failed,
 }
 
 /// A parameter of a message or a record.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Parameter {
-    /// Its name.
+    /// The declared name.
     pub name: String,
-    /// What it may hold.
+    /// The type of the value.
     pub kind: Kind,
 }
 
 /// A message that processes may send.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MessageInfo {
-    /// The word that diagrams print: `VOTE-REQ`.
+    /// The name shown in diagrams, such as `VOTE-REQ`.
     pub name: String,
-    /// The part of the protocol that it belongs to.
+    /// The protocol phase of the message.
     pub phase: Phase,
-    /// The vote that its sender casts by it.
+    /// The vote that the message carries, if any.
     pub vote: Option<Vote>,
-    /// What it carries.
+    /// The message's parameters.
     pub parameters: Vec<Parameter>,
-    /// Where it is declared.
+    /// The span of the declaration.
     pub span: Span,
 }
 
-/// A record that logs may hold.
+/// A log record declaration.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RecordInfo {
-    /// The word that diagrams print.
+    /// The name shown in diagrams.
     pub name: String,
-    /// What it is for.
+    /// The record's purpose.
     pub purpose: Purpose,
-    /// What it holds.
+    /// The record's parameters.
     pub parameters: Vec<Parameter>,
-    /// Where it is declared.
+    /// The span of the declaration.
     pub span: Span,
 }
 
-/// The processes of one role.
+/// A role declaration.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RoleInfo {
-    /// What they are.
+    /// The declared role.
     pub role: Role,
-    /// Their states; each begins in the first.
+    /// The role's states. The first is the initial state.
     pub states: Vec<StateInfo>,
-    /// Their volatile variables, in the order of [`Node::values`](crate::Node::values).
+    /// The role's volatile variables, in the order of [`Node::values`](crate::Node::values).
     pub variables: Vec<VariableInfo>,
-    /// Where the role is described.
+    /// The span of the declaration.
     pub span: Span,
 }
 
 /// A state of a role.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StateInfo {
-    /// The paper's word: `READY`.
+    /// The name of the state, such as `READY`.
     pub name: String,
-    /// What it means for the outcome.
+    /// The process's knowledge of the outcome in this state.
     pub standing: Standing,
-    /// Whether the rows of the transaction are locked in it.
+    /// Whether the transaction holds row locks in this state.
     pub locks: bool,
-    /// Where it is declared.
+    /// The span of the declaration.
     pub span: Span,
 }
 
 /// A volatile variable of a role: gone after a crash.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct VariableInfo {
-    /// Its name.
+    /// The declared name.
     pub name: String,
-    /// What it may hold.
+    /// The type of the value.
     pub kind: Kind,
-    /// Where it is declared.
+    /// The span of the declaration.
     pub span: Span,
 }
 
-/// A timer. Timers of all roles have one numbering: the place in [`Program::timers`](crate::Program::timers).
+/// A timer declaration. Timers of all roles are identified by their index in
+/// [`Program::timers`](crate::Program::timers).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TimerInfo {
-    /// What is missing when it fires: "C times out waiting for …".
+    /// The timer's name, which completes the sentence "C times out waiting for …".
     pub name: String,
-    /// The role that arms it.
+    /// The role that arms the timer.
     pub role: Role,
-    /// How many of the environment's timeouts it runs.
+    /// The duration, as a multiple of the environment's timeout.
     pub timeouts: u8,
-    /// Where it is declared.
+    /// The span of the declaration.
     pub span: Span,
 }

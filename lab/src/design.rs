@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use crate::{Context, Diagnostic, Node, Outbox, Processes, Program, Role, Span, code::Expression};
 
-/// The most participants or services in a run. A saga has one step per service.
+/// The maximum number of participants or services in a run. A saga has one step per service.
 pub(crate) const MAX_STEPS: u8 = 64;
 
 /// The checked declarations. In a set of steps, bit `n` stands for step `n`.

@@ -1,19 +1,19 @@
-//! What is wrong with a text, and where.
+//! Errors and warnings with source locations.
 
 use alloc::{format, string::String, vec::Vec};
 use core::fmt;
 
 use crate::{nearest::nearest, syntax::Name, vocabulary::ELSEWHERE};
 
-/// How many known words a message lists where none is near.
+/// The maximum number of alternatives to list when none is a close match.
 const MAX_LISTED: usize = 12;
 
-/// A place in a text.
+/// A position in the source.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Position {
-    /// Counted from 1.
+    /// The line number, starting at 1.
     pub line: u32,
-    /// In characters, counted from 1.
+    /// The column in characters, starting at 1.
     pub column: u32,
 }
 
@@ -23,38 +23,38 @@ impl fmt::Display for Position {
     }
 }
 
-/// A piece of a text.
+/// A range of the source.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Span {
-    /// Where it begins.
+    /// The start position.
     pub at: Position,
-    /// Where it begins, in bytes.
+    /// The byte offset of the start.
     pub start: u32,
-    /// Where it ends, in bytes.
+    /// The byte offset of the end.
     pub end: u32,
 }
 
-/// Whether a text can be run in spite of a [`Diagnostic`].
+/// The severity of a [`Diagnostic`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Severity {
-    /// It cannot.
+    /// The program cannot run.
     Error,
-    /// It can, and one may want to see what goes wrong.
+    /// The program can run, but probably has a bug.
     Warning,
 }
 
-/// One thing that is wrong with a text.
+/// An error or warning about a program.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Diagnostic {
-    /// Whether the text can be run nevertheless.
+    /// Whether this is an error or a warning.
     pub severity: Severity,
-    /// Where.
+    /// The location of the problem.
     pub span: Span,
-    /// What, in a sentence or two.
+    /// A description of the problem, in one or two sentences.
     pub message: String,
-    /// A change of the text that would mend it, if there is an obvious one.
+    /// A suggested fix, if there is an obvious one.
     pub fix: Option<Fix>,
-    /// The page of the glossary that explains it: a file name in `docs/concepts`.
+    /// The glossary page that explains the problem, as a file name in `docs/concepts`.
     pub concept: Option<&'static str>,
 }
 
@@ -64,19 +64,19 @@ impl Diagnostic {
         Self { severity: Severity::Error, span, message, fix: None, concept: None }
     }
 
-    /// `concept` is the page that explains why.
+    /// Creates a warning that refers to the glossary page `concept`.
     pub(crate) fn warning(span: Span, message: impl Into<String>, concept: &'static str) -> Self {
         let error = Self::error(span, message);
         Self { severity: Severity::Warning, concept: Some(concept), ..error }
     }
 
-    /// What should stand there instead.
+    /// Adds a fix that replaces the span with `text`.
     pub(crate) fn instead(self, text: impl Into<String>) -> Self {
         let fix = Some(Fix { span: self.span, text: text.into() });
         Self { fix, ..self }
     }
 
-    /// A word that is none of those that may stand there.
+    /// Creates an error for an unknown word.
     pub(crate) fn unknown<'a>(
         what: &str,
         word: Name<'_>,
@@ -100,16 +100,16 @@ impl Diagnostic {
     }
 }
 
-/// A change of a text.
+/// A suggested edit to the source.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fix {
-    /// What is replaced; may be empty.
+    /// The range to replace, which may be empty.
     pub span: Span,
-    /// By what.
+    /// The replacement text.
     pub text: String,
 }
 
-/// `12:7: There is no message YSE. Did you mean YES?`
+/// Formats the diagnostic as `line:column: message`.
 impl fmt::Display for Diagnostic {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}: {}", self.span.at, self.message)

@@ -1,4 +1,4 @@
-//! The state diagram that the handlers of a role are.
+//! Derives a role's state diagram from its handlers.
 
 use alloc::{
     string::{String, ToString},
@@ -14,21 +14,21 @@ use crate::{
     vocabulary::{STEP_OUTCOMES, VOTE_OUTCOMES, WORKS, word},
 };
 
-/// A way from one state to another.
+/// A transition between two states.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Transition {
-    /// The place of the state that is left; none for a process that restarts.
+    /// The index of the source state, or `None` for a restart.
     pub from: Option<usize>,
-    /// The place of the state that is entered.
+    /// The index of the target state.
     pub to: usize,
-    /// The inputs that lead there, as the text has them: `YES`, `timeout votes`.
+    /// The triggering inputs in source syntax, such as `YES` or `timeout votes`.
     pub inputs: Vec<String>,
-    /// The handler.
+    /// The position of the handler.
     pub at: Position,
 }
 
 impl Program {
-    /// The transitions of the role at a place, in the order of the text. A guard may keep one from happening.
+    /// Returns the transitions of the role at index `role`, in source order. Guards may make some impossible.
     pub fn transitions(&self, role: usize) -> Vec<Transition> {
         let (Some(info), Some(code)) = (self.roles().get(role), self.code.get(role)) else {
             return vec![];
@@ -52,7 +52,7 @@ impl Program {
         transitions
     }
 
-    /// An input as the text has it.
+    /// Formats an input in source syntax.
     fn input(&self, event: Event) -> String {
         match event {
             Event::Boot => "boot".to_string(),

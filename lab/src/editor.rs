@@ -1,4 +1,4 @@
-//! For an editor: what each piece of a text is, and the words that may be meant by what one types.
+//! Syntax highlighting and completion for editors.
 
 use alloc::{borrow::ToOwned, collections::BTreeSet, string::String, vec::Vec};
 
@@ -12,10 +12,10 @@ use crate::{
     },
 };
 
-/// What a piece of a text is, for its colour.
+/// The highlighting class of a token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Class {
-    /// A word of the language.
+    /// A keyword.
     Keyword,
     /// The name of a message.
     Message,
@@ -25,7 +25,7 @@ pub enum Class {
     Name,
     /// A number, or a word in quotes.
     Literal,
-    /// From `//` to the end of the line.
+    /// A comment, from `//` to the end of the line.
     Comment,
     /// Everything else.
     Symbol,
@@ -37,11 +37,11 @@ const CONNECTIVES: [&str; 12] = [
     "with", "doubt",
 ];
 
-/// What stands before the name of a record.
+/// The keywords that precede a record name.
 const BEFORE_RECORDS: [&str; 4] = ["force", "append", "has", "with"];
 
-/// Every piece of a text but its blanks, in order. A text with mistakes has colours, too; one that is too long has
-/// none.
+/// Returns the span and class of every token, in order. Accepts source with errors, but returns an empty list if the
+/// source is too long.
 pub fn classes(source: &str) -> Vec<(Span, Class)> {
     if source.len() > Program::MAX_LENGTH {
         return Vec::new();
@@ -90,7 +90,7 @@ fn words<T>(table: &'static [(&'static str, T)]) -> impl Iterator<Item = &'stati
     table.iter().map(|(word, _)| *word)
 }
 
-/// The words that begin with what one types: those of the language, and the names that the text declares.
+/// Returns the keywords and declared names that start with `beginning`.
 pub fn completions(source: &str, beginning: &str) -> Vec<String> {
     let mut found = BTreeSet::new();
     let mut add = |word: &str| {

@@ -1,4 +1,4 @@
-//! Runs a handler: the first that answers an input, statement by statement.
+//! The interpreter, which runs the first handler that matches an input.
 
 mod expression;
 
@@ -12,30 +12,30 @@ use crate::{
     syntax::WorkKind,
 };
 
-/// The most statements and operations that one input may take, and the most effects.
+/// The per-input limits on statements and operations, and on effects.
 const MAX_OPERATIONS: u32 = 100_000;
 const MAX_EFFECTS: usize = 1_000;
 
-/// A process that consumes an input.
+/// The interpreter's state while a process handles one input.
 pub(crate) struct Run<'a> {
     program: &'a Program,
     role: &'a RoleInfo,
     code: &'a RoleCode,
     context: &'a Context,
     node: &'a mut Node,
-    /// What is on stable storage; only a process that boots reads it.
+    /// The stable log, which is read only during boot.
     log: &'a [Record],
     out: &'a mut Outbox,
-    /// How often the timer that fired had fired before.
+    /// The number of times the current timer has fired before.
     attempt: u8,
-    /// Values with a name, of the handler and of every function that it has called.
+    /// The locals of the handler and of all active function calls.
     locals: Vec<Value>,
-    /// Where those of the function that runs begin.
+    /// The index of the current function's first local.
     frame: usize,
     operations: u32,
-    /// The statement that runs.
+    /// The position of the current statement.
     at: Position,
-    /// What was reached, if that is asked for.
+    /// The coverage, if it is being recorded.
     reached: Option<&'a mut Reached>,
 }
 
@@ -67,7 +67,7 @@ impl<'a> Run<'a> {
         }
     }
 
-    /// Adds every handler and statement that runs.
+    /// Records every executed handler and statement in `reached`.
     pub(crate) fn watched(self, reached: &'a mut Reached) -> Self {
         Self { reached: Some(reached), ..self }
     }
@@ -79,7 +79,7 @@ impl<'a> Run<'a> {
         }
     }
 
-    /// Gives each variable its first value, then goes on from the log.
+    /// Initialises the variables, then recovers from the log.
     pub(crate) fn boot(mut self) -> Result {
         let mut values = Vec::with_capacity(self.code.initial.len());
         for (at, initial) in &self.code.initial {
@@ -115,12 +115,12 @@ impl<'a> Run<'a> {
         }
     }
 
-    /// The processes that an expression means.
+    /// Evaluates an expression to a set of processes.
     pub(crate) fn processes(mut self, expression: &Expression) -> Result<Processes> {
         self.set(expression)
     }
 
-    /// Runs the first handler that answers; without one, nothing happens.
+    /// Runs the first matching handler, if any.
     fn handle(&mut self, event: Event, arguments: &[Value], from: Option<u8>) -> Result {
         let state = 1_u64 << (self.node.state % 64);
         let code = self.code;
@@ -136,7 +136,7 @@ impl<'a> Run<'a> {
         Ok(())
     }
 
-    /// Gives what the handler has names for, and asks its guard.
+    /// Binds the handler's arguments and evaluates its guard.
     fn accepts(
         &mut self,
         handler: &Handler,
@@ -245,7 +245,7 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// What a record tells an observer beyond its name.
+    /// Returns the note that writing `record` emits, if any.
     fn note_of(&self, record: &Record) -> Result<Option<Note>> {
         let info = self.program.records().get(usize::from(record.declaration));
         let note = match info.map(|info| info.purpose) {
@@ -263,7 +263,7 @@ impl Run<'_> {
         }
     }
 
-    /// Enters a state, and tells observers what that means.
+    /// Enters a state and emits its notes.
     fn enter(&mut self, state: u8) -> Result {
         self.node.state = state;
         let place = usize::from(state);

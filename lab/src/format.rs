@@ -1,6 +1,6 @@
-//! Writes a text in the one style: an item a line, two blanks for each block, one blank between words.
+//! The source formatter: one item per line, two-space indentation and one space between words.
 //!
-//! A block that stands in one line stays there if it fits. Blank lines stay, but one is enough; comments stay.
+//! A single-line block stays on one line if it fits. Comments are preserved, and consecutive blank lines are merged.
 
 use alloc::{string::String, vec, vec::Vec};
 
@@ -10,15 +10,15 @@ use crate::{
     parser,
 };
 
-/// The most characters of a line, and the blanks before what does not fit into it.
+/// The maximum line width in characters, and the indentation of continuation lines.
 const WIDTH: usize = 100;
 const INDENT: usize = 2;
 const CONTINUATION: usize = 4;
 
-/// The text in the one style. Formatting it again changes nothing.
+/// Formats `source` in the standard style. Formatting is idempotent.
 ///
 /// # Errors
-/// As [`Program::parse`]: a text with a mistake stays as it is.
+/// Returns the errors of [`Program::parse`] if the source is invalid.
 pub fn format(source: &str) -> Result<String, Vec<Diagnostic>> {
     Program::parse(source)?;
     let items = parser::parse(source).items;
@@ -30,12 +30,12 @@ pub fn format(source: &str) -> Result<String, Vec<Diagnostic>> {
     Ok(Printer { source, tokens, braces, begins_item, out: String::new(), column: 0 }.print())
 }
 
-/// What a brace belongs to.
+/// The syntactic role of a brace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Brace {
-    /// It is none.
+    /// Not a brace.
     No,
-    /// Of a set: `{p, q}`.
+    /// Delimits a set, such as `{p, q}`.
     Set,
     /// Opens a block that ends at this token.
     Opens(usize),
@@ -43,7 +43,7 @@ enum Brace {
     Closes,
 }
 
-/// What a value stands behind.
+/// The tokens that precede an expression.
 const LEADS: [&str; 22] = [
     "=", "+=", "-=", "==", "!=", "<", "<=", ">", ">=", "+", "-", "*", "&", "(", ",", "in", "to",
     "and", "or", "not", "when", "awaits",
@@ -77,7 +77,7 @@ fn braces(tokens: &[Token<'_>]) -> Vec<Brace> {
 
 struct Printer<'a> {
     source: &'a str,
-    /// Without semicolons, which follow from the lines.
+    /// The tokens, excluding semicolons, which are derived from the layout.
     tokens: Vec<Token<'a>>,
     braces: Vec<Brace>,
     /// Whether a declaration, a handler or a statement begins with the token.
@@ -113,7 +113,7 @@ impl Printer<'_> {
         self.out
     }
 
-    /// Writes what stands between a token and the one before.
+    /// Writes the separator before a token.
     fn separate(&mut self, place: usize, open: &[bool]) {
         let Some(before) = place.checked_sub(1) else { return };
         let indent = open.iter().filter(|open| **open).count() * INDENT;
@@ -142,14 +142,14 @@ impl Printer<'_> {
         }
     }
 
-    /// How many lines end between a token and the one before.
+    /// Returns the number of line breaks before a token.
     fn lines_before(&self, place: usize) -> usize {
         let before = self.tokens[place - 1].span.end as usize;
         let between = &self.source[before..self.tokens[place].span.start as usize];
         between.matches('\n').count()
     }
 
-    /// Whether a block belongs to an `else`, or an `else if`.
+    /// Returns whether a block belongs to an `else` or `else if`.
     fn follows_else(&self, place: usize) -> bool {
         let before = self.tokens[..place].iter().zip(&self.braces).rev();
         let since_a_block =
@@ -157,7 +157,7 @@ impl Printer<'_> {
         since_a_block.is_some_and(|(token, _)| token.text == "else")
     }
 
-    /// The end of the last block of an `if` whose first one ends here.
+    /// Returns the end of the `if` chain whose first block ends at `end`.
     fn end(&self, end: usize) -> usize {
         let has_else = self.tokens.get(end + 1).is_some_and(|token| token.text == "else");
         let mut blocks = self.braces[end + 1..].iter().filter_map(|brace| match brace {
@@ -170,7 +170,7 @@ impl Printer<'_> {
         }
     }
 
-    /// Whether a block stands in one line, and may stay there.
+    /// Returns whether a block is on one line and can stay there.
     fn fits(&self, begin: usize, end: usize) -> bool {
         let places = begin + 1..=end;
         let length = |place: usize| {

@@ -1,21 +1,21 @@
-//! Cuts a text into tokens. Every text has some: what fits nowhere is a token too, for the parser to complain of.
+//! Splits source into tokens. Lexing never fails: invalid input becomes a token that the parser reports.
 
 use alloc::vec::Vec;
 
 use crate::{Position, Span};
 
-/// A piece of a text that means something.
+/// A lexical token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Token<'a> {
     pub(crate) kind: TokenKind,
-    /// As it is written; empty at the end of the text.
+    /// The token's source text, which is empty at the end of input.
     pub(crate) text: &'a str,
     pub(crate) span: Span,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum TokenKind {
-    /// `VOTE-REQ`, `send`, `yes`: keywords are names as well, and mean something by their place.
+    /// A name such as `VOTE-REQ`, `send` or `yes`. Keywords are contextual, so they are names too.
     Name,
     /// `12`
     Number,
@@ -23,20 +23,20 @@ pub(crate) enum TokenKind {
     Quoted,
     /// `{`, `+=`, …
     Symbol,
-    /// From `//` to the end of the line.
+    /// A comment, from `//` to the end of the line.
     Comment,
-    /// A character that nothing begins with, or quotes that do not end in their line.
+    /// An invalid character, or a quoted word that is not closed on its line.
     Unknown,
     End,
 }
 
-/// The longer ones first.
+/// The symbols, longest first.
 const SYMBOLS: [&str; 26] = [
     "==", "!=", "<=", ">=", "+=", "-=", "&&", "||", "!", "{", "}", "(", ")", ",", ";", ":", "=",
     "<", ">", "+", "-", "*", "&", "|", "[", "]",
 ];
 
-/// Every token of a text, with its comments; the last one is the end.
+/// Returns all tokens, including comments and a final end-of-input token.
 pub(crate) fn tokens(source: &str) -> Vec<Token<'_>> {
     let mut tokens = Vec::new();
     let mut at = Position { line: 1, column: 1 };
@@ -61,7 +61,7 @@ pub(crate) fn tokens(source: &str) -> Vec<Token<'_>> {
     }
 }
 
-/// The kind and the length of the first token of a text without blanks before it.
+/// Returns the kind and length of the first token in `rest`, which must not start with whitespace.
 fn first(rest: &str) -> (TokenKind, usize) {
     let end_of_line = || rest.find('\n').map_or(rest, |end| &rest[..end]).trim_end().len();
     let Some(character) = rest.chars().next() else {
@@ -88,7 +88,7 @@ fn first(rest: &str) -> (TokenKind, usize) {
     }
 }
 
-/// How far a text goes on with characters that belong together; each is judged with what follows it.
+/// Returns the length of the prefix accepted by `belongs`, which receives each character and the text after it.
 fn length_while(text: &str, belongs: impl Fn(char, &str) -> bool) -> usize {
     let mut rest = text.chars();
     while let Some(character) = rest.clone().next() {
@@ -100,7 +100,7 @@ fn length_while(text: &str, belongs: impl Fn(char, &str) -> bool) -> usize {
     text.len() - rest.as_str().len()
 }
 
-/// A name may hold hyphens, as papers' words do, if a letter follows: `VOTE-REQ`, but `round-1` is a difference.
+/// Returns whether a character continues a name. A hyphen does only before a letter: `VOTE-REQ`, but not `round-1`.
 fn belongs_to_name(character: char, rest: &str) -> bool {
     is_letter(character)
         || character.is_ascii_digit()
@@ -111,7 +111,7 @@ fn is_letter(character: char) -> bool {
     character.is_alphabetic() || character == '_'
 }
 
-/// The position behind a piece of text that begins at `at`.
+/// Returns the position after `text`, which starts at `at`.
 fn after(at: Position, text: &str) -> Position {
     text.chars().fold(at, |at, character| match character {
         '\n' => Position { line: at.line + 1, column: 1 },
@@ -119,7 +119,7 @@ fn after(at: Position, text: &str) -> Position {
     })
 }
 
-/// A place in a text, in bytes.
+/// Converts a byte offset to `u32`.
 fn place(bytes: usize) -> u32 {
     // Longer texts than MAX_LENGTH are refused before they come here.
     u32::try_from(bytes).unwrap_or(u32::MAX)

@@ -1,15 +1,14 @@
-//! The Lab's language: a commit protocol or a saga, written as handlers.
+//! The Lab's language for writing commit protocols and sagas as event handlers.
 //!
-//! A text says what a process does on which input in which state: "on YES from p in WAIT { … }". Its
-//! declarations carry what diagrams and judges need: what a message is for, what a record promises, whether a
-//! state is in doubt. [`Program::parse`] reads and checks a text, and says everything that is wrong with it;
-//! a [`Program`] then answers inputs by effects, as every protocol of Coordinator does.
+//! A program defines how a process handles each input in each state: `on YES from p in WAIT { … }`. Its declarations
+//! provide the information that diagrams and property checks need, such as a message's phase, a record's purpose and
+//! whether a state is in doubt. [`Program::parse`] parses and checks the source and reports its errors. The resulting
+//! [`Program`] maps inputs to effects, like every built-in protocol.
 //!
-//! Nothing in a text can do anything but that. There is no loop but over a set of processes, no recursion, no
-//! clock, no randomness, no I/O; each handler ends, and one that fails leaves a process that is *broken*, at a
-//! line and with a reason.
+//! Programs can do nothing else. Loops range only over sets of processes, and there is no recursion, clock, randomness
+//! or I/O. Every handler terminates. If one fails, its process is marked *broken*, with a source position and a reason.
 //!
-//! The way of a text: `lexer` → `parser` (makes a tree, `syntax`) → `check` (looks up names, finds kinds, makes
+//! The pipeline is `lexer` → `parser` (builds the `syntax` tree) → `check` (resolves names, checks types and emits
 //! `code`) → `program`, which `evaluate` runs.
 
 #![no_std]

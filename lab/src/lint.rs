@@ -1,7 +1,6 @@
-//! What is likely to be a mistake, although it can be run: each warning gives its reason, and names the page that
-//! explains it.
+//! Warnings about likely bugs in valid programs. Each gives a reason and names the page that explains it.
 //!
-//! A lint looks at the ways through a handler, one by one. It may miss a mistake; what it tells should be one.
+//! Lints examine each path through a handler separately. They may miss bugs, but should not report false positives.
 
 mod input;
 mod memory;
@@ -16,7 +15,7 @@ use crate::{
     path::{Path, paths},
 };
 
-/// Everything that the lints have to say, in the order of the text.
+/// Returns all warnings, in source order.
 pub(crate) fn warnings(program: &Program) -> Vec<Diagnostic> {
     let mut warnings = vec![];
     for (info, code) in program.roles().iter().zip(&program.code) {
@@ -32,18 +31,18 @@ pub(crate) fn warnings(program: &Program) -> Vec<Diagnostic> {
     warnings
 }
 
-/// What the lints know of a role.
+/// The context for linting one role.
 struct Lints<'a, 'w> {
     program: &'a Program,
     info: &'a RoleInfo,
     code: &'a RoleCode,
     ways: Vec<Path<'a>>,
-    /// Bit `n` stands for state `n`.
+    /// The reachable states, as a bit set.
     reachable: u64,
     warnings: &'w mut Vec<Diagnostic>,
 }
 
-/// The states that processes may come to: the first, and each that a handler enters which may run.
+/// Returns the reachable states: the initial state and every state entered by a handler that can run.
 fn reachable(ways: &[Path<'_>]) -> u64 {
     let mut reachable = 1;
     loop {
@@ -74,7 +73,7 @@ impl<'a> Lints<'a, '_> {
         self.warnings.push(Diagnostic::warning(span, message, concept));
     }
 
-    /// The states among some that can be reached, with their places.
+    /// Returns the reachable members of `states`, with their indices.
     fn states_in(&self, states: u64) -> impl Iterator<Item = (usize, &'a StateInfo)> + use<'a> {
         let reachable = self.reachable;
         let states = states & reachable;
@@ -148,7 +147,7 @@ impl<'a> Lints<'a, '_> {
         }
     }
 
-    /// A decision is final, and none is made alone in doubt.
+    /// Warns if a process changes its decision or decides unilaterally while in doubt.
     fn decisions(&mut self) {
         let mut wrong = vec![];
         let settles =

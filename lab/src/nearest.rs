@@ -1,14 +1,14 @@
-//! The known word nearest to a misspelt one.
+//! Spelling suggestions.
 
 use alloc::vec::Vec;
 
-/// The known word that takes the fewest changes to reach, if less than half of the word has to change.
+/// Returns the known word with the smallest edit distance, provided that less than half of `word` has to change.
 pub fn nearest<'a>(word: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     let changes = |known: &&str| distance(word, known);
     known.into_iter().min_by_key(changes).filter(|near| changes(near) * 2 < word.chars().count())
 }
 
-/// How many characters to insert, delete or replace (Levenshtein 1966), by the rows of Wagner and Fischer.
+/// Returns the edit distance (Levenshtein 1966), computed row by row with the algorithm of Wagner and Fischer.
 fn distance(from: &str, to: &str) -> usize {
     let to: Vec<char> = to.chars().collect();
     let mut row: Vec<usize> = (0..=to.len()).collect();

@@ -1,4 +1,4 @@
-//! Makes a tree of a text. After a mistake it goes on at the next line, so that every mistake is told.
+//! Parses source into a syntax tree. After an error, parsing resumes on the next line so that all errors are reported.
 
 mod declaration;
 mod design;
@@ -14,30 +14,30 @@ use crate::{
     vocabulary::{ELSEWHERE, OUTSIDE, Table, is_reserved, meaning},
 };
 
-/// How deep brackets and blocks may nest, and how many operators an expression may have: what reads the tree
-/// goes down into it.
+/// The maximum nesting depth of brackets and blocks, and the maximum number of operators in an expression. These bound
+/// the recursion of later passes.
 const MAX_NESTING: u32 = 16;
 const MAX_OPERATORS: u32 = 64;
 
-/// The greatest number of the environment's timeouts that a timer may run.
+/// The maximum duration of a timer, as a multiple of the environment's timeout.
 const MAX_TIMEOUTS: u8 = 8;
 
-/// A mistake was told; whoever began something that can be skipped goes on behind it.
+/// Signals that an error was reported. Parsing resumes after the enclosing item.
 struct Skip;
 
 type Parsed<T> = Result<T, Skip>;
 
-/// What the parser made of a text.
+/// The parser's output.
 pub(crate) struct Tree<'a> {
     pub(crate) protocol: Protocol<'a>,
-    /// Whether every declaration could be read. If not, names that seem unknown may be declared.
+    /// Whether every declaration was parsed. If not, an unresolved name may in fact be declared.
     pub(crate) declarations_are_whole: bool,
-    /// Where each declaration, handler and statement begins, in bytes, in the order of the text.
+    /// The byte offset of each declaration, handler and statement, in source order.
     pub(crate) items: Vec<u32>,
     pub(crate) errors: Vec<Diagnostic>,
 }
 
-/// Reads a text.
+/// Parses `source`.
 pub(crate) fn parse(source: &str) -> Tree<'_> {
     let mut tokens = lexer::tokens(source);
     tokens.retain(|token| token.kind != TokenKind::Comment);
@@ -58,22 +58,22 @@ pub(crate) fn parse(source: &str) -> Tree<'_> {
 }
 
 struct Parser<'a> {
-    /// Without comments; the last one is the end.
+    /// The tokens, excluding comments. The last one marks the end of input.
     tokens: Vec<Token<'a>>,
     place: usize,
     nesting: u32,
     operators: u32,
     whole: bool,
-    /// Whether a brace too many has ended a role before its end.
+    /// Whether an extra brace closed a role early.
     strayed: bool,
-    /// The line of the first block whose closing brace stands further left than that line, and what comes before the brace: this
-    /// probably ends a block around it.
+    /// The opening line of the first block whose closing brace is outdented, and the span before that brace. Such a
+    /// brace probably closes an enclosing block.
     outdented: Option<(u32, Span)>,
     items: Vec<u32>,
     errors: Vec<Diagnostic>,
 }
 
-/// What every rule needs.
+/// Helpers shared by all grammar rules.
 impl<'a> Parser<'a> {
     fn peek(&self) -> Token<'a> {
         self.tokens[self.place]
@@ -85,7 +85,7 @@ impl<'a> Parser<'a> {
         token
     }
 
-    /// Whether a keyword or symbol comes next. Nothing in quotes equals one, since its quotes belong to it.
+    /// Returns whether the next token is `text`. Quoted words never match, because they include their quotes.
     fn sees(&self, text: &str) -> bool {
         self.peek().text == text && !text.is_empty()
     }
@@ -106,7 +106,7 @@ impl<'a> Parser<'a> {
         Err(Skip)
     }
 
-    /// Complains that something else should stand here. What is missing in a line is missing at its end.
+    /// Reports that `what` was expected. If the line has ended, the error points to its end.
     fn missing<T>(&mut self, what: &str) -> Parsed<T> {
         let Token { kind, text, span } = self.peek();
         let ends_line = self.ends_line() && self.items.last() != Some(&span.start);
@@ -124,12 +124,12 @@ impl<'a> Parser<'a> {
         self.fail(Diagnostic::error(span, format!("Expected {what}, found {found}.")))
     }
 
-    /// Whether the last token ended its line.
+    /// Returns whether the previous token ended its line.
     fn ends_line(&self) -> bool {
         self.place > 0 && self.peek().span.at.line > self.tokens[self.place - 1].span.at.line
     }
 
-    /// The place behind the last token.
+    /// Returns the location just after the previous token.
     fn end_of_last(&self) -> Span {
         let Some(last) = self.place.checked_sub(1).map(|last| self.tokens[last]) else {
             return self.peek().span;
@@ -156,7 +156,7 @@ impl<'a> Parser<'a> {
         result
     }
 
-    /// The name of a timer, which no word of the language can be.
+    /// Parses a timer name, which must not be a reserved word.
     fn timer_name(&mut self) -> Parsed<Name<'a>> {
         if is_reserved(self.peek().text) { self.missing("a timer") } else { self.name("a timer") }
     }
@@ -170,7 +170,7 @@ impl<'a> Parser<'a> {
         Ok(Name { text, span })
     }
 
-    /// One of the words of a table.
+    /// Parses one of the words in `table`.
     fn choose<T: Copy>(&mut self, what: &str, table: Table<T>) -> Parsed<T> {
         let word = self.name(&format!("a {what}"))?;
         match meaning(table, word.text) {
@@ -201,7 +201,7 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// At least one, with commas between them.
+    /// Parses a non-empty, comma-separated list.
     fn list<T>(&mut self, mut item: impl FnMut(&mut Self) -> Parsed<T>) -> Parsed<Vec<T>> {
         let mut items = vec![item(self)?];
         while self.eat(",") {
@@ -210,7 +210,7 @@ impl<'a> Parser<'a> {
         Ok(items)
     }
 
-    /// A list in brackets, or nothing.
+    /// Parses an optional list in parentheses.
     fn bracketed<T>(&mut self, item: impl FnMut(&mut Self) -> Parsed<T>) -> Parsed<Vec<T>> {
         if !self.eat("(") || self.eat(")") {
             return Ok(vec![]);
@@ -220,8 +220,8 @@ impl<'a> Parser<'a> {
         Ok(items)
     }
 
-    /// Everything up to the closing brace; a mistake in one item leaves the others. Tells whether there was one. A line
-    /// that begins with one of the words `outside` stands outside, whatever braces are missing before it.
+    /// Parses items up to the closing brace, recovering from errors, and returns `true` if all were valid. A line that
+    /// starts with a word in `outside` ends the block even if braces are missing.
     fn braced(
         &mut self,
         outside: &[&str],
@@ -258,14 +258,14 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Whether a declaration comes next that begins with one of these words. What has such a name is used otherwise.
+    /// Returns whether a declaration starting with one of `words` follows, rather than a name with the same spelling.
     fn declares(&self, words: &[&str]) -> bool {
         let next = self.tokens.get(self.place + 1);
         words.contains(&self.peek().text)
             && next.is_some_and(|next| next.kind == TokenKind::Name || next.text == "{")
     }
 
-    /// Notes a block that begins in a line, if the brace that comes next does not look like its own.
+    /// Records the block opened on `line` if the next brace's indentation does not match it.
     fn see_indentation(&mut self, line: u32) {
         if self.ends_line() && self.peek().span.at.column < self.column_of(line) {
             let before = self.end_of_last();
@@ -273,7 +273,7 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// The column in which the item begins that goes on in a line, or begins there.
+    /// Returns the start column of the item that begins or continues on `line`.
     fn column_of(&self, line: u32) -> u32 {
         let behind = self.tokens.partition_point(|token| token.span.at.line <= line);
         let begins = |token: &&Token<'_>| self.items.binary_search(&token.span.start).is_ok();
@@ -284,7 +284,7 @@ impl<'a> Parser<'a> {
         lines.find(|token| token.text == "}" || begins(token)).map_or(1, |it| it.span.at.column)
     }
 
-    /// Complains that nothing ends the block that begins in a line, or one in it that is ended by the brace of another.
+    /// Reports that the block opened on `line` is unclosed, or an inner block if that one consumed the brace.
     fn unended<T>(&mut self, line: u32) -> Parsed<T> {
         let within = self.outdented.take().filter(|(inner, _)| *inner > line);
         let (line, behind) = within.unwrap_or_else(|| (line, self.end_of_last()));
@@ -301,25 +301,24 @@ impl<'a> Parser<'a> {
         self.items.push(self.peek().span.start);
     }
 
-    /// Whether an item ends here.
+    /// Returns whether an item ends here.
     fn ends_item(&self) -> bool {
         let end = self.peek().kind == TokenKind::End;
         end || self.ends_line() || self.sees(";") || self.sees("}")
     }
 
-    /// Between two items stands a semicolon or the end of a line.
+    /// Expects an item separator: a semicolon or a line break.
     fn end_item(&mut self) -> Parsed<()> {
         if self.ends_item() { Ok(()) } else { self.missing("`;` or a new line") }
     }
 
-    /// As [`Self::braced`], for declarations.
+    /// Like [`Self::braced`], but for declarations.
     fn declarations(&mut self, item: impl FnMut(&mut Self) -> Parsed<()>) -> Parsed<()> {
         self.whole &= self.braced(&[&OUTSIDE[..], &["var"]].concat(), item)?;
         Ok(())
     }
 
-    /// Goes on at the next line, or behind the next semicolon, of the block in which something began that has a
-    /// mistake in it.
+    /// Skips an invalid item, resuming at the next line or after the next semicolon in the same block.
     fn skip(&mut self, begin: usize) {
         let mut open = 0_u32;
         loop {
@@ -347,7 +346,7 @@ impl<'a> Parser<'a> {
         result
     }
 
-    /// The text since a token.
+    /// Returns the span from `begin` to the last token consumed.
     fn span_from(&self, begin: Span) -> Span {
         let end = self.tokens[self.place.saturating_sub(1)].span.end;
         Span { end: end.max(begin.start), ..begin }

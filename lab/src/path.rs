@@ -1,15 +1,15 @@
-//! The ways through a handler: what is done one after the other if each condition is true, or false.
+//! Enumerates the control-flow paths through a handler.
 
 use alloc::{vec, vec::Vec};
 
 use crate::code::{Block, Event, Expression, Handler, RoleCode, Statement, StatementKind};
 
-/// The most ways that one handler is looked at, and the most steps of all handlers of a role. Beyond, some are left
-/// out: a lint may miss a mistake then, but takes no time.
+/// The maximum number of paths per handler, and of steps per role. Further paths are skipped, so lints stay fast but
+/// may miss a bug.
 const MAX_PATHS: usize = 64;
 const MAX_STEPS: usize = 20_000;
 
-/// One way through a handler.
+/// A control-flow path through a handler.
 #[derive(Clone, Debug)]
 pub(crate) struct Path<'a> {
     pub(crate) handler: &'a Handler,
@@ -24,7 +24,7 @@ pub(crate) enum Step<'a> {
     Asks(&'a Expression),
 }
 
-/// Every way through each handler of a role, but for the bounds. A loop runs once.
+/// Returns the paths through each handler of a role, up to the limits. Loop bodies are taken once.
 pub(crate) fn paths(code: &RoleCode) -> Vec<Path<'_>> {
     let mut walk = Walk { code, steps: 0, ways: vec![] };
     let mut paths = vec![];
@@ -84,7 +84,7 @@ impl<'a> Walk<'a> {
 }
 
 impl<'a> Path<'a> {
-    /// The statements, in order.
+    /// Returns the statements in order.
     pub(crate) fn statements(&self) -> impl Iterator<Item = &'a Statement> {
         self.steps.iter().filter_map(|step| match step {
             Step::Does(statement) => Some(*statement),
@@ -92,17 +92,17 @@ impl<'a> Path<'a> {
         })
     }
 
-    /// Whether it is one of a process that restarts.
+    /// Returns whether the path belongs to a `boot` handler.
     pub(crate) fn boots(&self) -> bool {
         self.handler.events.contains(&Event::Boot)
     }
 
-    /// The variables that are given a value: bit `n` stands for variable `n`.
+    /// Returns the assigned variables, as a bit set.
     pub(crate) fn assigned(&self) -> u64 {
         self.steps.iter().fold(0, |all, step| all | step.assigned())
     }
 
-    /// The variables that are read before they are given a value.
+    /// Returns the variables that are read before they are assigned.
     pub(crate) fn read_first(&self) -> u64 {
         let (mut read, mut assigned) = (0, 0);
         for step in &self.steps {
@@ -112,7 +112,7 @@ impl<'a> Path<'a> {
         read
     }
 
-    /// The states that are entered, in order.
+    /// Returns the states entered, in order.
     pub(crate) fn entered(&self) -> impl Iterator<Item = u8> {
         self.statements().filter_map(|statement| match statement.kind {
             StatementKind::Goto(state) => Some(state),
@@ -122,7 +122,7 @@ impl<'a> Path<'a> {
 }
 
 impl<'a> Step<'a> {
-    /// The values that are worked out.
+    /// Returns the expressions that this step evaluates.
     pub(crate) fn expressions(self) -> Vec<&'a Expression> {
         match self {
             Self::Does(statement) => statement.kind.expressions(),
@@ -130,7 +130,7 @@ impl<'a> Step<'a> {
         }
     }
 
-    /// The variables that are read.
+    /// Returns the variables that this step reads.
     pub(crate) fn read(self) -> u64 {
         self.expressions().iter().fold(0, |all, expression| all | expression.variables())
     }

@@ -1,11 +1,11 @@
-//! What a process of a program is given, what it asks for, and what it knows.
+//! The inputs, effects and state of a program's processes.
 
 use alloc::{boxed::Box, vec::Vec};
 use core::fmt;
 
 use crate::{Decision, Message, Outcome, Position, Processes, Record, Role, Value};
 
-/// Which process runs, and which processes there are. Everything else that a handler reads is in the
+/// The identity of the running process and the roles of all processes. A handler reads everything else from the
 /// [`Node`] and the [`Input`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Context {
@@ -16,53 +16,53 @@ pub struct Context {
 }
 
 impl Context {
-    /// The context of a process in a run without processes; add them with [`Self::play`].
+    /// Creates a context for process `me` with no roles assigned. Assign them with [`Self::play`].
     pub const fn new(me: u8) -> Self {
         Self { me, cast: [Processes::NONE; 5] }
     }
 
-    /// Says which processes have a role.
+    /// Assigns `role` to `processes`.
     #[must_use]
     pub const fn play(mut self, role: Role, processes: Processes) -> Self {
         self.cast[role as usize] = processes;
         self
     }
 
-    /// The processes that have a role.
+    /// Returns the processes that have `role`.
     pub const fn with_role(&self, role: Role) -> Processes {
         self.cast[role as usize]
     }
 
-    /// Every process that has a role.
+    /// Returns the processes of all roles.
     pub fn all(&self) -> Processes {
         Processes(self.cast.iter().fold(0, |all, some| all | some.0))
     }
 }
 
-/// What a process may be given.
+/// An event delivered to a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Input<'a> {
     /// The transaction begins.
     Start,
     /// A message has arrived.
     Message {
-        /// Who sent it.
+        /// The sender.
         from: u8,
-        /// What it says.
+        /// The message received.
         message: &'a Message,
     },
     /// Local work has ended.
     Finished {
         /// The work.
         work: Work,
-        /// How it ended.
+        /// The result of the work.
         outcome: Outcome,
     },
     /// An armed timer has fired.
     Timeout {
-        /// Its place in [`Program::timers`](crate::Program::timers).
+        /// The timer's index in [`Program::timers`](crate::Program::timers).
         timer: u8,
-        /// How often it has fired in a row before.
+        /// The number of consecutive times the timer has already fired.
         attempt: u8,
     },
 }
@@ -70,24 +70,24 @@ pub enum Input<'a> {
 /// Local work that takes time and may fail.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Work {
-    /// `prepare`: makes ready to commit; its outcome is the vote.
+    /// `prepare`: prepares to commit. The result is the vote.
     Prepare,
     /// `step(n)`: carries out a step of a saga, counted from 0.
     Step(u8),
-    /// `compensate(n)`: compensates it.
+    /// `compensate(n)`: compensates step `n`.
     Compensate(u8),
 }
 
-/// What a process asks for.
+/// An action requested by a process.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Effect {
     /// Sends a message to one process.
     Send {
-        /// To whom.
+        /// The recipient.
         to: u8,
-        /// What it says.
+        /// The message to send.
         message: Message,
-        /// Whether this repeats a message.
+        /// Whether this is a retransmission.
         again: bool,
     },
     /// Writes a record and waits until it is stable.
@@ -98,36 +98,36 @@ pub enum Effect {
     Perform(Work),
     /// Starts a timer.
     Arm {
-        /// Its place in [`Program::timers`](crate::Program::timers).
+        /// The timer's index in [`Program::timers`](crate::Program::timers).
         timer: u8,
-        /// How often it has fired in a row before.
+        /// The number of consecutive times the timer has already fired.
         attempt: u8,
     },
     /// Stops a timer.
     Disarm(u8),
-    /// Tells observers something.
+    /// Notifies observers.
     Note(Note),
 }
 
-/// What an observer has to be told. No statement makes a note: it follows from the purpose of a record that
-/// was written, or from a state that was entered.
+/// A notification for observers. Notes are emitted implicitly, based on the purpose of a written record or on the state
+/// entered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Note {
     /// The step of a saga took effect.
     Applied(u8),
     /// The step was undone.
     Compensated(u8),
-    /// The step counts as undone, and must not come any more.
+    /// The step counts as compensated and must not be applied later.
     Settled(u8),
-    /// The step is refused for good.
+    /// The step was permanently refused.
     Refused(u8),
-    /// The saga was handed to people.
+    /// The saga was handed to an operator.
     Parked,
     /// The saga ended: completed, or undone.
     Ended(Decision),
     /// A coordinator keeps its decision until it is acknowledged.
     Keeps,
-    /// A coordinator has forgotten the transaction, and answers this from now on.
+    /// A coordinator has forgotten the transaction and now answers inquiries with this outcome.
     Forgot(Decision),
     /// The step of a saga reserved a resource.
     Reserved(u8),
@@ -138,9 +138,9 @@ pub enum Note {
 /// An effect, and the statement that asked for it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Emitted {
-    /// What is asked for.
+    /// The requested effect.
     pub effect: Effect,
-    /// Where the statement stands.
+    /// The position of the statement.
     pub at: Position,
 }
 
@@ -150,52 +150,52 @@ pub type Outbox = Vec<Emitted>;
 /// The volatile state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Node {
-    /// The place of its role in [`Program::roles`](crate::Program::roles).
+    /// The role's index in [`Program::roles`](crate::Program::roles).
     pub(crate) role: u8,
-    /// The place of its state in the role.
+    /// The index of the current state within the role.
     pub(crate) state: u8,
     pub(crate) values: Box<[Value]>,
     pub(crate) failure: Option<Failure>,
 }
 
 impl Node {
-    /// Why the process is broken, if it is: it takes no input until it is restarted.
+    /// Returns the failure that broke the process, if any. A broken process ignores input until it restarts.
     pub const fn failure(&self) -> Option<Failure> {
         self.failure
     }
 
-    /// The value of each variable of its role.
+    /// Returns the value of each of the role's variables.
     pub fn values(&self) -> &[Value] {
         &self.values
     }
 
-    /// Gives each process in it its new name.
+    /// Renames every process that the state refers to.
     pub fn rename(&mut self, new_name: &impl Fn(u8) -> u8) {
         self.values.iter_mut().for_each(|value| value.rename(new_name));
     }
 }
 
-/// Where a handler stopped, and why.
+/// A runtime error in a handler.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Failure {
-    /// The statement.
+    /// The position of the failing statement.
     pub at: Position,
-    /// What was impossible.
+    /// The cause of the error.
     pub reason: Reason,
 }
 
-/// What a handler cannot do.
+/// The cause of a runtime error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Reason {
-    /// A number would be below 0 or beyond its bound.
+    /// A number would be negative or exceed its limit.
     Number,
-    /// There is no process at that place.
+    /// No process exists at the requested index.
     NoProcess,
-    /// It takes too many operations.
+    /// The handler exceeded the operation limit.
     TooLong,
-    /// It asks for too many effects.
+    /// The handler exceeded the effect limit.
     TooManyEffects,
-    /// What arrived was not made by this program.
+    /// The input was not produced by this program.
     Foreign,
 }
 
@@ -207,7 +207,7 @@ impl fmt::Display for Failure {
 }
 
 impl Reason {
-    /// The reason in a sentence.
+    /// Returns a one-sentence description.
     pub const fn sentence(self) -> &'static str {
         match self {
             Self::Number => "A number went below 0 or above its maximum.",

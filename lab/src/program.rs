@@ -1,4 +1,4 @@
-//! A checked text: what it declares, and how it answers.
+//! A checked program, with its declarations and entry points.
 
 use alloc::{
     format,
@@ -25,7 +25,7 @@ use crate::{
     vocabulary::{JUDGES, word},
 };
 
-/// A protocol, read and checked. Two are equal if their texts are.
+/// A parsed and checked protocol. Two programs are equal if their sources are equal.
 #[derive(Clone)]
 pub struct Program {
     source: String,
@@ -38,14 +38,14 @@ pub struct Program {
     timers: Vec<TimerInfo>,
     words: Vec<String>,
     warnings: Vec<Diagnostic>,
-    /// What each timer awaits.
+    /// The `awaits` expression of each timer.
     awaits: Vec<Expression>,
-    /// What the processes of each role do.
+    /// The code of each role.
     pub(crate) code: Vec<RoleCode>,
     pub(crate) design: Design,
 }
 
-/// The name alone: the rest would fill pages.
+/// Prints only the name, to keep the output short.
 impl fmt::Debug for Program {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_tuple("Program").field(&self.name).finish()
@@ -69,17 +69,17 @@ impl Hash for Program {
 impl Program {
     /// The version of the language that this crate reads: `lab 1`.
     pub const VERSION: u8 = 1;
-    /// The greatest length of a text, in bytes.
+    /// The maximum source length, in bytes.
     pub const MAX_LENGTH: usize = 64 * 1024;
-    /// The most errors, and the most warnings, that are told of one text.
+    /// The maximum number of errors, and separately of warnings, reported for a program.
     pub const MAX_DIAGNOSTICS: usize = 50;
     /// The greatest number that a variable may hold.
     pub const MAX_NUMBER: u32 = 65_535;
 
-    /// Reads and checks a text.
+    /// Parses and checks `source`.
     ///
     /// # Errors
-    /// Everything that is wrong with it, in the order of the text, up to a bound.
+    /// Returns the errors in source order, up to `MAX_DIAGNOSTICS`.
     pub fn parse(source: &str) -> Result<Self, Vec<Diagnostic>> {
         if source.len() > Self::MAX_LENGTH {
             let message = format!(
@@ -132,67 +132,67 @@ impl Program {
         Ok(program)
     }
 
-    /// The text.
+    /// Returns the source.
     pub fn source(&self) -> &str {
         &self.source
     }
 
-    /// What the protocol is called: `protocol "Two-phase commit"`.
+    /// Returns the name given by the `protocol` declaration, such as "Two-phase commit".
     pub fn name(&self) -> &str {
         &self.name
     }
 
-    /// What the protocol claims to be.
+    /// Returns the specification against which the protocol is checked.
     pub const fn judge(&self) -> Judge {
         self.judge
     }
 
-    /// The same text with another word behind `judge`.
+    /// Returns a copy of the program with its `judge` declaration replaced.
     ///
     /// # Errors
-    /// What the new judge misses in the text, as [`Self::parse`].
+    /// Returns the errors of [`Self::parse`] if the source is invalid for the new judge.
     pub fn judged_as(&self, judge: Judge) -> Result<Self, Vec<Diagnostic>> {
         self.edited(self.judge_span, word(JUDGES, &judge))
     }
 
-    /// The program with another text in a place that its own text has.
+    /// Returns the program with `span`, which must lie within its source, replaced by `text`.
     pub(crate) fn edited(&self, span: Span, text: &str) -> Result<Self, Vec<Diagnostic>> {
         let mut source = self.source.clone();
         source.replace_range(span.start as usize..span.end as usize, text);
         Self::parse(&source)
     }
 
-    /// What is likely to be a mistake, in the order of the text.
+    /// Returns the warnings, in source order.
     pub fn warnings(&self) -> &[Diagnostic] {
         &self.warnings
     }
 
-    /// Every message, in the order of declaration.
+    /// Returns the messages, in declaration order.
     pub fn messages(&self) -> &[MessageInfo] {
         &self.messages
     }
 
-    /// Every record, in the order of declaration.
+    /// Returns the records, in declaration order.
     pub fn records(&self) -> &[RecordInfo] {
         &self.records
     }
 
-    /// Every role, in the order of the text.
+    /// Returns the roles, in declaration order.
     pub fn roles(&self) -> &[RoleInfo] {
         &self.roles
     }
 
-    /// Every timer of every role, in the order of declaration.
+    /// Returns the timers of all roles, in declaration order.
     pub fn timers(&self) -> &[TimerInfo] {
         &self.timers
     }
 
-    /// Every word that stands in quotes, each once; a [`Value::Word`] is a place in this list.
+    /// Returns the distinct quoted words. A [`Value::Word`] is an index into this list.
     pub fn words(&self) -> &[String] {
         &self.words
     }
 
-    /// Starts a process from what its stable log holds, which is nothing the first time.
+    /// Starts a process from its stable log, which is empty on the first boot.
     pub fn boot(&self, context: &Context, log: &[Record], out: &mut Outbox) -> Node {
         let has_role = |role: &RoleInfo| context.with_role(role.role).contains(context.me);
         let role = self.roles.iter().position(has_role).and_then(|role| u8::try_from(role).ok());
@@ -206,7 +206,7 @@ impl Program {
         node
     }
 
-    /// Consumes one input. A handler that fails leaves the effects before the failure, and a broken node.
+    /// Handles one input. If the handler fails, its earlier effects remain in `out` and `node` is marked broken.
     pub fn step(&self, context: &Context, node: &mut Node, input: Input<'_>, out: &mut Outbox) {
         if node.failure.is_some() {
             return;
@@ -215,7 +215,7 @@ impl Program {
         node.failure = result.err();
     }
 
-    /// From whom something is missing when this timer fires.
+    /// Returns the processes that `timer` is waiting for.
     pub fn awaits(&self, context: &Context, node: &Node, timer: u8) -> Processes {
         let Some(awaits) = self.awaits.get(usize::from(timer)) else { return Processes::NONE };
         let (mut node, mut out) = (node.clone(), Outbox::new());
@@ -235,7 +235,7 @@ impl Program {
         Some(Run::new(self, role, context, node, log, out))
     }
 
-    /// The state that a process is in. A broken one is in the state in which it broke.
+    /// Returns the state of a process. A broken process remains in the state in which it failed.
     pub fn state(&self, node: &Node) -> Option<&StateInfo> {
         self.roles.get(usize::from(node.role))?.states.get(usize::from(node.state))
     }
@@ -247,7 +247,7 @@ impl Program {
         states.any(|(info, code)| code.keeps && info.name == state)
     }
 
-    /// The variables of a process that hold something, with their values.
+    /// Returns the names and values of the variables of `node`, omitting `false` and empty sets.
     pub fn facts(&self, node: &Node) -> Vec<(&str, Value)> {
         let variables =
             self.roles.get(usize::from(node.role)).map_or(&[][..], |role| &role.variables);
@@ -256,14 +256,13 @@ impl Program {
         names.zip(node.values.iter().copied()).filter(|(_, value)| !empty.contains(value)).collect()
     }
 
-    /// A message as diagrams print it: its name, and what it carries in brackets. Processes are called as
-    /// `name` says.
+    /// Formats a message for diagrams, with its arguments in parentheses. `name` supplies the process names.
     pub fn message_text(&self, message: &Message, name: &dyn Fn(u8) -> String) -> String {
         let info = self.messages.get(usize::from(message.declaration));
         self.text(info.map_or("?", |info| &info.name), &message.arguments, name)
     }
 
-    /// A record as diagrams print it.
+    /// Formats a record for diagrams.
     pub fn record_text(&self, record: &Record, name: &dyn Fn(u8) -> String) -> String {
         let info = self.records.get(usize::from(record.declaration));
         self.text(info.map_or("?", |info| &info.name), &record.arguments, name)
@@ -275,7 +274,7 @@ impl Program {
         if arguments.is_empty() { word.into() } else { format!("{word}({})", arguments.join(", ")) }
     }
 
-    /// A value as the language writes it.
+    /// Formats a value in source syntax.
     pub fn value_text(&self, value: Value, name: &dyn Fn(u8) -> String) -> String {
         match value {
             Value::Truth(truth) => truth.to_string(),
@@ -289,7 +288,7 @@ impl Program {
         }
     }
 
-    /// How the work behind `perform prepare` may end: YES and NO, and READ if a handler answers `prepare read`.
+    /// Returns the possible results of `perform prepare`: YES, NO and, if `prepare read` has a handler, READ.
     pub fn votes(&self) -> Vec<Outcome> {
         let read = Event::Finished(WorkKind::Prepare, Outcome::ReadOnly);
         let mut handlers = self.code.iter().flat_map(|code| &code.handlers);
@@ -299,9 +298,8 @@ impl Program {
         votes.chain(reads.then_some(Outcome::ReadOnly)).collect()
     }
 
-    /// Whether processes of a role behave alike in everything but their names, so that a search may keep one of all
-    /// states that differ only in them: no handler or timer asks for an order among processes, and there is no last
-    /// resource.
+    /// Returns whether the processes of a role differ only in name, so that a search may use symmetry reduction. This
+    /// holds if no handler or timer depends on process order and there is no last resource.
     pub fn interchangeable(&self) -> bool {
         self.code.iter().all(RoleCode::is_symmetric)
             && !self.awaits.iter().any(|awaits| awaits.any(&Expression::orders))

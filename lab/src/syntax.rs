@@ -1,22 +1,22 @@
-//! The tree of a text, as it is written: names are not looked up yet.
+//! The syntax tree, before name resolution.
 
 use alloc::{boxed::Box, vec::Vec};
 
 use crate::{Decision, Judge, Kind, Outcome, Phase, Purpose, Role, Span, Standing, Vote};
 
-/// A name, and where it stands.
+/// A name and its span.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Name<'a> {
     pub(crate) text: &'a str,
     pub(crate) span: Span,
 }
 
-/// A whole text.
+/// The root of the syntax tree.
 #[derive(Debug, Default)]
 pub(crate) struct Protocol<'a> {
-    /// Without its quotes.
+    /// The protocol's name, without quotes.
     pub(crate) name: Option<Name<'a>>,
-    /// With the place of its word.
+    /// The judge and the span of its name.
     pub(crate) judge: Option<(Judge, Span)>,
     pub(crate) messages: Vec<MessageDeclaration<'a>>,
     pub(crate) records: Vec<RecordDeclaration<'a>>,
@@ -80,12 +80,12 @@ pub(crate) struct RoleDeclaration<'a> {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct StateDeclaration<'a> {
     pub(crate) name: Name<'a>,
-    /// What the text says; nothing where the judge has no use for it.
+    /// The declared standing, or `None` if the judge does not need one.
     pub(crate) standing: Option<Standing>,
     pub(crate) locks: bool,
     /// Whether a decision is kept until it is acknowledged.
     pub(crate) keeps: bool,
-    /// What an inquiry is answered once the transaction is forgotten.
+    /// The outcome presumed once the transaction is forgotten.
     pub(crate) presumes: Option<Decision>,
 }
 
@@ -110,19 +110,19 @@ pub(crate) struct Handler<'a> {
     pub(crate) span: Span,
     pub(crate) events: Vec<Event<'a>>,
     pub(crate) from: Option<Name<'a>>,
-    /// Where it applies; everywhere if empty.
+    /// The states in which the handler applies. Empty means all states.
     pub(crate) states: Vec<Name<'a>>,
     pub(crate) guard: Option<Expression<'a>>,
-    /// None of an `ignore`.
+    /// The body, or `None` for `ignore`.
     pub(crate) body: Option<Vec<Statement<'a>>>,
 }
 
-/// What a handler answers.
+/// An input that triggers a handler.
 #[derive(Clone, Debug)]
 pub(crate) struct Event<'a> {
     pub(crate) span: Span,
     pub(crate) kind: EventKind<'a>,
-    /// Names for what it carries.
+    /// The names bound to the input's arguments.
     pub(crate) arguments: Vec<Name<'a>>,
 }
 
@@ -223,7 +223,7 @@ pub(crate) struct Expression<'a> {
 pub(crate) enum ExpressionKind<'a> {
     Number(u32),
     Truth(bool),
-    /// A word in quotes, without them.
+    /// A quoted word, with the quotes removed.
     Word(&'a str),
     Name(&'a str),
     /// `{p, q}`

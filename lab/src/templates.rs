@@ -1,17 +1,17 @@
-//! Protocols to begin with.
+//! Starter programs for the Lab.
 
-/// A text that is ready to be run and changed.
+/// A program that is ready to run and edit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Template {
-    /// Stands on command lines and in links; never changes. Where the core has the same protocol, it has this id, too.
+    /// The stable id used on the command line and in links. It matches the id of the built-in equivalent, if any.
     pub id: &'static str,
-    /// What it is, in a few words: the name of its protocol.
+    /// The name of the protocol.
     pub name: &'static str,
-    /// The text.
+    /// The program's source.
     pub source: &'static str,
 }
 
-/// Every template, those to begin with first.
+/// All templates, introductory ones first.
 pub const TEMPLATES: &[Template] = &[
     Template { id: "2pc", name: "Two-phase commit", source: include_str!("../templates/2pc.lab") },
     Template {

@@ -1,9 +1,8 @@
-//! A program as a TLA+ module, to be checked by TLC.
+//! Translates a program to a TLA+ module for TLC.
 //!
-//! Each handler becomes a value: what the process knows after it, and what it has asked for. Around the handlers stands
-//! the same for every program: `tla/process.tla` has what a process may ask for, `tla/world.tla` the network, the logs,
-//! the timers and what may fail, and the properties. The model is simpler than the search in `coordinator-core`;
-//! `docs/reference/lab.md` lists the differences.
+//! Each handler becomes an expression for the process's next state and effects. The rest is shared by all programs:
+//! `tla/process.tla` defines the effects, and `tla/world.tla` defines the network, logs, timers, faults and properties.
+//! The model is simpler than the search in `coordinator-core`; `docs/reference/lab.md` lists the differences.
 
 mod body;
 mod role;
@@ -23,10 +22,10 @@ use crate::{
 };
 
 impl Program {
-    /// The program as a TLA+ module, without its first line, which names it.
+    /// Translates the program to a TLA+ module, omitting the header line that names the module.
     ///
     /// # Errors
-    /// The first thing in the text that is not written in TLA+.
+    /// Returns a diagnostic for the first construct that cannot be translated.
     pub fn tla(&self) -> Result<String, Diagnostic> {
         // A saga has services.
         let has_steps = |info: &&RoleInfo| matches!(info.role, Role::Orchestrator | Role::Service);
@@ -63,7 +62,7 @@ impl Program {
         Ok(module + &dispatch(&roles) + include_str!("tla/world.tla"))
     }
 
-    /// What the module is about: how many processes there are, and what may fail.
+    /// Returns the module's constants: the process counts and the permitted faults.
     fn constants(&self) -> String {
         let has = |role| self.roles().iter().any(|info| info.role == role);
         let (mut acceptors, mut sets) = ("", String::new());
@@ -102,7 +101,7 @@ impl Program {
     }
 }
 
-/// What the world has to know of a process, by its role.
+/// Returns the operators that dispatch on a process's role.
 fn dispatch(roles: &[RoleText<'_>]) -> String {
     let by_role = |head: &str, text: &dyn Fn(RoleText<'_>) -> String| {
         let mut cases = format!("{head} ==");
@@ -138,7 +137,7 @@ const fn name_of(role: Role) -> &'static str {
     }
 }
 
-/// The processes of a role.
+/// Returns the TLA+ set of a role's processes.
 const fn set_of(role: Role) -> &'static str {
     match role {
         Role::Coordinator | Role::Orchestrator => "{Coordinator}",

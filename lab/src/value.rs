@@ -1,4 +1,4 @@
-//! Plain values: what variables, messages and records hold.
+//! The values held by variables, messages and records.
 
 use alloc::boxed::Box;
 
@@ -6,22 +6,22 @@ use alloc::boxed::Box;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Processes(pub u128);
 
-/// A value. It says itself what it is, so that processes in it can be renamed without its program.
+/// A value tagged with its type, so that processes can be renamed without access to the program.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Value {
     /// `true` or `false`.
     Truth(bool),
-    /// A whole number from 0.
+    /// A non-negative integer.
     Number(u32),
-    /// A word in quotes: its place in [`Program::words`](crate::Program::words).
+    /// A quoted word, as an index into [`Program::words`](crate::Program::words).
     Word(u16),
-    /// A process, by its place in the run.
+    /// A process, identified by its index in the run.
     Process(u8),
-    /// Some processes.
+    /// A set of processes.
     Processes(Processes),
 }
 
-/// What a variable or parameter may hold.
+/// The type of a variable or parameter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Kind {
     /// `truth`
@@ -37,7 +37,7 @@ pub enum Kind {
 }
 
 impl Kind {
-    /// The kind in a sentence.
+    /// Returns the type's name for use in a sentence.
     pub(crate) const fn name(self) -> &'static str {
         match self {
             Self::Truth => "a boolean",
@@ -49,26 +49,26 @@ impl Kind {
     }
 }
 
-/// What travels between processes.
+/// A message between processes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Message {
-    /// Its place in [`Program::messages`](crate::Program::messages).
+    /// The index into [`Program::messages`](crate::Program::messages).
     pub declaration: u8,
     /// A value for each parameter.
     pub arguments: Box<[Value]>,
 }
 
-/// What a stable log holds.
+/// A record in a stable log.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Record {
-    /// Its place in [`Program::records`](crate::Program::records).
+    /// The index into [`Program::records`](crate::Program::records).
     pub declaration: u8,
     /// A value for each parameter.
     pub arguments: Box<[Value]>,
 }
 
 impl Value {
-    /// The set that a process, or a set of them, is.
+    /// Converts a process or a set of processes to a set. Returns `None` for other values.
     pub const fn processes(self) -> Option<Processes> {
         match self {
             Self::Process(process) => Some(Processes::one(process)),
@@ -77,7 +77,7 @@ impl Value {
         }
     }
 
-    /// Gives each process its new name.
+    /// Renames every process in the value.
     pub fn rename(&mut self, new_name: &impl Fn(u8) -> u8) {
         match self {
             Self::Process(process) => *process = new_name(*process),
@@ -88,40 +88,40 @@ impl Value {
 }
 
 impl Message {
-    /// Gives each process in it its new name.
+    /// Renames every process in the arguments.
     pub fn rename(&mut self, new_name: &impl Fn(u8) -> u8) {
         self.arguments.iter_mut().for_each(|value| value.rename(new_name));
     }
 }
 
 impl Record {
-    /// Gives each process in it its new name.
+    /// Renames every process in the arguments.
     pub fn rename(&mut self, new_name: &impl Fn(u8) -> u8) {
         self.arguments.iter_mut().for_each(|value| value.rename(new_name));
     }
 }
 
 impl Processes {
-    /// No process.
+    /// The empty set.
     pub const NONE: Self = Self(0);
 
-    /// The set of one process. A process beyond 127 cannot be: there is no such process in a run.
+    /// Returns the set containing only `process`. Process indices in a run never exceed 127.
     pub const fn one(process: u8) -> Self {
         Self(1_u128.wrapping_shl(process as u32))
     }
 
-    /// Whether a process is among them.
+    /// Returns whether the set contains `process`.
     pub const fn contains(self, process: u8) -> bool {
         self.0 & Self::one(process).0 != 0
     }
 
-    /// How many there are.
+    /// Returns the number of processes in the set.
     pub const fn count(self) -> u32 {
         self.0.count_ones()
     }
 }
 
-/// Lowest first.
+/// Iterates in ascending order.
 impl IntoIterator for Processes {
     type Item = u8;
     type IntoIter = ProcessesIter;

@@ -1,14 +1,14 @@
-//! Every word that means something by itself: for the parser, the colours of an editor and its completion.
+//! The keywords and operators, shared by the parser, syntax highlighting and completion.
 
 use crate::{
     Decision, Judge, Kind, Outcome, Phase, Purpose, Role, Vote,
     syntax::{Operator, StepClause, WorkKind},
 };
 
-/// Words, each with what it means.
+/// A mapping from words to their meanings.
 pub(crate) type Table<T> = &'static [(&'static str, T)];
 
-/// What other languages say, and what is said here.
+/// Words from other languages, with their equivalents in this one.
 pub(crate) const ELSEWHERE: [(&str, &str); 17] = [
     ("&&", "and"),
     ("||", "or"),
@@ -29,7 +29,7 @@ pub(crate) const ELSEWHERE: [(&str, &str); 17] = [
     ("broadcast", "send"),
 ];
 
-/// What stands for a value without being declared.
+/// The names of the built-in values.
 pub(crate) const VALUES: [&str; 8] = [
     "me",
     "all",
@@ -41,27 +41,27 @@ pub(crate) const VALUES: [&str; 8] = [
     "services",
 ];
 
-/// What joins the parts of a statement or an expression, or begins one.
+/// Keywords that start or join the parts of a statement or expression.
 const CONNECTIVES: [&str; 10] =
     ["else", "in", "to", "again", "and", "or", "not", "true", "false", "log"];
 
-/// Whether no variable, timer or function may have this name. Messages, records and states may, since they stand where
-/// nothing else does.
+/// Returns whether `name` is unavailable for variables, timers and functions. Messages, records and states may use it,
+/// because their positions are unambiguous.
 pub(crate) fn is_reserved(name: &str) -> bool {
     reserved().any(|word| word == name)
 }
 
-/// The words that no variable is called by.
+/// Returns the reserved words.
 pub(crate) fn reserved() -> impl Iterator<Item = &'static str> {
     let functions = BUILTINS.iter().map(|(word, _)| *word);
     STATEMENTS.into_iter().chain(CONNECTIVES).chain(VALUES).chain(functions)
 }
 
-/// What begins a statement.
+/// The keywords that start a statement.
 pub(crate) const STATEMENTS: [&str; 11] =
     ["send", "repeat", "force", "append", "perform", "arm", "disarm", "goto", "let", "if", "for"];
 
-/// What stands at the beginning of a text, and in a role.
+/// The keywords that start a top-level section, and those that start a role member.
 pub(crate) const SECTIONS: [&str; 3] = ["messages", "records", "role"];
 pub(crate) const MEMBERS: [&str; 6] = ["states", "var", "timer", "on", "ignore", "fn"];
 
@@ -71,12 +71,12 @@ pub(crate) const DESIGN_SECTIONS: [&str; 2] = ["steps", "last resource"];
 pub(crate) const STEP_CLAUSES: Table<StepClause> =
     &[("independent", StepClause::Independent), ("read-only", StepClause::ReadOnly)];
 
-/// What begins a line outside of every block of statements. `var` is not among them: other languages begin a statement
-/// with it.
+/// Keywords that start a line only outside statement blocks. `var` is excluded because other languages use it to start
+/// a statement.
 pub(crate) const OUTSIDE: [&str; 8] =
     ["states", "timer", "on", "ignore", "fn", "messages", "records", "role"];
 
-/// Inputs that are no messages; no message has such a name.
+/// The inputs other than messages. Messages cannot use these names.
 pub(crate) const EVENTS: [&str; 6] = ["boot", "start", "timeout", "prepare", "step", "compensate"];
 
 pub(crate) const JUDGES: Table<Judge> = &[("commit", Judge::AtomicCommit), ("saga", Judge::Saga)];
@@ -124,7 +124,7 @@ pub(crate) const ROLES: Table<Role> = &[
     ("service", Role::Service),
 ];
 
-/// What a state may say of itself.
+/// The clauses of a state declaration.
 pub(crate) const STATE_CLAUSES: [&str; 10] = [
     "undecided",
     "in doubt",
@@ -152,7 +152,7 @@ pub(crate) const WORKS: Table<WorkKind> = &[
     ("compensate", WorkKind::Compensate),
 ];
 
-/// How a vote's work ends, and how a step's does.
+/// The possible results of `prepare`, and of a saga step.
 pub(crate) const VOTE_OUTCOMES: Table<Outcome> = &[
     ("yes", Outcome::Done),
     ("no", Outcome::Refused),
@@ -162,7 +162,7 @@ pub(crate) const VOTE_OUTCOMES: Table<Outcome> = &[
 pub(crate) const STEP_OUTCOMES: Table<Outcome> =
     &[("done", Outcome::Done), ("refused", Outcome::Refused), ("failed", Outcome::Failed)];
 
-/// Operators, those that bind least first: each row binds more than the one before.
+/// The operators, in rows of increasing precedence.
 pub(crate) const OPERATORS: [Table<Operator>; 5] = [
     &[("or", Operator::Or)],
     &[("and", Operator::And)],
@@ -179,20 +179,20 @@ pub(crate) const OPERATORS: [Table<Operator>; 5] = [
     &[("*", Operator::Multiply), ("&", Operator::Common)],
 ];
 
-/// Functions that the language has.
+/// A built-in function.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Builtin {
-    /// `count(set)`: how many.
+    /// `count(set)`: the number of members.
     Count,
     /// `first(set)`: the lowest process.
     First,
     /// `last(set)`: the highest process.
     Last,
-    /// `nth(set, n)`: the process at a place, counted from 0.
+    /// `nth(set, n)`: the process at zero-based index `n`.
     Nth,
-    /// `before(process, set)`: those of the set that are lower.
+    /// `before(process, set)`: the members lower than `process`.
     Before,
-    /// `after(process, set)`: those of the set that are higher.
+    /// `after(process, set)`: the members higher than `process`.
     After,
 }
 
@@ -205,12 +205,12 @@ pub(crate) const BUILTINS: Table<Builtin> = &[
     ("after", Builtin::After),
 ];
 
-/// What a word of a table means.
+/// Looks up `word` in `table`.
 pub(crate) fn meaning<T: Copy>(table: Table<T>, word: &str) -> Option<T> {
     table.iter().find(|(known, _)| *known == word).map(|(_, meaning)| *meaning)
 }
 
-/// The word of a table that means this.
+/// Returns the word that `table` maps to `meaning`.
 pub(crate) fn word<T: PartialEq>(table: Table<T>, meaning: &T) -> &'static str {
     table.iter().find(|(_, known)| known == meaning).map_or("", |(word, _)| word)
 }

@@ -1,4 +1,4 @@
-//! The writes of a program, and what it would be without one of them.
+//! Lists a program's log writes and derives programs that omit or weaken one.
 
 use alloc::{string::String, vec, vec::Vec};
 
@@ -10,27 +10,27 @@ use crate::{
 /// A statement that writes a record.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Write {
-    /// Whose log it is.
+    /// The role that writes the record.
     pub role: Role,
     /// The name of the record.
     pub record: String,
     /// Whether the process waits until the record is on stable storage: `force`, not `append`.
     pub forced: bool,
-    /// The statement.
+    /// The span of the statement.
     pub span: Span,
 }
 
-/// How a write can cost less.
+/// A way to reduce the cost of a write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Saving {
-    /// It is left out.
+    /// The write is removed.
     Omitted,
-    /// The process does not wait for it: `append` in place of `force`.
+    /// The write uses `append` instead of `force`.
     Lazy,
 }
 
 impl Program {
-    /// Every statement that writes a record, in the order of the text.
+    /// Returns every statement that writes a record, in source order.
     pub fn writes(&self) -> Vec<Write> {
         let mut writes = vec![];
         for (info, RoleCode { handlers, functions, .. }) in self.roles().iter().zip(&self.code) {
@@ -60,11 +60,11 @@ impl Program {
         }
     }
 
-    /// The program with one of its [writes](Self::writes), by its place among them, made cheaper. All lines keep their
-    /// numbers. Without such a write it is the same program.
+    /// Returns the program with `saving` applied to entry `write` of its [writes](Self::writes). Line numbers are
+    /// preserved. If the index is out of range, the program is unchanged.
     ///
     /// # Errors
-    /// If the text becomes too long: `append` is longer than `force`.
+    /// If the source becomes too long, since `append` is longer than `force`.
     pub fn with_saving(&self, write: usize, saving: Saving) -> Result<Self, Vec<Diagnostic>> {
         let Some(write) = self.writes().into_iter().nth(write) else {
             return Ok(self.clone());

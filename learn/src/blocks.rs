@@ -8,17 +8,17 @@ use crate::compare::Table;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "kind", rename_all = "kebab-case")]
 pub enum Block {
-    /// A run, drawn.
+    /// A figure of a run.
     Run(Figure),
-    /// What will happen?
+    /// A question about the result of a run.
     Predict(Predict),
-    /// A goal to reach by acting on a run.
+    /// A goal to reach by intervening in a run.
     Break(Break),
-    /// The same faults under another choice.
+    /// A choice of fixes, each tested against the same faults.
     Fix(Fix),
     /// A question about every schedule.
     Prove(Prove),
-    /// Which of several implementations is right?
+    /// An exercise in finding the one correct implementation.
     Hunt(Hunt),
     /// A few rows of the page's tables, side by side.
     Compare(Compare),
@@ -26,27 +26,27 @@ pub enum Block {
     Write(Write),
 }
 
-/// A run, drawn; beside a second one, if there is one.
+/// A figure of one run, or of two side by side.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Figure {
-    /// The run, as [`crate::run::read`] takes it.
+    /// The run, in a form accepted by [`crate::run::read`].
     pub run: String,
-    /// The step at which it stands at first; without it, the end.
+    /// The initial cursor. Defaults to the end of the run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at: Option<u32>,
-    /// What it shows.
+    /// The caption.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub caption: Option<String>,
-    /// The run beside it.
+    /// The second run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub beside: Option<String>,
-    /// What that shows.
+    /// The caption of the second run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub beside_caption: Option<String>,
 }
 
-/// A question about a run that has not been seen yet: a number, or one of some choices.
+/// A numeric or multiple-choice question, asked before the run is shown.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Predict {
@@ -54,13 +54,13 @@ pub struct Predict {
     pub run: String,
     /// The question.
     pub ask: String,
-    /// The number that is asked for, as [`coordinator_core::goal::Number::parse`] reads it.
+    /// The quantity to predict, in the syntax of [`coordinator_core::goal::Number::parse`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub answer: Option<String>,
-    /// Of these, exactly one holds at the end of the run.
+    /// The choices, exactly one of which holds at the end of the run.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub choices: Vec<Choice>,
-    /// The explanation, once the run has answered.
+    /// The explanation shown with the result.
     pub why: String,
 }
 
@@ -68,34 +68,34 @@ pub struct Predict {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Choice {
-    /// In words.
+    /// The text shown to the learner.
     pub say: String,
-    /// As an expression.
+    /// The expression that holds if this choice is correct.
     #[serde(rename = "if")]
     pub holds: String,
 }
 
-/// A goal to reach by acting on a run.
+/// An exercise in which the learner intervenes in a run to reach a goal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Break {
-    /// The run to begin with.
+    /// The initial run.
     pub start: String,
-    /// What has to hold at the end of the learner's run.
+    /// The condition that must hold at the end of the learner's run.
     pub goal: String,
-    /// The ids of the kinds of faults on offer, and `vote` for votes; without it, all.
+    /// The ids of the allowed fault kinds, plus `vote` to allow changing votes. `None` allows everything.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub may: Option<Vec<String>>,
-    /// A run that reaches the goal. A page has one; a task that somebody made of a link need not.
+    /// A run that reaches the goal. Required on pages, but optional in custom tasks.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub solution: Option<String>,
-    /// What there is to say once the goal is reached.
+    /// The text shown once the goal is reached.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub after: Option<String>,
-    /// Runs that do not reach it.
+    /// Runs that do not reach the goal.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub wrong: Vec<Wrong>,
-    /// In the order of their use.
+    /// The hints, in priority order.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub hints: Vec<Hint>,
 }
@@ -106,26 +106,26 @@ pub struct Break {
 pub struct Wrong {
     /// The run.
     pub run: String,
-    /// The part of the goal that fails in it, as the goal writes it.
+    /// The part of the goal that fails, exactly as written in the goal.
     pub because: String,
 }
 
-/// Hints for a learner whose run is in a certain state, each more exact than the one before.
+/// A series of increasingly specific hints for one situation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Hint {
-    /// When they help: an expression about the learner's run at its cursor.
+    /// The condition under which the hints apply, evaluated at the cursor of the learner's run.
     pub when: String,
-    /// Of a protocol that fails: the role of the process that has to crash first in the run found. Without it, any run.
+    /// For stages, the role that must crash first in the counterexample. `None` matches any run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub crashed: Option<String>,
-    /// A question that leads on.
+    /// A leading question.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub nudge: Option<String>,
-    /// Where to look.
+    /// A hint about where to look.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub point: Option<String>,
-    /// What to do.
+    /// The action to take.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub act: Option<String>,
 }
@@ -135,41 +135,41 @@ impl Hint {
         [&mut self.nudge, &mut self.point, &mut self.act].into_iter().flatten()
     }
 
-    /// Its rungs that there are, the vaguest first.
+    /// Returns the available hints, least specific first.
     pub fn rungs(&self) -> impl Iterator<Item = &str> {
         [&self.nudge, &self.point, &self.act].into_iter().filter_map(Option::as_deref)
     }
 }
 
-/// The same faults under another choice: which of them does no harm?
+/// An exercise in choosing the change that makes a run tolerate its faults.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Fix {
-    /// The run whose faults stay.
+    /// The run whose faults are replayed for each choice.
     pub run: String,
     /// The question.
     pub ask: String,
-    /// What has to hold at the end.
+    /// The condition that must hold at the end of the run.
     pub goal: String,
-    /// What there is to choose from.
+    /// The candidate fixes.
     pub choices: Vec<Repair>,
-    /// What there is to say once a right choice was made.
+    /// The text shown after a correct choice.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub after: Option<String>,
 }
 
-/// A choice that may mend a run.
+/// A candidate fix for a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Repair {
-    /// In words.
+    /// The text shown to the learner.
     pub say: String,
     /// The lines that replace those of the run: see [`crate::edit::with_lines`].
     pub set: String,
-    /// The part of the goal that fails under it; a right choice has none.
+    /// The part of the goal that fails with this choice, or `None` if the choice is correct.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub because: Option<String>,
-    /// Why it helps, or does not.
+    /// An explanation of why the choice works or fails.
     pub why: String,
 }
 
@@ -179,55 +179,55 @@ pub struct Repair {
 pub struct Prove {
     /// The run whose protocol, options and size are searched. Its votes count only if [`Self::keeps_votes`].
     pub run: String,
-    /// The settings of the search, as the address of Check has them.
+    /// The search settings, in the format of Check's URL.
     pub query: String,
-    /// Whether there is such a schedule.
+    /// Whether the search is expected to find a run.
     pub finds: bool,
     /// The claim in words.
     pub claim: String,
-    /// What the answer shows.
+    /// The explanation shown after the search.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub after: Option<String>,
 }
 
-/// Several implementations that look alike, of which one is right.
+/// An exercise with several similar implementations, only one of which is correct.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Hunt {
-    /// The run to begin with.
+    /// The initial run.
     pub run: String,
-    /// What unmasks an implementation.
+    /// The condition that exposes a faulty implementation.
     pub goal: String,
     /// The question.
     pub ask: String,
     /// The implementations.
     pub suspects: Vec<Suspect>,
-    /// What there is to say once all are unmasked.
+    /// The text shown once every faulty implementation is exposed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub after: Option<String>,
 }
 
-/// An implementation with a mistake, or without one.
+/// An implementation that may contain a mistake.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Suspect {
     /// The value of the protocol's option `mistake`.
     pub mistake: String,
-    /// Lines that the mistake needs beside it, as [`Repair::set`].
+    /// Additional lines that the mistake requires, in the format of [`Repair::set`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub set: Option<String>,
-    /// A run that unmasks it; the right implementation has none.
+    /// A run that exposes the mistake, or `None` for the correct implementation.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub solution: Option<String>,
 }
 
-/// A few rows of the page's tables, side by side: where they differ, and where not.
+/// A side-by-side comparison of selected rows from the page's tables.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Compare {
-    /// The rows that are compared at first, by their names.
+    /// The names of the initially selected rows.
     pub choose: Vec<String>,
-    /// The tables of the page, which the generator puts in.
+    /// The page's tables, filled in by the generator.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub tables: Vec<Table>,
 }
@@ -236,56 +236,56 @@ pub struct Compare {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Write {
-    /// The text to begin with: a file beside the page, without its ending, or a template of the Lab.
+    /// The starter program: a Lab template, or a file next to the page, named without its extension.
     pub start: String,
-    /// A text that passes every check.
+    /// A program that passes every check.
     pub answer: String,
-    /// What is asked of every schedule, the easiest first.
+    /// The checks to pass, easiest first.
     pub checks: Vec<Check>,
     /// Answers that do not pass.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub wrong: Vec<WrongAnswer>,
-    /// In the order of their use. `when` is what fails, as in [`WrongAnswer::because`].
+    /// The hints, in priority order. `when` names the failure, as in [`WrongAnswer::because`].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub hints: Vec<Hint>,
-    /// What there is to say once it is solved.
+    /// The text shown once the exercise is solved.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub after: Option<String>,
 }
 
-/// Something that no schedule of a protocol may do, or that one has to.
+/// A condition that no schedule may reach, or that at least one must reach.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Check {
-    /// What is asked, in words.
+    /// The requirement, as shown to the learner.
     pub say: String,
-    /// The settings of the search, as the address of Check has them.
+    /// The search settings, in the format of Check's URL.
     pub query: String,
-    /// Whether there has to be such a schedule. Without this, a protocol that does nothing would pass.
+    /// Whether a matching schedule must exist. Such checks reject a protocol that does nothing.
     #[serde(default)]
     pub finds: bool,
-    /// Whether each forced write has to be needed as well, under these settings.
+    /// Whether every forced write must also be necessary under these settings.
     #[serde(default)]
     pub lean: bool,
 }
 
-/// The right answer with a mistake in it.
+/// An edit that introduces a mistake into the correct answer.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct WrongAnswer {
-    /// What stands in the right answer, once.
+    /// The text to replace, which must occur exactly once in the correct answer.
     pub replace: String,
-    /// What stands there instead.
+    /// The replacement text.
     pub with: String,
-    /// The property that is violated, else the goal that is reached, else the write that is not needed.
+    /// The cause of the failure: the violated property, the goal reached or the unnecessary write, in that priority.
     pub because: String,
-    /// What goes wrong, in words.
+    /// An explanation of the failure.
     pub why: String,
 }
 
 impl Block {
-    /// The same block with every sentence of its author's put through a function, such as from Markdown to HTML.
-    /// Runs, expressions and queries stay.
+    /// Applies `map` to all prose in the block, for example to convert Markdown to HTML. Runs, expressions and queries
+    /// are left unchanged.
     #[must_use]
     pub fn map_texts(mut self, mut map: impl FnMut(&str) -> String) -> Self {
         let mut texts: Vec<&mut String> = Vec::new();

@@ -4,45 +4,45 @@ use serde::{Deserialize, Serialize};
 
 use crate::blocks::Compare;
 
-/// How many rows can be compared.
+/// The number of rows that can be compared at once.
 pub const CHOICES: core::ops::RangeInclusive<usize> = 2..=4;
 
-/// What stands in a cell that says what the one above it says.
+/// The text of a cell that repeats the cell above it.
 pub const DITTO: &str = "the same";
 
 /// A table of a page.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Table {
-    /// What it is about: the heading that it stands under, and what its first cell says.
+    /// The title, built from the preceding heading and the table's first cell.
     pub title: String,
-    /// The heads of its columns, without the first.
+    /// The column headers, excluding the first.
     pub columns: Vec<String>,
-    /// Its rows.
+    /// The rows.
     pub rows: Vec<Row>,
 }
 
 /// A row of a table.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Row {
-    /// What its first cell says.
+    /// The text of the first cell.
     pub name: String,
-    /// The others, as HTML.
+    /// The remaining cells, as HTML.
     pub cells: Vec<String>,
 }
 
-/// What a column of a table says of each row that is compared.
+/// The values of one column for the compared rows.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Aspect<'a> {
     /// The title of the table.
     pub table: &'a str,
-    /// The head of the column.
+    /// The column header.
     pub column: &'a str,
     /// The cells, as HTML; absent where the table has no such row.
     pub cells: Vec<Option<&'a str>>,
 }
 
 impl Aspect<'_> {
-    /// Whether all say the same, links and their targets aside.
+    /// Returns whether all cells have the same text, ignoring link markup.
     pub fn is_equal(&self) -> bool {
         let mut words = self.cells.iter().map(|cell| cell.map(plain));
         let first = words.next();
@@ -50,7 +50,7 @@ impl Aspect<'_> {
     }
 }
 
-/// The words of a piece of HTML.
+/// Strips the tags from HTML.
 fn plain(html: &str) -> String {
     let parts = html.split('<').enumerate();
     // What comes before the first tag is all text.
@@ -60,7 +60,7 @@ fn plain(html: &str) -> String {
 }
 
 impl Table {
-    /// A cell by the name of its row and the place of its column.
+    /// Returns a cell by row name and column index.
     fn cell(&self, name: &str, column: usize) -> Option<&str> {
         let row = self.rows.iter().position(|row| row.name == name)?;
         let above = self.rows[..=row].iter().rev();
@@ -72,12 +72,12 @@ impl Table {
 }
 
 impl Compare {
-    /// What can be compared: the rows of the first table.
+    /// Returns the names available for comparison, which are the rows of the first table.
     pub fn names(&self) -> impl Iterator<Item = &str> {
         self.tables.iter().take(1).flat_map(|table| &table.rows).map(|row| row.name.as_str())
     }
 
-    /// What the tables say of some rows. Columns that speak of one of them only compare nothing, and are left out.
+    /// Returns the columns for the `chosen` rows, omitting those that cover only one of them.
     pub fn aspects(&self, chosen: &[String]) -> Vec<Aspect<'_>> {
         let columns = self.tables.iter().flat_map(|table| {
             table.columns.iter().enumerate().map(move |(place, column)| (table, place, column))

@@ -3,51 +3,51 @@
 use coordinator_core::text_index::{Found, Part, TextIndex};
 use thiserror::Error;
 
-/// The first line of the file: its version. A page that reads another one has to be loaded again.
+/// The version header of the index file. A page that receives a different version must be reloaded.
 const HEAD: &str = "directory 1";
 
-/// Something that can be opened.
+/// A page or run in the search index.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Entry {
-    /// What it is, as `Concept` or `Run`.
+    /// The category, such as `Concept` or `Run`.
     pub kind: String,
-    /// Where it opens, from the folder of the playground on.
+    /// The URL, relative to the site root.
     pub address: String,
-    /// Its title.
+    /// The title.
     pub title: String,
-    /// What it is about, in a sentence.
+    /// A one-sentence summary.
     pub about: String,
 }
 
-/// All that can be opened, and the words to find it by.
+/// A searchable index of pages and runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Directory {
     entries: Vec<Entry>,
     index: TextIndex,
 }
 
-/// Why a text is no directory.
+/// The error returned when an index file is not in the expected format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 #[error("the search index belongs to a different version of the site. Reload the page")]
 pub struct OtherVersion;
 
-/// What answers to a query.
+/// The results of a search.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Answer<'a> {
-    /// What can be opened, best first.
+    /// The matching entries, best first.
     pub entries: Vec<&'a Entry>,
-    /// What of the query is found nowhere, or only in passing: sentences.
+    /// A message about query terms that were not found or are mentioned only in passing.
     pub missing: Option<String>,
 }
 
 impl Directory {
-    /// A directory of entries, each with its parts.
+    /// Builds an index from entries and their searchable text.
     pub fn new<'a>(all: impl IntoIterator<Item = (Entry, Vec<(Part, &'a str)>)>) -> Self {
         let (entries, parts): (_, Vec<_>) = all.into_iter().unzip();
         Self { entries, index: TextIndex::new(parts) }
     }
 
-    /// As a file.
+    /// Serialises the index.
     pub fn text(&self) -> String {
         let mut text = format!("{HEAD}\n");
         for Entry { kind, address, title, about } in &self.entries {
@@ -59,7 +59,7 @@ impl Directory {
         text + self.index.text()
     }
 
-    /// Reads what [`Self::text`] wrote.
+    /// Parses the output of [`Self::text`].
     pub fn parse(text: &str) -> Result<Self, OtherVersion> {
         let rest = text.strip_prefix(HEAD).and_then(|rest| rest.strip_prefix('\n'));
         let (entries, index) = rest.and_then(|it| it.split_once("\n\n")).ok_or(OtherVersion)?;
@@ -72,7 +72,7 @@ impl Directory {
         Ok(Self { entries: entries.lines().map(entry).collect(), index })
     }
 
-    /// What answers to a query.
+    /// Searches the index.
     pub fn find(&self, query: &str) -> Answer<'_> {
         let found = self.index.find(query);
         let missing = missing(&found);
@@ -81,7 +81,7 @@ impl Directory {
     }
 }
 
-/// What of a query is found nowhere, or only in passing.
+/// Describes the query terms that were not found or are mentioned only in passing.
 fn missing(Found { texts, unknown, mentioned }: &Found) -> Option<String> {
     let quoted = |words: &[String]| {
         let words: Vec<String> = words.iter().map(|word| format!("“{word}”")).collect();

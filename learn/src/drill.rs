@@ -6,21 +6,21 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-/// After how many days a question of a box is asked again, from the first box on.
+/// The review interval of each box, in days.
 pub const DAYS: [u32; 5] = [0, 2, 4, 8, 16];
 
-/// A question that was answered.
+/// The review state of an answered question.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Card {
-    /// Its box, counted from 0.
+    /// The zero-based box index.
     #[serde(rename = "box")]
     pub(crate) place: usize,
-    /// The day of its last answer, counted from any first day.
+    /// The day of the last answer, relative to an arbitrary epoch.
     pub(crate) seen: u32,
 }
 
 impl Card {
-    /// A question after an answer. One that was asked before it was due gains nothing by being known.
+    /// Returns the card after an answer. A correct answer promotes the card only if it was due.
     pub(crate) fn after(before: Option<Self>, knew: bool, today: u32) -> Self {
         let place = match before {
             _ if !knew => 0,
@@ -31,30 +31,30 @@ impl Card {
         Self { place, seen: today }
     }
 
-    /// The day from which on it is asked again.
+    /// Returns the day on which the question becomes due.
     pub fn due(self) -> u32 {
         self.seen.saturating_add(DAYS[self.place.min(DAYS.len() - 1)])
     }
 
-    /// Its box, counted from 1.
+    /// Returns the box number, starting at 1.
     pub const fn number(self) -> usize {
         self.place + 1
     }
 }
 
-/// The questions of a drill on a day.
+/// The questions to review on a given day.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Deck {
-    /// The places of the questions that are due: those never answered too.
+    /// The indices of the due questions, including those never answered.
     pub due: Vec<usize>,
-    /// The places of those that were missed today. They stay due, and are asked after the others.
+    /// The indices of the questions missed today. They remain due and are asked last.
     pub missed: Vec<usize>,
-    /// In how many days the next question is due, if none is.
+    /// The number of days until the next question is due, if none is due today.
     pub days_to_next: Option<u32>,
 }
 
 impl Deck {
-    /// That of some questions.
+    /// Builds the deck for the given questions.
     pub fn new<'a>(
         questions: impl IntoIterator<Item = &'a str>,
         cards: &BTreeMap<String, Card>,
@@ -83,8 +83,8 @@ impl Deck {
         first.or_else(|| self.draw(all, before, dice))
     }
 
-    /// The question to ask, by a throw of the dice (any number): one that is due. If none is, one that was missed
-    /// today, else any of `all`, since the drill locks nothing. It is another than the one before, if there is another.
+    /// Picks a question using the random number `dice`. Prefers due questions, then those missed today, then any of
+    /// `all`. Avoids repeating `before` if there is an alternative.
     pub fn draw(&self, all: usize, before: Option<usize>, dice: u32) -> Option<usize> {
         let asked = [&self.due, &self.missed].into_iter().find(|places| !places.is_empty());
         let mut from = asked.cloned().unwrap_or_else(|| (0..all).collect());

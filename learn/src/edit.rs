@@ -2,23 +2,23 @@
 
 use coordinator_core::scenario::{Scenario, TextError};
 
-/// A run with some of its lines replaced, and the lines that had no place in it.
+/// An edited run and the interventions that had to be dropped.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Edited {
     /// The run.
     pub scenario: Scenario,
-    /// The interventions of the old run that mean nothing in the new one, as they are written.
+    /// The text of the interventions that do not apply to the new run.
     pub left_out: Vec<String>,
 }
 
-/// The lines of a text, each with what stands before its first `: `.
+/// Returns each line with its key, the text before the first `: `.
 fn lines(text: &str) -> impl Iterator<Item = (&str, &str)> {
     let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
     lines.map(|line| (line.split_once(": ").map_or(line, |(key, _)| key), line))
 }
 
-/// The run with each line of `set` in the place of the line that begins alike, or added: `protocol: 3pc`,
-/// `mistake: none`. Another protocol keeps what has a meaning there, and leaves out the rest.
+/// Applies lines such as `protocol: 3pc` or `mistake: none`, each replacing any line with the same key. Changing the
+/// protocol drops the lines that no longer apply.
 pub fn with_lines(scenario: &Scenario, set: &str) -> Result<Edited, TextError> {
     let old = scenario.to_text();
     let sets = |key: &str| lines(set).any(|(other, _)| other == key);

@@ -17,10 +17,10 @@ use crate::{
     run::{self, RunError},
 };
 
-/// The word of [`Break::may`] for votes.
+/// The entry in [`Break::may`] that allows changing votes.
 pub const VOTE: &str = "vote";
 
-/// What a kind of fault, or [`VOTE`], lets one do, in the words of the menu; nothing for what does not exist.
+/// Returns the menu wording for a fault kind or [`VOTE`], or `None` if `id` is unknown.
 pub fn offer(id: &str) -> Option<&'static str> {
     if id == VOTE {
         return Some("change a vote");
@@ -48,37 +48,37 @@ pub fn offer(id: &str) -> Option<&'static str> {
     })
 }
 
-/// Why a block cannot be judged.
+/// An error that prevents a block from being graded.
 #[derive(Debug, Error)]
 pub enum JudgeError {
-    /// It names no run.
+    /// The run reference is invalid.
     #[error(transparent)]
     Run(#[from] RunError),
-    /// An expression cannot be read.
+    /// An expression cannot be parsed.
     #[error("`{text}`: {error}")]
     Expression {
         /// The expression.
         text: String,
-        /// Why.
+        /// The underlying error.
         error: ParseError,
     },
-    /// The lines of a choice make no run.
+    /// The lines of a choice do not produce a valid run.
     #[error("`{set}`: {error}")]
     Lines {
         /// The lines.
         set: String,
-        /// Why.
+        /// The underlying error.
         error: TextError,
     },
 }
 
-/// Reads an expression about a run.
+/// Parses a condition in the context of `scenario`.
 pub fn expression(text: &str, scenario: &Scenario) -> Result<Expression, JudgeError> {
     let failed = |error| JudgeError::Expression { text: text.into(), error };
     Expression::parse(text, scenario).map_err(failed)
 }
 
-/// Reads a number about a run.
+/// Parses a numeric expression in the context of `scenario`.
 pub fn number(text: &str, scenario: &Scenario) -> Result<Number, JudgeError> {
     let failed = |error| JudgeError::Expression { text: text.into(), error };
     Number::parse(text, scenario).map_err(failed)
@@ -91,40 +91,40 @@ fn edited(scenario: &Scenario, set: &str) -> Result<Edited, JudgeError> {
 /// A part of a goal.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Part {
-    /// As it is written, such as `blocked(p1)`.
+    /// The expression, such as `blocked(p1)`.
     pub text: String,
-    /// In words, by the code that judges it.
+    /// A description generated from the expression.
     pub words: String,
-    /// Whether it holds.
+    /// Whether this part holds.
     pub holds: bool,
 }
 
-/// A goal, judged at a cursor of a run.
+/// The result of evaluating a goal at a cursor.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Judged {
     /// The parts of the goal: all have to hold.
     pub parts: Vec<Part>,
-    /// Why the run does not count as an answer, whatever holds in it: sentences.
+    /// Messages for the exercise rules that the run breaks. Any entry disqualifies the run.
     pub against_the_rules: Vec<String>,
     /// Whether the cursor is at the end of the run, where a goal is judged.
     pub at_end: bool,
-    /// What does not matter, as a sentence: the costs of which the goal says nothing.
+    /// A sentence listing the costs that the goal does not constrain.
     pub indifferent: Option<String>,
 }
 
 impl Judged {
-    /// Whether the goal is reached.
+    /// Returns whether the goal is reached.
     pub fn is_solved(&self) -> bool {
         self.at_end && self.against_the_rules.is_empty() && self.parts.iter().all(|part| part.holds)
     }
 
-    /// The first part that fails.
+    /// Returns the first part that does not hold.
     pub fn failing(&self) -> Option<&Part> {
         self.parts.iter().find(|part| !part.holds)
     }
 }
 
-/// A goal at a cursor of a run.
+/// Evaluates a goal at `cursor`.
 pub fn goal(text: &str, trace: &Trace, cursor: u32) -> Result<Judged, JudgeError> {
     let goal = expression(text, &trace.scenario)?;
     let moment = TraceCursor::new(trace, cursor, Convention::RStar);
@@ -151,7 +151,7 @@ fn indifferent(goal: &str) -> Option<String> {
     Some(format!("There is no limit on {rest}{last}."))
 }
 
-/// What a run that reached a goal took, to be held against another's.
+/// The cost of a solution, for comparison with other solutions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Score {
     /// Faults that took effect.
@@ -163,7 +163,7 @@ pub struct Score {
 }
 
 impl Score {
-    /// That of a whole run.
+    /// Computes the score of a complete run.
     pub fn of(trace: &Trace) -> Self {
         let costs = MeasuredCosts::of(trace, trace.len(), Convention::RStar).total;
         let faults = TraceCursor::at_end(trace).faults();
@@ -172,12 +172,12 @@ impl Score {
 }
 
 impl Break {
-    /// The goal at the end of a run.
+    /// Evaluates the goal at the end of the run.
     pub fn judge(&self, trace: &Trace) -> Result<Judged, JudgeError> {
         self.judge_at(trace, trace.len())
     }
 
-    /// The goal at a cursor of a run.
+    /// Evaluates the goal at `cursor`.
     pub fn judge_at(&self, trace: &Trace, cursor: u32) -> Result<Judged, JudgeError> {
         let start = run::read(&self.start)?;
         let mut judged = goal(&self.goal, trace, cursor)?;
@@ -185,7 +185,7 @@ impl Break {
         Ok(judged)
     }
 
-    /// The first hint that helps at a cursor of a run.
+    /// Returns the first hint that applies at `cursor`.
     pub fn hint(&self, trace: &Trace, cursor: u32) -> Result<Option<&Hint>, JudgeError> {
         let moment = TraceCursor::new(trace, cursor, Convention::RStar);
         for hint in &self.hints {
@@ -197,7 +197,7 @@ impl Break {
     }
 }
 
-/// What was changed in a run that must stay as it was.
+/// Describes the changes to the run that the exercise does not allow.
 fn against_the_rules(may: Option<&[String]>, start: &Scenario, trace: &Trace) -> Vec<String> {
     let run = &trace.scenario;
     let mut sentences = Vec::new();
@@ -228,7 +228,7 @@ fn against_the_rules(may: Option<&[String]>, start: &Scenario, trace: &Trace) ->
 }
 
 impl Break {
-    /// What may be done, in words; nothing where everything may.
+    /// Describes the allowed interventions, or returns `None` if all are allowed.
     pub fn offers(&self) -> Option<String> {
         let words: Vec<&str> = self.may.as_ref()?.iter().filter_map(|id| offer(id)).collect();
         Some(match words.split_last()? {
@@ -237,7 +237,7 @@ impl Break {
         })
     }
 
-    /// The kinds of faults on offer that do not exist.
+    /// Returns the entries of `may` that are not known fault kinds.
     pub fn unknown_kinds(&self) -> impl Iterator<Item = &str> {
         let kinds = self.may.iter().flatten().map(String::as_str);
         kinds.filter(|id| offer(id).is_none())
@@ -245,7 +245,7 @@ impl Break {
 }
 
 impl Predict {
-    /// The number that the run gives; nothing if the question has choices, or the number does not fit.
+    /// Returns the correct number, or `None` for a multiple-choice question or on overflow.
     pub fn number(&self, trace: &Trace) -> Result<Option<i64>, JudgeError> {
         match &self.answer {
             None => Ok(None),
@@ -253,7 +253,7 @@ impl Predict {
         }
     }
 
-    /// The places of the choices that hold at the end of the run.
+    /// Returns the indices of the choices that hold at the end of the run.
     pub fn right_choices(&self, trace: &Trace) -> Result<Vec<usize>, JudgeError> {
         let moment = TraceCursor::at_end(trace);
         let mut right = Vec::new();
@@ -267,12 +267,12 @@ impl Predict {
 }
 
 impl Fix {
-    /// The run under a choice.
+    /// Returns the run with `choice` applied.
     pub fn under(&self, choice: &Repair) -> Result<Edited, JudgeError> {
         edited(&run::read(&self.run)?, &choice.set)
     }
 
-    /// The goal at the end of the run under a choice.
+    /// Applies `choice` and evaluates the goal at the end of the run.
     pub fn judge(&self, choice: &Repair) -> Result<Judged, JudgeError> {
         let trace = simulate(&self.under(choice)?.scenario);
         goal(&self.goal, &trace, trace.len())
@@ -280,7 +280,7 @@ impl Fix {
 }
 
 impl Hunt {
-    /// The run with one of the implementations.
+    /// Returns the run that uses the implementation `suspect`.
     pub fn of(&self, suspect: &Suspect) -> Result<Scenario, JudgeError> {
         let set = suspect.set.as_deref().unwrap_or_default();
         let lines = format!("{set}\nmistake: {}", suspect.mistake);

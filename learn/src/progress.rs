@@ -7,13 +7,13 @@ use thiserror::Error;
 
 use crate::drill::{self, Card};
 
-/// The version of the record. A field may be added to it, none is ever changed.
+/// The format version. Fields may be added, but never changed.
 const VERSION: u32 = 1;
-/// The most exercises and the most questions that a record may name.
+/// The maximum number of exercises, and separately of questions, in a record.
 const MOST: usize = 2_000;
-/// The longest of their names, in bytes.
+/// The maximum length of an exercise or question name, in bytes.
 const LONGEST: usize = 200;
-/// The longest text of a record, in bytes.
+/// The maximum size of a serialised record, in bytes.
 const MOST_BYTES: usize = 1_000_000;
 /// The maximum size of a saved answer, in bytes.
 const MAX_ANSWER: usize = 4_000;
@@ -46,26 +46,26 @@ impl Grade {
     }
 }
 
-/// Why a text is no record.
+/// An error from parsing or merging progress records.
 #[derive(Debug, Error)]
 pub enum RecordError {
-    /// It is none.
+    /// The JSON is not a valid record.
     #[error("the data is not a progress record ({0})")]
     Malformed(#[from] serde_json::Error),
-    /// It comes from a newer page.
+    /// The record comes from a newer version of the site.
     #[error("the record has version {0}, but this page only supports version {VERSION}")]
     Version(u32),
-    /// It is larger than any course.
+    /// The record exceeds the size limits.
     #[error(
         "the record is too large (the limits are {MOST} exercises or questions, {LONGEST} bytes per name, {MAX_ANSWER} per answer and 1 MB in total)"
     )]
     TooLarge,
-    /// A question stands in a box that there is not.
+    /// A question has an invalid box number.
     #[error("a question is at drill level {}, but the highest is {}", _0.saturating_add(1), drill::DAYS.len())]
     Box(usize),
 }
 
-/// What a learner has done.
+/// A learner's progress.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Record {
     version: u32,
@@ -91,7 +91,7 @@ impl Default for Record {
 }
 
 impl Record {
-    /// Reads a record, as [`Record::text`] writes it.
+    /// Parses the output of [`Record::text`].
     pub fn parse(text: &str) -> Result<Self, RecordError> {
         #[derive(Deserialize)]
         struct Head {
@@ -163,21 +163,21 @@ impl Record {
         on_page.filter(|name| self.grade(name) == Grade::Wrong).count()
     }
 
-    /// The record as text: JSON.
+    /// Serialises the record as JSON.
     ///
     /// # Panics
     ///
-    /// Never: names and numbers serialise.
+    /// Never, because strings and numbers always serialise.
     pub fn text(&self) -> String {
         serde_json::to_string(self).expect("a record serialises")
     }
 
-    /// Notes that an exercise is solved; tells whether that is news. A full record takes no more.
+    /// Marks an exercise as solved and returns whether the record changed. A full record accepts no new entries.
     pub fn solve(&mut self, name: &str) -> bool {
         self.solved.len() < MOST && name.len() <= LONGEST && self.solved.insert(name.to_owned())
     }
 
-    /// Notes whether a question was known, on a day; tells whether the record changed. A full record takes no more.
+    /// Records a drill answer and returns whether the record changed. A full record accepts no new entries.
     pub fn answer(&mut self, question: &str, knew: bool, today: u32) -> bool {
         let before = self.cards.get(question).copied();
         let fits = before.is_some() || self.cards.len() < MOST && question.len() <= LONGEST;
@@ -187,33 +187,33 @@ impl Record {
         fits
     }
 
-    /// The exercises of a page, such as `tasks/saga`, that are solved.
+    /// Returns the number of solved exercises on a page, such as `tasks/saga`.
     pub fn solved_on(&self, page: &str) -> usize {
         let on_page = |name: &&String| name.split('#').next() == Some(page);
         self.solved.iter().filter(on_page).count()
     }
 
-    /// Whether an exercise is solved.
+    /// Returns whether an exercise is solved.
     pub fn has_solved(&self, name: &str) -> bool {
         self.solved.contains(name)
     }
 
-    /// How many exercises are solved.
+    /// Returns the number of solved exercises.
     pub fn solved(&self) -> usize {
         self.solved.len()
     }
 
-    /// The questions that were answered.
+    /// Returns the cards of the answered questions.
     pub const fn cards(&self) -> &BTreeMap<String, Card> {
         &self.cards
     }
 
-    /// Whether there is nothing in it.
+    /// Returns whether the record is empty.
     pub fn is_empty(&self) -> bool {
         self.solved.is_empty() && self.cards.is_empty() && self.answers.is_empty()
     }
 
-    /// What either of two records has; of a question, the later answer.
+    /// Merges two records, keeping the later answer to each question.
     pub fn with(&self, other: &Self) -> Result<Self, RecordError> {
         let mut both = self.clone();
         both.solved.extend(other.solved.iter().cloned());
@@ -234,7 +234,7 @@ impl Record {
     }
 }
 
-/// An import or a reset, as long as it can be undone.
+/// An import or reset that can be undone.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Change {
     before: Record,
@@ -242,12 +242,12 @@ pub struct Change {
 }
 
 impl Change {
-    /// The change of one record to another.
+    /// Creates a change from `before` to `after`.
     pub const fn new(before: Record, after: Record) -> Self {
         Self { before, after }
     }
 
-    /// The record as it was before the change, with all that was done since.
+    /// Returns the record from before the change, merged with any progress made since.
     pub fn undone(&self, now: &Record) -> Result<Record, RecordError> {
         let mut since = now.clone();
         since.solved.retain(|name| !self.after.solved.contains(name));

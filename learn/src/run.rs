@@ -3,19 +3,18 @@
 use coordinator_core::scenario::{Link, LinkError, Scenario, TextError};
 use thiserror::Error;
 
-/// Why a reference names no run.
+/// An error from resolving a run reference.
 #[derive(Debug, Error)]
 pub enum RunError {
-    /// It is neither a name of the library nor a link.
+    /// The reference is neither a library name nor a valid link.
     #[error("cannot open the run `{0}`: {1}")]
     Link(String, LinkError),
-    /// It is no run as a person writes it.
+    /// The reference is not a valid scenario in text format.
     #[error("invalid run: {0}")]
     Text(#[from] TextError),
 }
 
-/// The run that a page means: a name of the library, a link, or, in several lines, a run as
-/// [`Scenario::from_text_without_program`] reads it.
+/// Resolves a library name, a link, or a multi-line scenario in the format of [`Scenario::from_text_without_program`].
 pub fn read(reference: &str) -> Result<Scenario, RunError> {
     if reference.trim().contains('\n') {
         return Ok(Scenario::from_text_without_program(reference)?);
@@ -26,7 +25,7 @@ pub fn read(reference: &str) -> Result<Scenario, RunError> {
     }
 }
 
-/// The address of a run in Play, from the folder of the page on: its name, or a link with its check value.
+/// Returns the relative URL of a run in Play, using its library name or a link code with a checksum.
 pub fn address(scenario: &Scenario, digest: u32) -> String {
     let entry = coordinator_core::scenario::entry_of(scenario);
     Link { check: Some(digest), ..Link::new(scenario.clone()) }.address_as(entry)

@@ -18,73 +18,74 @@ use crate::{
 };
 pub use search::{PARTICIPANTS, StageSearch};
 
-/// What the Lab gets of a stage: the site writes it beside the stage's page. Sentences are HTML whose links hold from the
-/// folder of the playground on.
+/// A stage definition, which the generator writes next to the stage's page for the Lab to load. Prose is HTML with
+/// links relative to the site root.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Stage {
     /// The title, with the stage's number.
     pub title: String,
-    /// What it is about.
+    /// The introduction.
     pub purpose: String,
-    /// The text to begin with.
+    /// The source of the starter program.
     pub start: String,
-    /// A text that passes.
+    /// The source of a solution.
     pub answer: String,
-    /// What is asked of every schedule, the easiest first.
+    /// The checks to pass, easiest first.
     pub checks: Vec<Check>,
-    /// What is known to go wrong.
+    /// The mistakes that the stage can diagnose.
     pub mistakes: Vec<KnownMistake>,
-    /// Hints for a text that fails. `when` is [what fails](Failure::because).
+    /// Hints for a failing program. `when` matches the [cause of the failure](Failure::because).
     pub hints: Vec<Hint>,
-    /// What there is to say once it is solved.
+    /// The text shown once the stage is solved.
     pub after: Option<String>,
-    /// The stage after it.
+    /// The next stage, if any.
     pub next: Option<NextStage>,
 }
 
-/// The stage after another one.
+/// A reference to the next stage.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NextStage {
-    /// The file name of its page.
+    /// The file name of the stage's page.
     pub name: String,
-    /// Its title, with its number.
+    /// The title, including the stage number.
     pub title: String,
-    /// Whether it begins with what passes the one before, so that one goes on with one's own text.
+    /// Whether the stage starts from the previous solution, so that learners can continue with their own program.
     pub goes_on: bool,
 }
 
-/// Why a protocol does not pass.
+/// The reason that a program fails a stage.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Failure {
-    /// The check that it fails, by its place.
+    /// The index of the failed check.
     pub check: usize,
-    /// The property that is violated, else the goal that is reached, else the write that is not needed.
+    /// The cause: the violated property, the goal reached or the unnecessary write, in that priority.
     pub because: String,
-    /// The same as a sentence.
+    /// A sentence describing the cause.
     pub why: String,
-    /// Opens the run that shows it. A write that is not needed has none.
+    /// A link to the counterexample. An unnecessary write has none.
     pub run: Option<String>,
     /// The role of the process that crashes first in that run.
     pub crashed: Option<String>,
 }
 
-/// A mistake that a stage knows, and how a text with it fails.
+/// A mistake that a stage can diagnose, and the failure that it causes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KnownMistake {
-    /// The failure of a right answer that has this mistake.
+    /// The failure caused by adding this mistake to the solution.
     pub failure: Failure,
-    /// What goes wrong, in words.
+    /// An explanation of the mistake.
     pub why: String,
 }
 
 impl Failure {
-    /// Whether a hint is about it.
+    /// Returns whether `hint` applies to this failure.
     pub fn fits(&self, hint: &Hint) -> bool {
         hint.when == self.because && (hint.crashed.is_none() || hint.crashed == self.crashed)
     }
 
-    /// The place of the known mistake that a text makes: each of the two fails alike under the schedule of the other, and
-    /// crashes take unwritten records, and leave others to be read, in both or in neither. How the text is written does not count.
+    /// Returns the index of the matching known mistake. Matching compares behaviour, not source: each program must fail
+    /// the same way under the other's schedule, and both must agree on whether crashes lose records and leave any to
+    /// recover.
     pub fn mistake(&self, known: &[KnownMistake]) -> Option<usize> {
         known.iter().position(|mistake| self.is_like(&mistake.failure))
     }
@@ -106,7 +107,7 @@ impl Failure {
         }
     }
 
-    /// Whether another program fails alike under the schedule of a run.
+    /// Returns whether `program` fails the same way under the schedule of `run`.
     fn happens(&self, run: &Scenario, program: Option<&Program>) -> bool {
         let Edited { draft, left_out } = edited(run, |draft| draft.program = program.cloned());
         let Ok(scenario) = draft.build() else { return false };
@@ -122,7 +123,7 @@ impl Failure {
     }
 }
 
-/// Whether a crash took records that were not on disk yet, and whether who restarted first found some there.
+/// Returns whether a crash lost unflushed records, and whether the first process to restart found any in its log.
 fn records_at_crashes(trace: &Trace) -> (bool, bool) {
     let loses = |event: &Event| matches!(event, Event::Crashed { lost_records: 1.., .. });
     let finds = (0..trace.len()).find_map(|step| {

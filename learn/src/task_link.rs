@@ -11,68 +11,68 @@ use crate::{
     run::{self, RunError},
 };
 
-/// The version of these links: their first character.
+/// The format version, which is the first character of a link code.
 const VERSION: char = '1';
-/// The longest link, in bytes.
+/// The maximum length of a link, in bytes.
 pub const MAX_LENGTH: usize = 6_000;
-/// The longest text, in characters.
+/// The maximum length of the instructions, in characters.
 pub const MAX_TEXT: usize = 800;
 /// The maximum length of a title, in characters. Longer titles are truncated.
 pub const MAX_TITLE: usize = 80;
 
-/// A task that somebody made.
+/// A custom task.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TaskLink {
-    /// The run to begin with: a name of the library, or the code of a link.
+    /// The initial run, as a library name or link code.
     pub run: String,
-    /// What has to hold at the end, as an expression.
+    /// The expression that must hold at the end of the run.
     pub goal: String,
-    /// The kinds of faults on offer, and `vote`; empty: all.
+    /// The allowed fault kinds, plus `vote` to allow changing votes. Empty allows everything.
     pub may: Vec<String>,
-    /// What the solver reads.
+    /// The instructions.
     pub text: String,
 }
 
-/// Why a link is no task, or a task no link. Each says what to do.
+/// An error from encoding or decoding a task link. Each message suggests a fix.
 #[derive(Debug, Error)]
 pub enum TaskLinkError {
-    /// Nothing stands behind the `#`.
+    /// The URL fragment is empty.
     #[error(
         "the link contains no task. Ask the sender for the full link, including the part after `#`"
     )]
     Empty,
-    /// It is of a version to come, or no such link.
+    /// The link has a newer version or is not a task link.
     #[error(
         "the link has version `{0}`, but this page only supports version `{VERSION}`. Reload the page, or ask for a new link"
     )]
     Version(char),
-    /// It is cut off or changed.
+    /// The link is truncated or corrupted.
     #[error("the link is damaged or incomplete ({0} characters). Ask the sender for the full link")]
     Damaged(usize),
-    /// It is too long.
+    /// The link is too long.
     #[error(
         "the link has {0} characters, but the limit is {MAX_LENGTH}. Shorten the instructions or the run"
     )]
     TooLong(usize),
-    /// Its text is too long.
+    /// The instructions are too long.
     #[error("the instructions have {0} characters, but the limit is {MAX_TEXT}")]
     Text(usize),
-    /// Its run cannot be read.
+    /// The run is invalid.
     #[error(transparent)]
     Run(#[from] RunError),
-    /// Its goal cannot be read.
+    /// The goal is invalid.
     #[error(transparent)]
     Judge(#[from] JudgeError),
-    /// A kind of fault does not exist.
+    /// A fault kind is unknown.
     #[error("unknown fault type `{0}`")]
     Kind(String),
-    /// The run reaches the goal as it is.
+    /// The initial run already reaches the goal.
     #[error("the starting run already reaches this goal. Change the goal or the run")]
     Solved,
 }
 
 impl TaskLink {
-    /// The task as a block, if it makes sense: its run and its goal can be read, and the run does not reach the goal.
+    /// Converts the task to a block. Its run and goal must be valid, and the run must not already reach the goal.
     pub fn block(&self) -> Result<(Break, Scenario), TaskLinkError> {
         let length = self.text.chars().count();
         if length > MAX_TEXT {
@@ -97,10 +97,10 @@ impl TaskLink {
         Ok((task, start))
     }
 
-    /// What stands behind the `#`.
+    /// Encodes the task as a URL fragment, without the `#`.
     ///
     /// # Errors
-    /// If it is no task ([`TaskLink::block`]), or too long.
+    /// If the task is invalid (see [`TaskLink::block`]) or too long.
     pub fn code(&self) -> Result<String, TaskLinkError> {
         self.code_with_title("")
     }
@@ -120,7 +120,7 @@ impl TaskLink {
         if code.len() > MAX_LENGTH { Err(TaskLinkError::TooLong(code.len())) } else { Ok(code) }
     }
 
-    /// Reads what stands behind the `#`.
+    /// Parses a URL fragment, without the `#`.
     pub fn parse(code: &str) -> Result<Self, TaskLinkError> {
         Self::parse_with_title(code).map(|(task, _)| task)
     }

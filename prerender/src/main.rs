@@ -20,7 +20,7 @@ use coordinator_web::{
 use tokio::{runtime::Builder, task::LocalSet};
 use yew::{BaseComponent, LocalServerRenderer, prelude::*};
 
-/// A kind of windows: the class of what only they show, and the room that two of them leave for the stage.
+/// A range of window sizes: its CSS class, and the space for the network view at two sample sizes.
 struct Windows {
     class: &'static str,
     rooms: [Size; 2],
@@ -58,7 +58,7 @@ fn inert(page: &str) -> Result<String> {
     tags.iter().try_fold(page, |page, tag| exchanged(&page, tag, &tag.replacen(' ', " inert ", 1)))
 }
 
-/// The page; what the first run does not need is not in it.
+/// Renders the page with only the content that the first run needs.
 async fn page() -> Result<String> {
     let page = drawn::<FirstPlay>(()).await;
     let stage = |room| drawn::<FirstStage>(FirstStageProps { room });
@@ -71,7 +71,7 @@ async fn drawn<Component: BaseComponent>(props: Component::Properties) -> String
     LocalServerRenderer::<Component>::with_props(props).hydratable(false).render().await
 }
 
-/// The screen Play, as a first visit has it.
+/// Renders Play as it appears on a first visit.
 #[component]
 fn FirstPlay() -> Html {
     let state = use_reducer(|| State::first_visit(true));
@@ -85,7 +85,7 @@ struct FirstStageProps {
     room: Size,
 }
 
-/// Its stage alone, in a room of another size.
+/// Renders only the network view, at a given size.
 #[component]
 fn FirstStage(props: &FirstStageProps) -> Html {
     let state: UseReducerHandle<State> = use_reducer(|| State::first_visit(true));
@@ -102,7 +102,7 @@ fn FirstStage(props: &FirstStageProps) -> Html {
 }
 
 impl Windows {
-    /// A stage that was drawn for the first of the rooms, for all of them.
+    /// Adapts a network view rendered at the first sample size to the whole range.
     fn placed(&self, stage: &str) -> Result<String> {
         let setup = State::first_visit(true).run.trace.setup.clone();
         let [near, far] = self.rooms.map(|room| StageLayout::new(&setup, room));
@@ -120,14 +120,14 @@ impl Windows {
     }
 }
 
-/// A length that grows evenly with the room, from its values in two rooms.
+/// Returns a CSS length interpolated linearly between two sample sizes.
 fn between((room, length): (i32, i32), (other_room, other): (i32, i32)) -> String {
     let share = f64::from(other - length) / f64::from(other_room - room);
     let rest = f64::from(length) - share * f64::from(room);
     format!("calc({:.2}% + {rest:.1}px)", 100.0 * share)
 }
 
-/// A text with another part in the place of one that it has once.
+/// Replaces `part`, which must occur exactly once in `text`, with `other`.
 fn exchanged(text: &str, part: &str, other: &str) -> Result<String> {
     let count = text.matches(part).count();
     ensure!(count == 1, "the page has this {count} times, not once: {part}");

@@ -13,7 +13,7 @@ use serde::de::DeserializeOwned;
 
 use crate::{claims, complaint::Complaint, page::Page, quotations, references::References};
 
-/// A piece of a page, in their order.
+/// A fragment of a page.
 #[derive(Clone, Debug)]
 pub(crate) enum Piece {
     /// Text.
@@ -22,28 +22,28 @@ pub(crate) enum Piece {
     Block(Box<Block>, usize),
 }
 
-/// A page's text, read.
+/// The parsed body of a page.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Body {
     pub(crate) pieces: Vec<Piece>,
     /// The plain words, for search.
     pub(crate) words: String,
-    /// Its headings.
+    /// The headings.
     pub(crate) sections: Vec<Section>,
-    /// Its tables.
+    /// The tables.
     pub(crate) tables: Vec<Table>,
 }
 
-/// A heading, and the id by which a link leads to it.
+/// A heading and its anchor id.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Section {
     pub(crate) id: String,
-    /// Whether it is of the first rank.
+    /// Whether this is a top-level section.
     pub(crate) is_main: bool,
     pub(crate) words: String,
 }
 
-/// The languages of blocks, each with what reads it.
+/// A parser for one kind of block.
 type Read = fn(&str) -> Result<Block, toml::de::Error>;
 const BLOCKS: [(&str, Read); 8] = [
     ("run", |text| read(text, Block::Run)),
@@ -70,9 +70,9 @@ struct Reader<'a> {
     references: &'a References<'a>,
     complaints: Vec<Complaint>,
     body: Body,
-    /// Events that are not yet a piece.
+    /// The Markdown events not yet flushed to a piece.
     events: Vec<Event<'a>>,
-    /// The links that are open: whether each has an address.
+    /// Whether each currently open link has a URL.
     links: Vec<bool>,
 }
 
@@ -125,7 +125,7 @@ impl<'a> Reader<'a> {
         self.complaints.push(self.page.complaint(line, what));
     }
 
-    /// Makes a piece of the events so far.
+    /// Converts the pending events to a piece.
     fn flush(&mut self) {
         if self.events.is_empty() {
             return;
@@ -139,7 +139,7 @@ impl<'a> Reader<'a> {
         self.body.pieces.push(Piece::Html(text.replace("<th></th>", "<td></td>")));
     }
 
-    /// Gives each heading an id, made of its words, so that a link can lead to it.
+    /// Gives each heading an anchor id derived from its text.
     fn name_headings(&mut self, events: &mut [Event<'a>]) {
         let mut here = None;
         for place in 0..events.len() {
@@ -170,7 +170,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Keeps the tables, so that their rows can be compared. Each is about the heading that it stands under.
+    /// Collects the tables for comparison, titling each with the preceding heading.
     fn keep_tables(&mut self, events: &[Event<'a>]) {
         // The last headings that these events have are known, and are gone through once more.
         let titles = events.iter().filter(|it| matches!(it, Event::End(TagEnd::Heading(_))));
@@ -271,7 +271,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Puts in a number, which leads to the run that gives it.
+    /// Inserts a computed number that links to its run.
     fn number(&mut self, text: &str, range: &Range<usize>) {
         let found = claims::number(text, self.page, self.references.runs)
             .and_then(|(value, run)| Ok((value, self.references.play(&run)?)));
@@ -319,7 +319,7 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// A text within a line of an author's, such as a caption: Markdown without blocks.
+/// Renders inline Markdown, such as a caption.
 pub(crate) fn inline(
     text: &str,
     page: &Page,
@@ -345,14 +345,14 @@ pub(crate) fn inline(
     (html.to_owned(), complaints)
 }
 
-/// Words as an id: letters and digits in small, with hyphens between them.
+/// Converts text to an id of lower-case letters, digits and hyphens.
 fn slug(words: &str) -> String {
     let letter = |letter: char| if letter.is_alphanumeric() { letter } else { ' ' };
     let plain: String = words.to_lowercase().replace(['’', '\''], "").chars().map(letter).collect();
     plain.split_whitespace().collect::<Vec<_>>().join("-")
 }
 
-/// A text as it may stand in HTML, between tags and in attributes.
+/// Escapes text for HTML content and attributes.
 pub(crate) fn escaped(text: &str) -> String {
     let mut html = String::with_capacity(text.len());
     for char in text.chars() {

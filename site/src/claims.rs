@@ -17,7 +17,7 @@ struct Claim<'a> {
     convention: Convention,
 }
 
-/// Reads `EXPRESSION @ RUN in CONVENTION`, of which the last two may be missing.
+/// Parses `EXPRESSION @ RUN in CONVENTION`. The run and the convention are optional.
 fn parse<'a>(text: &'a str, page: &'a Page) -> Result<Claim<'a>, String> {
     let (text, convention) = match text.rsplit_once(" in ") {
         Some((text, id)) => (
@@ -45,7 +45,7 @@ fn trace_of(runs: &Runs, run: &str) -> Result<std::rc::Rc<Trace>, String> {
     runs.get(run).map_err(|error| error.to_string())
 }
 
-/// The value of a number at the end of its run, and the run.
+/// Evaluates a numeric claim at the end of its run. Returns the value and the run.
 pub(crate) fn number(text: &str, page: &Page, runs: &Runs) -> Result<(i64, String), String> {
     let claim = parse(text, page)?;
     let trace = trace_of(runs, claim.run)?;
@@ -56,7 +56,7 @@ pub(crate) fn number(text: &str, page: &Page, runs: &Runs) -> Result<(i64, Strin
     Ok((value, claim.run.to_owned()))
 }
 
-/// The run of a condition that holds at its end.
+/// Verifies that a condition holds at the end of its run, and returns the run.
 pub(crate) fn condition(text: &str, page: &Page, runs: &Runs) -> Result<String, String> {
     let claim = parse(text, page)?;
     let trace = trace_of(runs, claim.run)?;
@@ -72,7 +72,7 @@ pub(crate) fn condition(text: &str, page: &Page, runs: &Runs) -> Result<String, 
     }
 }
 
-/// The variant and the class of a cell, `VARIANT CLASS = S NB`, that is as published.
+/// Verifies `VARIANT CLASS = S NB` against the published matrix, and returns the variant and class.
 pub(crate) fn cell(text: &str) -> Result<(&'static str, &'static str), String> {
     let form = || format!("invalid cell `{text}`: write it as `2pc F1 = S B`");
     let (place, value) = text.split_once('=').ok_or_else(form)?;

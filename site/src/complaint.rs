@@ -2,14 +2,14 @@
 
 use std::fmt::{self, Display, Formatter};
 
-/// Something in a text that is not so.
+/// An error in a page.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Complaint {
-    /// From the folder `docs` on.
+    /// The path, relative to `docs`.
     pub(crate) path: String,
-    /// Counted from 1.
+    /// The line number, starting at 1.
     pub(crate) line: usize,
-    /// As a sentence without its stop.
+    /// The message, without a full stop.
     pub(crate) what: String,
 }
 

@@ -11,11 +11,11 @@ use crate::{
     page::{Kind, Page},
 };
 
-/// The order in which texts come that answer to a query alike: the one that says what a word means first.
+/// The order of equally relevant results, with definitions first.
 const ORDER: [Kind; 6] =
     [Kind::Concept, Kind::Interview, Kind::Task, Kind::Mistake, Kind::Challenge, Kind::Reference];
 
-/// The directory of all pages and runs.
+/// Builds the index of all pages and runs.
 pub(crate) fn of(pages: &[(Page, Body)]) -> Directory {
     let in_order = ORDER
         .into_iter()

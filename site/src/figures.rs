@@ -6,10 +6,10 @@ use coordinator_core::{analysis::narrate, export, scenario::entry_of, trace::Tra
 
 use crate::body::escaped;
 
-/// The longest run that is told in words; of a longer one, its beginning is.
+/// The maximum number of steps in a text description. Longer runs are truncated.
 const MAX_STEPS: u32 = 80;
 
-/// The highest picture in narrow rows, about two phone screens. What is higher scrolls to the side, in rows that are wide.
+/// The maximum height of a narrow figure, about two phone screens. Taller ones use the wide layout and scroll sideways.
 const MOST_HEIGHT: u32 = 2_000;
 
 /// Pictures by their file names.
@@ -17,8 +17,8 @@ const MOST_HEIGHT: u32 = 2_000;
 pub(crate) struct Figures(BTreeMap<String, String>);
 
 impl Figures {
-    /// The picture of a run as a tag, from the folder of a page on, with one in narrow rows for phones unless that is too
-    /// high; `at` is the number of steps after which it has a line.
+    /// Adds a figure and returns its HTML, with page-relative URLs. Includes a narrow version for phones unless it is
+    /// too tall. `at` is the step after which a cursor line is drawn.
     pub(crate) fn add(&mut self, trace: &Trace, at: Option<u32>) -> String {
         let run = match entry_of(&trace.scenario) {
             Some(entry) => entry.id.to_owned(),
@@ -48,13 +48,13 @@ impl Figures {
         tag
     }
 
-    /// Each file and what it holds.
+    /// Returns the contents of each file, by name.
     pub(crate) fn files(self) -> BTreeMap<String, String> {
         self.0
     }
 }
 
-/// The width and the height that a picture says of itself.
+/// Returns the declared width and height of an SVG.
 fn size(svg: &str) -> (u32, u32) {
     let number = |attribute: &str| {
         let (_, rest) = svg.split_once(attribute)?;
@@ -64,7 +64,7 @@ fn size(svg: &str) -> (u32, u32) {
     known.expect("every picture says its size")
 }
 
-/// A run in words, a sentence a step, and how it ends.
+/// Describes a run with one sentence per step, followed by its outcome.
 pub(crate) fn words(trace: &Trace) -> Vec<String> {
     let told = trace.len().min(MAX_STEPS);
     let mut words: Vec<String> = (0..told).map(|step| narrate::step(trace, step)).collect();

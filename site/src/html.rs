@@ -19,15 +19,15 @@ use crate::{
 pub(crate) use course::home;
 pub(crate) use lists::{list, search, shell};
 
-/// What every page has around it, and how far it is from the folder of Learn.
+/// The shared page layout, and the page's location relative to Learn.
 struct Frame<'a> {
     title: &'a str,
     summary: &'a str,
     /// `../` for a page in a folder of its own.
     to_learn: &'a str,
-    /// The tags of the playground's head that get its styles and its program, which make live what is here.
+    /// The `<head>` tags that load the application's styles and wasm module.
     head_tags: &'a str,
-    /// The file beside the page that has its content for the Lab, if there is one.
+    /// The adjacent data file for the Lab, if any.
     data: Option<String>,
 }
 
@@ -81,7 +81,7 @@ impl Frame<'_> {
     }
 }
 
-/// The page of a text.
+/// Renders a complete page.
 pub(crate) fn page(
     page: &Page,
     body: &Body,
@@ -135,10 +135,10 @@ pub(crate) fn page(
     Frame { title, summary, to_learn: TO_LEARN, head_tags, data }.around(&main)
 }
 
-/// What hides the answer to a question. A link to `#answer` opens it.
+/// The markup that opens a collapsed answer. A link to `#answer` expands it.
 const ANSWER_BEGINS: &str = r#"<p class="may">Answer aloud or on paper first.</p><details class="interview-answer"><summary>Show the answer</summary><div id="answer">"#;
 
-/// The sections of a long page, such as the rungs of a task.
+/// Renders the table of contents of a long page.
 fn contents(body: &Body) -> String {
     const LONG: usize = 4;
     if section_links(body).count() < LONG {
@@ -155,7 +155,7 @@ fn section_links(body: &Body) -> impl Iterator<Item = String> {
     main.map(|Section { id, words, .. }| format!(r##"<a href="#{id}">{}</a>"##, escaped(words)))
 }
 
-/// The title, with the number of a task before it.
+/// Returns the title, prefixed with the number for a task.
 pub(crate) fn heading(page: &Page) -> String {
     match (page.kind, page.front.number) {
         (Kind::Task | Kind::Stage, Some(number)) => format!("{number}. {}", page.front.title),
@@ -163,7 +163,7 @@ pub(crate) fn heading(page: &Page) -> String {
     }
 }
 
-/// What stands below a text: where else to look, sources, the next page.
+/// Renders the footer: related pages, sources and the next page.
 fn foot(page: &Page, references: &References<'_>) -> String {
     let front = &page.front;
     let mut foot = String::new();
@@ -215,17 +215,17 @@ fn foot(page: &Page, references: &References<'_>) -> String {
     )
 }
 
-/// The items of a list, which are HTML.
+/// Wraps HTML fragments in list items.
 fn items(items: impl Iterator<Item = String>) -> String {
     items.map(|item| ["<li>", &item, "</li>"].concat()).collect()
 }
 
-/// A block as the live page gets it.
+/// Serialises a block for the live page.
 fn json(block: &Block) -> String {
     escaped(&serde_json::to_string(block).expect("every block serialises"))
 }
 
-/// The address of Play from the folder of a page.
+/// Returns the page-relative URL of a run in Play.
 fn play(references: &References<'_>, run: &str) -> String {
     references.play(run).unwrap_or_else(|_| TO_ROOT.into())
 }

@@ -80,14 +80,14 @@ fn main() -> ExitCode {
     }
 }
 
-/// The pages of a project, read, and everything that is wrong with them.
+/// The parsed pages and their errors.
 struct Site {
     pages: Vec<(Page, Body)>,
     complaints: Vec<Complaint>,
 }
 
 impl Site {
-    /// Reads the pages of a project; `searches` says of which to search every schedule that a claim is about.
+    /// Reads all pages. `searches` selects those whose claims are verified by an exhaustive search.
     fn read(root: &Path, runs: &Runs, searches: impl Fn(&Page) -> bool) -> Self {
         let (pages, mut complaints) = page::read_all(&root.join("docs"));
         let mut read = Vec::new();
@@ -105,7 +105,7 @@ impl Site {
     }
 }
 
-/// What is wrong with the blocks of a page.
+/// Returns the errors in a page's blocks.
 fn blocks_of(page: &Page, body: &Body, references: &References<'_>) -> Vec<Complaint> {
     let mut complaints = Vec::new();
     for piece in &body.pieces {
@@ -123,7 +123,7 @@ fn blocks_of(page: &Page, body: &Body, references: &References<'_>) -> Vec<Compl
     complaints
 }
 
-/// The folder of the project: where one stands.
+/// Returns the project root, based on the working directory.
 fn root() -> Result<PathBuf> {
     let root = env::current_dir()?;
     if root.join("docs/writing.md").is_file() {
@@ -133,7 +133,7 @@ fn root() -> Result<PathBuf> {
     }
 }
 
-/// Every complaint, a line each.
+/// Formats one line per error.
 fn listed(complaints: &[Complaint]) -> String {
     let lines: Vec<String> = complaints.iter().map(Complaint::to_string).collect();
     format!("{}\nerrors: {}", lines.join("\n"), lines.len())

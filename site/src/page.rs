@@ -9,7 +9,7 @@ use serde::Deserialize;
 
 use crate::complaint::Complaint;
 
-/// What a page is: the folder that it lies in says so.
+/// The kind of a page, determined by its folder.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Kind {
     Task,
@@ -22,7 +22,7 @@ pub(crate) enum Kind {
 }
 
 impl Kind {
-    /// In the order in which Learn leads to them.
+    /// All kinds, in navigation order.
     pub(crate) const ALL: [Self; 7] = [
         Self::Task,
         Self::Stage,
@@ -33,7 +33,7 @@ impl Kind {
         Self::Reference,
     ];
 
-    /// The folder, below `docs` and in the addresses of pages.
+    /// Returns the folder name used under `docs` and in URLs.
     pub(crate) const fn folder(self) -> &'static str {
         match self {
             Self::Task => "tasks",
@@ -46,7 +46,7 @@ impl Kind {
         }
     }
 
-    /// The word of links to such a page.
+    /// Returns the link scheme for this kind.
     pub(crate) const fn scheme(self) -> &'static str {
         match self {
             Self::Task => "task",
@@ -59,7 +59,7 @@ impl Kind {
         }
     }
 
-    /// What one of them is called.
+    /// Returns the singular name of this kind.
     pub(crate) const fn noun(self) -> &'static str {
         match self {
             Self::Task => "Task",
@@ -72,7 +72,7 @@ impl Kind {
         }
     }
 
-    /// The heading of their list.
+    /// Returns the heading of the index page.
     pub(crate) const fn heading(self) -> &'static str {
         match self {
             Self::Task => "Tasks",
@@ -85,7 +85,7 @@ impl Kind {
         }
     }
 
-    /// What the list holds, in a sentence.
+    /// Returns a one-sentence summary of the index page.
     pub(crate) const fn about(self) -> &'static str {
         match self {
             Self::Task => {
@@ -109,7 +109,7 @@ impl Kind {
     }
 }
 
-/// What stands at the head of a file.
+/// The metadata at the start of a page.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct FrontMatter {
@@ -132,23 +132,23 @@ pub(crate) struct FrontMatter {
     pub(crate) sources: Vec<String>,
 }
 
-/// A file.
+/// The source file of a page.
 #[derive(Clone, Debug)]
 pub(crate) struct Page {
     pub(crate) kind: Kind,
-    /// The name of the file without its ending.
+    /// The file name without its extension.
     pub(crate) slug: String,
-    /// From the folder `docs` on.
+    /// The path, relative to `docs`.
     pub(crate) path: String,
     pub(crate) front: FrontMatter,
-    /// What follows the front matter.
+    /// The Markdown after the front matter.
     pub(crate) text: String,
-    /// The line of the file at which that begins, counted from 1.
+    /// The one-based line number at which `text` starts.
     pub(crate) first_line: usize,
 }
 
 impl Page {
-    /// Its address, from the folder of Learn on.
+    /// Returns the URL, relative to Learn.
     pub(crate) fn address(&self) -> String {
         format!("{}/{}.html", self.kind.folder(), self.slug)
     }
@@ -157,13 +157,13 @@ impl Page {
         Complaint { path: self.path.clone(), line, what: what.into() }
     }
 
-    /// Whether it has this name among its own.
+    /// Returns whether `name` is one of the page's names.
     pub(crate) fn is_called(&self, name: &str) -> bool {
         self.slug == name || self.front.aliases.iter().any(|alias| alias == name)
     }
 }
 
-/// The mark around the front matter.
+/// The front matter delimiter.
 const FENCE: &str = "+++";
 
 /// Reads a file.
@@ -191,7 +191,7 @@ pub(crate) fn parse(kind: Kind, slug: &str, path: &str, text: &str) -> Result<Pa
     })
 }
 
-/// Every page below a folder, in the order of their lists, and what is no page.
+/// Returns all pages under `docs` in index order, and errors for invalid files.
 pub(crate) fn read_all(docs: &Path) -> (Vec<Page>, Vec<Complaint>) {
     let (mut pages, mut complaints) = (Vec::new(), Vec::new());
     for kind in Kind::ALL {
@@ -218,7 +218,7 @@ pub(crate) fn read_all(docs: &Path) -> (Vec<Page>, Vec<Complaint>) {
     (pages, complaints)
 }
 
-/// The Markdown files of a folder, by their names; none if there is no such folder.
+/// Returns a folder's Markdown files sorted by name, or an empty list if the folder does not exist.
 fn files(folder: &Path) -> Vec<PathBuf> {
     let entries = fs::read_dir(folder).into_iter().flatten().flatten();
     let mut files: Vec<PathBuf> = entries.map(|entry| entry.path()).collect();

@@ -14,7 +14,7 @@ use coordinator_learn::{
     stage::{Failure, KnownMistake, StageSearch},
 };
 
-/// The protocol of a file in `docs/stages`, or of a template of the Lab.
+/// Loads a program from `docs/stages` or from a Lab template.
 pub(crate) fn read(root: &Path, name: &str) -> Result<Program, String> {
     let file = root.join(format!("docs/stages/{name}.lab"));
     let text = match TEMPLATES.iter().find(|template| template.id == name) {
@@ -31,7 +31,7 @@ pub(crate) fn parse(text: &str) -> Result<Program, String> {
         .map_err(|errors| errors.first().map(ToString::to_string).unwrap_or_default())
 }
 
-/// The right answer with the mistake of a wrong one.
+/// Applies a wrong answer's edit to the solution.
 fn wrong(right: &Program, answer: &WrongAnswer) -> Result<Program, String> {
     match right.text().matches(&answer.replace).count() {
         1 => parse(&right.text().replace(&answer.replace, &answer.with)),
@@ -42,7 +42,7 @@ fn wrong(right: &Program, answer: &WrongAnswer) -> Result<Program, String> {
     }
 }
 
-/// Why a protocol does not pass, if it does not.
+/// Returns the program's failure, or `None` if it passes.
 pub(crate) fn failure(program: &Program, checks: &[Check]) -> Result<Option<Failure>, String> {
     Ok(StageSearch::new(program, checks)?.finish()?.err())
 }

@@ -15,37 +15,37 @@ use crate::{
     runs::Runs,
 };
 
-/// Everything that a link may lead to.
+/// The available link targets.
 pub(crate) struct References<'a> {
     pub(crate) pages: &'a [Page],
     pub(crate) runs: &'a Runs,
-    /// The folder of the project, for tests.
+    /// The project root, used to resolve links to tests.
     pub(crate) root: &'a Path,
-    /// Whether every schedule is searched that a claim is about, which takes minutes for all pages.
+    /// Whether to verify claims by exhaustive search, which takes minutes for the whole site.
     pub(crate) searches: bool,
 }
 
-/// From the folder of a page to the page that plays.
+/// The relative path from a page to the site root.
 pub(crate) const TO_ROOT: &str = "../../";
-/// From the folder of a page to that of Learn.
+/// The relative path from a page to Learn.
 pub(crate) const TO_LEARN: &str = "../";
 
-/// A link, as a page has it.
+/// A resolved link.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Target {
     pub(crate) address: String,
-    /// A class by which it can be told from others.
+    /// The link's CSS class.
     pub(crate) class: &'static str,
 }
 
 impl References<'_> {
-    /// The address in Play of a run that a page names.
+    /// Returns the Play URL for a run reference.
     pub(crate) fn play(&self, reference: &str) -> Result<String, String> {
         let trace = self.runs.get(reference).map_err(|error| error.to_string())?;
         Ok(format!("{TO_ROOT}{}", run::address(&trace.scenario, trace.digest())))
     }
 
-    /// Where a link of a page leads, or why nowhere.
+    /// Resolves a link in `page`, or explains why it is broken.
     pub(crate) fn resolve(&self, link: &str, page: &Page) -> Result<Target, String> {
         let Some((scheme, rest)) = link.split_once(':') else {
             return Err(format!(
@@ -78,7 +78,7 @@ impl References<'_> {
         }
     }
 
-    /// The address of a comparison: a run, and what it is put beside, runs or variants.
+    /// Returns the URL that compares a run with other runs or variants.
     fn compare(&self, list: &str) -> Result<String, String> {
         for (place, name) in list.split(',').enumerate() {
             if place == 0 || ProtocolId::variant(name).is_none() {
@@ -88,7 +88,7 @@ impl References<'_> {
         Ok(format!("{TO_ROOT}compare.html#/compare/{list}"))
     }
 
-    /// The address of a page by its file name or another of its names.
+    /// Returns the URL of a page, given its file name or an alias.
     pub(crate) fn page(&self, kind: Kind, name: &str) -> Result<String, String> {
         let mut pages = self.pages.iter().filter(|page| page.kind == kind);
         let page = pages.find(|page| page.is_called(name));
@@ -96,7 +96,7 @@ impl References<'_> {
         Ok(format!("{TO_LEARN}{}", page.address()))
     }
 
-    /// The name of a test, `FILE#FUNCTION`, if there is one.
+    /// Verifies that the test `FILE#FUNCTION` exists and returns its name.
     fn test(&self, reference: &str) -> Result<String, String> {
         let (file, function) = reference.split_once('#').ok_or_else(|| {
             format!("invalid test reference `{reference}`: write it as `test:tests/conformance/costs.rs#name`")
@@ -111,7 +111,7 @@ impl References<'_> {
     }
 }
 
-/// What the address of the fault matrix wants for a run: the variant's own.
+/// Returns the variant's run, for use in a fault matrix URL.
 fn first_run(variant: &str) -> String {
     let text = format!("protocol: {variant}\n");
     let scenario = Scenario::from_text(&text).expect("the fault matrix names variants");

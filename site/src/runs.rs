@@ -5,7 +5,7 @@ use std::{cell::RefCell, collections::BTreeMap, rc::Rc};
 use coordinator_core::{scenario::Scenario, simulate::simulate, trace::Trace};
 use coordinator_learn::run::{self, RunError};
 
-/// Runs by the text that refers to them.
+/// A cache of traces, keyed by run reference.
 #[derive(Debug, Default)]
 pub(crate) struct Runs(RefCell<BTreeMap<String, Rc<Trace>>>);
 
@@ -19,7 +19,7 @@ impl Runs {
         Ok(trace)
     }
 
-    /// The run of a scenario.
+    /// Returns the trace of a scenario.
     pub(crate) fn of(&self, scenario: &Scenario) -> Rc<Trace> {
         let text = scenario.to_text();
         self.get(&text).unwrap_or_else(|_| Rc::new(simulate(scenario)))

@@ -13,12 +13,12 @@ use crate::{
     references::{References, TO_LEARN, TO_ROOT},
 };
 
-/// The file of a stage, from the folder of Learn on.
+/// Returns the path of a stage's file, relative to Learn.
 pub(crate) fn file(page: &Page) -> String {
     format!("{}/{}.json", page.kind.folder(), page.slug)
 }
 
-/// A stage, if a page is one.
+/// Builds the stage definition, if the page is a stage.
 pub(crate) fn of(
     page: &Page,
     body: &Body,
@@ -58,7 +58,7 @@ pub(crate) fn of(
     Some(stage())
 }
 
-/// The protocol that a page asks for: its place, the block and its line.
+/// Returns the page's `write` block with its index and line number.
 fn write_of(body: &Body) -> Option<(usize, &Write, usize)> {
     body.pieces.iter().enumerate().find_map(|(place, piece)| match piece {
         Piece::Block(block, line) => match &**block {
@@ -69,7 +69,7 @@ fn write_of(body: &Body) -> Option<(usize, &Write, usize)> {
     })
 }
 
-/// HTML of a page of Learn as it stands in the folder of the playground.
+/// Rewrites the links in `html` to be relative to the site root.
 fn from_root(html: &str) -> String {
     let link = |to: &str| format!("href=\"{to}");
     html.replace(&link(TO_ROOT), &link("")).replace(&link(TO_LEARN), &link("learn/"))

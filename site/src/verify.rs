@@ -22,7 +22,7 @@ use crate::{
     runs::Runs,
 };
 
-/// What is wrong with a block, as sentences without their stops.
+/// Returns the error messages for a block, without full stops.
 pub(crate) fn block(block: &Block, references: &References<'_>) -> Vec<String> {
     let runs = references.runs;
     let mut wrong = Vec::new();
@@ -60,7 +60,7 @@ fn check_figure(figure: &Figure, runs: &Runs, wrong: &mut Vec<String>) -> Checke
     Ok(())
 }
 
-/// An intervention that does nothing misleads a reader.
+/// Reports interventions that have no effect, since they would mislead readers.
 fn refused(trace: &Trace, which: &str, wrong: &mut Vec<String>) {
     for refused in &trace.refused {
         let why = refused.why.words(&trace.setup);
@@ -146,7 +146,7 @@ fn check_break(task: &Break, runs: &Runs, wrong: &mut Vec<String>) -> Checked {
     Ok(())
 }
 
-/// The run without one of its interventions.
+/// Returns the scenario without the intervention at index `place`.
 fn without(scenario: &Scenario, place: usize) -> Option<Scenario> {
     let mut draft = scenario.draft();
     let _: Intervention = draft.interventions.remove(place);
@@ -160,7 +160,7 @@ fn unsolved(judged: &Judged, which: &str, wrong: &mut Vec<String>) {
     wrong.extend(judged.against_the_rules.iter().map(|why| format!("{which}: {why}")));
 }
 
-/// A run is refused for the reason that is given.
+/// Checks that a run fails for the stated reason.
 fn because(judged: &Judged, reason: &str, which: &str, wrong: &mut Vec<String>) {
     let normal = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
     let failing: Vec<&str> =
@@ -202,7 +202,7 @@ fn check_fix(fix: &Fix, runs: &Runs, wrong: &mut Vec<String>) -> Checked {
     Ok(())
 }
 
-/// The most states that a search on a page may take: a browser needs some seconds for them.
+/// The state limit for a search on a page, which a browser reaches in a few seconds.
 const MOST_STATES: u32 = 300_000;
 /// The words with which a claim can name its votes.
 const VOTE_WORDS: [&str; 6] = ["YES", "NO", "READ", "succeed", "refused", "fails"];
@@ -300,8 +300,8 @@ fn check_compare(compare: &Compare, wrong: &mut Vec<String>) {
     }
 }
 
-/// The start does not pass, the answer does, and each wrong answer fails for its reason, by which it is told from the
-/// others. Hints are about what fails.
+/// Checks that the starter program fails, the solution passes, each wrong answer fails for its stated reason and is
+/// distinguishable from the others, and the hints refer to actual failures.
 fn check_write(write: &Write, references: &References<'_>) -> Result<(), String> {
     let root = references.root;
     let checks = if references.searches { &write.checks } else { &programs::quick_checks(write) };
@@ -335,7 +335,7 @@ fn check_write(write: &Write, references: &References<'_>) -> Result<(), String>
     Ok(())
 }
 
-/// What is wrong with the front matter of a page.
+/// Returns the errors in a page's front matter.
 pub(crate) fn front(page: &Page, references: &References<'_>) -> Vec<String> {
     let front = &page.front;
     let mut wrong = Vec::new();

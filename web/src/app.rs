@@ -27,18 +27,18 @@ use crate::{
 /// The properties of the [`App`].
 #[derive(Clone, PartialEq, Properties)]
 pub struct AppProps {
-    /// Where the views come from that the first run does not need.
+    /// The loader for the lazily loaded views.
     pub source: Source,
-    /// How far they have come.
+    /// The loading state of those views.
     #[prop_or_default]
     pub arrival: Arrival,
-    /// The page as its address wants it.
+    /// The initial state, derived from the URL.
     pub first: Rc<State>,
-    /// That address, from the `#` on.
+    /// The initial URL fragment, including the `#`.
     pub opened_by: AttrValue,
 }
 
-/// The whole page.
+/// The root component.
 #[component]
 pub fn App(props: &AppProps) -> Html {
     let arrival = use_later(props.source, props.arrival);

@@ -18,32 +18,32 @@ use coordinator_core::{
 
 /// The playground.
 pub(crate) const PLAY_PAGE: &str = "index.html";
-/// The page that compares runs, from the folder of the playground.
+/// The Compare page, relative to the site root.
 pub const COMPARE_PAGE: &str = "compare.html";
-/// What the address of a comparison begins with.
+/// The fragment prefix of a comparison.
 pub const COMPARE_ROUTE: &str = "#/compare/";
-/// The first page of the texts.
+/// The home page of Learn.
 pub const LEARN_PAGE: &str = "learn/index.html";
 /// The search page.
 pub(crate) const SEARCH_PAGE: &str = "learn/search.html";
 /// The fragment that reopens the run that this tab showed last.
 pub const RESUME_ROUTE: &str = "#/resume";
-/// The page on which people write protocols of their own.
+/// The Lab page.
 pub const LAB_PAGE: &str = "lab.html";
-/// What the address of such a protocol begins with.
+/// The fragment prefix of a Lab program.
 pub const LAB_ROUTE: &str = "#/lab/";
-/// What the address of a stage of Learn begins with, in which one writes a protocol there.
+/// The fragment prefix of a Lab stage.
 pub const STAGE_ROUTE: &str = "#/stage/";
 
-/// The page that shows a run in a frame of another page, from the folder of the playground.
+/// The embed page, relative to the site root.
 pub const EMBED_PAGE: &str = "embed.html";
-/// What its address begins with.
+/// The fragment prefix of an embedded run.
 pub const EMBED_ROUTE: &str = "#/embed/";
 
 /// The query of a new check, which searches every combination of votes.
 const ALL_VOTES: &str = "votes=all";
 
-/// Leads from a run, by its code, to its comparison with another protocol.
+/// Returns the URL that compares the run `code` with another protocol.
 pub fn comparison(code: &str) -> String {
     format!("{COMPARE_PAGE}{COMPARE_ROUTE}{code}")
 }
@@ -82,22 +82,22 @@ pub(crate) fn is_blank(fragment: &str) -> bool {
 /// A screen of the page.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Screen {
-    /// A run is played, looked at and broken.
+    /// Plays a run and injects faults.
     #[default]
     Play,
-    /// Every schedule of a protocol is searched.
+    /// Searches every schedule of a protocol.
     Check,
     /// The fault matrix: every protocol is searched under every class of faults.
     Table,
-    /// A run is shown to an audience.
+    /// Presents a run to an audience.
     Present,
 }
 
 impl Screen {
-    /// All screens, in the order in which the page leads to them.
+    /// All screens, in navigation order.
     pub const ALL: [Self; 4] = [Self::Play, Self::Check, Self::Table, Self::Present];
 
-    /// What an address begins with.
+    /// Returns the screen's fragment prefix.
     pub const fn route(self) -> &'static str {
         match self {
             Self::Play => "#/play/",
@@ -113,7 +113,7 @@ impl Screen {
         if self.has_query() { format!("{url}?{ALL_VOTES}") } else { url }
     }
 
-    /// The text of a link to it.
+    /// Returns the screen's link label.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Play => "Play",
@@ -123,7 +123,7 @@ impl Screen {
         }
     }
 
-    /// What a copied link to it shows.
+    /// Describes the content of a copied link to this screen.
     pub const fn subject(self) -> &'static str {
         match self {
             Self::Play | Self::Present => "this run and step",
@@ -132,7 +132,7 @@ impl Screen {
         }
     }
 
-    /// The screen that leads to it in the bar at the top: itself, if it has a place there.
+    /// Returns the header entry that this screen belongs to, which may be the screen itself.
     #[must_use]
     pub const fn section(self) -> Self {
         match self {
@@ -141,37 +141,37 @@ impl Screen {
         }
     }
 
-    /// Whether a run plays on it.
+    /// Returns whether the screen plays a run.
     pub const fn plays(self) -> bool {
         matches!(self.section(), Self::Play)
     }
 
-    /// Whether its address has a query, with the settings of a search.
+    /// Returns whether the screen's URL has a query with search settings.
     pub const fn has_query(self) -> bool {
         matches!(self.section(), Self::Check)
     }
 }
 
-/// A parsed address.
+/// A parsed URL.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Route {
     /// The screen.
     pub screen: Screen,
     /// The run, as [`Link::parse`] reads it.
     pub run: String,
-    /// The text behind the `?`; empty where a run plays.
+    /// The text after the `?`. Empty on screens that play a run.
     pub query: String,
 }
 
 impl Route {
-    /// Reads an address, alone or behind that of the page. What names no other screen is a run to play.
+    /// Parses a fragment or full URL. The screen defaults to Play.
     pub fn parse(address: &str) -> Self {
         Screen::ALL.into_iter().find_map(|screen| Self::of(screen, address)).unwrap_or_else(|| {
             Self { screen: Screen::Play, run: address.into(), query: String::new() }
         })
     }
 
-    /// The settings that the query holds; `None` on a screen without a query.
+    /// Returns the settings in the query, or `None` if the screen has no query.
     pub fn settings(&self) -> Option<SearchSettings> {
         self.screen.has_query().then(|| SearchSettings::of_query(&self.query))
     }
@@ -183,7 +183,7 @@ impl Route {
         Self { query: format!("{ALL_VOTES}{separator}{}", self.query), ..self }
     }
 
-    /// The route to a screen other than [`Screen::Play`]. Without a run it has the [first one](FIRST).
+    /// Parses a route to a screen other than [`Screen::Play`]. The run defaults to the [first one](FIRST).
     fn of(screen: Screen, address: &str) -> Option<Self> {
         if screen == Screen::Play {
             return None;
@@ -211,9 +211,8 @@ impl Display for Route {
     }
 }
 
-/// Another page that an address means: that of a task that somebody made, `#/task/` and its code, of a comparison,
-/// `#/compare/` and its runs, of a run in a frame, `#/embed/`, or of a protocol that is written as a text. They are
-/// pages of their own.
+/// Returns the URL to redirect to if the fragment belongs to another page: a custom task (`#/task/`), a comparison
+/// (`#/compare/`), an embedded run (`#/embed/`) or a Lab program.
 pub fn other_page(address: &str) -> Option<String> {
     let behind = |route: &str| address.split_once(route).map(|(_, rest)| rest);
     let pages = [
@@ -235,7 +234,7 @@ pub fn other_page(address: &str) -> Option<String> {
         })
 }
 
-/// Whether the protocol of a run is written as a text, which the playground itself does not play.
+/// Returns whether a run contains a Lab program, which the playground cannot play.
 fn has_program(run: &str) -> bool {
     matches!(Link::parse_without_program(run), Err(LinkError::Protocol(id)) if id == "lab")
 }

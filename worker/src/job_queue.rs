@@ -23,14 +23,14 @@ use crate::messages::{CONVENTION, Checked, Figures, Reply, Request, SmallerCase,
 use minimise::minimise;
 use programs::{Judging, Weighing};
 
-/// How many states are searched between two looks at the clock.
+/// The number of states to search between clock checks.
 const SLICE: u32 = 4_096;
-/// How long a turn lasts, in milliseconds: a stop is heard after it.
+/// The length of a time slice, in milliseconds. Stop requests are handled between slices.
 const TURN_MS: f64 = 16.0;
-/// How long after a reply about progress the next one follows.
+/// The interval between progress replies, in milliseconds.
 const PROGRESS_MS: f64 = 250.0;
 
-/// Takes requests and works on them, one after the other.
+/// A queue that processes requests sequentially.
 #[derive(Default)]
 pub struct JobQueue {
     jobs: VecDeque<Job>,
@@ -40,7 +40,7 @@ pub struct JobQueue {
 struct Job {
     ticket: Ticket,
     work: Work,
-    /// When it began, and when it last told how far it has come, in milliseconds.
+    /// The times of the job's start and of its last progress reply, in milliseconds.
     begun: f64,
     told: f64,
     figures: Figures,
@@ -58,7 +58,7 @@ enum Work {
     },
     Judge(Box<Judging>),
     Writes(Box<Weighing>),
-    /// Runs that are still to be played, and what came of those that were not told yet.
+    /// The runs left to simulate, and the results not yet reported.
     Batch {
         batch: Box<Batch>,
         seeds: Range<u32>,
@@ -67,12 +67,12 @@ enum Work {
 }
 
 impl JobQueue {
-    /// Whether there is nothing to work on.
+    /// Returns whether the queue has no work.
     pub fn is_idle(&self) -> bool {
         self.jobs.is_empty()
     }
 
-    /// Takes a request at a time in milliseconds. What is short is answered at once.
+    /// Accepts a request at time `now`, in milliseconds. Short requests are answered immediately.
     pub fn hear(&mut self, ticket: Ticket, request: Request, now: f64) -> Option<(Ticket, Reply)> {
         let begun = match request {
             Request::Stop { ticket } => return self.stop(ticket),
@@ -107,7 +107,7 @@ impl JobQueue {
         }
     }
 
-    /// Works for one turn; `now` tells the time in milliseconds.
+    /// Works for one time slice. `now` returns the time in milliseconds.
     pub fn work(&mut self, now: impl Fn() -> f64) -> Option<(Ticket, Reply)> {
         let job = self.jobs.front_mut()?;
         let until = now() + TURN_MS;
@@ -147,7 +147,7 @@ impl JobQueue {
 }
 
 impl Job {
-    /// What it has come to since it was told last.
+    /// Returns the next progress reply.
     fn progress(&mut self) -> Reply {
         match &mut self.work {
             Work::Batch { tally, .. } => {
@@ -157,7 +157,7 @@ impl Job {
         }
     }
 
-    /// Searches a slice, or plays a run; the last reply, if it has come to its end.
+    /// Searches one slice or simulates one run. Returns the final reply if the job has finished.
     fn advance(&mut self, now: impl Fn() -> f64) -> Option<Reply> {
         match &mut self.work {
             Work::Check { query, check } => {

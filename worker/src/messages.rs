@@ -20,170 +20,169 @@ use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use thiserror::Error;
 use wasm_bindgen::{JsCast as _, JsValue};
 
-/// The version of the messages. Raise it with every change of [`Request`] or [`Reply`], and of what
-/// a link can hold.
+/// The message format version. Increment it whenever [`Request`], [`Reply`] or the link format changes.
 pub const VERSION: u32 = 16;
 
 /// The convention by which Compare counts costs, in single runs and in a [`Request::Batch`].
 pub const CONVENTION: Convention = Convention::RStar;
 
-/// The number of a request; its replies carry it too.
+/// A request id, which is repeated in each reply.
 pub type Ticket = u32;
 
-/// What the page wants.
+/// A request from the page to the worker.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Request {
-    /// The run of a link as a text for other tools.
+    /// Exports a run as text.
     Write {
-        /// The run, as [`coordinator_core::scenario::Link::code`] writes it.
+        /// The run, encoded by [`coordinator_core::scenario::Link::code`].
         link: String,
         /// The id of an [export format](coordinator_core::export::Format).
         format: String,
     },
-    /// The run that a JSON file describes.
+    /// Imports a run from a JSON file.
     Read {
-        /// The file.
+        /// The contents of the file.
         text: String,
     },
-    /// A search through every schedule.
+    /// Searches every schedule.
     Check {
         /// The run to vary, with its interventions: if it violates a property within the budget, the check fails.
         link: String,
         /// Fault budget, goal and limits.
         settings: SearchSettings,
     },
-    /// What the goal of a search says, if it can be searched for.
+    /// Validates the goal of a search and describes it in words.
     Goal {
-        /// The run whose protocol, options and votes count.
+        /// The run that supplies the protocol, options and votes.
         link: String,
         /// Fault budget, goal and limits.
         settings: SearchSettings,
     },
-    /// What to search instead of a search that takes too long.
+    /// Suggests a smaller case for a search that takes too long.
     SmallerCase {
-        /// The run whose protocol, options and votes count.
+        /// The run that supplies the protocol, options and votes.
         link: String,
         /// Fault budget, goal and limits.
         settings: SearchSettings,
     },
-    /// The same run with the fewest interventions that come to the same.
+    /// Minimises a run's interventions while preserving its outcome.
     Shrink {
         /// The run.
         link: String,
     },
-    /// A cell of the fault matrix.
+    /// Computes a cell of the fault matrix.
     Cell {
-        /// The variant of its row.
+        /// The variant, which selects the row.
         variant: String,
-        /// The id of its class of faults.
+        /// The id of the fault class.
         class: String,
-        /// How much memory each of its searches may take, in MiB.
+        /// The memory limit per search, in MiB.
         memory: u32,
     },
-    /// Whether a protocol that is written as a text passes a stage of Learn.
+    /// Checks a program against a stage.
     Judge {
-        /// The text.
+        /// The program's source.
         text: String,
-        /// What is asked of every schedule.
+        /// The checks to pass.
         checks: Vec<Check>,
-        /// What is known to go wrong.
+        /// The mistakes that the stage can diagnose.
         mistakes: Vec<KnownMistake>,
     },
-    /// Which log writes of a protocol are needed that is written as a text.
+    /// Determines which of a program's log writes are necessary.
     Writes {
-        /// The run that carries it.
+        /// The run that contains the program.
         link: String,
         /// Fault budget and limits.
         settings: SearchSettings,
     },
-    /// Runs that differ by their seed, played and counted.
+    /// Simulates a run with a range of seeds and tallies the results.
     Batch {
-        /// The run that they are of.
+        /// The base run.
         link: String,
-        /// What happens by chance.
+        /// The rates of random faults.
         rates: FaultRates,
-        /// The first seed, and the one after the last.
+        /// The half-open range of seeds.
         seeds: (u32, u32),
     },
-    /// The end of a search. The search answers with what it knows; this request itself gets no reply.
+    /// Stops a search, which then replies with its partial result. This request has no reply of its own.
     Stop {
         /// The request that began the search.
         ticket: Ticket,
     },
 }
 
-/// What the worker answers.
+/// A reply from the worker to the page.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Reply {
-    /// It runs, and takes requests from now on. It says so unasked, with ticket 0.
+    /// The worker is ready for requests. Sent at startup with ticket 0.
     Ready,
     /// The text that [`Request::Write`] asked for.
     Written(String),
     /// The link of the run that [`Request::Read`] asked for.
     Read(String),
-    /// How far a search has come; more follows.
+    /// The progress of a search. More replies follow.
     Progress(Figures),
-    /// What came of [`Request::Check`].
+    /// The result of [`Request::Check`].
     Checked(Checked),
-    /// What [`Request::Goal`] asked for: a sentence without its capital and its stop.
+    /// The result of [`Request::Goal`]: a sentence without an initial capital or a full stop.
     Goal(String),
-    /// What [`Request::SmallerCase`] asked for, if there is one.
+    /// The result of [`Request::SmallerCase`], or `None` if there is no smaller case.
     SmallerCase(Option<SmallerCase>),
-    /// What [`Request::Shrink`] asked for.
+    /// The result of [`Request::Shrink`].
     Shrunk(ShrinkReport),
-    /// What [`Request::Cell`] asked for.
+    /// The result of [`Request::Cell`].
     Cell(CellReport),
-    /// What came of [`Request::Judge`].
+    /// The result of [`Request::Judge`].
     Judged(Judged),
-    /// What came of [`Request::Writes`], as far as it is known.
+    /// The result of [`Request::Writes`], which may be partial.
     Weighed(Weighed),
-    /// What came of runs of [`Request::Batch`]: of those that were not told before.
+    /// The results of [`Request::Batch`] since the previous reply.
     Tallied {
-        /// What came of them.
+        /// The tally of these runs.
         tally: Tally,
-        /// Whether these were the last.
+        /// Whether the batch has ended.
         ended: bool,
     },
-    /// What was asked for cannot be had; the reason, as the rest of a sentence.
+    /// The request failed. The reason is a sentence fragment.
     Failed(String),
 }
 
 impl Reply {
-    /// Whether nothing follows it.
+    /// Returns whether this is the final reply to its request.
     pub const fn is_last(&self) -> bool {
         !matches!(self, Self::Progress(_) | Self::Tallied { ended: false, .. })
     }
 }
 
-/// The figures of a search.
+/// Search statistics.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Figures {
-    /// How many distinct states were found.
+    /// The number of distinct states found.
     pub states: u32,
-    /// How many steps between them were tried.
+    /// The number of transitions explored.
     pub transitions: u64,
-    /// How many states lie on the shortest way to the farthest one.
+    /// The number of states on a shortest path to the deepest state.
     pub depth: u32,
-    /// Up to which depth every state was found.
+    /// The depth up to which every state has been found.
     pub complete_depth: u32,
-    /// How many states were found whose successors were not looked for yet.
+    /// The number of states found but not yet expanded.
     pub frontier: u32,
-    /// How many bytes are allocated.
+    /// The number of bytes allocated.
     pub bytes: u64,
-    /// How many states a second were found, from the beginning on.
+    /// The average number of states found per second.
     pub per_second: u32,
     /// Whether every state is known and the backward pass runs, which finds the blocked processes.
     pub backwards: bool,
 }
 
 impl Figures {
-    /// Those of which only the number of states is known.
+    /// Creates statistics with only a state count.
     pub fn of_states(states: u64) -> Self {
         // Several searches together may find more states than a number of the page holds.
         Self { states: u32::try_from(states).unwrap_or(u32::MAX), ..Self::default() }
     }
 
-    /// The figures of a search that has gone on for `passed_ms`, after `before` states of others.
+    /// Creates statistics for a search that has run for `passed_ms`, adding `before` states from earlier searches.
     pub fn new(progress: &Progress, before: u64, passed_ms: f64) -> Self {
         // Several searches together may find more states than a number of the page holds.
         let saturated = |number: u64| u32::try_from(number).unwrap_or(u32::MAX);
@@ -207,14 +206,14 @@ impl Figures {
     }
 }
 
-/// A search with fewer states than another one.
+/// A version of a search that has fewer states.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SmallerCase {
-    /// Its run.
+    /// The run to search.
     pub link: String,
-    /// Where a crash may fall. The other settings are the same: the page need not read them.
+    /// The crash granularity. The other settings are unchanged, so the page need not decode them.
     pub grain: Grain,
-    /// What differs from the other search.
+    /// The differences from the original search.
     pub changes: Vec<Change>,
 }
 
@@ -222,15 +221,15 @@ pub struct SmallerCase {
 /// flattened struct.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Checked {
-    /// What came of it.
+    /// The result of the search.
     pub report: SearchReport,
     /// The result for each property; empty if the goal is not about properties.
     pub properties: Vec<PropertyReport>,
     /// The bounds within which the result holds.
     pub bounds: Vec<BoundReport>,
-    /// The figures at the end.
+    /// The final statistics.
     pub figures: Figures,
-    /// What no schedule runs of a protocol that is written as a text, if every schedule was searched.
+    /// A program's unreachable code, if the search was exhaustive.
     pub remarks: Vec<Remark>,
 }
 
@@ -242,61 +241,61 @@ impl Checked {
     }
 }
 
-/// What a search has to say of a place in the text of a protocol.
+/// A search's remark about a span of a program's source.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Remark {
-    /// Its line, counted from 1.
+    /// The line number, starting at 1.
     pub line: u32,
-    /// Where it begins, in bytes.
+    /// The byte offset of the start.
     pub start: u32,
-    /// Where it ends, in bytes.
+    /// The byte offset of the end.
     pub end: u32,
-    /// A sentence.
+    /// The message, as a sentence.
     pub words: String,
 }
 
-/// A protocol that was judged by a stage.
+/// The result of checking a program against a stage.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Judged {
-    /// Why it does not pass, if it does not.
+    /// The failure, or `None` if the program passes.
     pub failure: Option<Failure>,
-    /// The known mistake that it makes, by its place.
+    /// The index of the matching known mistake, if any.
     pub mistake: Option<usize>,
-    /// What none of the stage's schedules runs, if it passes.
+    /// The code that none of the stage's schedules reaches, if the program passes.
     pub remarks: Vec<Remark>,
 }
 
-/// The log writes of a protocol, judged.
+/// The result of analysing a program's log writes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Weighed {
-    /// How many there are.
+    /// The total number of writes.
     pub writes: u32,
-    /// Of how many it is not known whether they are needed.
+    /// The number of writes for which the analysis was inconclusive.
     pub unknown: u32,
-    /// What was searched, as a sentence.
+    /// A sentence describing the bounds of the search.
     pub covered: String,
-    /// Those that nothing needs, or that no process has to wait for.
+    /// The writes that could be removed or made lazy.
     pub remarks: Vec<Remark>,
 }
 
-/// Why a message cannot be read. Each says what to do.
+/// An error from decoding a message. Each error suggests a fix.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 pub enum Unread {
-    /// It is of another version.
+    /// The message has a different version.
     #[error(
         "the page and its worker have different versions ({0} and {VERSION}); reload the page to update both"
     )]
     Version(u32),
-    /// It is of this version and makes no sense.
+    /// The version matches, but the message is malformed.
     #[error("the worker sent an invalid reply; reload the page and try again")]
     Garbled,
 }
 
-/// A message as an object that can be posted.
+/// Encodes a message as an object for `postMessage`.
 ///
 /// # Panics
 ///
-/// Never: every message serialises, and a plain object takes every property.
+/// Never, because every message serialises and a plain object accepts any property.
 pub fn encode<T: Serialize>(ticket: Ticket, message: &T) -> JsValue {
     let body = postcard::to_allocvec(&(ticket, message)).expect("every message serialises");
     let envelope = Object::new();
@@ -307,7 +306,7 @@ pub fn encode<T: Serialize>(ticket: Ticket, message: &T) -> JsValue {
     envelope.into()
 }
 
-/// The ticket of a message and what it says.
+/// Decodes a message into its ticket and payload.
 pub fn decode<T: DeserializeOwned>(message: &JsValue) -> Result<(Ticket, T), Unread> {
     match version(message) {
         Some(VERSION) => body(message).ok_or(Unread::Garbled),

@@ -41,7 +41,7 @@ pub fn serve() {
 
 struct Connection {
     page: DedicatedWorkerGlobalScope,
-    /// A message to this port gives the queue a turn.
+    /// The port used to schedule the queue's next time slice.
     turns: MessagePort,
     queue: RefCell<JobQueue>,
 }

@@ -1,5 +1,5 @@
-//! `cargo xtask bench`: how fast the core computes, what the page weighs, how soon it shows a run and how
-//! smoothly it plays one, each beside its goal.
+//! `cargo xtask bench`: measures engine speed, page size, time to the first run and playback smoothness against their
+//! targets.
 pub(crate) mod checker;
 
 use std::fs;
@@ -14,12 +14,12 @@ use crate::page;
 use crate::process::run;
 use crate::setup::{self, Purpose};
 
-/// What is to be measured.
+/// The benchmarks to run.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Scope {
-    /// The core and the page, which is built anew.
+    /// The core and a fresh build of the site.
     All,
-    /// The page as it lies in `dist`.
+    /// The existing site in `dist`.
     Page,
 }
 
@@ -40,7 +40,7 @@ pub(crate) fn bench(scope: Scope) -> Result<()> {
     run(command.args(words).env("CHROME", browser::chrome().context("there is no Chromium")?))
 }
 
-/// Takes pictures of the page as it lies in `dist`: to look at, and the README's.
+/// Takes screenshots of the site in `dist`, for review and for the README.
 pub(crate) fn screens() -> Result<()> {
     let environment = setup::set_up(Purpose::Test)?;
     let chrome = browser::chrome().context("there is no Chromium")?;
@@ -59,14 +59,14 @@ fn browser_speed(environment: &Environment) -> Result<String> {
     in_browser(environment, "speed", "steps a second")
 }
 
-/// What a benchmark prints, natively and in release mode.
+/// Runs a benchmark natively in release mode and returns its output.
 fn native(target: &str, expected: &str) -> Result<String> {
     let mut command = Command::new("cargo");
     command.current_dir(root()).args(["test", "--release", "--package", "coordinator-tests"]);
     output(command.args(["--bench", target, "--", "--nocapture"]), expected)
 }
 
-/// The same in the browser.
+/// Runs a benchmark in the browser and returns its output.
 fn in_browser(environment: &Environment, target: &str, expected: &str) -> Result<String> {
     let mut command = environment.command("wasm-pack")?;
     command.args(["test", "--release", "--headless", "--chrome", "tests/browser"]);

@@ -11,16 +11,16 @@ const ON_MACOS: [&str; 2] = [
     "/Applications/Chromium.app/Contents/MacOS/Chromium",
 ];
 
-/// The same engine without the rest of the browser: the end-to-end tests take three quarters of the processor time.
+/// Chromium's headless shell, which runs the end-to-end tests in three-quarters of the CPU time.
 pub(crate) const HEADLESS: &str = "chromium-headless-shell";
 
-/// The browser of the end-to-end tests: what `CHROME` names, else the headless shell if it is there, else [`chrome`].
+/// Returns the browser for end-to-end tests: `CHROME`, the headless shell or [`chrome`], in that order.
 pub(crate) fn headless() -> Option<PathBuf> {
     let named = std::env::var_os("CHROME").map(PathBuf::from);
     named.or_else(|| which(HEADLESS)).or_else(chrome)
 }
 
-/// The browser: what `CHROME` names, else what the PATH has.
+/// Returns the browser that `CHROME` names, or else an installed one.
 pub(crate) fn chrome() -> Option<PathBuf> {
     let named = std::env::var_os("CHROME").map(PathBuf::from);
     chosen(named, which, application())
@@ -64,7 +64,7 @@ pub(crate) fn missing_engine_packages() -> Vec<&'static str> {
     programs.into_iter().filter(|(found, _)| found.is_none()).map(|(_, package)| package).collect()
 }
 
-/// Where the end-to-end tests live.
+/// Returns the folder of the end-to-end tests.
 pub(crate) fn tests_folder() -> PathBuf {
     root().join("tests/e2e")
 }

@@ -1,8 +1,8 @@
-//! Rust for the browser where rustup can download nothing: Debian's compiler, and the standard library
-//! for wasm32 built from the sources that Debian packs with it.
+//! A fallback wasm32 toolchain for when rustup cannot download one: Debian's compiler, with the standard library built
+//! from Debian's sources.
 //!
-//! All of it lies in a folder of our cache: a sysroot that borrows Debian's by symbolic links, and a
-//! `cargo` and a `rustc` that know it. Neither the user's rustup nor the system's folders change.
+//! It lives in the cache, as a sysroot that symlinks to Debian's plus `cargo` and `rustc` wrappers. The user's rustup
+//! installation and the system folders are not modified.
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -19,11 +19,11 @@ const RUSTC: &str = "/usr/bin/rustc";
 const CARGO: &str = "/usr/bin/cargo";
 const CLIPPY: &str = "/usr/bin/cargo-clippy";
 const RUSTLIB: &str = "/usr/lib/rustlib";
-/// Goes up with every change of what [`fill`] writes, so that an older folder is not taken for it.
+/// The layout version. Increment it whenever the output of [`fill`] changes, to invalidate older folders.
 const LAYOUT: u32 = 1;
 const LINKER: &str = "/usr/bin/lld-22";
 
-/// The folder with our `cargo` and `rustc`, if the library was built for the compiler that is installed.
+/// Returns the folder with the `cargo` and `rustc` wrappers, if the library matches the installed compiler.
 pub(crate) fn find() -> Option<PathBuf> {
     let programs = kit().ok()?.join("bin");
     (programs.is_dir() && has_packages()).then_some(programs)
@@ -53,13 +53,13 @@ fn kit() -> Result<PathBuf> {
     Ok(cache()?.join(kit_name(&version).context("Debian's rustc has no version")?))
 }
 
-/// The library of one compiler is of no use to another.
+/// Returns a version-specific folder name, since the library works with only one compiler.
 fn kit_name(version: &str) -> Option<String> {
     let number = version.strip_prefix("rustc ")?.split(' ').next()?;
     Some(format!("debian-rust-{number}-layout-{LAYOUT}"))
 }
 
-/// Compiles the standard library for wasm32 by way of an empty package; answers with the folder of its rlibs.
+/// Compiles the wasm32 standard library through an empty package, and returns the folder of its rlibs.
 fn build_library() -> Result<PathBuf> {
     let package = cache()?.join("build/library");
     files::remove(&package)?;
@@ -88,7 +88,7 @@ fn build_library() -> Result<PathBuf> {
     Ok(target.join(WASM).join("release/deps"))
 }
 
-/// Lays out the sysroot and the two programs. They name the folder's final place, `kit`.
+/// Writes the sysroot and the wrappers to `draft`. They refer to its final location, `kit`.
 fn fill(draft: &Path, kit: &Path, library: &Path) -> Result<()> {
     let host = host()?;
     let rustlib = draft.join("sysroot/lib/rustlib");
@@ -111,7 +111,7 @@ fn fill(draft: &Path, kit: &Path, library: &Path) -> Result<()> {
     write_programs(&draft.join("bin"), kit)
 }
 
-/// Puts `cargo`, `rustc` and what belongs to them into a folder that will be `kit`'s.
+/// Writes `cargo`, `rustc` and their companions to a folder that will become part of `kit`.
 fn write_programs(folder: &Path, kit: &Path) -> Result<()> {
     let (programs, sysroot) = (kit.join("bin"), kit.join("sysroot"));
     let (programs, sysroot) = (programs.display(), sysroot.display());

@@ -18,17 +18,17 @@ pub(crate) enum Syntax {
     PowerShell,
 }
 
-/// Folders that go before the user's own PATH. On an ordinary machine with the tools installed: none.
+/// The folders to prepend to the PATH. There are none if the tools are already on it.
 pub(crate) struct Environment {
     folders: Vec<PathBuf>,
-    /// Where everything goes that is said; to the terminal, if there is none.
+    /// The file that receives all output, or `None` for the terminal.
     log: Option<File>,
-    /// Whether its programs leave the processor to others that want it.
+    /// Whether programs run at low priority.
     gives_way: bool,
 }
 
 impl Environment {
-    /// What the set-up has left on this machine.
+    /// Returns the environment with the tools that the set-up installed.
     pub(crate) fn find() -> Result<Self> {
         let mut folders = Vec::new();
         if let Some(Toolchain::Debian(programs)) = Toolchain::find() {
@@ -40,12 +40,12 @@ impl Environment {
         Ok(Self { folders, log: None, gives_way: false })
     }
 
-    /// The user's own environment.
+    /// Returns the user's unmodified environment.
     pub(crate) fn plain() -> Self {
         Self { folders: Vec::new(), log: None, gives_way: false }
     }
 
-    /// The same, where everything that is said goes to a new file.
+    /// Returns a copy that sends all output to a new file.
     pub(crate) fn logging_to(&self, file: &Path) -> Result<Self> {
         if let Some(folder) = file.parent() {
             fs::create_dir_all(folder)?;
@@ -54,12 +54,12 @@ impl Environment {
         Ok(Self { folders: self.folders.clone(), log: Some(log), gives_way: self.gives_way })
     }
 
-    /// The same, whose programs leave the processor to others that want it, where there is `nice`.
+    /// Makes programs run at low priority, if `nice` is available.
     pub(crate) fn giving_way(self) -> Self {
         Self { gives_way: cfg!(unix) && which("nice").is_some(), ..self }
     }
 
-    /// A program, run at the root of the workspace.
+    /// Returns a command that runs in the workspace root.
     pub(crate) fn command(&self, program: impl AsRef<OsStr>) -> Result<Command> {
         let (program, path) = (program.as_ref(), self.path()?);
         // On Windows, `Command` finds only `.exe` files, but npm and its tools are `.cmd` files.
@@ -69,7 +69,7 @@ impl Environment {
         Ok(command)
     }
 
-    /// The same, as the user's own PATH has it.
+    /// Like `command`, but uses the user's own PATH.
     pub(crate) fn own(&self, program: impl AsRef<OsStr>) -> Result<Command> {
         let mut command = if self.gives_way {
             let mut command = Command::new("nice");
@@ -85,7 +85,7 @@ impl Environment {
         Ok(command)
     }
 
-    /// Tells what was done.
+    /// Prints a status message.
     pub(crate) fn say(&self, words: &str) -> Result<()> {
         match self.log.as_ref() {
             None => println!("{words}"),

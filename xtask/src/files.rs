@@ -1,4 +1,4 @@
-//! Where things lie: the project, the user's cache, programs on the PATH.
+//! Locates the workspace, the user's cache and programs on the PATH.
 use std::ffi::OsStr;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -10,12 +10,12 @@ use tinyjson::JsonValue;
 
 use crate::process::output_of;
 
-/// The folder of the workspace.
+/// Returns the workspace root.
 pub(crate) fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("xtask lies in the workspace")
 }
 
-/// The folder that cargo builds into.
+/// Returns Cargo's target folder.
 pub(crate) fn built() -> PathBuf {
     static FOLDER: LazyLock<PathBuf> = LazyLock::new(|| {
         let named = std::env::var_os("CARGO_TARGET_DIR").map(PathBuf::from);
@@ -32,7 +32,7 @@ fn configured_target() -> Option<PathBuf> {
     metadata.get("target_directory")?.get::<String>().map(PathBuf::from)
 }
 
-/// The folder that all clones of the project share on this machine.
+/// Returns the cache folder shared by all clones on this machine.
 pub(crate) fn cache() -> Result<PathBuf> {
     let on_windows = std::env::var_os("LOCALAPPDATA").filter(|_| cfg!(windows));
     let named = std::env::var_os("XDG_CACHE_HOME").or(on_windows).map(PathBuf::from);
@@ -40,13 +40,13 @@ pub(crate) fn cache() -> Result<PathBuf> {
         .context("no home folder: set XDG_CACHE_HOME to a folder for the tools")
 }
 
-/// Below the folder that the user has named for caches, or else below the home folder.
+/// Returns the cache path under the user's configured cache folder, or else under the home folder.
 fn cache_below(named: Option<PathBuf>, home: Option<PathBuf>) -> Option<PathBuf> {
     let named = named.filter(|path| path.is_absolute());
     Some(named.or_else(|| Some(home?.join(".cache")))?.join("coordinator"))
 }
 
-/// The file that `name` stands for on the user's own PATH.
+/// Finds `name` on the user's own PATH.
 pub(crate) fn which(name: &str) -> Option<PathBuf> {
     found_in(&std::env::var_os("PATH")?, name)
 }
@@ -74,7 +74,7 @@ fn is_executable(file: &Path) -> bool {
     file.is_file()
 }
 
-/// An empty folder beside `target`, to be filled and then put in its place by [`publish`].
+/// Creates an empty staging folder next to `target`, for [`publish`] to move into place.
 pub(crate) fn draft_of(target: &Path) -> Result<PathBuf> {
     let draft = target.with_added_extension("draft");
     remove(&draft)?;
@@ -82,7 +82,7 @@ pub(crate) fn draft_of(target: &Path) -> Result<PathBuf> {
     Ok(draft)
 }
 
-/// Puts a finished draft in its place. A folder under its final name is therefore always complete.
+/// Moves a finished staging folder to `target`, so that `target` is never incomplete.
 pub(crate) fn publish(draft: &Path, target: &Path) -> Result<()> {
     remove(target)?;
     fs::rename(draft, target)

@@ -7,7 +7,7 @@ use crate::package::copy_licences;
 use crate::process::run;
 use crate::toolchain::WASM;
 
-/// The module; the rest lies beside it and is named after it.
+/// The module's name, which is also the prefix of the other generated files.
 const MODULE: &str = "coordinator";
 
 /// Builds the module, its declarations and its WebAssembly into `js/pkg`.
@@ -36,7 +36,7 @@ pub(crate) fn build(environment: &Environment) -> Result<()> {
     environment.say(&format!("the engine for JavaScript is in {}", target.display()))
 }
 
-/// Whether there is one.
+/// Returns whether the module has been built.
 pub(crate) fn is_built() -> bool {
     root().join("js/pkg").join(format!("{MODULE}.js")).exists()
 }

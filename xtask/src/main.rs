@@ -1,5 +1,5 @@
-//! Everything around compiling: `cargo xtask setup | env | build | serve | js | test | bench | screens`, and
-//! `seal`, which Trunk calls.
+//! Development tasks, including `cargo xtask setup | env | build | serve | js | test | bench | screens`, and `seal`,
+//! which Trunk calls.
 mod apt;
 mod args;
 mod bench;

@@ -10,17 +10,17 @@ use anyhow::{Context, Result, bail};
 
 use crate::{files, setup};
 
-/// How much of a failed program's output is repeated.
+/// The number of output lines shown when a program fails.
 const LINES_SHOWN: usize = 30;
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(15);
 
-/// What a program prints, or nothing if it is absent or fails.
+/// Returns a program's output, or `None` if it is missing or fails.
 pub(crate) fn output_of(command: &mut Command) -> Option<String> {
     let output = command.stdin(Stdio::null()).stderr(Stdio::null()).output().ok()?;
     output.status.success().then(|| String::from_utf8_lossy(&output.stdout).trim().to_owned())
 }
 
-/// Runs a program in sight of the user.
+/// Runs a program without capturing its output.
 pub(crate) fn run(command: &mut Command) -> Result<()> {
     let shown = shown(command);
     let status =

@@ -1,4 +1,4 @@
-//! `cargo xtask test`: every check of the project. What does not depend on each other runs side by side.
+//! `cargo xtask test`: runs every check, with independent ones in parallel.
 mod steps;
 
 use std::fmt;
@@ -18,20 +18,20 @@ use steps::STEPS;
 #[derive(Clone, Copy)]
 struct Step {
     name: &'static str,
-    /// What it makes sure of, for the headline.
+    /// The description shown in the heading.
     what: &'static str,
     needs: Needs,
     lane: Lane,
-    /// Steps whose result it looks at. It does not run after one of them has failed.
+    /// The prerequisite steps. This step does not run if one of them fails.
     after: &'static [&'static str],
     run: fn(&Environment) -> Result<Verdict>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Needs {
-    /// An installed Rust is enough.
+    /// Only a Rust installation.
     Cargo,
-    /// The tools, the browser, the compiler for it.
+    /// The tools, the browser and the wasm toolchain.
     SetUp,
     /// Only the tools of this purpose.
     Only(Purpose),
@@ -47,27 +47,27 @@ impl Needs {
     }
 }
 
-/// Steps of one lane run one after the other, lanes side by side. Those of one lane compile into the same
-/// folder, on which cargo would let them wait for each other anyway.
+/// A sequence of steps. Lanes run in parallel. Steps in one lane share a target folder, so Cargo's lock would serialise
+/// them anyway.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Lane {
-    /// For this machine.
+    /// Native builds.
     Native,
-    /// For the browser, with what is needed to find mistakes.
+    /// Debug builds for the browser.
     Wasm,
-    /// For the browser, as it ships; and what is done with that.
+    /// The release build of the site and the steps that use it.
     Page,
 }
 
-/// What stands for the set-up among the names of steps.
+/// The step name used for the set-up.
 const SET_UP: &str = "the set-up";
 
 const LANES: [Lane; 3] = [Lane::Page, Lane::Native, Lane::Wasm];
 
-/// What a step that ran to its end says.
+/// The result of a step that did not fail.
 enum Verdict {
     Passed,
-    /// Something that is not part of the set-up is missing.
+    /// An optional requirement is missing.
     Skipped(&'static str),
 }
 
@@ -77,7 +77,7 @@ enum Outcome {
     Passed,
     Skipped(&'static str),
     Failed,
-    /// This step, which it looks at, has failed.
+    /// The named prerequisite failed.
     NotRun(&'static str),
 }
 
@@ -87,7 +87,7 @@ struct Done {
     took: Duration,
 }
 
-/// Runs the steps named, or all. A failed step keeps only those from running that look at its result.
+/// Runs the named steps, or all of them. A failure skips only the steps that depend on it.
 pub(crate) fn test(names: &[&str]) -> Result<ExitCode> {
     let steps = chosen(names)?;
     let start = Instant::now();
@@ -158,7 +158,7 @@ fn run_lane(steps: &[Step], unready: &[Purpose], run: impl Fn(&Step) -> Outcome)
     done
 }
 
-/// Runs a step in sight of the user.
+/// Runs a step with its output on the terminal.
 fn run_in_sight(step: &Step, environment: &Environment) -> Outcome {
     println!("\n=== {}: {}", step.name, step.what);
     ended((step.run)(environment)).unwrap_or_else(|error| {
@@ -218,7 +218,7 @@ impl fmt::Display for Outcome {
     }
 }
 
-/// A line a step, what to run again, and the counts.
+/// Returns one line per step, the steps to rerun and the totals.
 fn summary(done: &[Done]) -> String {
     use std::fmt::Write;
     let mut text = String::new();

@@ -1,4 +1,4 @@
-//! Which Rust compiles for the browser: the user's own if it can, else Debian's with a library built here.
+//! Selects the wasm toolchain: the user's own if possible, or else Debian's with a locally built library.
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -8,21 +8,21 @@ use crate::debian;
 use crate::files::which;
 use crate::process::{output_of, run_logged};
 
-/// What the page is compiled for.
+/// The compilation target of the site.
 pub(crate) const WASM: &str = "wasm32-unknown-unknown";
-/// A target that has no standard library at all: what compiles for it is `no_std`.
+/// A target without a standard library, used to verify `no_std` support.
 pub(crate) const BARE_METAL: &str = "thumbv7em-none-eabi";
 
 /// A compiler for the browser.
 pub(crate) enum Toolchain {
     /// The one on the user's PATH.
     Own,
-    /// Debian's, whose `cargo` and `rustc` lie in this folder.
+    /// Debian's toolchain, with `cargo` and `rustc` in this folder.
     Debian(PathBuf),
 }
 
 impl Toolchain {
-    /// The compiler for the browser, if the machine has one.
+    /// Returns the wasm toolchain, if one is installed.
     pub(crate) fn find() -> Option<Self> {
         if own_has(WASM) { Some(Self::Own) } else { debian::find().map(Self::Debian) }
     }

@@ -14,17 +14,17 @@ use crate::{
     trace::{Fate, MessageView, Trace},
 };
 
-/// The causal past of a process. Of each process it holds the events up to a cursor: a consistent cut.
+/// The causal past of a process: a consistent cut, given as one cursor per process.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CausalPast {
-    /// Whose past it is.
+    /// The process whose past this is.
     pub process: ProcessId,
-    /// By process: the events of the steps before this cursor are in the past, those after it are not.
+    /// For each process, the cursor before which its events belong to the past.
     pub until: Vec<u32>,
 }
 
 impl CausalPast {
-    /// The past of a process of the run after `cursor` steps.
+    /// Returns the causal past of a process after `cursor` steps.
     ///
     /// ```
     /// use coordinator_core::{analysis::causal_past::CausalPast, scenario, simulate::simulate};
@@ -62,18 +62,17 @@ impl CausalPast {
         Self { process, until }
     }
 
-    /// Whether what happened at a process in a step is in the past.
+    /// Returns whether the past contains the events of `process` in `step`.
     pub fn contains(&self, process: ProcessId, step: u32) -> bool {
         self.until.get(process.index()).is_some_and(|until| step < *until)
     }
 
-    /// Whether the past has the arrival of a message, and so its sending.
+    /// Returns whether the past contains the arrival of a message, and therefore its sending.
     pub fn has_received(&self, message: &MessageView) -> bool {
         matches!(message.fate, Fate::Received(step) if self.contains(message.to, step))
     }
 
-    /// What has happened of consequence and is not in the past, as a sentence: `p2 cannot know yet that C decided to
-    /// commit.`
+    /// Describes the significant events outside the past: `p2 cannot know yet that C decided to commit.`
     pub fn told(&self, trace: &Trace) -> String {
         let name = trace.setup.display_name(self.process);
         let clauses: Vec<String> =
@@ -87,7 +86,7 @@ impl CausalPast {
         }
     }
 
-    /// Facts outside the past, each with the processes of which it is one.
+    /// Returns the facts outside the past, each with the processes that it applies to.
     fn unknown(&self, trace: &Trace) -> BTreeMap<Fact, ProcessSet> {
         let mut facts: BTreeMap<Fact, ProcessSet> = BTreeMap::new();
         let cursor = self.until[self.process.index()];
@@ -104,7 +103,7 @@ impl CausalPast {
     }
 }
 
-/// What can be of consequence to others, the weightiest first.
+/// A fact that can matter to other processes, most important first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Fact {
     Decided(Decision),

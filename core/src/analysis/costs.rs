@@ -13,53 +13,50 @@ use crate::{
     trace::{Tick, Trace},
 };
 
-/// What a run cost up to a cursor, as a convention counts it.
+/// The costs of a run up to a cursor, under a counting convention.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MeasuredCosts {
-    /// What was counted, and how.
+    /// The counting convention.
     pub convention: Convention,
     /// All processes and phases together.
     pub total: Counts,
-    /// By phase. Writes stand with the phase that they belong to; times do not.
+    /// The counts per phase, including writes but not times.
     pub by_phase: Vec<(Phase, Counts)>,
-    /// By process, in the order of the setup: what it sent and wrote, the chains behind what it
-    /// knows, and its own times.
+    /// The messages sent, writes, causal chains and times of each process, in setup order.
     pub by_process: Vec<Counts>,
 }
 
-/// Counters. Times are in ticks; of several processes, their sum.
+/// Cost counters. Times are in ticks, summed over processes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Counts {
     /// Messages sent from machine to machine, without repeats and duplicates.
     pub messages: u32,
-    /// Messages taken in, of whatever kind.
+    /// Messages delivered, of any kind.
     pub delivered: u32,
-    /// Messages on the longest causal chain that leads to a process's knowing the outcome, or to
-    /// an acknowledgement of it where those count: a message adds one, a write nothing. Nothing
-    /// while no process knows the outcome.
+    /// Messages on the longest causal chain that ends in a process learning the outcome, or in an acknowledgement if
+    /// those are counted. Writes add nothing. Zero until a process knows the outcome.
     pub delays: u32,
     /// Log writes that the process waited for.
     pub forced_writes: u32,
-    /// Log writes that it did not wait for.
+    /// Log writes that the process did not wait for.
     pub lazy_writes: u32,
     /// Forced writes on the longest such chain.
     pub write_delays: u32,
     /// Messages that never arrived.
     pub lost: u32,
-    /// Messages that the network doubled.
+    /// Messages that the network duplicated.
     pub duplicated: u32,
     /// Messages that a process sent again.
     pub repeated: u32,
-    /// Time under the locks of the transaction, while up.
+    /// Time spent up and holding the transaction's locks.
     pub lock_ticks: u32,
-    /// Time between the promise to commit and knowing the outcome, while up.
+    /// Time spent up and in doubt.
     pub doubt_ticks: u32,
     /// Time blocked.
     pub blocked_ticks: u32,
-    /// Of a saga's services, the time in which others see what may still be undone, up or not: from a
-    /// step's taking effect to its compensation or, without one, to the end of the saga, wherever that
-    /// is known first. Where a semantic lock keeps others away, to its release, which comes after the
-    /// end. A saga that is with people, or that no process leads any more, has not ended.
+    /// Time for which a saga's services, up or down, expose effects that may still be undone. It runs from a step's
+    /// effect to its compensation or, without one, until any process knows that the saga has ended. Under a semantic
+    /// lock it runs until the release, which follows the end. A parked or leaderless saga has not ended.
     pub semantic_lock_ticks: u32,
 }
 
@@ -82,16 +79,16 @@ struct Counting<'a> {
     trace: &'a Trace,
     convention: Convention,
     phases: [Counts; Phase::ALL.len()],
-    /// On which delays messages of a phase travelled, in order.
+    /// For each phase, the message delays in which its messages travelled, in order.
     rounds: [Vec<u32>; Phase::ALL.len()],
     processes: Vec<Counts>,
-    /// The longest chain behind each message: messages, forced writes.
+    /// The longest chain leading to each message, as (messages, forced writes).
     chains: Vec<(u32, u32)>,
-    /// The longest chain behind what each process knows by now.
+    /// The longest chain leading to the current state of each process.
     depths: Vec<(u32, u32)>,
-    /// Who knows the outcome, or has no part in it any more.
+    /// The processes that know the outcome or no longer take part.
     settled: ProcessSet,
-    /// Who has started again from its log.
+    /// The processes that have restarted from their logs.
     woken: ProcessSet,
     locked_since: Vec<Option<Tick>>,
     doubts_since: Vec<Option<Tick>>,
@@ -189,7 +186,7 @@ impl<'a> Counting<'a> {
         }
     }
 
-    /// A chain of this length ends in a process's knowing what it has to know.
+    /// Records that a chain of this length gave a process the information that it needs.
     fn knows(&mut self, process: ProcessId, (messages, writes): (u32, u32)) {
         let own = &mut self.processes[process.index()];
         own.delays = own.delays.max(messages);
@@ -208,7 +205,7 @@ impl<'a> Counting<'a> {
         }
     }
 
-    /// A process has a new status, or none because it is down.
+    /// Records the new status of a process; `None` means that it is down.
     fn stands(&mut self, process: ProcessId, status: Option<&Status>, at: Tick) {
         let place = process.index();
         let locks = status.is_some_and(|status| status.locks);
@@ -274,7 +271,7 @@ impl<'a> Counting<'a> {
 }
 
 impl Counts {
-    /// Sums what adds up; of chains, the longest.
+    /// Adds the counts of `other`, taking the maximum of chain lengths.
     fn add(&mut self, other: &Self) {
         self.messages += other.messages;
         self.delivered += other.delivered;
@@ -293,7 +290,7 @@ impl Counts {
     }
 }
 
-/// Starts or stops a clock; how long it ran if it stops.
+/// Starts or stops a clock, and returns the elapsed time if it stops.
 fn clock(since: &mut Option<Tick>, runs: bool, at: Tick) -> u32 {
     match (*since, runs) {
         (None, true) => {

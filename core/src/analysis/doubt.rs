@@ -9,7 +9,7 @@ use crate::{
     trace::Trace,
 };
 
-/// Sentences about the processes that are blocked after `cursor` steps; none if no process is.
+/// Returns sentences about the processes that are blocked after `cursor` steps, if any.
 ///
 /// ```
 /// use coordinator_core::{analysis::doubt, scenario, simulate::simulate};
@@ -68,7 +68,7 @@ pub fn details(trace: &Trace, cursor: u32) -> Vec<String> {
     sentences
 }
 
-/// After which step, counted from 1, a process came into the doubt in which it is.
+/// Returns the step, counted from 1, since which a process has been in doubt.
 fn in_doubt_since(trace: &Trace, id: ProcessId, cursor: u32) -> Option<u32> {
     let comes_into_doubt = |event: &Event| {
         matches!(event, Event::Changed { process, status, was }

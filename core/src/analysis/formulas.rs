@@ -7,7 +7,7 @@ use crate::{
     trace::Trace,
 };
 
-/// What the literature gives for a run.
+/// Returns the published costs for a run.
 ///
 /// ```
 /// use coordinator_core::{

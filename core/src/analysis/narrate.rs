@@ -25,12 +25,12 @@ use crate::{
     trace::{Cut, End, Refused, Trace},
 };
 
-/// What happened in a step, as one or two sentences.
+/// Describes a step in one or two sentences.
 pub fn step(trace: &Trace, step: u32) -> String {
     sentences(trace, step).join(" ")
 }
 
-/// What happened in a step, a sentence an event that is worth one.
+/// Returns a sentence for each notable event of a step.
 pub fn sentences(trace: &Trace, step: u32) -> Vec<String> {
     let mut sentences: Vec<String> = Vec::new();
     let mut crashed = ProcessSet::EMPTY;
@@ -53,7 +53,7 @@ pub fn sentences(trace: &Trace, step: u32) -> Vec<String> {
     sentences
 }
 
-/// An event as a sentence, if it is worth one.
+/// Describes an event, or returns `None` if it is not notable.
 pub fn sentence(trace: &Trace, event: &Event) -> Option<String> {
     let name = |process: &ProcessId| trace.setup.display_name(*process);
     if let Some(sentence) = message_sentence(trace, event) {
@@ -122,7 +122,7 @@ fn beginning(trace: &Trace) -> String {
     if several { format!("The {unit}s begin.") } else { format!("The {unit} begins.") }
 }
 
-/// What the environment does to a process.
+/// Describes an action of the environment on a process.
 fn environment_sentence(trace: &Trace, event: &Event) -> Option<String> {
     let name = |process: &ProcessId| trace.setup.display_name(*process);
     Some(match event {
@@ -155,7 +155,7 @@ fn environment_sentence(trace: &Trace, event: &Event) -> Option<String> {
     })
 }
 
-/// How local work ended.
+/// Describes how local work ended.
 fn work_ended(name: &str, work: Work, outcome: WorkOutcome) -> String {
     let (does, did, number) = match work {
         Work::Prepare => {
@@ -217,7 +217,7 @@ fn outcome_changed(trace: &Trace, name: &str, now: OutcomeStatus) -> Option<Stri
     }
 }
 
-/// A timer that fires, as a clause.
+/// Describes a timeout as a clause.
 fn timeout(name: &str, info: &ProtocolInfo, timer: u8) -> String {
     format!("{name} times out waiting for {}", awaited(info, timer))
 }
@@ -232,19 +232,19 @@ fn the_message(trace: &Trace, message: MessageId) -> String {
     format!("{} from {from} to {to}", view.name)
 }
 
-/// An intervention as a phrase: when, and what.
+/// Describes the trigger and the fault of an intervention as a phrase.
 pub fn intervention(setup: &Setup, info: &ProtocolInfo, intervention: &Intervention) -> String {
     let names = Names { setup, info };
     let Intervention { trigger, fault } = intervention;
     format!("{}: {}", phrases::trigger(trigger, names), phrases::fault(fault, names))
 }
 
-/// What an intervention does, as a phrase: `crash p1`.
+/// Describes a fault as a phrase, such as `crash p1`.
 pub fn fault(setup: &Setup, info: &ProtocolInfo, fault: &Fault) -> String {
     phrases::fault(fault, Names { setup, info })
 }
 
-/// The label of a cut: `cut C | p1 p2`, or with an arrow if it is cut one way only.
+/// Returns the label of a cut, such as `cut C | p1 p2`. A one-way cut has an arrow.
 pub fn cut(setup: &Setup, cut: &Cut) -> String {
     const MOST: u32 = 3;
     let names = |set: ProcessSet| {
@@ -263,7 +263,7 @@ pub(super) fn capitalized(words: &str) -> String {
     first + chars.as_str()
 }
 
-/// Why an intervention had no effect, as a sentence that names it and its step.
+/// Explains why an intervention had no effect, naming the intervention and its step.
 pub fn refused(trace: &Trace, refused: &Refused) -> String {
     let place = usize::from(refused.intervention);
     let what = trace
@@ -279,7 +279,7 @@ pub fn refused(trace: &Trace, refused: &Refused) -> String {
     )
 }
 
-/// How many faults and repairs a run has, or how many of them do not happen in it.
+/// Describes how many faults and repairs a run has, or how many of them do not occur.
 pub fn faults(trace: &Trace) -> String {
     let all = Counted::from_iter(&trace.scenario.interventions).without_orders();
     let refused = refused_of(trace).collect::<Counted>().without_orders();
@@ -298,7 +298,7 @@ fn do_not_happen(which: &str, count: usize) -> String {
     format!("{which} {} not happen here", if count == 1 { "does" } else { "do" })
 }
 
-/// Says how many of a run's interventions do not take effect, which, and why; absent if all do.
+/// Counts and explains the interventions that had no effect, or returns `None` if there are none.
 pub fn without_effect(trace: &Trace) -> Option<String> {
     let named = trace.refused.iter().zip(refused_of(trace)).take(MOST_NAMED);
     let which = named.map(|(refused, it)| {
@@ -312,8 +312,7 @@ pub fn without_effect(trace: &Trace) -> Option<String> {
     (count > 0).then(|| format!("{}: {which}.", do_not_happen(&counted, count)))
 }
 
-/// Says which interventions of the run before an edit have no place after it, and why; absent if all have
-/// one.
+/// Explains which interventions no longer apply after an edit, or returns `None` if all still apply.
 pub fn left_out(before: &Scenario, after: &Scenario, left_out: &[LeftOut]) -> Option<String> {
     let (setup, info) = (before.setup(), after.info());
     let which = left_out.iter().take(MOST_NAMED).map(|it| {
@@ -327,8 +326,7 @@ pub fn left_out(before: &Scenario, after: &Scenario, left_out: &[LeftOut]) -> Op
     (count > 0).then(|| format!("{counted} from the previous run {is} left out: {which}."))
 }
 
-/// Why an intervention has no place in a run of another protocol, as a clause. `before` has the names of the run
-/// that it comes from.
+/// Explains in a clause why an intervention does not apply to another protocol. `before` is the original setup.
 pub fn no_place(before: &Setup, info: &ProtocolInfo, why: &NoPlace) -> String {
     match why {
         NoPlace::Process(process) => format!("{} has no {} here", info.name, before.name(*process)),
@@ -337,17 +335,17 @@ pub fn no_place(before: &Setup, info: &ProtocolInfo, why: &NoPlace) -> String {
     }
 }
 
-/// How many interventions a sentence names.
+/// The maximum number of interventions named in one sentence.
 const MOST_NAMED: usize = 3;
 
-/// The first of `count` things, and how many more there are.
+/// Lists the first few of `count` items, followed by the number of remaining ones.
 fn listed(first: &[String], count: usize) -> String {
     let more = count - first.len();
     let words = first.join("; ");
     if more == 0 { words } else { format!("{words}; and {more} more") }
 }
 
-/// Why a run ends where it does.
+/// Explains why a run ended.
 pub fn end(trace: &Trace) -> String {
     let patience = trace.scenario.environment.patience_ticks;
     match trace.end {

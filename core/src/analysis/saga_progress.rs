@@ -11,55 +11,55 @@ use crate::{
 /// A saga at a cursor.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SagaProgress {
-    /// Who leads it, or keeps its last event.
+    /// The process that leads the saga or stores its last event.
     pub leader: ProcessId,
-    /// How it stands.
+    /// The state of the saga.
     pub state: SagaState,
-    /// Its steps, in order.
+    /// The steps, in order.
     pub rows: Vec<Row>,
 }
 
-/// How a saga stands.
+/// The state of a saga.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum SagaState {
-    /// It has not ended.
+    /// The saga has not ended.
     Open,
-    /// It came to its end: completed, or compensated.
+    /// The saga completed or was compensated.
     Ended(Decision),
-    /// It was handed to people.
+    /// The saga was handed to an operator.
     Parked,
 }
 
 /// A step and its compensation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Row {
-    /// Who carries it out.
+    /// The service that executes the step.
     pub service: ProcessId,
-    /// What the step is called.
+    /// The name of the step.
     pub name: Cow<'static, str>,
-    /// What its compensation is called.
+    /// The name of the compensation.
     pub compensation: Cow<'static, str>,
-    /// Whether the saga can turn round there.
+    /// Whether the step can be rolled back.
     pub kind: Kind,
-    /// What became of the step.
+    /// The progress of the step.
     pub forward: Forward,
-    /// What became of its compensation.
+    /// The progress of the compensation.
     pub backward: Backward,
 }
 
-/// What a step means for the way back (Richardson 2018, section 4.3).
+/// The role of a step in a rollback (Richardson 2018, section 4.3).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Kind {
-    /// It can be undone.
+    /// The step can be undone.
     Compensatable,
-    /// It cannot be undone, and after it the saga only goes forward.
+    /// The step cannot be undone, and after it the saga only goes forward.
     Pivot,
-    /// It is tried until it succeeds.
+    /// The step is retried until it succeeds.
     Retriable,
 }
 
 impl Kind {
-    /// The kind in a word.
+    /// Returns the name of the kind.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Compensatable => "compensatable",
@@ -68,7 +68,7 @@ impl Kind {
         }
     }
 
-    /// The kind of a step, counted from 0. Protocols that tell kinds apart say so in two options.
+    /// Returns the kind of a step, counted from 0. Protocols that distinguish kinds set them with two options.
     fn of(info: &ProtocolInfo, options: &Options, step: u8) -> Self {
         let number = |id| info.option(id).map_or(0, |place| options.get(place));
         let (pivot, retriable) = (number("pivot"), number("retriable-from"));
@@ -80,27 +80,27 @@ impl Kind {
     }
 }
 
-/// What became of a step.
+/// The progress of a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Forward {
-    /// No process has asked for it.
+    /// Not requested.
     Waiting,
-    /// It was asked for, and its effect is not known yet.
+    /// Requested, with no known effect yet.
     Asked,
-    /// It took effect this number of times.
+    /// Applied this many times.
     Done(u8),
-    /// It has no effect and never will have one.
+    /// The step has had no effect and never will.
     Refused,
 }
 
-/// What became of a compensation.
+/// The progress of a compensation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Backward {
-    /// No process has asked for it.
+    /// Not requested.
     Waiting,
-    /// It was asked for.
+    /// Requested.
     Asked,
-    /// It took effect this number of times.
+    /// Applied this many times.
     Done(u8),
     /// The step counts as compensated, and nothing was undone.
     Nothing,
@@ -115,7 +115,7 @@ impl Backward {
     }
 }
 
-/// The sagas of a run at a cursor; none if the run is not one of sagas.
+/// Returns the progress of each saga at a cursor. Empty for other protocol families.
 ///
 /// ```
 /// use coordinator_core::{analysis::saga_progress, scenario, simulate::simulate};

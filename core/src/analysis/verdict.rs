@@ -43,24 +43,24 @@ pub struct Verdict {
     pub properties: Vec<Property>,
     /// The first decision of each process, in the order of the setup, even if it was reversed.
     pub decisions: Vec<Option<Decision>>,
-    /// Who is blocked; empty also where it is not known.
+    /// The blocked processes. Also empty if blocking was not analysed.
     pub blocked: ProcessSet,
-    /// Why they are, or why no process is.
+    /// The reason why processes are blocked, or why none is.
     pub blocking: Blocking,
-    /// The same as a sentence.
+    /// `blocking` as a sentence.
     pub blocked_why: String,
 }
 
 /// The ruling on one property.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Property {
-    /// As the literature numbers it: `AC1`.
+    /// The id used in the literature, such as `AC1`.
     pub id: &'static str,
-    /// In a few words.
+    /// A short name.
     pub name: &'static str,
-    /// What follows from the reason.
+    /// The ruling that `reason` implies.
     pub ruling: Ruling,
-    /// What in the run decides it.
+    /// The evidence for the ruling.
     pub reason: Reason,
     /// The reason as a sentence.
     pub why: String,
@@ -73,7 +73,7 @@ impl Property {
     }
 }
 
-/// Why a property is ruled on as it is.
+/// The reason for a ruling.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(missing_docs, reason = "each is documented with its type")]
 pub enum Reason {
@@ -84,7 +84,7 @@ pub enum Reason {
 }
 
 impl Reason {
-    /// What follows for the property.
+    /// Returns the ruling that this reason implies.
     pub const fn ruling(&self) -> Ruling {
         match self {
             Self::AtomicCommit(reason) => reason.ruling(),
@@ -94,7 +94,7 @@ impl Reason {
         }
     }
 
-    /// The reason as a sentence.
+    /// Returns the reason as a sentence.
     pub fn sentence(&self, trace: &Trace) -> String {
         match self {
             Self::AtomicCommit(reason) => reason.sentence(trace),
@@ -104,7 +104,7 @@ impl Reason {
         }
     }
 
-    /// Whether everything ends, if that is what the property is about.
+    /// Returns the termination status, if the property is about termination.
     pub const fn termination(&self) -> Option<Termination> {
         match self {
             Self::AtomicCommit(
@@ -123,24 +123,24 @@ impl Reason {
     }
 }
 
-/// Whether a run keeps a property.
+/// The status of a property in a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
 #[serde(rename_all = "lowercase")]
 pub enum Ruling {
-    /// Nothing violates it.
+    /// The property holds.
     Holds,
-    /// It is violated.
+    /// The property is violated.
     Violated,
-    /// It depends on what happens later.
+    /// The ruling depends on later events.
     Pending,
-    /// It says nothing about a run like this, as AC4 after a failure: it is not violated, and that means little.
+    /// The property holds only vacuously, like AC4 after a failure.
     #[serde(rename = "not applicable")]
     NotApplicable,
 }
 
 impl Ruling {
-    /// In a word or two: `holds`, `violated`, `pending`, `not applicable`.
+    /// Returns `holds`, `violated`, `pending` or `not applicable`.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Holds => "holds",
@@ -151,8 +151,7 @@ impl Ruling {
     }
 }
 
-/// Whether a process decides the outcome: acceptors, services and shards only serve those that do, and a
-/// participant that voted READ-ONLY has left.
+/// Returns whether a process has to decide. Acceptors, services, shards and READ-ONLY voters do not.
 pub fn has_part(trace: &Trace, snapshot: &Snapshot, id: ProcessId) -> bool {
     match trace.scenario.info().family {
         ProtocolFamily::AtomicCommit => snapshot
@@ -169,18 +168,18 @@ impl Verdict {
         run::verdict(trace, cursor.min(trace.len()))
     }
 
-    /// The first property that is violated.
+    /// Returns the first property that is violated.
     pub fn violated(&self) -> Option<&Property> {
         self.properties.iter().find(|property| property.ruling == Ruling::Violated)
     }
 
-    /// The property with this id.
+    /// Returns the property with this id.
     pub fn property(&self, id: &str) -> Option<&Property> {
         self.properties.iter().find(|property| property.id == id)
     }
 }
 
-/// A set as the subject of a clause, with its verb.
+/// Formats a set as the subject of a clause, followed by the matching verb.
 fn subject(trace: &Trace, set: ProcessSet, one: &str, many: &str) -> String {
     format!("{} {}", trace.setup.display_names(set), if set.len() == 1 { one } else { many })
 }

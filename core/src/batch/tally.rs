@@ -1,4 +1,4 @@
-//! Counts of fixed size over any number of runs.
+//! Statistics over any number of runs, in bounded memory.
 
 use alloc::{borrow::Cow, collections::BTreeMap};
 use core::cmp::Reverse;
@@ -11,29 +11,29 @@ use crate::{
     protocol::Ended,
 };
 
-/// What came of runs.
+/// The aggregated results of many runs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Tally {
-    /// How many there were.
+    /// The number of runs.
     pub runs: u32,
-    /// What became of the transaction.
+    /// The runs, grouped by outcome.
     pub endings: BTreeMap<Ending, Group>,
     /// Runs in which a process is blocked at the end.
     pub blocked: Option<Group>,
     /// Runs that violate a property, by its id.
     pub violated: BTreeMap<Cow<'static, str>, Group>,
-    /// What runs cost, in the order of [`Quantity`].
+    /// The cost distributions, ordered by [`Quantity`].
     pub costs: BTreeMap<Quantity, Distribution>,
 }
 
-/// What became of the transaction of a run, over all processes that decide it and take part.
+/// The outcome of a run across all processes that have to decide.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Ending {
     /// All have decided to commit.
     Committed,
     /// All have decided to abort.
     Aborted,
-    /// Some have decided, and others not, or the opposite.
+    /// Only some processes have decided, or their decisions differ.
     Partly,
     /// None has decided.
     Open,
@@ -42,31 +42,31 @@ pub enum Ending {
 /// Some of the runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Group {
-    /// How many there are.
+    /// The number of runs.
     pub runs: u32,
-    /// The least of their seeds.
+    /// The smallest seed in the group.
     pub seed: u32,
 }
 
-/// A cost, as its [`Measure`] names it.
+/// The identity of a cost [`Measure`].
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Quantity {
-    /// Its place among the measures.
+    /// The index among the measures.
     pub place: usize,
-    /// Names it for programs.
+    /// The machine-readable id.
     pub id: Cow<'static, str>,
-    /// What is measured.
+    /// The display name.
     pub name: Cow<'static, str>,
 }
 
-/// How a cost is distributed over runs.
+/// The distribution of a cost over runs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Distribution {
-    /// In how many runs it is known.
+    /// The number of runs in which the cost is known.
     pub runs: u32,
-    /// The least value, and the least seed that has it.
+    /// The minimum, and the smallest seed that produces it.
     pub least: (u32, u32),
-    /// The greatest value, and the least seed that has it.
+    /// The maximum, and the smallest seed that produces it.
     pub greatest: (u32, u32),
     /// Runs by value, of which the first [`EXACT_DIGITS`] digits are kept.
     buckets: BTreeMap<u32, Group>,
@@ -93,7 +93,7 @@ impl Tally {
         self.merge(tally);
     }
 
-    /// Adds what was counted of other seeds.
+    /// Merges in a tally of other seeds.
     pub fn merge(&mut self, other: Self) {
         self.runs += other.runs;
         merge(&mut self.endings, other.endings, Group::merge);
@@ -121,10 +121,10 @@ fn merge<K: Ord, V>(into: &mut BTreeMap<K, V>, from: BTreeMap<K, V>, add: impl F
 }
 
 impl Ending {
-    /// All, in the order in which they are told.
+    /// All endings, in display order.
     pub const ALL: [Self; 4] = [Self::Committed, Self::Aborted, Self::Partly, Self::Open];
 
-    /// In the words for what may become of a transaction or a saga.
+    /// Returns the name of the ending, in the terms of a transaction or a saga.
     pub const fn name(self, ended: Ended) -> &'static str {
         match self {
             Self::Committed => ended.commit,
@@ -168,8 +168,8 @@ impl Distribution {
         merge(&mut self.buckets, other.buckets, Group::merge);
     }
 
-    /// The value that this share of the runs, in thousandths, does not exceed: 500 gives the median. It is exact up to
-    /// 9,999, and less than a thousandth too small beyond.
+    /// Returns a quantile, given in thousandths: 500 is the median. Values up to 9,999 are exact, and larger ones are
+    /// rounded down by less than 0.1%.
     pub fn quantile(&self, of_thousand: u32) -> u32 {
         let wanted = (u64::from(self.runs) * u64::from(of_thousand)).div_ceil(1000).max(1);
         let mut runs = 0;
@@ -180,13 +180,13 @@ impl Distribution {
         reached.next().map_or(self.greatest.0, |(value, _)| *value)
     }
 
-    /// Runs by value, in ascending order; values beyond 9,999 are rounded down by less than a thousandth.
+    /// Returns the runs grouped by value, in ascending order. Values above 9,999 are rounded down by less than 0.1%.
     pub fn buckets(&self) -> impl Iterator<Item = (u32, Group)> {
         self.buckets.iter().map(|(value, group)| (*value, *group))
     }
 }
 
-/// Between which values a distribution tells runs apart: 1 up to 9,999, then 10, and so on.
+/// Returns the bucket width at `value`: 1 up to 9,999, then 10, and so on.
 pub fn precision(value: u32) -> u32 {
     10_u32.pow(value.checked_ilog10().unwrap_or(0).saturating_sub(EXACT_DIGITS - 1))
 }

@@ -1,14 +1,14 @@
-//! Which cursors of several runs belong together.
+//! Aligns the cursors of several runs.
 
 use alloc::{vec, vec::Vec};
 
 use super::{MOST_RUNS, Side};
 use crate::{event::Event, num::bounded, protocol::Phase, trace::Trace};
 
-/// A cursor for each run, in their order; 0 for those that there are not.
+/// One cursor per run, in order. Unused entries are 0.
 pub type Cursors = [u32; MOST_RUNS];
 
-/// What runs have in common at cursors that belong together.
+/// The criterion by which runs are aligned.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Lock {
     /// The simulated time.
@@ -16,15 +16,15 @@ pub enum Lock {
     Time,
     /// The furthest phase that was begun, in the order of [`Phase::ALL`].
     Phase,
-    /// How much of the list of faults has happened.
+    /// The position in the fault list.
     Fault,
 }
 
 impl Lock {
-    /// Every one.
+    /// All criteria.
     pub const ALL: [Self; 3] = [Self::Time, Self::Phase, Self::Fault];
 
-    /// Its word in addresses.
+    /// Returns the id used in URLs.
     pub const fn id(self) -> &'static str {
         match self {
             Self::Time => "time",
@@ -34,8 +34,8 @@ impl Lock {
     }
 }
 
-/// The way through all runs, from their beginnings to their ends: the cursors of one row belong together. From row to
-/// row each run takes a step or waits for the others. At most [`MOST_RUNS`] runs are looked at.
+/// Returns rows of aligned cursors from the start of the runs to their end. Between rows, each run either takes a step
+/// or waits. Only the first [`MOST_RUNS`] runs are considered.
 pub fn aligned(sides: &[Side<'_>], lock: Lock) -> Vec<Cursors> {
     let stretches: Vec<Vec<u32>> =
         sides.iter().take(MOST_RUNS).map(|side| stretches(*side, lock)).collect();
@@ -55,7 +55,7 @@ pub fn aligned(sides: &[Side<'_>], lock: Lock) -> Vec<Cursors> {
     }
 }
 
-/// In which stretch each step lies: a number that never falls.
+/// Returns the segment number of each step. The numbers never decrease.
 fn stretches(side: Side<'_>, lock: Lock) -> Vec<u32> {
     let trace = side.trace;
     let mut furthest = 0;
@@ -71,7 +71,7 @@ fn stretches(side: Side<'_>, lock: Lock) -> Vec<u32> {
         .collect()
 }
 
-/// The furthest phase of which a step sends a message, counted from 1.
+/// Returns the latest phase among the messages that a step sends, counted from 1.
 fn phase_of(trace: &Trace, step: u32) -> u32 {
     let place = |event: &Event| match event {
         // A receipt belongs to whatever phase its message does.
@@ -82,7 +82,7 @@ fn phase_of(trace: &Trace, step: u32) -> u32 {
     trace.events_of(step).iter().filter_map(place).max().map_or(0, |place| bounded(place + 1))
 }
 
-/// The place in the list of the fault that a step is, counted from 1.
+/// Returns the position of a step's fault in the fault list, counted from 1.
 fn fault_of(side: Side<'_>, step: u32) -> u32 {
     let Some(intervention) = side.trace.steps[step as usize].intervention else { return 0 };
     let place = side.faults.iter().position(|it| it.place == Ok(intervention));

@@ -1,4 +1,4 @@
-//! Where runs part after their last fault, told by what becomes of their processes.
+//! Finds where the outcomes of processes diverge between runs after the last fault.
 
 use alloc::{format, string::String, vec::Vec};
 
@@ -10,16 +10,16 @@ use crate::{
     trace::{Tick, Trace},
 };
 
-/// What a run does where others do something else.
+/// The point at which a run diverges from the others.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Parting {
-    /// The cursor that shows it. Where nothing happens while others go on: the cursor at the time of theirs.
+    /// The cursor that shows the difference. If this run does nothing, the cursor at the time when the others act.
     pub cursor: u32,
-    /// What happens, or that nothing does.
+    /// A description of the event, or of its absence.
     pub sentence: String,
 }
 
-/// What may become of a process, in words that protocols share.
+/// A protocol-independent change in the status of a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Turn {
     Blocked,
@@ -31,19 +31,19 @@ enum Turn {
 /// A turn, and the cursor that shows it first.
 type Turned = (u32, Turn);
 
-/// Of whom a turn is told: of a participant by its number, or of a process that leads a transaction.
+/// The subject of a turn: a participant, by number, or the leader of a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Subject {
     Worker(usize),
     Leader(usize),
 }
 
-/// The first difference between runs after their last fault, as it shows in each; absent if the same becomes of all
-/// processes that the runs have in common.
+/// Returns the first difference after the last fault, as seen in each run, or `None` if all shared processes fare
+/// alike.
 ///
-/// Only what becomes of a process counts, in which order, not when: that it decides, is blocked, does a step or undoes
-/// it. Where each run stands at its last fault counts as well. Protocols whose participants do not all decide are
-/// compared by who leads a transaction.
+/// The comparison covers the state at the last fault and the order, but not the timing, in which a process decides,
+/// blocks, or applies or undoes a step. If not all participants of a protocol decide, the transaction leaders are
+/// compared.
 pub fn divergence(traces: &[&Trace]) -> Option<Vec<Parting>> {
     let subjects = subjects(traces);
     let parted = subjects.iter().filter_map(|subject| {
@@ -70,7 +70,7 @@ pub fn divergence(traces: &[&Trace]) -> Option<Vec<Parting>> {
     Some(told.collect())
 }
 
-/// Whom the runs have in common.
+/// Returns the subjects that the runs have in common.
 fn subjects(traces: &[&Trace]) -> Vec<Subject> {
     let all = |holds: &dyn Fn(&Trace) -> bool| traces.iter().all(|trace| holds(trace));
     let least =
@@ -98,7 +98,7 @@ impl Subject {
     }
 }
 
-/// What becomes of a process from the last fault on, and before that the last thing that did.
+/// Returns the turns of a process since the last fault, preceded by the latest earlier turn.
 fn turns(trace: &Trace, subject: Subject) -> Vec<Turned> {
     let Some(process) = subject.process(trace) else { return Vec::new() };
     let mut turns: Vec<Turned> = Vec::new();
@@ -137,7 +137,7 @@ fn turn(event: &Event, process: ProcessId) -> Option<Turn> {
     }
 }
 
-/// The cursor after the last fault that happens; 0 without one. Repairs are none.
+/// Returns the cursor after the last fault that occurs, or 0 if none does. Repairs do not count.
 fn last_fault(trace: &Trace) -> u32 {
     let is_fault = |place: u16| {
         let it = trace.scenario.interventions.get(usize::from(place));
@@ -147,7 +147,7 @@ fn last_fault(trace: &Trace) -> u32 {
     last.map_or(0, |step| bounded(step + 1))
 }
 
-/// The first place at which lists differ, or at which some have ended. Where something happens does not count.
+/// Returns the first index at which the lists differ or only some have ended, ignoring cursors.
 pub(super) fn first_difference<T: PartialEq>(lists: &[Vec<(u32, T)>]) -> Option<usize> {
     let longest = lists.iter().map(Vec::len).max()?;
     (0..longest).find(|nth| {
@@ -157,7 +157,7 @@ pub(super) fn first_difference<T: PartialEq>(lists: &[Vec<(u32, T)>]) -> Option<
     })
 }
 
-/// How many steps a run has taken when a time has passed.
+/// Returns the number of steps taken by tick `at`.
 pub(super) fn cursor_at(trace: &Trace, at: Tick) -> u32 {
     bounded(trace.steps.partition_point(|step| step.at <= at))
 }

@@ -1,5 +1,5 @@
-//! Where runs part, told by what their processes do: a finer difference than what becomes of them, for protocols that are
-//! meant to do the same.
+//! Finds where the effects of processes diverge between runs. This is finer than comparing outcomes, and suits
+//! protocols that should behave identically.
 
 use alloc::{format, string::String, vec, vec::Vec};
 
@@ -14,15 +14,15 @@ use crate::{
     trace::{Tick, Trace},
 };
 
-/// What a process does, in words that programs share: they may call a message or a record differently.
+/// An effect, abstracted from the names that a program gives its messages and records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Effect<'a> {
-    /// Of the messages of a phase only decisions are told apart, by their names: so a program with other names for its
-    /// decisions counts as different.
+    /// A message. Within a phase, only decisions are distinguished by name, so renaming a decision counts as a
+    /// difference.
     Send(Phase, Option<WorkOutcome>, &'a str),
     Write(Purpose, bool),
     Work(Work),
-    /// A commit is another one if other votes were heard before it.
+    /// A decision. Two commits differ if they follow different sets of received votes.
     Decide(Decision, ProcessSet),
 }
 
@@ -50,10 +50,10 @@ impl<'a> Run<'a> {
     }
 }
 
-/// The first thing that a process does in one run and not in the others, as it shows in each, with the input that it answers.
-/// Absent if the processes that the runs have in common do the same.
+/// Returns the first effect that differs between runs, as seen in each, with the input that caused it. Returns `None`
+/// if all shared processes behave alike.
 ///
-/// When something is done does not count, nor how often the same is said. The runs need the same participants.
+/// Timing and repeated messages are ignored. The runs must have the same participants.
 pub fn first_other_effect(traces: &[&Trace]) -> Option<Vec<Parting>> {
     let names: Vec<&str> = {
         let setup = &traces.first()?.setup;
@@ -86,8 +86,8 @@ pub fn first_other_effect(traces: &[&Trace]) -> Option<Vec<Parting>> {
     Some(told.collect())
 }
 
-/// A part of what a process does, in which the order counts. Towards another process: what it writes, works and sends to that
-/// one, since in which order others are told does not count. Without another process: what it decides.
+/// An ordered subsequence of a process's effects. With a peer, it holds the writes, work and messages to that peer,
+/// because the order of recipients is irrelevant. Without one, it holds the decisions.
 #[derive(Clone, Copy, Debug)]
 struct Strand<'a> {
     name: &'a str,
@@ -95,7 +95,7 @@ struct Strand<'a> {
 }
 
 impl Strand<'_> {
-    /// The effects in a run. What is said again at once counts as said once.
+    /// Returns the effects in a run, collapsing consecutive repeats.
     fn done<'a>(self, run: &Run<'a>) -> Vec<Done<'a>> {
         let effects = self.effects(run).map(|(cursor, effect, _)| (cursor, effect));
         let mut done: Vec<Done<'_>> = effects.collect();
@@ -103,7 +103,7 @@ impl Strand<'_> {
         done
     }
 
-    /// The effects in a run, each with its cursor and its event.
+    /// Returns the effects in a run, each with its cursor and its event.
     fn effects<'a>(self, run: &Run<'a>) -> impl Iterator<Item = (u32, Effect<'a>, &'a Event)> {
         let trace = run.trace;
         let process = trace.setup.named(self.name);
@@ -120,7 +120,7 @@ impl Strand<'_> {
         })
     }
 
-    /// What the process does in a run, after the input that it answers.
+    /// Describes an input and the effect with which the process responds.
     fn told(self, run: &Run<'_>, (cursor, done): Done<'_>) -> Parting {
         let trace = run.trace;
         let process = trace.setup.named(self.name);
@@ -140,7 +140,7 @@ impl Strand<'_> {
         Parting { cursor, sentence: sentences.join(" ") }
     }
 
-    /// That the process does not do in a run what it does in others, at their time.
+    /// Describes the absence of an effect that other runs have at tick `at`.
     fn idle(self, trace: &Trace, at: Tick, other: Effect<'_>) -> Parting {
         let cursor = cursor_at(trace, at);
         let process = trace.setup.named(self.name);
@@ -182,7 +182,7 @@ fn effect(event: &Event, towards: Option<ProcessId>) -> Option<Effect<'_>> {
     }
 }
 
-/// Whose votes a process has heard by a cursor.
+/// Returns the processes whose votes `by` has received up to a cursor.
 fn heard(trace: &Trace, by: ProcessId, cursor: u32) -> ProcessSet {
     let voter = |event: &Event| match event {
         Event::Received { message, process } if *process == by => {

@@ -1,4 +1,4 @@
-//! What each run came to and what it cost, side by side.
+//! Tabulates the outcomes and costs of several runs.
 
 use alloc::{
     format,
@@ -17,37 +17,37 @@ use crate::{
     trace::Trace,
 };
 
-/// A row of the comparison: the same question to each run.
+/// A row of the comparison, with one value per run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Measure {
-    /// Names it for programs; never changes.
+    /// The stable, machine-readable id.
     pub id: &'static str,
-    /// What is measured.
+    /// The display name.
     pub name: &'static str,
-    /// The answers, in the order of the runs.
+    /// The values, in the order of the runs.
     pub values: Vec<Value>,
-    /// Whether they differ.
+    /// Whether the values differ.
     pub differs: bool,
 }
 
-/// An answer.
+/// The value of a measure in one run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Value {
-    /// In words.
+    /// Text.
     Words(String),
     /// A number of messages, or of log writes.
     Count(u32),
-    /// For how many ticks; of several processes, their sum.
+    /// A duration in ticks, summed over processes.
     Ticks {
-        /// How many in the run.
+        /// The number of ticks within the run.
         count: u32,
-        /// Whether it still goes on where the run is cut off, so that the number is only the least.
+        /// Whether the period was still open when the run was cut off, making `count` a lower bound.
         unended: bool,
     },
 }
 
 impl Value {
-    /// As a table has it: a time that has not ended has a `+`.
+    /// Formats the value for a table. An open-ended duration is marked with `+`.
     pub fn text(&self) -> String {
         match self {
             Self::Words(words) => words.clone(),
@@ -56,7 +56,7 @@ impl Value {
         }
     }
 
-    /// The number, if it is one.
+    /// Returns the value if it is numeric.
     pub const fn number(&self) -> Option<u32> {
         match self {
             Self::Words(_) => None,
@@ -65,7 +65,7 @@ impl Value {
     }
 }
 
-/// What whole runs came to and cost, as a convention counts it: rows in which they differ come first.
+/// Returns the outcomes and costs of complete runs under a convention. Rows that differ come first.
 pub fn measures(traces: &[&Trace], convention: Convention) -> Vec<Measure> {
     let runs: Vec<Run<'_>> = traces.iter().map(|trace| Run::new(trace, convention)).collect();
     measures_of(&runs)
@@ -140,7 +140,7 @@ impl<'a> Run<'a> {
         self.trace.scenario.info().family
     }
 
-    /// Who decided to commit, who to abort, and who takes part and has not decided.
+    /// Returns the processes that committed, that aborted, and that have yet to decide.
     pub(crate) fn decided(&self) -> [ProcessSet; 3] {
         let setup = &self.trace.setup;
         let deciders = if self.family().info().participants_decide {
@@ -158,7 +158,7 @@ impl<'a> Run<'a> {
         [with(Some(Decision::Commit)), with(Some(Decision::Abort)), with(None)]
     }
 
-    /// What became of the transaction: a word if it is the same for all who decide it, else who decided how.
+    /// Describes the outcome: one word if it is unanimous, and the individual decisions otherwise.
     fn outcome(&self, ended: Ended) -> String {
         let setup = &self.trace.setup;
         let words = [ended.commit, ended.abort, ended.open];

@@ -1,4 +1,4 @@
-//! The faults of one run in another, and what becomes of each.
+//! Applies the faults of one run to another, and reports which of them occur.
 
 use alloc::{string::String, vec::Vec};
 
@@ -15,12 +15,12 @@ use crate::{
 /// A fault of the list, in one of the runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ListedFault {
-    /// When it happens and what it does, as a phrase, in the names of the run; where it has no place there, in those of
-    /// the run that it comes from.
+    /// A description of the trigger and fault. It uses this run's names, or the original run's if the fault does not
+    /// apply.
     pub words: String,
-    /// Whether it is a fault at all, or repairs one, or only orders events.
+    /// Whether this is a fault, a repair or a reordering.
     pub nature: Nature,
-    /// Where it stands among the interventions of the run, or the reason, as a clause, why it has no place there.
+    /// The index among the run's interventions, or a clause explaining why the fault does not apply.
     pub place: Result<u16, String>,
 }
 
@@ -29,12 +29,12 @@ pub struct ListedFault {
 pub struct Under {
     /// The run.
     pub scenario: Scenario,
-    /// What each fault of the list is here.
+    /// The fault list, translated to this run.
     pub faults: Vec<ListedFault>,
 }
 
 impl Under {
-    /// A run with its own faults.
+    /// Creates a run with its own faults.
     pub fn its_own(scenario: Scenario) -> Self {
         let faults = (0..).zip(interventions(&scenario)).zip(&scenario.interventions);
         let faults = faults.map(|((place, words), it)| {
@@ -44,10 +44,10 @@ impl Under {
         Self { faults: faults.collect(), scenario }
     }
 
-    /// The choices of one run under the faults of another; faults that the choices have themselves do not count.
+    /// Creates a run from `choices`, replacing its faults with those of `faults_of`.
     ///
     /// # Errors
-    /// If the choices make no run.
+    /// If `choices` is not a valid scenario.
     pub fn new(faults_of: &Scenario, choices: &Draft) -> Result<Self, Invalid> {
         let anchored = anchored(faults_of);
         let Edited { draft, left_out } = edited(&anchored, |draft| *draft = choices.clone());
@@ -70,8 +70,8 @@ impl Under {
     }
 }
 
-/// The choices of a run for another protocol or variant, by its id: all that it does not set stays what it was, as far as
-/// it fits. Absent if there is no such variant.
+/// Switches a draft to the protocol or variant `id`, keeping the participants, votes, initiator, environment and seed
+/// where possible. Other options are reset. Returns `None` if the variant is unknown.
 pub fn as_variant(run: &Draft, id: &str) -> Option<Draft> {
     let (protocol, variant) = ProtocolId::variant(id)?;
     let info = protocol.info();
@@ -98,23 +98,23 @@ fn interventions(scenario: &Scenario) -> Vec<String> {
 /// One of the runs that are compared.
 #[derive(Clone, Copy, Debug)]
 pub struct Side<'a> {
-    /// What happened in it.
+    /// The trace of the run.
     pub trace: &'a Trace,
-    /// What each fault of the list is in it.
+    /// The fault list, translated to this run.
     pub faults: &'a [ListedFault],
 }
 
-/// What becomes of a fault in one of the runs.
+/// The result of applying a fault to one run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FaultFate {
-    /// It happens, in this step.
+    /// The fault occurs in this step.
     Happens(u32),
-    /// It does not, for the reason that this clause says.
+    /// The fault does not occur, for the reason in this clause.
     Absent(String),
 }
 
 impl Side<'_> {
-    /// What becomes of each fault of the list.
+    /// Returns the result of each fault in the list.
     pub fn fates(self) -> Vec<FaultFate> {
         self.faults.iter().map(|fault| self.fate(fault)).collect()
     }

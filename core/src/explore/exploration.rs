@@ -1,4 +1,4 @@
-//! A query under search: a slice at a time, and answered by a run.
+//! Incremental search for a run that satisfies a query.
 
 use alloc::boxed::Box;
 use core::fmt;
@@ -15,12 +15,12 @@ use crate::{
 pub trait Exploration {
     /// Searches at most this number of further states.
     fn advance(&mut self, states: u32) -> Progress;
-    /// The answer, as far as there is one.
+    /// Returns the result so far.
     fn answer(&mut self) -> QueryResult;
-    /// What was reached so far of the program that the run plays; nothing of a protocol of the registry.
+    /// Returns the coverage of the Lab program so far. Empty for a built-in protocol.
     fn reached(&self) -> &Reached;
 
-    /// Searches to the end, and answers.
+    /// Runs the search to completion and returns its result.
     fn finish(&mut self) -> (QueryResult, Progress) {
         loop {
             let progress = self.advance(SLICE);
@@ -32,18 +32,18 @@ pub trait Exploration {
     }
 }
 
-/// How many states are searched between two looks at the answer.
+/// The number of states searched between checks for a result.
 const SLICE: u32 = 100_000;
 
-/// What a search has to say.
+/// The result of a search.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum QueryResult {
-    /// It has not come to its end.
+    /// The search has not finished.
     Unfinished,
-    /// What was looked for: a decision or a condition in a run without faults, if there is one; else in one
-    /// of fewest steps, where the effects of an input are one step once no crash can come between them.
+    /// A run reaches the goal. For a decision or condition, a run without faults is preferred. Otherwise the run is a
+    /// shortest one, counting the effects of an input as one step once no crash can separate them.
     Found(Box<Witness>),
-    /// No schedule within the budget shows what was looked for.
+    /// No schedule within the budget reaches the goal.
     None,
     /// A limit ended the search: inconclusive beyond [`Progress::complete_depth`].
     Limit(QueryLimit),
@@ -103,7 +103,7 @@ impl From<Limit> for QueryLimit {
     }
 }
 
-/// Begins to search for the answer to a query.
+/// Starts the search for a query.
 ///
 /// ```
 /// use coordinator_core::{

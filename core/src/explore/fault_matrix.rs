@@ -1,5 +1,5 @@
-//! The fault matrix: which protocol is safe, and which blocks, under which class of faults. Each cell is
-//! searched, with stated budgets, and stands beside what the literature says.
+//! The fault matrix: safety and blocking by protocol and fault class. Each cell is searched within stated budgets and
+//! compared with the published result.
 
 mod search_bounds;
 
@@ -14,7 +14,7 @@ use crate::{
     scenario::Draft,
 };
 
-/// What an adversary may do.
+/// A class of faults that an adversary may inject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum FaultClass {
     /// No fault.
@@ -25,11 +25,11 @@ pub enum FaultClass {
     CrashRecovery,
     /// Lose messages.
     Omission,
-    /// Split the network, and perhaps mend it.
+    /// Partition the network, and possibly heal it.
     Partition,
-    /// Delay messages and fire timers as it likes.
+    /// Delay messages and fire timers arbitrarily.
     Asynchrony,
-    /// The same, and stop a process and start it again.
+    /// Asynchrony, plus a crash and a recovery.
     AsynchronyAndCrash,
 }
 
@@ -45,7 +45,7 @@ impl FaultClass {
         Self::AsynchronyAndCrash,
     ];
 
-    /// `F0` to `F6`.
+    /// Returns the id, from `F0` to `F6`.
     pub const fn id(self) -> &'static str {
         match self {
             Self::None => "F0",
@@ -58,7 +58,7 @@ impl FaultClass {
         }
     }
 
-    /// In a few words.
+    /// Returns a short name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::None => "no fault",
@@ -71,7 +71,7 @@ impl FaultClass {
         }
     }
 
-    /// What was searched, as a sentence.
+    /// Describes the scope of the search in a sentence.
     pub const fn about(self) -> &'static str {
         match self {
             Self::None => {
@@ -119,7 +119,7 @@ impl FaultClass {
         budgets.into_iter().map(|budget| Query { budget, ..query.clone() }).collect()
     }
 
-    /// The budgets that are searched, and the timing.
+    /// Returns the budgets that are searched, and the timing.
     fn budgets(self) -> (Vec<Budget>, Timing) {
         let none = Budget::default();
         let budgets = match self {
@@ -144,27 +144,27 @@ impl FaultClass {
 pub struct Row {
     /// The id of the variant.
     pub variant: &'static str,
-    /// How many participants are searched.
+    /// The number of participants to search.
     pub participants: u8,
-    /// What the literature says of each class, in [`FaultClass::ALL`]'s order.
+    /// The published result for each class, in the order of [`FaultClass::ALL`].
     pub published: [Published; 7],
-    /// How much of what its columns say is searched.
+    /// The restrictions on this row's searches.
     pub extent: SearchBounds,
 }
 
 impl Row {
-    /// What the literature says of a class.
+    /// Returns the published result for a class.
     pub const fn published(&self, class: FaultClass) -> Published {
         self.published[class as usize]
     }
 }
 
-/// What the literature says of a protocol under a class of faults.
+/// The published result for a protocol under a fault class.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Published {
-    /// Whether it keeps its promises.
+    /// Whether the protocol is safe.
     pub safe: bool,
-    /// Whether it can block; absent where the literature does not say, or it depends on numbers.
+    /// Whether the protocol can block, or `None` if that is unpublished or depends on the numbers involved.
     pub blocking: Option<bool>,
 }
 
@@ -213,7 +213,7 @@ pub const ROWS: &[Row] = &[
 ];
 
 impl Cell {
-    /// Whether every promise is kept; absent where a limit ended the search before it was known.
+    /// Returns whether the protocol is safe, or `None` if the search was inconclusive.
     pub const fn safe(&self) -> Option<bool> {
         match self {
             Self { unsafe_run: Some(_), .. } => Some(false),
@@ -222,7 +222,7 @@ impl Cell {
         }
     }
 
-    /// Whether a process can be blocked; absent where it was not asked, or not known at a limit.
+    /// Returns whether a process can block, or `None` if the search was skipped or inconclusive.
     pub const fn blocking(&self) -> Option<bool> {
         match self {
             Self { blocked_run: Some(_), .. } => Some(true),
@@ -234,31 +234,31 @@ impl Cell {
 
 /// The search that fills one cell.
 pub struct CellSearch {
-    /// What is still to be asked, the last first.
+    /// The remaining queries, in reverse order.
     queries: Vec<Query>,
     current: Option<(Goal, Box<dyn Exploration>)>,
     cell: Cell,
 }
 
-/// What a cell says, as far as it was searched.
+/// The results of a cell so far.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Cell {
     /// Whether every query was answered.
     pub done: bool,
-    /// A run in which a promise is broken.
+    /// A run that violates a safety property.
     pub unsafe_run: Option<Witness>,
     /// A run in which a process is blocked.
     pub blocked_run: Option<Witness>,
-    /// Whether anything was asked about blocking.
+    /// Whether any query looked for blocking.
     pub asked_who_blocks: bool,
-    /// Whether a limit ended one of the searches: then what was not found proves nothing.
+    /// Whether a search reached a limit, in which case the absence of a witness proves nothing.
     pub limited: bool,
-    /// How many states were searched, all searches together.
+    /// The total number of states searched.
     pub states: u64,
 }
 
 impl CellSearch {
-    /// Begins to fill a cell.
+    /// Starts the search for a cell.
     ///
     /// # Errors
     /// If the variant has too many processes for a search.
@@ -273,10 +273,10 @@ impl CellSearch {
         Ok(search)
     }
 
-    /// Searches at most this number of further states.
+    /// Searches at most `states` more states.
     ///
     /// # Errors
-    /// If a query cannot be asked.
+    /// If a query is invalid.
     pub fn advance(&mut self, states: u32) -> Result<Option<Progress>, QueryError> {
         let Some((goal, exploration)) = &mut self.current else {
             return Ok(None);
@@ -307,7 +307,7 @@ impl CellSearch {
         Ok(Some(progress))
     }
 
-    /// The cell, as far as it was searched.
+    /// Returns the results so far.
     pub const fn cell(&self) -> &Cell {
         &self.cell
     }

@@ -1,4 +1,4 @@
-//! What a search looks for.
+//! The goals of a search.
 
 use alloc::{borrow::Cow, boxed::Box, format, string::String, vec::Vec};
 use core::fmt;
@@ -14,8 +14,8 @@ use crate::{
     protocols::ProtocolId,
 };
 
-/// What a search looks for. As text it is its id, `violated`, `blocked`, `commit`, `none-knows`, `state:READY`, or an
-/// [`Expression`], `blocked(p1) and up(C)`.
+/// The condition that a search looks for. Its text form is an id (`violated`, `blocked`, `commit`, `none-knows`,
+/// `state:READY`) or an [`Expression`] such as `blocked(p1) and up(C)`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(
     feature = "typescript",
@@ -28,22 +28,22 @@ pub enum Goal {
     /// A violation of any property, including termination.
     #[default]
     Violated,
-    /// A process that is up and in doubt, and that nothing can free but a repair; of sagas, one that can
-    /// end no more although nothing is left to be repaired.
+    /// A process that is up, in doubt and unable to decide without a repair, or a saga that cannot end although every
+    /// failure is repaired.
     Blocked,
     /// A process that never decides although every failure is repaired: a violation of AC5.
     Undecided,
     /// A decision.
     Decided(Decision),
-    /// A condition that holds after some step, though it may pass.
+    /// A condition that holds after some step, even temporarily.
     Reached(Condition),
-    /// The [`Expression`] of this text holds after some step, though it may pass.
+    /// The source of an [`Expression`] that holds after some step, even temporarily.
     Expression(Box<str>),
     /// A violation that a finite run shows. Unlike [`Self::Violated`], this leaves out runs that never finish.
     Safety,
 }
 
-/// A [`Goal`] as a search judges it: an expression is parsed for the processes and states of the run.
+/// A resolved [`Goal`], with its expression parsed against the processes and states of the run.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Target {
     /// [`Goal::Violated`].
@@ -64,7 +64,7 @@ pub enum Target {
     Properties(Vec<&'static str>),
 }
 
-/// What may be so after a step of a run, of those who are up then.
+/// A condition on the processes that are up after a step.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Condition {
     /// Every process is up and knows the outcome, or has no part in it.
@@ -73,8 +73,8 @@ pub enum Condition {
     NobodyKnows,
     /// One process is up and knows the outcome, and all others that are up, at least one, are in doubt.
     OneKnows,
-    /// One process has committed and another has aborted, whether it was promised or not. Who has
-    /// crashed since counts no more: that is a broken promise.
+    /// One process has committed and another has aborted, whether or not the protocol guarantees agreement. Unlike the
+    /// property, this ignores processes that have since crashed.
     Split,
     /// A process is up and holds locks, and every process that leads is down.
     LockedOut,
@@ -90,11 +90,11 @@ const OLD_IDS: [(&str, &str); 4] = [
     ("locked-out", "locks-orphaned"),
 ];
 
-/// What comes before the name of a state.
+/// The prefix of a state goal.
 const STATE: &str = "state:";
 
 impl Goal {
-    /// Every goal with a name of its own, but those about a state.
+    /// All named goals, except state goals.
     pub const NAMED: &'static [Self] = &[
         Self::Violated,
         Self::Blocked,
@@ -109,8 +109,8 @@ impl Goal {
         Self::Safety,
     ];
 
-    /// What can be looked for in a protocol's runs. Of sagas nothing about who knows the outcome, since a
-    /// service need not; nor of a store, whose transactions have an outcome each.
+    /// Returns the goals that apply to a protocol. Goals about knowing the outcome exclude sagas, whose services need
+    /// not know it, and the store, which has one outcome per transaction.
     pub fn of(info: &ProtocolInfo) -> impl Iterator<Item = Self> + use<'_> {
         let family = info.family;
         // Menus list `safety` next to `violated`.
@@ -124,14 +124,14 @@ impl Goal {
         every.chain(info.states.iter().map(|it| Self::Reached(Condition::State(it.clone()))))
     }
 
-    /// The goal that a text means: one with a name, or else an expression, which is not parsed yet.
+    /// Converts text to a named goal, or else to an unparsed expression.
     pub fn of_text(text: &str) -> Self {
         let text = text.trim();
         let named = Self::named(text).or_else(|| Self::named(&text.to_ascii_lowercase()));
         named.unwrap_or_else(|| Self::Expression(text.into()))
     }
 
-    /// The goal with this id. The state may be one of any protocol.
+    /// Returns the goal with this id. The state may be one of any protocol.
     pub fn named(id: &str) -> Option<Self> {
         if let Some(name) = id.strip_prefix(STATE) {
             let known = |protocol: ProtocolId| {
@@ -143,7 +143,7 @@ impl Goal {
         Self::NAMED.iter().find(|goal| goal.word() == id).cloned()
     }
 
-    /// The id, or what comes before the name of the state; nothing for an expression.
+    /// Returns the id, the prefix of a state goal, or an empty string for an expression.
     const fn word(&self) -> &'static str {
         match self {
             Self::Violated => "violated",
@@ -161,7 +161,7 @@ impl Goal {
         }
     }
 
-    /// In a few words: "a violated property".
+    /// Returns a short description, such as "a violated property".
     pub fn name(&self) -> String {
         let words = match self {
             Self::Violated => "a violated property",
@@ -210,7 +210,7 @@ impl<'de> Deserialize<'de> for Goal {
 }
 
 impl Target {
-    /// Whether it is about who is blocked, which can be told only once every state is known.
+    /// Returns whether the goal involves blocking, which can only be evaluated once all states are known.
     pub fn is_about_blocking(&self) -> bool {
         match self {
             Self::Blocked | Self::Undecided => true,
@@ -251,7 +251,7 @@ impl Target {
         matches!(self, Self::Violated | Self::Properties(_) | Self::Undecided)
     }
 
-    /// Whether a state shows it.
+    /// Returns whether a state satisfies the target.
     pub(super) fn is_reached(&self, state: &impl StateView) -> bool {
         match self {
             Self::Violated | Self::Safety | Self::Properties(_) => state.is_violated(),
@@ -266,15 +266,14 @@ impl Target {
 }
 
 impl Condition {
-    /// The state of a protocol that a text names as a goal. [`Goal::named`] knows the states of the registry, and a
-    /// program has its own.
+    /// Parses a state goal for a protocol. Unlike [`Goal::named`], this recognises the states of a Lab program.
     pub(super) fn of_state(text: &str, info: &ProtocolInfo) -> Option<Self> {
         let split = text.split_at_checked(STATE.len());
         let (_, name) = split.filter(|(prefix, _)| prefix.eq_ignore_ascii_case(STATE))?;
         info.state_meant_by(name.trim()).cloned().map(Self::State)
     }
 
-    /// Whether it is so. `status` tells the state of a process, and nothing of one that is down.
+    /// Returns whether the condition holds. `status` returns the state of a process, or `None` if it is down.
     pub fn holds<'a>(
         &self,
         setup: &Setup,
@@ -312,7 +311,7 @@ impl Condition {
         }
     }
 
-    /// How it is so, as a sentence, and who is meant.
+    /// Returns a sentence explaining how the condition holds, and the processes involved.
     pub fn words<'a>(
         &self,
         setup: &Setup,

@@ -1,4 +1,4 @@
-//! Several queries as one.
+//! Combines several queries into one search.
 
 use alloc::{boxed::Box, vec::Vec};
 
@@ -8,10 +8,10 @@ use crate::{
     protocol::Reached,
 };
 
-/// Queries that are asked one after the other until a run is found. If none is, the answer is the first limit that ended
-/// a search, or nothing. Figures are those of all searches together, the bytes those of the greatest.
+/// A sequence of queries, searched until one finds a run. Otherwise the result is the first limit reached, if any.
+/// Statistics are summed over all searches, except memory, which is the maximum.
 pub struct Queries {
-    /// Those without an answer, the current one last.
+    /// The unfinished queries, with the current one last.
     waiting: Vec<(Query, Box<dyn Exploration>)>,
     found_by: Option<Query>,
     answer: QueryResult,
@@ -20,10 +20,10 @@ pub struct Queries {
 }
 
 impl Queries {
-    /// Begins with the first query.
+    /// Starts searching the first query.
     ///
     /// # Errors
-    /// If one of them cannot be asked.
+    /// If any query is invalid.
     pub fn new(queries: &[Query]) -> Result<Self, QueryError> {
         let begin = |query: &Query| Ok((query.clone(), explore(query)?));
         let waiting = queries.iter().rev().map(begin).collect::<Result<_, _>>()?;
@@ -32,7 +32,7 @@ impl Queries {
         Ok(Self { waiting, found_by: None, answer, progress, reached: Reached::new() })
     }
 
-    /// The query that has found a run.
+    /// Returns the query that has found a run.
     pub const fn found_by(&self) -> Option<&Query> {
         self.found_by.as_ref()
     }
@@ -66,7 +66,7 @@ impl Exploration for Queries {
     }
 }
 
-/// The figures before the first of several searches.
+/// The statistics before any search has run.
 pub(super) const NO_PROGRESS: Progress = Progress {
     outcome: SearchOutcome::Holds,
     states: 0,
@@ -77,7 +77,7 @@ pub(super) const NO_PROGRESS: Progress = Progress {
     bytes: 0,
 };
 
-/// The figures of finished searches and of the one after them.
+/// Combines the statistics of finished searches with those of the next one.
 pub(super) fn together(before: &Progress, after: Progress) -> Progress {
     let stopped = matches!(before.outcome, SearchOutcome::Stopped(_));
     let complete = if stopped { before } else { &after };

@@ -1,4 +1,4 @@
-//! Queries: which run a search varies, its fault budget, its timing and its goal.
+//! The input of a search: a scenario, a fault budget, a timing assumption and a goal.
 
 use alloc::{boxed::Box, format, string::String, vec::Vec};
 use core::fmt::{Display, Formatter, Result};
@@ -18,38 +18,38 @@ use crate::{
 /// A query about every schedule of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Query {
-    /// Its protocol, options and votes are searched; its interventions, environment and seed are ignored.
+    /// The protocol, options and votes to search. Interventions, environment and seed are ignored.
     pub scenario: Scenario,
     /// The fault budget.
     pub budget: Budget,
-    /// When timers may fire.
+    /// An assumption about when timers may fire.
     pub timing: Timing,
-    /// Where a crash may fall.
+    /// The points at which a crash may occur.
     pub grain: Grain,
-    /// What the search looks for.
+    /// The condition to search for.
     pub goal: Goal,
-    /// Symmetry reduction: whether states that differ only in the names of interchangeable participants are one.
+    /// Whether to merge states that differ only in the names of interchangeable participants (symmetry reduction).
     pub symmetry: bool,
-    /// How many runs that show the goal are passed over, for one that differs from each of them by the place of its last
-    /// fault: the process that it befalls is in another state, or it is another fault. One without faults is not passed over.
+    /// The number of witnesses to skip. The result differs from each skipped run in its last fault, or in the state of
+    /// the process that this fault affects. A run without faults is never skipped.
     pub skip: u8,
     /// Limits on states and memory.
     pub limits: Limits,
 }
 
-/// When timers may fire.
+/// An assumption about when timers may fire.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Timing {
-    /// Only if what they wait for is really missing: its sender is down or cut off, or a message
-    /// between the two was lost, and nothing from the sender is in flight; or nothing else can happen.
-    /// In a Lab source, a timer that was armed while nothing else could happen may also fire at any later time.
+    /// A timer fires only if nothing else can happen or the awaited message is really missing: nothing from its sender
+    /// is in flight, and the sender is down or cut off or a message between the two was lost. In a Lab source, a timer
+    /// that was armed while nothing else could happen may also fire at any later time.
     #[default]
     Synchronous,
-    /// Whenever they are armed: a slow process cannot be told from a crashed one.
+    /// An armed timer may fire at any time, so a slow process is indistinguishable from a crashed one.
     Asynchronous,
 }
 
-/// Where a crash may fall.
+/// The points at which a crash may occur.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Grain {
     /// Between any two effects: before a write, after it, between two messages of a broadcast.
@@ -59,24 +59,24 @@ pub enum Grain {
     Step,
 }
 
-/// Why a query cannot be answered.
+/// An error that prevents a query from being searched.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum QueryError {
     /// There are too many processes.
     #[error("a search supports at most {greatest} processes, but this run has {found}")]
     Processes {
-        /// The most that it takes.
+        /// The maximum number of processes.
         greatest: usize,
-        /// How many there are.
+        /// The actual number of processes.
         found: usize,
     },
     /// Whether a process is blocked depends on timers that the budget forbids.
     #[error("goal `blocked` needs unlimited timeouts: remove the limit on timeouts")]
     BlockedWithTimeouts,
-    /// No run of the protocol has what the goal is about.
+    /// The goal does not apply to the protocol.
     #[error("{0}")]
     GoalNotApplicable(String),
-    /// The goal is no goal with a name, and no expression about the run.
+    /// The goal is neither a named goal nor a valid expression for the run.
     #[error(
         "goal `{text}`: {why} (a goal is an expression, one of {}, or `state:NAME`)",
         presets()
@@ -84,7 +84,7 @@ pub enum QueryError {
     NoGoal {
         /// The text of the goal.
         text: Box<str>,
-        /// Why it is no expression, and where.
+        /// The parse error and its position.
         why: ParseError,
     },
     /// The goal is an expression with a part that a search cannot judge.
@@ -116,17 +116,17 @@ pub enum QueryError {
     /// The goal is an expression that names processes.
     #[error("symmetry reduction cannot be combined with a goal that names processes")]
     SymmetryWithNames,
-    /// There are more combinations of votes than this.
+    /// The number of vote combinations exceeds this limit.
     #[error(
         "there are more than {0} combinations of votes: use fewer participants, or choose the votes"
     )]
     Votes(usize),
-    /// Partial cuts are asked for among more machines than this.
+    /// The number of machines exceeds this limit for partial cuts.
     #[error("partial cuts can be searched among at most {0} machines: use fewer participants")]
     PartialCuts(usize),
 }
 
-/// The names of goals, as the rest of a sentence.
+/// Lists the named goals for an error message.
 fn presets() -> String {
     let known: Vec<String> = Goal::NAMED.iter().map(|goal| format!("`{goal}`")).collect();
     known.join(", ")
@@ -138,7 +138,7 @@ pub(super) fn not_applicable(goal: &dyn Display, info: &ProtocolInfo) -> String 
 }
 
 impl Query {
-    /// Whether a run without faults can violate a property.
+    /// Creates a query that looks for a property violation in runs without faults.
     pub fn new(scenario: Scenario) -> Self {
         Self {
             scenario,
@@ -152,10 +152,10 @@ impl Query {
         }
     }
 
-    /// Whether it can be searched, apart from the number of processes.
+    /// Validates the query, except for the number of processes.
     ///
     /// # Errors
-    /// If the goal does not apply to the protocol, or excludes the budget or symmetry reduction.
+    /// If the goal does not apply to the protocol, or conflicts with the budget or with symmetry reduction.
     pub fn check(&self) -> core::result::Result<(), QueryError> {
         let target = self.target()?;
         let is_about_blocking = target.is_about_blocking();
@@ -177,11 +177,11 @@ impl Query {
         Ok(())
     }
 
-    /// The goal, with its expression read for the processes and states of the run.
+    /// Resolves the goal against the processes and states of the run.
     ///
     /// # Errors
-    /// If the goal does not apply to the protocol, or is no expression about the run, or has a part that a search
-    /// cannot judge.
+    /// If the goal does not apply to the protocol, is not a valid expression for the run, or cannot be evaluated by a
+    /// search.
     pub fn target(&self) -> core::result::Result<Target, QueryError> {
         let info = self.scenario.info();
         let is_known = matches!(self.goal, Goal::Expression(_))
@@ -229,8 +229,8 @@ impl Query {
         (self.goal == Goal::Violated && query.check().is_ok()).then_some(query)
     }
 
-    /// The same query of runs without faults: what it answers needs none. Absent if it allows none
-    /// anyway, or if faults are what it is about.
+    /// Returns this query restricted to runs without faults, or `None` if it already allows none or its goal is about
+    /// faults.
     pub fn without_faults(&self) -> Option<Self> {
         let budget = self.budget.without_faults();
         let asks = match &self.goal {
@@ -243,8 +243,8 @@ impl Query {
         (asks && budget != self.budget).then(|| Self { budget, ..self.clone() })
     }
 
-    /// Whether the effects of one input are one step once this budget is left: if nothing can come
-    /// between them, and the goal does not ask about the states in between.
+    /// Returns whether the effects of one input form a single step, given the remaining budget. They do if nothing can
+    /// interrupt them and the goal ignores intermediate states.
     pub(super) fn is_fused(&self, left: &Budget) -> bool {
         let passes = matches!(self.goal, Goal::Reached(_) | Goal::Expression(_));
         let writes_may_fail = left.failed_writes > 0 || left.uncertain_writes > 0;
@@ -252,7 +252,7 @@ impl Query {
     }
 }
 
-/// What was searched, as the rest of a sentence: `with N = 3, at most 1 crash, synchronous timing`.
+/// Formats the bounds of the search: `with N = 3, at most 1 crash, synchronous timing`.
 impl Display for Query {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         write!(f, "with N = {}", self.scenario.votes.len())?;

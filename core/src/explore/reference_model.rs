@@ -1,18 +1,17 @@
-//! Every schedule within a fault budget once more, slowly: a state is plain values, and a step is whatever a
-//! [`World`] made of them carries out. The search is held against it, and stateright goes through it.
+//! A slow, independent model of every schedule within a fault budget. States are plain values, and a [`World`] built
+//! from them executes each step. The search is tested against this model, and stateright explores it.
 //!
-//! Nothing of the search's own is used to tell what may happen, where it leads, what it takes from the budget and which
-//! states are one: messages are lost, cut off and copied, and machines crash, by the rules of the world. What both
-//! use, and what therefore has tests of its own:
+//! The model does not use the search's code for enabled steps, successors, budgets or state equality: losses, cuts,
+//! duplicates and crashes follow the rules of the world. These parts are shared, and have their own tests:
 //!
-//! - the types of a [`Query`], a [`ScheduleStep`] and an [`Envelope`], and the table of faults;
-//! - [`Target`] and [`Monitor`], which judge a state (held against the verdicts on whole runs);
-//! - the way from steps to a [`Scenario`], which is played to see whether it shows what was found.
+//! - the types [`Query`], [`ScheduleStep`] and [`Envelope`], and the table of faults;
+//! - [`Target`] and [`Monitor`], which evaluate a state (tested against the verdicts on whole runs);
+//! - the conversion of steps to a [`Scenario`], which is simulated to confirm a witness.
 //!
-//! It searches one combination of votes for safety, with partitions in two. It has none of the additional schedules that the
-//! search gives a Lab source: overdue timers, pauses within a handler, and counted copies of a message.
+//! The model searches one combination of votes for safety, with two-sided partitions. It omits the extra schedules of a
+//! Lab source: overdue timers, pauses within a handler, and counted copies of a message.
 //!
-//! Only with the feature `reference-model`, which neither the page nor the command line asks for by itself.
+//! Requires the `reference-model` feature, which neither the web app nor the CLI enables by default.
 
 mod state;
 
@@ -49,11 +48,11 @@ pub struct ReferenceModel<P: Protocol> {
     protocol: core::marker::PhantomData<P>,
 }
 
-/// What happens next.
+/// A transition of the model.
 pub type Step<P> = ScheduleStep<Envelope<<P as Machine>::Message>>;
 
 impl<P: Protocol> ReferenceModel<P> {
-    /// The schedules that a query is about, whose scenario must be one of this protocol.
+    /// Creates the model for a query, whose scenario must use protocol `P`.
     ///
     /// # Errors
     /// If the goal has no [target](Query::target).
@@ -69,12 +68,12 @@ impl<P: Protocol> ReferenceModel<P> {
         })
     }
 
-    /// The processes of the run.
+    /// Returns the processes of the run.
     pub fn setup(&self) -> &Setup {
         &self.setup
     }
 
-    /// The transaction has begun, and nothing else has happened.
+    /// Returns the initial state, in which the transaction has just begun.
     ///
     /// # Panics
     /// Never: every world begins once.
@@ -93,38 +92,38 @@ impl<P: Protocol> ReferenceModel<P> {
         self.settled(State::new(nodes, monitor, self.query.budget))
     }
 
-    /// Whether the query's goal is reached; never, if it is about who is blocked.
+    /// Returns whether a state reaches the goal. Always `false` for goals about blocking.
     pub fn reaches_goal(&self, state: &State<P>) -> bool {
         !self.target.is_about_blocking() && self.reaches_goal_with(state, ProcessSet::EMPTY)
     }
 
-    /// Whether a state shows the query's goal if these are blocked in it.
+    /// Returns whether a state reaches the goal, given its blocked processes.
     pub fn reaches_goal_with(&self, state: &State<P>, blocked: ProcessSet) -> bool {
         self.target.is_reached(&Seen { target: &self.target, setup: &self.setup, state, blocked })
     }
 
-    /// The scenario that plays these steps first and then goes on by itself.
+    /// Returns a scenario that replays these steps and then continues normally.
     ///
     /// # Errors
-    /// If they take more interventions than a run may have.
+    /// If the steps need more interventions than a scenario allows.
     pub fn scenario(&self, steps: impl IntoIterator<Item = Step<P>>) -> Result<Scenario, Invalid> {
         replay::scenario::<P>(&self.query, false, steps)
     }
 
-    /// Everything that may happen in a state, and where it leads.
+    /// Returns every enabled step with its resulting state.
     pub fn successors(&self, state: &State<P>) -> Vec<(Step<P>, State<P>)> {
         let after = |step: Step<P>| Some((step.clone(), self.next(state, &step)?));
         self.steps(state).into_iter().filter_map(after).collect()
     }
 
-    /// The state after a step; absent if it cannot happen.
+    /// Returns the state after a step, or `None` if the step is not enabled.
     pub fn next(&self, state: &State<P>, step: &Step<P>) -> Option<State<P>> {
         self.after(state, step).map(|after| self.settled(after))
     }
 
-    /// What may happen in a state, if the world lets it. Two rules keep the states few, and lose nothing: of several processes
-    /// with effects to carry out the first does so, and while it is alone on its machine, all that can matter
-    /// besides is that it stops.
+    /// Returns the candidate steps of a state, which the world may still reject. Two sound reductions apply: only the
+    /// first process with pending effects executes them, and if it is alone on its machine, the only alternative is its
+    /// crash.
     pub fn steps(&self, state: &State<P>) -> Vec<Step<P>> {
         let busy = state.busy(&self.setup);
         let alone = busy.filter(|id| self.setup.on_host_of(*id).len() == 1);
@@ -162,7 +161,8 @@ impl<P: Protocol> ReferenceModel<P> {
         work.chain(timers.map(|kind| ScheduleStep::Fire(id, kind))).collect()
     }
 
-    /// Under synchronous timing a timer fires if all that it waits for is missing, or if nothing else happens.
+    /// Returns whether a timer may fire. Under synchronous timing, all that it awaits must be missing, or nothing else
+    /// possible.
     fn may_fire(&self, state: &State<P>, id: ProcessId, kind: u8) -> bool {
         if self.query.timing == Timing::Asynchronous {
             return true;
@@ -186,7 +186,7 @@ impl<P: Protocol> ReferenceModel<P> {
             || !(self.setup.ids().any(acts) || crossing().any(|it| is_up(it.to)))
     }
 
-    /// The faults of a kind at these processes. The first process of a machine stands for all of it.
+    /// Returns the faults of a kind at these processes. A machine is represented by its first process.
     fn faults(&self, state: &State<P>, kind: FaultKind, at: ProcessSet) -> Vec<Step<P>> {
         let is_first = |id: &ProcessId| self.setup.on_host_of(*id).into_iter().next() == Some(*id);
         let machines = at.into_iter().filter(is_first);
@@ -240,8 +240,7 @@ impl<P: Protocol> ReferenceModel<P> {
         Fault::Cut { from: side, to: others, both_ways: true }
     }
 
-    /// One side of each partition of the machines in two; among more than eight machines only those that part one
-    /// machine from all others.
+    /// Returns one side of each two-sided partition. With more than eight machines, only single machines are isolated.
     fn partitions(&self) -> Vec<ProcessSet> {
         let mut machines: Vec<ProcessSet> =
             self.setup.ids().map(|id| self.setup.on_host_of(id)).collect();
@@ -258,8 +257,8 @@ impl<P: Protocol> ReferenceModel<P> {
         sides.split_off(1)
     }
 
-    /// The state after a step; absent if the world refuses it, if the budget does not allow it, or if it would
-    /// leave no process that never crashed where the query wants one.
+    /// Returns the state after a step, or `None` if the world rejects it, it exceeds the budget, or it causes a total
+    /// failure that the query excludes.
     fn after(&self, state: &State<P>, step: &Step<P>) -> Option<State<P>> {
         let mut world = World::of(state.nodes.clone());
         for it in &state.flights {
@@ -311,7 +310,7 @@ impl<P: Protocol> ReferenceModel<P> {
         Some(after)
     }
 
-    /// What the world is to do in a step; absent if there is nothing to be done.
+    /// Returns the world action for a step, if there is one.
     fn action(&self, world: &mut World<P>, state: &State<P>, step: &Step<P>) -> Option<Action> {
         let message = |envelope: &_| {
             let place = state.flights.iter().position(|it| it == envelope);
@@ -340,7 +339,7 @@ impl<P: Protocol> ReferenceModel<P> {
         })
     }
 
-    /// What an event changes beside the processes; absent if it may not happen.
+    /// Applies an event to the state outside the processes. Returns `None` if the event is not allowed.
     fn observe(&self, after: &mut State<P>, before: &State<P>, event: &Event) -> Option<()> {
         let between = |message: &MessageId| {
             let it = &before.flights[message.index()];
@@ -369,7 +368,7 @@ impl<P: Protocol> ReferenceModel<P> {
         Some(())
     }
 
-    /// Carries out effects at once where nothing can come between them and no goal looks there.
+    /// Executes pending effects at once if nothing can interrupt them and the goal ignores intermediate states.
     fn settled(&self, mut state: State<P>) -> State<P> {
         while self.query.is_fused(&state.left) {
             let Some(id) = state.busy(&self.setup) else {

@@ -109,7 +109,7 @@ impl<const W: usize> Refinement<W> {
         self.search.model().0.trusts_awaits()
     }
 
-    /// Starts another pass with a changed model.
+    /// Returns whether a declaration starting with one of `words` follows, rather than a name with the same spelling.
     fn restart(&mut self, change: impl FnOnce(&mut Packed<W>)) -> QueryResult {
         self.search.restart(|model| {
             model.0.is_truncated = false;

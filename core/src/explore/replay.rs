@@ -1,4 +1,4 @@
-//! From a path of steps to the actions of a world that make it, and to the scenario that plays them.
+//! Converts a search path into world actions, and those into a scenario.
 
 use alloc::vec::Vec;
 
@@ -15,8 +15,8 @@ use crate::{
     world::{Action, World},
 };
 
-/// The scenario that plays these steps first and then goes on by itself. `may_pause` is whether the model that
-/// took the steps lets processes [pause](pauses).
+/// Returns a scenario that replays these steps and then continues normally. `may_pause` is whether the model lets
+/// processes [pause](pauses).
 pub(super) fn scenario<P: Protocol>(
     query: &Query,
     may_pause: bool,
@@ -47,7 +47,7 @@ struct Replay<'a, P: Protocol> {
     setup: Setup,
     outcomes: WorkOutcomes,
     query: &'a Query,
-    /// The faults that are left.
+    /// The remaining fault budget.
     left: Budget,
     world: World<P>,
     actions: Vec<Action>,
@@ -98,7 +98,7 @@ impl<P: Protocol> Replay<'_, P> {
         self.take(Action::Finish(process, work, WorkOutcome::Failed));
     }
 
-    /// Carries out effects between which nothing can come, as the model did.
+    /// Executes the effects that the model treated as one step.
     fn settle(&mut self) {
         while self.query.is_fused(&self.left) {
             let busy = self.setup.ids().find(|id| {
@@ -148,7 +148,7 @@ impl<P: Protocol> Replay<'_, P> {
         }
     }
 
-    /// A message in flight that says this.
+    /// Finds a message in flight that matches `envelope`.
     fn message(&self, envelope: &Envelope<P::Message>) -> Option<MessageId> {
         let flights = self.world.network().flights();
         let flight = flights.iter().find(|flight| {

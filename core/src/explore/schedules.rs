@@ -1,14 +1,12 @@
-//! Every schedule of a run, as a model: the world of the animation itself, driven by an adversary with a
-//! budget of faults instead of a clock.
+//! The search model: the simulator's world, driven by an adversary with a fault budget instead of a clock.
 //!
-//! A state is a row of numbers, one for each process, one for what is in flight and one for the rest:
-//! the values behind the numbers are kept once (Holzmann's collapse compression), and what follows from
-//! a number is worked out once.
+//! A state is a row of ids: one per process, one for the network and one for the environment. The values are interned
+//! (Holzmann's collapse compression), and their transitions are memoised.
 //!
-//! Two reductions keep the states few:
+//! Two reductions shrink the state space:
 //!
-//! - While a process alone on its machine has effects to carry out, only it moves or crashes (a persistent set, Godefroid
-//!   1996), except where a property could observe the difference ([`pauses`]).
+//! - While a process alone on its machine has effects to carry out, only it moves or crashes (a persistent set,
+//!   Godefroid 1996), except where a property could observe the difference ([`pauses`]).
 //! - Identical messages in flight are counted only up to a cap ([`Copies`]).
 
 mod copies;
@@ -54,7 +52,7 @@ use crate::{
     scenario::{Invalid, Scenario, WorkOutcomes},
 };
 
-/// The numbers of what is in flight, and of the environment, come before those of the processes.
+/// The slot of the network in a row. The network and environment precede the processes.
 const NETWORK: usize = 0;
 const REST: usize = 1;
 const FIRST: usize = 2;
@@ -97,7 +95,7 @@ pub(super) struct Schedules {
     left_out: Vec<(ScheduleStep, u32)>,
 }
 
-/// What an adversary lets happen next.
+/// A step chosen by the adversary.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum ScheduleStep<L = u32> {
     /// A process carries out its next effect.
@@ -108,16 +106,15 @@ pub enum ScheduleStep<L = u32> {
     Finish(ProcessId, Work),
     /// A timer fires.
     Fire(ProcessId, u8),
-    /// A fault or a repair. A process stands for its machine, and of two sides of a partition the one
-    /// that is cut off from all others. [`Fault::Fail`] ends the oldest local work of its process in failure.
+    /// A fault or repair. A process represents its machine, and a partition is given by the side that is cut off.
+    /// [`Fault::Fail`] fails the oldest local work of its process.
     Fault(Fault<ProcessId, ProcessSet, L>),
-    /// What the processes of a machine wrote without waiting reaches stable storage, and the machine
-    /// stops.
+    /// The lazy writes of a machine reach stable storage, and then the machine crashes.
     FlushAndCrash(ProcessId),
 }
 
 impl<L> ScheduleStep<L> {
-    /// The kind of fault or repair that it is; absent for what the protocol does by itself.
+    /// Returns the kind of fault or repair, or `None` for an ordinary protocol step.
     pub const fn fault(&self) -> Option<FaultKind> {
         match self {
             Self::Advance(_) | Self::Deliver(_) | Self::Finish(..) | Self::Fire(..) => None,
@@ -126,7 +123,7 @@ impl<L> ScheduleStep<L> {
         }
     }
 
-    /// The same step with its message named in another way.
+    /// Converts the step's message reference.
     fn map_message<N>(&self, message: impl Fn(&L) -> N) -> ScheduleStep<N> {
         match self {
             Self::Advance(id) => ScheduleStep::Advance(*id),
@@ -151,7 +148,7 @@ impl<L: fmt::Debug> fmt::Display for ScheduleStep<L> {
 }
 
 impl Schedules {
-    /// The schedules that a query is about, whose run is one of this protocol, and its [target](Query::target).
+    /// Creates the model for a query and its [target](Query::target). The scenario must use protocol `P`.
     pub(super) fn new<P: Protocol>(query: &Query, target: Target) -> Self {
         let setup = query.scenario.setup();
         let outcomes = query.scenario.work_outcomes(&setup);
@@ -185,7 +182,7 @@ impl Schedules {
         schedules
     }
 
-    /// The transaction has begun, and nothing else has happened.
+    /// Builds the initial state, in which the transaction has just begun.
     fn begin(&mut self) {
         let (nodes, events) = self.transitions.begin(&self.setup);
         self.initial[NETWORK] = self.networks.number(Box::default());
@@ -211,7 +208,7 @@ impl Schedules {
         self.machines[id.index()]
     }
 
-    /// Whether a process stands for its machine.
+    /// Returns whether a process represents its machine.
     fn leads(&self, id: ProcessId) -> bool {
         self.machine(id).into_iter().next() == Some(id)
     }
@@ -220,12 +217,12 @@ impl Schedules {
         self.setup.ids().find(|id| self.node(state, *id).activity == Activity::Busy)
     }
 
-    /// Whether nothing can come between the effects of a process that would make a difference.
+    /// Returns whether the effects of an input can be treated as one step.
     fn is_fused(&self, state: &Row) -> bool {
         self.query.is_fused(&self.rest(state).left)
     }
 
-    /// The state after effects between which nothing can come.
+    /// Returns the state after executing all effects that cannot be interrupted.
     fn settled(&mut self, mut state: Row) -> Row {
         if !self.is_fused(&state) {
             return state;
@@ -236,7 +233,7 @@ impl Schedules {
         state
     }
 
-    /// The state after a process has taken in something that it can.
+    /// Returns the state after a process handles an enabled stimulus.
     fn reacted(
         &mut self,
         state: Row,
@@ -250,7 +247,7 @@ impl Schedules {
         self.changed(state, id, place, taken, turn)
     }
 
-    /// The state after a process has changed in a way that is known.
+    /// Returns the state after applying a known change to a process.
     fn changed(
         &mut self,
         mut state: Row,
@@ -269,7 +266,7 @@ impl Schedules {
         state
     }
 
-    /// The state after something that no process notices.
+    /// Returns the state after a step that affects only the environment.
     fn turned(
         &mut self,
         mut state: Row,
@@ -284,7 +281,7 @@ impl Schedules {
     }
 }
 
-/// The number of a process's state.
+/// Returns the id of a process's state.
 fn node(state: &Row, id: ProcessId) -> u32 {
     state[FIRST + id.index()]
 }
@@ -299,10 +296,10 @@ impl Schedules {
         cuts::check_size(setup, budget)
     }
 
-    /// The scenario that plays these steps first and then goes on by itself.
+    /// Returns a scenario that replays these steps and then continues normally.
     ///
     /// # Errors
-    /// If they take more interventions than a run may have.
+    /// If the steps need more interventions than a scenario allows.
     pub(super) fn scenario(
         &self,
         query: &Query,
@@ -311,12 +308,12 @@ impl Schedules {
         self.transitions.processes().scenario(query, steps)
     }
 
-    /// What was reached of a program so far.
+    /// Returns the coverage of the Lab program so far.
     pub(super) fn reached(&self) -> &Reached {
         self.transitions.processes().reached()
     }
 
-    /// Whether a state shows the goal if these are blocked in it.
+    /// Returns whether a state reaches the goal, given its blocked processes.
     pub(super) fn reaches_goal_with(&self, state: &Row, blocked: ProcessSet) -> bool {
         self.target.is_reached(&Searched { schedules: self, state, blocked })
     }

@@ -1,4 +1,4 @@
-//! The settings of a search as text: the query of an address of the screen Check, and of a claim of a text.
+//! Search settings as a query string, used in URLs of the Check screen and in the checked claims of lessons.
 
 use alloc::{
     borrow::ToOwned,
@@ -22,52 +22,52 @@ use crate::{
     },
 };
 
-/// A [`Query`] without its run. As text it is what differs from the default, such as
+/// A [`Query`] without its scenario. The text form lists the non-default settings, as in
 /// `crashes=2&recoveries=1&goal=violated&async`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SearchSettings {
     /// The fault budget.
     pub budget: Budget,
-    /// When timers may fire.
+    /// An assumption about when timers may fire.
     pub timing: Timing,
-    /// Where a crash may fall.
+    /// The points at which a crash may occur.
     pub grain: Grain,
-    /// What the search looks for.
+    /// The condition to search for.
     pub goal: Goal,
-    /// Symmetry reduction: whether states that differ only in the names of interchangeable participants are one.
+    /// Whether to merge states that differ only in the names of interchangeable participants (symmetry reduction).
     pub symmetry: bool,
-    /// How many runs are passed over, as in [`Query::skip`].
+    /// The number of witnesses to skip, as in [`Query::skip`].
     pub skip: u8,
-    /// How much memory the search may take, in MiB.
+    /// The memory limit, in MiB.
     pub memory: u32,
 }
 
-/// Why a text is not the settings of a search.
+/// An error from parsing search settings.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 #[error("`{word}`: {why}")]
 pub struct SettingsError {
-    /// The part of the text that is wrong.
+    /// The invalid setting.
     pub word: String,
-    /// What is wrong with it.
+    /// The kind of error.
     pub why: WrongSetting,
 }
 
-/// What is wrong with a setting.
+/// The reason why a setting is invalid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 pub enum WrongSetting {
     /// There is no setting of this name.
     #[error("unknown search setting")]
     Unknown,
-    /// Its value is no whole number.
+    /// The value is not a whole number.
     #[error("expected a whole number")]
     NoNumber,
-    /// Its value is no whole number between two, both included.
+    /// The value is not a whole number in this inclusive range.
     #[error("expected a whole number from {0} to {1}")]
     OutOfBounds(u32, u32),
 }
 
 impl Default for SearchSettings {
-    /// The classic query about two-phase commit: can one crash block a process?
+    /// Returns the classic query about two-phase commit: can one crash block a process?
     fn default() -> Self {
         Self {
             budget: Budget { crashes: 1, ..Budget::default() },
@@ -82,15 +82,14 @@ impl Default for SearchSettings {
 }
 
 impl SearchSettings {
-    /// How much memory a search may take, in MiB, the least and the most: an address of a WebAssembly program has 32
-    /// bits.
+    /// The minimum and maximum memory limit, in MiB. WebAssembly has a 32-bit address space.
     pub const MEMORY: (u32, u32) = (16, 3_072);
-    /// The greatest number of faults of one kind.
+    /// The maximum number of faults of one kind.
     pub const MOST_FAULTS: u8 = 20;
-    /// The greatest number of runs that are passed over.
+    /// The maximum number of witnesses to skip.
     pub const MOST_SKIPPED: u8 = 99;
 
-    /// These settings as a query about a run.
+    /// Creates a query from these settings and a scenario.
     pub fn of(self, scenario: Scenario) -> Query {
         Query {
             scenario,
@@ -104,21 +103,21 @@ impl SearchSettings {
         }
     }
 
-    /// The same settings for runs of a protocol: a goal with a name that does not apply to it is the default one.
-    /// Whether an expression is about such a run is told by [`Query::target`].
+    /// Adapts the settings to a protocol, replacing an inapplicable named goal with the default. Use [`Query::target`]
+    /// to validate an expression.
     #[must_use]
     pub fn fitting(self, info: &ProtocolInfo) -> Self {
         let goal = if fits(&self.goal, info) { self.goal } else { Self::default().goal };
         Self { goal, ..self }
     }
 
-    /// Why the goal with a name that a text has does not apply to a protocol, if it does not.
+    /// Returns an explanation if `text` contains a named goal that does not apply to the protocol.
     pub fn misfit(text: &str, info: &ProtocolInfo) -> Option<String> {
         let goal = Self::of_query(text).goal;
         (!fits(&goal, info)).then(|| not_applicable(&goal, info))
     }
 
-    /// What differs from the default, as text; empty if nothing does. [`Self::parse`] gives the settings back.
+    /// Formats the non-default settings as a query string, which may be empty. The inverse of [`Self::parse`].
     pub fn query(&self) -> String {
         let usual = Self::default();
         let mut words: Vec<String> = Vec::new();
@@ -155,8 +154,8 @@ impl SearchSettings {
         words.join("&")
     }
 
-    /// Reads the text of an address. What it does not know is left out, and numbers are brought into their bounds:
-    /// nothing of this is worth refusing a link for.
+    /// Parses a URL's query string leniently. Unknown settings are ignored and numbers are clamped, so that the link
+    /// still opens.
     pub fn of_query(text: &str) -> Self {
         let mut settings = Self::default();
         for word in text.split('&') {
@@ -166,10 +165,10 @@ impl SearchSettings {
         settings
     }
 
-    /// Reads a text of which every word has to be right.
+    /// Parses a query string strictly.
     ///
     /// # Errors
-    /// Names the first word that is not.
+    /// Returns the first invalid setting.
     pub fn parse(text: &str) -> Result<Self, SettingsError> {
         let mut settings = Self::default();
         for word in text.split('&').filter(|_| !text.is_empty()) {
@@ -179,7 +178,7 @@ impl SearchSettings {
         Ok(settings)
     }
 
-    /// Takes in a word. A number that is out of bounds is taken as the nearest within.
+    /// Applies one setting, clamping a number that is out of range.
     fn take(&mut self, word: &str) -> Result<(), WrongSetting> {
         let (name, value) = match word.split_once('=') {
             Some((name, value)) => (name, Some(value)),

@@ -1,4 +1,4 @@
-//! From a run to the same outcome with the fewest interventions.
+//! Shrinks a run to the fewest interventions that give the same outcome.
 
 use alloc::vec::Vec;
 
@@ -12,19 +12,19 @@ use crate::{
     trace::Trace,
 };
 
-/// What a run comes to, and what is kept of it.
+/// The outcome of a run that shrinking preserves.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Symptom {
-    /// A promise is broken: the property of this id.
+    /// The property with this id is violated.
     Violated(&'static str),
     /// A process is blocked at the end.
     Blocked,
-    /// Neither: what each process decided, in the order of the setup.
+    /// No violation or blocking occurred. Holds the decision of each process, in setup order.
     Decided(Vec<Option<Decision>>),
 }
 
 impl Symptom {
-    /// What a run comes to.
+    /// Returns the symptom of a run.
     pub fn of(trace: &Trace) -> Self {
         let verdict = Verdict::at(trace, trace.len());
         match verdict.violated() {
@@ -46,13 +46,13 @@ impl Symptom {
     }
 }
 
-/// So few interventions are tried in every selection, fewest first, so that the result is the least.
+/// Up to this many interventions, all subsets are tried in order of size, so that the result is minimal.
 const FEW: usize = 10;
-/// How many runs are played at most.
+/// The maximum number of runs to simulate.
 const MAX_RUNS: u32 = 4_000;
 
-/// The run with the fewest of its interventions that comes to the same. Moments that name a step are
-/// replaced by ones that say what happens then, where the outcome allows it.
+/// Returns the scenario with the fewest of its interventions that give the same outcome. Step triggers are replaced by
+/// event triggers if that preserves the outcome.
 pub fn shrink(scenario: &Scenario) -> Scenario {
     let trace = simulate(scenario);
     let mut shrinking = Shrinking { symptom: Symptom::of(&trace), runs: 0 };
@@ -68,7 +68,7 @@ struct Shrinking {
 }
 
 impl Shrinking {
-    /// The scenario with these interventions, if it comes to the same and all of them take effect.
+    /// Returns the scenario with these interventions, if all take effect and the outcome is unchanged.
     fn try_with(&mut self, scenario: &Scenario, these: &[Intervention]) -> Option<Scenario> {
         if self.runs >= MAX_RUNS {
             return None;
@@ -101,7 +101,7 @@ impl Shrinking {
         best
     }
 
-    /// Tries every selection, the smallest first.
+    /// Tries every subset, smallest first.
     fn least_of_all(&mut self, best: Scenario) -> Scenario {
         let count = best.interventions.len();
         if count > FEW {
@@ -118,7 +118,7 @@ impl Shrinking {
         best
     }
 
-    /// Says when something happens by what has just happened, rather than by the number of a step.
+    /// Replaces step triggers with event triggers.
     fn with_plain_moments(&mut self, mut best: Scenario) -> Scenario {
         for place in 0..best.interventions.len() {
             let trace = simulate(&best);
@@ -135,7 +135,7 @@ impl Shrinking {
     }
 }
 
-/// Some of the interventions. Those that name a step move up by those before them that are left out.
+/// Returns the kept interventions, adjusting step triggers for earlier ones that were removed.
 fn selected(scenario: &Scenario, kept: &[bool]) -> Vec<Intervention> {
     let gone = |step: u32| {
         let before = scenario.interventions.iter().zip(kept).filter(|(other, kept)| {
@@ -155,7 +155,7 @@ fn selected(scenario: &Scenario, kept: &[bool]) -> Vec<Intervention> {
         .collect()
 }
 
-/// Moments that may say the same as the step that an intervention names, the plainest first.
+/// Returns candidate replacements for an intervention's step trigger, simplest first.
 fn plain_moments(trace: &Trace, place: usize) -> Vec<Trigger> {
     let intervention = &trace.scenario.interventions[place];
     let Trigger::Step(step) = intervention.trigger else {

@@ -1,4 +1,4 @@
-//! What to search if a search takes too long: the same query about a smaller case.
+//! Suggests a smaller case when a search takes too long.
 
 use alloc::{
     string::{String, ToString},
@@ -14,36 +14,35 @@ use crate::{
     scenario::{Draft, Scenario},
 };
 
-/// A query's smaller case: the same protocol, goal and fault budget with fewer states. Its result holds for itself
-/// only.
+/// A query's protocol, goal and fault budget with a smaller state space. Its result applies only to the smaller case.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SmallerCase {
     /// The run to search, without interventions.
     pub scenario: Scenario,
-    /// Where a crash may fall.
+    /// The points at which a crash may occur.
     pub grain: Grain,
-    /// What differs from the query.
+    /// The differences from the original query.
     pub changes: Vec<Change>,
 }
 
-/// What a smaller case has other than the query: as a phrase, `participants: 2 instead of 3`.
+/// A difference between a smaller case and the original query.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Change {
-    /// Crashes fall between inputs only. A run that is found is one of the query, too.
+    /// Crashes occur only between inputs. Any witness is also valid for the original query.
     Grain,
-    /// Another value: the number of participants, or an option.
+    /// The number of participants, or an option, is reduced.
     Value {
-        /// What has it.
+        /// The name of the setting.
         name: String,
         /// The smaller value.
         now: usize,
-        /// That of the query.
+        /// The original value.
         before: usize,
     },
 }
 
 impl Change {
-    /// What was changed once more, as one change.
+    /// Merges this change with an earlier change to the same setting.
     pub fn after(&self, earlier: &Self) -> Option<Self> {
         match (self, earlier) {
             (Self::Grain, Self::Grain) => Some(Self::Grain),
@@ -66,16 +65,16 @@ impl Display for Change {
     }
 }
 
-/// With how many participants a protocol is still itself: one that coordinates several.
+/// The fewest participants for which a protocol still coordinates several processes.
 const FEW: usize = 2;
 
 impl Query {
-    /// The smaller case that is worth a search where this one has too many states: two participants, few repetitions
-    /// ([`small_search`](crate::protocol::ProtocolInfo::small_search)), and crashes between inputs only. Of a case that
-    /// has all this, the one with a single participant; absent if that is so too.
+    /// Returns a case with fewer states: two participants, few retries
+    /// ([`small_search`](crate::protocol::ProtocolInfo::small_search)), and crashes only between inputs. A query that
+    /// is already this small is reduced to one participant; after that, the result is `None`.
     ///
     /// # Panics
-    /// Never: a protocol names options that it has.
+    /// Never: a protocol only refers to its own options.
     pub fn smaller_case(&self) -> Option<SmallerCase> {
         let mut draft = self.scenario.draft();
         draft.interventions.clear();
@@ -105,7 +104,7 @@ impl Query {
         (!case.changes.is_empty()).then_some(case)
     }
 
-    /// Leaves out the last participants, as long as they vote as usual: another vote is part of the question.
+    /// Removes trailing participants that have the default vote. Any other vote is part of the query.
     fn leave_out_participants(&self, case: &mut SmallerCase, few: usize) {
         let votes = &self.scenario.votes;
         let is_usual = |vote: &&WorkOutcome| self.budget.all_votes || **vote == WorkOutcome::Done;
@@ -119,7 +118,7 @@ impl Query {
         }
     }
 
-    /// Changes a case, unless the run or the goal makes no sense then.
+    /// Applies a reduction, unless it would make the scenario or the goal invalid.
     fn reduce(&self, case: &mut SmallerCase, change: Change, reduce: impl FnOnce(&mut Draft)) {
         let mut draft = case.scenario.draft();
         reduce(&mut draft);

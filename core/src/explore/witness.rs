@@ -16,17 +16,17 @@ use crate::{
 pub struct Witness {
     /// The scenario that plays the run.
     pub scenario: Scenario,
-    /// The property that it breaks, if it breaks one.
+    /// The violated property, if any.
     pub property: Option<&'static str>,
     /// A sentence that explains how the run shows the goal.
     pub why: String,
     /// The processes that are blocked, have decided, or are named by the goal.
     pub who: ProcessSet,
-    /// How many steps of the search lead to it.
+    /// The number of search steps to the goal.
     pub steps: u32,
     /// The step that shows the goal, if it may stop holding later.
     pub cursor: Option<u32>,
-    /// A check value of its run.
+    /// The digest of the run.
     pub digest: u32,
 }
 

@@ -1,5 +1,5 @@
-//! Which writes of a program are needed: each is left out, and every schedule searched again. What no property misses
-//! is a saving, as that of presumed abort, which forces no record of an abort (Mohan, Lindsay, Obermarck, "Transaction
+//! Finds the log writes that a program needs, by removing each in turn and searching again. A write that no property
+//! needs can be saved, as in presumed abort, which forces no abort record (Mohan, Lindsay, Obermarck, "Transaction
 //! Management in the R* Distributed Database Management System", ACM TODS 11(4), 1986).
 
 use alloc::{boxed::Box, format, vec::Vec};
@@ -16,40 +16,40 @@ use crate::{
 /// Whether a write is needed within a budget of faults.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Need {
-    /// No schedule comes to it.
+    /// No schedule reaches the write.
     Unreached,
-    /// Without it no property is violated.
+    /// Removing the write violates no property.
     Unneeded,
-    /// It is needed, but no process has to wait for it: `append` is enough.
+    /// The write is needed but need not be forced: `append` is enough.
     Lazy,
-    /// It is needed as it stands. The run is one of the program without it, or with `append` in place of `force`.
+    /// The write is needed as written. The witness runs the program without it, or with `append` instead of `force`.
     Needed(Box<Witness>),
-    /// It is not judged yet, or a limit ended a search.
+    /// The write has not been checked yet, or a search reached a limit.
     Unknown,
 }
 
-/// Why no write can be judged.
+/// An error that prevents the analysis of writes.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum Unjudged {
-    /// The runs are not of one program.
+    /// The scenarios do not all use one Lab program.
     #[error("log writes can be analysed only for a Lab program")]
     NoProgram,
-    /// A search cannot be begun.
+    /// A query is invalid.
     #[error(transparent)]
     Query(#[from] QueryError),
-    /// A property can be violated by the program as it is.
+    /// The unchanged program can violate a property.
     #[error("the protocol already violates a property, so fix that before analysing its writes: {}", .0.why)]
     Violated(Box<Witness>),
-    /// A limit ended the search of the program as it is.
+    /// The search of the unchanged program reached a limit.
     #[error(
         "the search is inconclusive, usually because there are too many states: use fewer participants or faults"
     )]
     Limit,
 }
 
-/// Judges the writes of a program one after the other, some states at a time.
+/// An incremental search that checks each write of a program in turn.
 pub struct WriteSearch {
-    /// What is searched of the program as it is and of each changed one.
+    /// The queries to run on the original program and on each modified one.
     queries: Vec<Query>,
     writes: Vec<(Write, Need)>,
     /// The liveness properties that are still to be tried on the unchanged program.
@@ -59,7 +59,7 @@ pub struct WriteSearch {
     states: u64,
 }
 
-/// What is searched.
+/// The current subject of the search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Trial {
     /// The unchanged program, for every property.
@@ -68,17 +68,18 @@ enum Trial {
     Safety,
     /// The unchanged program, for one liveness property.
     Ending,
-    /// The program with a write, by its place, made cheaper.
+    /// The program with the write at this index made cheaper.
     Cheaper(usize, Saving),
     /// Nothing is left to be tried.
     Done,
 }
 
 impl WriteSearch {
-    /// Begins to search some runs of one program, which may differ in their votes. The goals of the queries are ignored.
+    /// Starts the analysis for scenarios of one program, which may differ in their votes. The queries' goals are
+    /// ignored.
     ///
     /// # Errors
-    /// If there is no program, or a search cannot be begun.
+    /// If there is no program, or a query is invalid.
     pub fn new(queries: &[Query]) -> Result<Self, Unjudged> {
         let queries = with_goal(queries, &Goal::Violated);
         let program = queries.first().and_then(|query| query.scenario.program.as_ref());
@@ -93,10 +94,10 @@ impl WriteSearch {
         })
     }
 
-    /// Searches at most this number of further states, and tells whether every write is judged.
+    /// Searches at most `states` more states, and returns whether every write has been checked.
     ///
     /// # Errors
-    /// If the program as it is cannot be searched to its end without a violated property.
+    /// If the unchanged program violates a property, or its search is inconclusive.
     pub fn advance(&mut self, states: u32) -> Result<bool, Unjudged> {
         let progress = self.batch.advance(states);
         let answer = self.batch.answer();
@@ -149,12 +150,12 @@ impl WriteSearch {
         Ok(self.trial == Trial::Done)
     }
 
-    /// Every write, in the order of the text, with what is known of it.
+    /// Returns every write in source order, with its result so far.
     pub fn writes(&self) -> &[(Write, Need)] {
         &self.writes
     }
 
-    /// How many states were searched, all searches together.
+    /// Returns the total number of states searched.
     pub const fn states(&self) -> u64 {
         self.states
     }
@@ -173,7 +174,7 @@ impl WriteSearch {
         Ok(())
     }
 
-    /// Leaves out the next write that is reached, from a place on.
+    /// Tries removing the next reachable write, starting at index `from`.
     fn try_next(&mut self, from: usize) -> Result<(), QueryError> {
         let next = (from..self.writes.len()).find(|place| self.writes[*place].1 == Need::Unknown);
         if let Some(place) = next {

@@ -1,12 +1,12 @@
-//! The steps of a run as a table for spreadsheets and scripts, quoted as in RFC 4180.
+//! Exports the steps of a run as CSV, quoted as in RFC 4180.
 
 use alloc::{format, string::String, vec::Vec};
 use core::fmt::Write;
 
 use crate::{analysis::narrate, event::Event, protocol::ProcessSet, trace::Trace};
 
-/// A row a step: its number, its tick, the processes at which something happened, the number of the intervention that
-/// caused it, if one did, and what happened.
+/// Writes one row per step: its number, tick, processes, the number of the intervention that caused it (if any), and a
+/// description.
 pub(super) fn csv(trace: &Trace) -> String {
     let mut text = String::from("step,tick,processes,intervention,event\n");
     for (step, info) in (0..).zip(&trace.steps) {

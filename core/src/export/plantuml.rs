@@ -1,4 +1,4 @@
-//! A run as a sequence diagram in PlantUML's language.
+//! Exports a run as a PlantUML sequence diagram.
 
 use alloc::{format, string::String};
 use core::fmt::Write;
@@ -6,7 +6,7 @@ use core::fmt::Write;
 use super::sequence::{Arrow, Line, escaped, lines};
 use crate::trace::Trace;
 
-/// A message stands where it left; if it was lost, its arrow ends in a cross and says why.
+/// Writes the diagram, with messages in sending order. A lost message ends in a cross and shows the cause.
 pub(super) fn plantuml(trace: &Trace) -> String {
     let mut text = String::from("@startuml\n");
     let mut put = |line: core::fmt::Arguments<'_>| {

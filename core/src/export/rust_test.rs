@@ -5,7 +5,7 @@ use core::fmt::Write;
 
 use crate::{analysis::verdict::Verdict, protocol::Decision, scenario::Link, trace::Trace};
 
-/// The run as a test, with the conditions of [`crate::goal`] that hold at its end.
+/// Writes a test that asserts the [`crate::goal`] conditions that hold at the end of the run.
 pub(super) fn rust_test(trace: &Trace) -> String {
     let scenario = &trace.scenario;
     let run = scenario.to_text();
@@ -54,7 +54,7 @@ fn it_comes_to_the_same_end() {
         assert!(condition.holds(&end), "{}", condition.sentence(&trace.setup));
     };"#;
 
-/// What the run came to: who has decided what, who is blocked, and what is violated.
+/// Returns conditions for the run's decisions, blocked processes and violations.
 fn conditions(trace: &Trace) -> Vec<String> {
     let verdict = Verdict::at(trace, trace.len());
     let name = |id| trace.setup.name(id);

@@ -11,7 +11,7 @@ use crate::{
 
 /// A line of a sequence diagram.
 pub(super) enum Line<'a> {
-    /// A message, where it left.
+    /// A message, placed where it was sent.
     Message { from: &'a str, to: &'a str, arrow: Arrow, words: String },
     /// A note over the lanes from one process to another, or over one lane.
     Note { from: &'a str, to: &'a str, words: String },

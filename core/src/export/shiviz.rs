@@ -1,5 +1,5 @@
-//! A run as a log with vector clocks, for [ShiViz](https://bestchai.bitbucket.io/shiviz/) and whatever reads its
-//! default form: a line of words, then the host and its clock.
+//! Exports a run as a vector-clock log in the default format of [ShiViz](https://bestchai.bitbucket.io/shiviz/): a
+//! description line, then the host and its clock.
 
 use alloc::{format, string::String, vec, vec::Vec};
 use core::fmt::Write;
@@ -11,14 +11,14 @@ use crate::{
     trace::Trace,
 };
 
-/// How many events of each host are known, the network last.
+/// A vector clock with one entry per host, the network last.
 type Clock = Vec<u32>;
 
-/// The host of what happens between processes: lost and copied messages, partitions.
+/// The pseudo-host for losses, duplicates and partitions.
 const NETWORK: &str = "network";
 
-/// An event for each step and each process that it happens at. Clocks are Fidge's and Mattern's: an event counts itself,
-/// and whoever receives a message knows what its sender knew.
+/// Writes one event per step and affected process. The clocks follow Fidge and Mattern: an event increments its own
+/// entry, and a receiver merges the sender's clock.
 pub(super) fn shiviz(trace: &Trace) -> String {
     // An uploaded file starts with two lines of regular expressions; empty ones select the defaults.
     let mut text = String::from("\n\n");
@@ -35,7 +35,7 @@ pub(super) fn shiviz(trace: &Trace) -> String {
     text
 }
 
-/// What happens at a host in a step.
+/// The log entry of one host in one step.
 struct Entry {
     host: usize,
     clock: Clock,
@@ -80,7 +80,7 @@ fn log(trace: &Trace) -> Vec<Entry> {
     log
 }
 
-/// The message that an event brings to a host.
+/// Returns the message that an event brings to a host.
 fn heard(event: &Event, host: usize, network: usize) -> Option<MessageId> {
     match event {
         Event::Received { message, process } if process.index() == host => Some(*message),

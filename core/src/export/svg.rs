@@ -24,7 +24,7 @@ use crate::{
     trace::{Fate, MessageView, Trace},
 };
 
-/// Where a step stands. Steps are apart by as much as they need to be read, not by their ticks.
+/// The horizontal distance between steps. Spacing is chosen for legibility, not by ticks.
 const STEP: u32 = 24;
 /// The distances between lanes to try, until every label has room.
 const PITCHES: [u32; 5] = [56, 68, 84, 104, 140];
@@ -60,7 +60,7 @@ const STYLE: &str = "text{font:12px system-ui,sans-serif;fill:#1c2430}\
 .sent{fill:#2456a6}.violation{fill:#a33;font-weight:700}.aside{fill:#52606d}.rule{stroke:#d9dee4}\
 .label{stroke-linejoin:round;paint-order:stroke;stroke:#fff;stroke-width:3px}";
 
-/// The run as a picture that stands alone.
+/// Draws a run as a standalone SVG image.
 ///
 /// ```
 /// use coordinator_core::{export, scenario, simulate::simulate};
@@ -74,36 +74,36 @@ pub fn svg(trace: &Trace) -> String {
     draw(trace, None, Form::Figure)
 }
 
-/// The same with a line after this number of steps.
+/// Draws a run with a marker line after `cursor` steps.
 pub fn svg_at(trace: &Trace, cursor: u32) -> String {
     draw(trace, Some(cursor), Form::Figure)
 }
 
-/// The same for a phone, with a line after a number of steps, if one is given: in narrow rows.
+/// Draws a run in narrow rows for a phone, with an optional marker line after `cursor` steps.
 pub fn svg_narrow(trace: &Trace, cursor: Option<u32>) -> String {
     draw(trace, cursor, Form::Narrow)
 }
 
-/// The same with what the run is called, how it ends, and its notes.
+/// Draws a run with its title, outcome and notes.
 pub(super) fn told(trace: &Trace) -> String {
     draw(trace, None, Form::Told)
 }
 
-/// The same, drawing itself again and again.
+/// Draws a run as a looping animation, with its title, outcome and notes.
 pub(super) fn animated(trace: &Trace) -> String {
     draw(trace, None, Form::Animated)
 }
 
-/// What stands around the diagram, and whether it moves.
+/// The presentation of a diagram.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Form {
-    /// Nothing: a text is around it.
+    /// A bare figure for use within a text.
     Figure,
-    /// The same on a phone.
+    /// A bare figure for a phone.
     Narrow,
-    /// What the run is called, how it ends, and its notes.
+    /// A figure with the run's title, outcome and notes.
     Told,
-    /// The same, and the step that is being drawn.
+    /// Like `Told`, but animated and with a caption for the current step.
     Animated,
 }
 
@@ -191,7 +191,7 @@ impl<'a> Drawing<'a> {
         TOP + u32::from(id.0) * self.pitch
     }
 
-    /// A line between the last step that has happened and the next.
+    /// Draws a line between the last step that has happened and the next.
     fn line_at(&mut self, cursor: u32) {
         let (x, height) = (column(cursor.min(self.trace.len())) + STEP / 2, self.height());
         self.put(format_args!("<path class=\"at\" d=\"M{x} {CUT_TOP}V{height}\"/>"));
@@ -203,7 +203,7 @@ impl<'a> Drawing<'a> {
         let _ = writeln!(self.text, "{what}");
     }
 
-    /// A band over all lanes while links are cut, with who is cut from whom above it, where there is room.
+    /// Draws a band across all lanes for each cut, labelled with its sides if there is room.
     fn cuts(&mut self) {
         let trace = self.trace;
         for cut in trace.cuts() {
@@ -220,7 +220,7 @@ impl<'a> Drawing<'a> {
         }
     }
 
-    /// A lane a process, dashed while it is down.
+    /// Draws one lane per process, dashed while the process is down.
     fn lanes(&mut self) {
         let mut turns: Vec<Vec<u32>> = vec![vec![0]; self.trace.setup.processes.len()];
         for step in 0..self.trace.len() {

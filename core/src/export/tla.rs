@@ -1,8 +1,7 @@
-//! A protocol as a TLA+ module, for TLC, to go where one machine and one search do not reach: more
-//! participants, other properties, proofs.
+//! Exports a protocol as a TLA+ module for TLC, to allow more participants, other properties and proofs.
 //!
-//! The modules say what [`crate::tla_models`] says, with the same names, and beside that which participants
-//! refuse and which only read. What intervenes in a run is left out: TLC tries everything. A program makes its own module.
+//! The modules mirror [`crate::tla_models`] and use its names, and also specify which participants refuse or only read.
+//! Interventions are omitted, because TLC explores every behaviour. A Lab program is translated to its own module.
 
 use alloc::{
     borrow::Cow,
@@ -23,27 +22,27 @@ use crate::{
 /// A module and its configuration.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Tla {
-    /// What the module is called, and so its file: `TwoPhase` lies in `TwoPhase.tla`.
+    /// The module name, which determines the file name: `TwoPhase` belongs in `TwoPhase.tla`.
     pub name: String,
     /// The text of the module.
     pub module: String,
-    /// What TLC is to check, for `TwoPhase.cfg`.
+    /// The TLC configuration, to be saved as `TwoPhase.cfg`, for example.
     pub config: String,
 }
 
-/// Why there is no module.
+/// An error from exporting a TLA+ module.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum NoModule {
-    /// None is written for the protocol.
+    /// The protocol has no module.
     #[error("there is no TLA+ module for {0}; modules exist for two-phase commit and Paxos Commit")]
     Protocol(&'static str),
-    /// The modules make no mistakes.
+    /// A mistake is enabled, and the modules do not model mistakes.
     #[error("there is no TLA+ module for {0} with a mistake: set `mistake` to `none`")]
     Mistake(&'static str),
-    /// The program has something that is not written in TLA+.
+    /// The program uses a feature that has no TLA+ translation.
     #[error("there is no TLA+ module for this protocol. {0}")]
     Program(String),
-    /// No module can be called like this.
+    /// The name is not a valid module name.
     #[error(
         "`{0}` is not a valid TLA+ module name; name the file using letters, digits and _, \
          with at least one letter"
@@ -51,25 +50,24 @@ pub enum NoModule {
     Name(String),
 }
 
-/// What a protocol's module needs to be told.
+/// The text and parameters of a protocol's module.
 struct Model {
     name: Cow<'static, str>,
-    /// The module behind its first line, which has the name.
+    /// The module without its header line, which holds the name.
     text: Cow<'static, str>,
-    /// Of its formulas.
+    /// The name of the specification formula.
     specification: &'static str,
     invariants: &'static [&'static str],
-    /// Whether a run comes to an end, where nothing more can happen.
+    /// Whether runs reach a terminal state.
     ends: bool,
-    /// What it is about.
+    /// The values of the module's constants.
     constants: Vec<(&'static str, String)>,
 }
 
-/// Writes the module of a run's protocol, with its participants and their votes; under another name than
-/// its own, if one is given.
+/// Exports a scenario's protocol, participants and votes as a module. `name` overrides the default module name.
 ///
 /// # Errors
-/// Why there is none.
+/// If the protocol, its mistake or its program cannot be exported, or the name is invalid.
 pub fn tla(scenario: &Scenario, name: Option<&str>) -> Result<Tla, NoModule> {
     let info = scenario.info();
     let model = match &scenario.program {
@@ -89,19 +87,19 @@ pub fn tla(scenario: &Scenario, name: Option<&str>) -> Result<Tla, NoModule> {
 }
 
 impl fmt::Display for Tla {
-    /// Both in one text. TLC reads nothing behind the end of a module.
+    /// Writes the module followed by its configuration. TLC ignores text after the end of a module.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { name, module, config } = self;
         write!(f, "{module}\n(* {name}.cfg:\n\n{config}\n*)\n")
     }
 }
 
-/// A set as a configuration has it.
+/// Formats a set for a configuration file.
 fn set(members: &[String]) -> String {
     format!("{{{}}}", members.join(", "))
 }
 
-/// Those of a list whose vote is one of these.
+/// Selects the members of `all` whose vote is in `wanted`.
 fn voting(all: &[String], scenario: &Scenario, wanted: &[WorkOutcome]) -> String {
     let votes = all.iter().zip(&scenario.votes).filter(|(_, vote)| wanted.contains(vote));
     set(&votes.map(|(name, _)| name.clone()).collect::<Vec<_>>())
@@ -149,13 +147,12 @@ fn model_of(scenario: &Scenario) -> Option<Model> {
     }
 }
 
-/// A module without its first line.
+/// Returns a module without its first line.
 fn body_of(module: &'static str) -> &'static str {
     module.split_once('\n').expect("a module has lines after its first").1
 }
 
-/// The module that a program makes of itself. Its participants are numbers, so that there can be more of them by another
-/// constant.
+/// Translates a program to a module. Participants are numbers, so that changing a constant adds more.
 fn of_program(program: &Program, scenario: &Scenario) -> Result<Model, NoModule> {
     let text = program.tla().map_err(NoModule::Program)?;
     let all: Vec<String> = (1..=scenario.votes.len()).map(|place| place.to_string()).collect();
@@ -182,7 +179,7 @@ fn of_program(program: &Program, scenario: &Scenario) -> Result<Model, NoModule>
     })
 }
 
-/// As wide as the line that ends a module.
+/// Returns a header line as wide as the line that ends a module.
 fn headline(name: &str) -> String {
     const WIDTH: usize = 77;
     format!("{:-^WIDTH$}", format!(" MODULE {name} "))

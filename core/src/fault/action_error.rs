@@ -1,4 +1,4 @@
-//! Why something cannot happen in a run.
+//! Errors for actions that are impossible in the current state of a run.
 
 use alloc::{
     format,
@@ -10,11 +10,11 @@ use thiserror::Error;
 use super::{Label, MessageRef};
 use crate::protocol::{ProcessId, Setup};
 
-/// Why something cannot happen: its text is the rest of a sentence about [`ActionError::subject`], or a
-/// sentence of its own if there is none.
+/// The reason why an action is impossible. The message continues a sentence about [`ActionError::subject`], or is a
+/// complete sentence if there is no subject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Error)]
 pub enum ActionError {
-    /// The transaction begins once.
+    /// The transaction has already begun.
     #[error("the transaction has already begun")]
     Begun,
     /// The message has arrived or is lost.
@@ -32,10 +32,10 @@ pub enum ActionError {
     /// There is nothing to heal.
     #[error("the network is not partitioned at that point")]
     NotCut,
-    /// What orders events is no fault that a world could let happen.
+    /// A reordering cannot be applied to a world as a fault.
     #[error("reordering events is not a fault")]
     Order,
-    /// The event that triggers it never happens.
+    /// The triggering event never occurs.
     #[error("its trigger never occurs in this run")]
     Untriggered,
     /// The process is down.
@@ -53,19 +53,19 @@ pub enum ActionError {
     /// The process has no effect to carry out.
     #[error("has no pending action at that point")]
     Idle(ProcessId),
-    /// The process does no local work.
+    /// The process has no local work in progress.
     #[error("is not doing local work at that point")]
     NoWork(ProcessId),
-    /// The process does other local work.
+    /// The process is doing different local work.
     #[error("is not doing that work at that point")]
     OtherWork(ProcessId),
     /// The timer is not armed.
     #[error("does not have that timer running at that point")]
     NotArmed(ProcessId),
-    /// There is one rival for the rows of a process.
+    /// A rival transaction has already requested the rows of the process.
     #[error("already has a rival transaction for these rows")]
     Wanted(ProcessId),
-    /// The log has fewer records.
+    /// The log has too few records.
     #[error("has no log records beyond that length")]
     ShortLog(ProcessId),
     /// The process is not about to force a record.
@@ -77,7 +77,7 @@ pub enum ActionError {
 }
 
 impl ActionError {
-    /// The process that the text is about.
+    /// Returns the process that the message is about.
     pub const fn subject(self) -> Option<ProcessId> {
         match self {
             Self::Begun
@@ -103,7 +103,7 @@ impl ActionError {
         }
     }
 
-    /// A sentence without its stop: `p1 is down then`.
+    /// Returns the error as a sentence without a full stop.
     pub fn words(self, setup: &Setup) -> String {
         match (self, self.subject()) {
             (Self::NotSent(message), _) => {

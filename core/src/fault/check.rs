@@ -1,4 +1,4 @@
-//! What makes no sense in any run: a limit on everything, so that every run ends.
+//! Validates faults independently of any run, and enforces limits so that every run ends.
 
 use alloc::{format, string::String};
 
@@ -9,8 +9,7 @@ use crate::{
 };
 
 impl Fault {
-    /// Says why it makes no sense in any run of a protocol, if it makes none, as a sentence without its
-    /// stop.
+    /// Checks that the fault is possible in some run of the protocol. The error is a sentence without a full stop.
     pub(crate) fn check(&self, setup: &Setup, info: &ProtocolInfo) -> Result<(), String> {
         if let Some(message) = self.message() {
             message.check(setup)?;
@@ -54,7 +53,7 @@ impl Fault {
 }
 
 impl MessageRef {
-    /// Says why there is no such message in any run, as a sentence without its stop.
+    /// Checks that the message could exist in some run. The error is a sentence without a full stop.
     pub(crate) fn check(self, setup: &Setup) -> Result<(), String> {
         known(setup, self.from)?;
         known(setup, self.to)?;
@@ -62,7 +61,7 @@ impl MessageRef {
     }
 }
 
-/// Says that a process is none of the run.
+/// Checks that a process belongs to the run.
 pub(crate) fn known(setup: &Setup, process: ProcessId) -> Result<(), String> {
     let count = setup.processes.len();
     if process.index() < count {

@@ -1,41 +1,41 @@
-//! What is to be known about a kind of fault, as plain data that menus, budgets and searches iterate.
+//! Fault metadata, as plain data for menus, budgets and searches.
 
 use alloc::{vec, vec::Vec};
 
 use super::{DiskFault, FaultKind};
 use crate::protocol::ProcessId;
 
-/// What is to be known about a kind of fault.
+/// The metadata of a kind of fault.
 #[derive(Clone, Copy, Debug)]
 pub struct FaultInfo {
-    /// Its kind, by which the table is indexed.
+    /// The kind, which is also the index in the table.
     pub kind: FaultKind,
-    /// Its key in scenario files; never changes.
+    /// The stable key in scenario files.
     pub id: &'static str,
-    /// Whether it is a fault at all.
+    /// Whether this is a fault, a repair or a reordering.
     pub nature: Nature,
-    /// At what it is directed.
+    /// The kind of target.
     pub target: Target,
-    /// What a diagram writes beside its mark; absent if its effects have marks of their own.
+    /// The label in diagrams, or `None` if the fault's effects have their own marks.
     pub mark: Option<&'static str>,
-    /// Whether it stops a machine, which can happen between any two effects of a process.
+    /// Whether the fault stops a machine, which can happen between any two effects of a process.
     pub halts: bool,
-    /// How a search budgets it; absent if a search does not use it, or as often as it can.
+    /// The budget metadata, or `None` if searches use this kind either never or without a limit.
     pub budget: Option<BudgetInfo>,
 }
 
-/// Whether something that an intervention does is a fault.
+/// The category of an intervention.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Nature {
-    /// It is one.
+    /// A failure.
     Fault,
-    /// It ends the effect of one.
+    /// The end of a failure.
     Repair,
-    /// It lets something that would have happened anyway happen earlier or later.
+    /// A change in the timing of an event that would have happened anyway.
     Order,
 }
 
-/// At what a kind of fault is directed.
+/// The kind of object that a fault affects.
 #[derive(Clone, Copy, Debug)]
 pub enum Target {
     /// A message.
@@ -44,40 +44,39 @@ pub enum Target {
     Process,
     /// A process that does local work and holds rows.
     Worker {
-        /// What is to be said of another process, as the rest of a sentence.
+        /// The error for any other process, as the rest of a sentence.
         otherwise: &'static str,
     },
-    /// The stable log of a process that is down: what is on its disk changes while nothing runs there.
+    /// The stable log of a process, modified while the process is down.
     Log {
-        /// The fault at a process, with a number of records.
+        /// Creates the fault for a process and a record count.
         make: fn(ProcessId, u16) -> DiskFault,
-        /// Whether the number matters: then there is a fault for every number less than that of the
-        /// records in the log.
+        /// Whether the record count is used. If so, there is one fault for each count below the length of the log.
         numbered: bool,
     },
     /// The forced write that a process is about to carry out.
     Write {
-        /// The fault at a process.
+        /// Creates the fault for a process.
         make: fn(ProcessId) -> DiskFault,
     },
     /// The links between processes.
     Network,
 }
 
-/// How a search budgets a kind of fault.
+/// The metadata of one entry in a fault budget.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct BudgetInfo {
-    /// The kind of fault that it counts.
+    /// The kind of fault counted.
     pub kind: FaultKind,
-    /// Its name on the command line and in addresses; never changes.
+    /// The stable id used on the command line and in URLs.
     pub id: &'static str,
-    /// Its name in JavaScript; never changes.
+    /// The stable key used in JavaScript.
     pub key: &'static str,
-    /// One of it.
+    /// The singular noun.
     pub one: &'static str,
-    /// Several of it.
+    /// The plural noun.
     pub many: &'static str,
-    /// What one is, in the plural: `Machines that stop`.
+    /// A short description, in the plural.
     pub about: &'static str,
 }
 
@@ -91,8 +90,7 @@ pub(super) const fn row(
 }
 
 impl FaultInfo {
-    /// The faults of this kind that may befall the disk of a process whose log has this number of
-    /// records; none of another target.
+    /// Returns the possible faults of this kind for a log of length `records`. Empty unless the kind targets a disk.
     pub fn at_disk(&self, process: ProcessId, records: usize) -> Vec<DiskFault> {
         match self.target {
             Target::Log { make, numbered: true } => {

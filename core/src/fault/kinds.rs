@@ -1,4 +1,4 @@
-//! The table of the kinds of faults, and the budget that a search has of each.
+//! The table of fault kinds, and the fault budget of a search.
 
 use serde::{Deserialize, Serialize};
 
@@ -7,7 +7,7 @@ use super::{
     info::{BudgetInfo, FaultInfo, Nature, Target, row},
 };
 
-/// The kind of a [`Fault`](super::Fault); its place in [`FAULTS`].
+/// The kind of a [`Fault`](super::Fault), and its index in [`FAULTS`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum FaultKind {
     /// [`Fault::Deliver`](super::Fault::Deliver)
@@ -158,7 +158,7 @@ pub const FAULTS: [FaultInfo; FaultKind::COUNT] = {
     ]
 };
 
-/// The order in which a fault budget is written: a fault, and what repairs it.
+/// The display order of a fault budget, in which each repair follows its fault.
 const BUDGET_ORDER: [FaultKind; 12] = [
     FaultKind::Crash,
     FaultKind::Recover,
@@ -189,16 +189,16 @@ const NO_BUDGET: BudgetInfo =
     BudgetInfo { kind: FaultKind::Deliver, id: "", key: "", one: "", many: "", about: "" };
 
 impl FaultKind {
-    /// How many there are.
+    /// The number of kinds.
     pub const COUNT: usize = Self::UncertainWrite as usize + 1;
 
-    /// What is to be known about it.
+    /// Returns the metadata of this kind.
     pub const fn info(self) -> &'static FaultInfo {
         &FAULTS[self as usize]
     }
 }
 
-/// How many faults and repairs a search may use, all together, in any order and at any step.
+/// The total number of faults and repairs that a search may inject, in any order and at any step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Budget {
     /// [`FaultKind::Crash`]
@@ -227,10 +227,9 @@ pub struct Budget {
     /// [`FaultKind::UncertainWrite`]
     #[serde(default)]
     pub uncertain_writes: u8,
-    /// Timers that fire; absent: as many as may.
+    /// The maximum number of timeouts, or no limit if unset.
     pub timeouts: Option<u8>,
-    /// Whether every process may have crashed at some time. The promises of most protocols assume that
-    /// one has not.
+    /// Whether all processes may crash during a run. The guarantees of most protocols assume that one never does.
     pub total_failure: bool,
     /// [`FaultKind::Fail`]: each failed attempt counts.
     #[serde(default)]
@@ -271,7 +270,7 @@ impl Budget {
         partial_cuts: false,
     };
 
-    /// How many of a kind there may be; 0 for one that is not budgeted.
+    /// Returns the limit for a kind, or 0 if the kind is not budgeted.
     pub const fn count(&self, kind: FaultKind) -> u8 {
         let mut copy = *self;
         match copy.count_mut(kind) {
@@ -280,7 +279,7 @@ impl Budget {
         }
     }
 
-    /// How many of a kind there may be, to be changed; absent for one that is not budgeted.
+    /// Returns a mutable reference to the limit for a kind, or `None` if the kind is not budgeted.
     pub const fn count_mut(&mut self, kind: FaultKind) -> Option<&mut u8> {
         Some(match kind {
             FaultKind::Crash => &mut self.crashes,
@@ -304,12 +303,12 @@ impl Budget {
         })
     }
 
-    /// Whether there may be a fault that stops a machine.
+    /// Returns whether the budget allows a fault that stops a machine.
     pub fn halts(&self) -> bool {
         BUDGET_KINDS.iter().any(|info| info.kind.info().halts && self.count(info.kind) > 0)
     }
 
-    /// Whether there may be any fault or repair.
+    /// Returns whether the budget allows any fault or repair.
     pub fn has_faults(&self) -> bool {
         BUDGET_KINDS.iter().any(|info| self.count(info.kind) > 0)
     }
@@ -325,10 +324,10 @@ impl Budget {
         Self { timeouts, total_failure, all_votes, partial_cuts, ..Self::NONE }
     }
 
-    /// Takes one of a kind from it.
+    /// Deducts one fault of this kind.
     ///
     /// # Panics
-    /// If none is left: whoever spends has looked.
+    /// If none is left. Callers must check first.
     pub(crate) fn spend(&mut self, kind: FaultKind) {
         let left = self.count_mut(kind).and_then(|count| {
             *count = count.checked_sub(1)?;
@@ -338,7 +337,7 @@ impl Budget {
     }
 }
 
-/// Its counts that are not 0: `at most 1 crash, at most 2 lost messages`; empty if there are none.
+/// Formats the non-zero counts, if any: `at most 1 crash, at most 2 lost messages`.
 impl core::fmt::Display for Budget {
     fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
         let mut separator = "";

@@ -1,4 +1,4 @@
-//! How a scenario names a message.
+//! References to messages in a scenario.
 
 use alloc::{format, string::String};
 
@@ -40,10 +40,10 @@ pub struct Label(ArrayString<CAPACITY>);
 const CAPACITY: usize = 40;
 
 impl Label {
-    /// How long a label may be, in bytes.
+    /// The maximum length of a label, in bytes.
     pub const CAPACITY: usize = CAPACITY;
 
-    /// The label that is this text; absent if no phrase could have it.
+    /// Creates a label, or returns `None` if the text is not a valid label.
     pub fn new(text: &str) -> Option<Self> {
         let may_stand = |c: char| c.is_ascii_alphanumeric() || " -_(),.".contains(c);
         let reads_as_no_label = text == "message" || text.contains("copy of the");
@@ -54,7 +54,7 @@ impl Label {
         is_fine.then(|| ArrayString::from(text).ok().map(Self)).flatten()
     }
 
-    /// The text.
+    /// Returns the label as a string slice.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -80,23 +80,23 @@ impl TryFrom<String> for Label {
 }
 
 impl<P> MessageRef<P> {
-    /// The `nth` message from one process to another, counted from 1.
+    /// Refers to the `nth` message from one process to another, counted from 1.
     pub const fn new(from: P, to: P, nth: u16) -> Self {
         Self { from, to, nth, copy: 0, label: None }
     }
 
-    /// The `nth` message from one process to another that says this, counted from 1.
+    /// Refers to the `nth` message with this label from one process to another, counted from 1.
     pub const fn labelled(from: P, to: P, nth: u16, label: Label) -> Self {
         Self { from, to, nth, copy: 0, label: Some(label) }
     }
 
-    /// The same message with its processes named in another way.
+    /// Converts the references to the sender and receiver.
     pub(crate) fn map<Q>(&self, process: &impl Fn(&P) -> Q) -> MessageRef<Q> {
         let Self { from, to, nth, copy, label } = self;
         MessageRef { from: process(from), to: process(to), nth: *nth, copy: *copy, label: *label }
     }
 
-    /// The same message with its processes named in another way, where they have such names.
+    /// Tries to convert the references to the sender and receiver.
     pub(crate) fn try_map<Q, E>(
         &self,
         process: &impl Fn(&P) -> Result<Q, E>,

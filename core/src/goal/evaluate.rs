@@ -1,4 +1,4 @@
-//! Whether an expression holds at a cursor of a run, or in a state of a search.
+//! Evaluates an expression at a cursor of a run, or in a state of a search.
 
 use alloc::vec::Vec;
 use core::cell::OnceCell;
@@ -16,24 +16,23 @@ use crate::{
     trace::Trace,
 };
 
-/// What can be seen of a run without looking back: at a cursor of its trace, or in a state of a search. The same code
-/// judges both.
+/// A single state without its history, so that the same code can evaluate trace cursors and search states.
 pub(crate) trait StateView {
-    /// The processes.
+    /// Returns the processes.
     fn setup(&self) -> &Setup;
-    /// The status of a process; nothing if it is down.
+    /// Returns the status of a process, or `None` if it is down.
     fn status(&self, id: ProcessId) -> Option<&Status>;
-    /// The processes that have ever decided so, be they up or down.
+    /// Returns the processes that have ever made this decision, including those that are down.
     fn deciders(&self, decision: Decision) -> ProcessSet;
-    /// The processes that are blocked.
+    /// Returns the processes that are blocked.
     fn blocked(&self) -> ProcessSet;
-    /// Whether some property is violated, whatever happens later.
+    /// Returns whether some property is violated, whatever happens later.
     fn is_violated(&self) -> bool;
-    /// Whether the run has ended; nothing where there is no single run.
+    /// Returns whether the run has ended, or `None` if the state belongs to no single run.
     fn at_end(&self) -> Option<bool>;
 }
 
-/// A run after its first steps, as far as a single state shows it.
+/// The state of a run at a cursor, without its history.
 #[derive(Debug)]
 struct TraceState<'a> {
     trace: &'a Trace,
@@ -48,7 +47,7 @@ impl<'a> TraceState<'a> {
         Self { trace, cursor, snapshot: trace.snapshot(cursor), monitor }
     }
 
-    /// Takes one step more.
+    /// Advances by one step.
     fn advance(&mut self) {
         for event in self.trace.events_of(self.cursor) {
             self.snapshot.apply(event);
@@ -57,7 +56,7 @@ impl<'a> TraceState<'a> {
         self.cursor += 1;
     }
 
-    /// The first cursor up to `until` at which an expression of what a single state shows holds.
+    /// Returns the first cursor up to `until` at which a single-state expression holds.
     fn first(trace: &'a Trace, until: u32, expression: &Expression) -> Option<u32> {
         let mut state = Self::at(trace, 0);
         (0..=until).find(|cursor| {
@@ -95,7 +94,7 @@ impl StateView for TraceState<'_> {
     }
 }
 
-/// A run at a cursor. What several atoms need is worked out once, when the first asks for it.
+/// A run at a cursor. Values that several atoms need are computed lazily and cached.
 #[derive(Debug)]
 pub struct TraceCursor<'a> {
     trace: &'a Trace,
@@ -107,7 +106,7 @@ pub struct TraceCursor<'a> {
 }
 
 impl<'a> TraceCursor<'a> {
-    /// The run after its first `cursor` steps, counted as `convention` counts; a cursor beyond the end is the end.
+    /// Creates a view after `cursor` steps, with costs counted by `convention`. The cursor is clamped to the run's end.
     pub fn new(trace: &'a Trace, cursor: u32, convention: Convention) -> Self {
         Self {
             trace,
@@ -119,12 +118,12 @@ impl<'a> TraceCursor<'a> {
         }
     }
 
-    /// The end of the run, with costs counted as for R*.
+    /// Creates a view of the end of a run, with costs counted by the R* convention.
     pub fn at_end(trace: &'a Trace) -> Self {
         Self::new(trace, trace.len(), Convention::RStar)
     }
 
-    /// After how many steps it is.
+    /// Returns the number of steps taken.
     pub const fn cursor(&self) -> u32 {
         self.cursor
     }
@@ -137,7 +136,7 @@ impl<'a> TraceCursor<'a> {
         self.verdict.get_or_init(|| Verdict::at(self.trace, self.cursor))
     }
 
-    /// How many faults took effect.
+    /// Returns the number of faults that took effect.
     pub fn faults(&self) -> u32 {
         let steps = &self.trace.steps[..self.cursor as usize];
         let places = steps.iter().filter_map(|step| step.intervention);
@@ -154,7 +153,7 @@ impl<'a> TraceCursor<'a> {
 }
 
 impl Expression {
-    /// Whether it holds.
+    /// Returns whether the expression holds at a cursor.
     pub fn holds(&self, at: &TraceCursor<'_>) -> bool {
         match self {
             Self::And(parts) => parts.iter().all(|part| part.holds(at)),
@@ -165,8 +164,8 @@ impl Expression {
         }
     }
 
-    /// The parts of a conjunction, each with whether it holds: what a goal card ticks off. Any other expression is its
-    /// only part.
+    /// Returns each conjunct and whether it holds, for the checklist of a goal card. Any other expression is a single
+    /// part.
     pub fn parts(&self, at: &TraceCursor<'_>) -> Vec<(&Self, bool)> {
         let parts = match self {
             Self::And(parts) => parts.as_slice(),
@@ -175,8 +174,8 @@ impl Expression {
         parts.iter().map(|part| (part, part.holds(at))).collect()
     }
 
-    /// The first part of a conjunction that does not hold, and the cursor at which it fails: that of `at`, but
-    /// for `not ever …` the first at which it happened after all. Nothing if the expression holds.
+    /// Returns the first false conjunct and the cursor at which it fails, or `None` if the expression holds. The cursor
+    /// is that of `at`, except for `not ever …`, which fails when its condition first holds.
     pub fn failure(&self, at: &TraceCursor<'_>) -> Option<(&Self, u32)> {
         let (part, _) = self.parts(at).into_iter().find(|(_, holds)| !holds)?;
         let happened = match part {
@@ -189,24 +188,22 @@ impl Expression {
         Some((part, happened.unwrap_or(at.cursor)))
     }
 
-    /// The first cursor up to that of `at` at which it holds. It must be made of what a single state shows.
+    /// Returns the first cursor up to `at` at which the expression holds. It must be a single-state expression.
     fn first_step(&self, at: &TraceCursor<'_>) -> Option<u32> {
         TraceState::first(at.trace, at.cursor, self)
     }
 
-    /// The first cursor of a run at which it holds, nothing if there is none. It must be
-    /// [searchable](Self::searchable).
+    /// Returns the first cursor at which the expression holds, if any. It must be [searchable](Self::searchable).
     pub(crate) fn first_cursor(&self, trace: &Trace) -> Option<u32> {
         TraceState::first(trace, trace.len(), self)
     }
 
-    /// Whether it holds at the end of a run, as far as the last state shows. It must be
-    /// [searchable](Self::searchable).
+    /// Returns whether the expression holds in the final state of a run. It must be [searchable](Self::searchable).
     pub(crate) fn holds_in_the_end(&self, trace: &Trace) -> bool {
         self.holds_in(&TraceState::at(trace, trace.len()))
     }
 
-    /// Whether it holds in a state. It must be made of what a single state shows: be what `ever` takes, or
+    /// Returns whether the expression holds in a state. It must be valid inside `ever`, or
     /// [searchable](Self::searchable).
     pub(crate) fn holds_in(&self, state: &impl StateView) -> bool {
         match self {
@@ -241,7 +238,7 @@ impl Atom {
         }
     }
 
-    /// Nothing where a single state does not tell.
+    /// Evaluates the atom, or returns `None` if a single state does not determine it.
     fn holds_in(&self, state: &impl StateView) -> Option<bool> {
         Some(match self {
             Self::AtEnd => return state.at_end(),
@@ -288,7 +285,7 @@ impl Comparison {
 }
 
 impl Number {
-    /// Its value at a cursor of a run; nothing if it does not fit into 64 bits.
+    /// Returns the value at a cursor, or `None` if it overflows 64 bits.
     pub fn value(&self, at: &TraceCursor<'_>) -> Option<i64> {
         Some(match self {
             Self::Literal(value) => i64::from(*value),

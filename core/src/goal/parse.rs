@@ -1,4 +1,4 @@
-//! From text to an [`Expression`].
+//! Parses an [`Expression`].
 
 use alloc::{borrow::ToOwned, boxed::Box, format, string::String, vec, vec::Vec};
 
@@ -13,15 +13,15 @@ use crate::{
     scenario::Scenario,
 };
 
-/// The longest text, in bytes.
+/// The maximum length of an expression, in bytes.
 pub const MAX_LENGTH: usize = 1_000;
-/// How deep parentheses, `not` and `ever` nest.
+/// The maximum nesting depth of parentheses, `not` and `ever`.
 pub const MAX_DEPTH: usize = 16;
-/// How many atoms an expression may have.
+/// The maximum number of atoms in an expression.
 pub const MAX_ATOMS: usize = 64;
 
 impl Expression {
-    /// Reads an expression about a run: its processes, and the states and properties of its protocol.
+    /// Parses an expression, resolving the names of processes, states and properties against `scenario`.
     ///
     /// # Errors
     /// If the text is longer than [`MAX_LENGTH`], nests deeper than [`MAX_DEPTH`], has more than [`MAX_ATOMS`] atoms,
@@ -37,11 +37,10 @@ impl Expression {
 }
 
 impl Number {
-    /// Reads a number about a run, such as `messages` or `4N - delays(p1)`, with the bounds of
-    /// [`Expression::parse`].
+    /// Parses a numeric expression such as `messages` or `4N - delays(p1)`, with the limits of [`Expression::parse`].
     ///
     /// # Errors
-    /// If the text is no `number` of the grammar of [the module](super), or is too long or too deep.
+    /// If the text is not a `number` in the grammar of [the module](super), or is too long or too deeply nested.
     pub fn parse(text: &str, scenario: &Scenario) -> Result<Self, ParseError> {
         let mut parser = Parser::bounded(text, scenario)?;
         let number = parser.number(0)?;
@@ -57,12 +56,12 @@ struct Parser<'a> {
     setup: Setup,
     info: &'a ProtocolInfo,
     atoms: usize,
-    /// Where the `ever` begins within which the parser stands.
+    /// The offset of the enclosing `ever`, if any.
     ever: Option<usize>,
 }
 
 impl<'a> Parser<'a> {
-    /// Stands at the beginning of a text, which must not be too long.
+    /// Creates a parser after checking the length of the text.
     fn bounded(text: &'a str, scenario: &'a Scenario) -> Result<Self, ParseError> {
         let (info, scanner) = (scenario.info(), Scanner::new(text));
         if text.len() > MAX_LENGTH {
@@ -117,7 +116,7 @@ impl<'a> Parser<'a> {
         self.atom(depth).map(Expression::Atom)
     }
 
-    /// Whether the parenthesis ahead closes within a comparison's number: `(messages + 1) <= 4N`.
+    /// Returns whether the next parenthesis opens a number, as in `(messages + 1) <= 4N`.
     fn begins_number(&self) -> bool {
         let mut ahead = Self { setup: self.setup.clone(), ever: None, ..*self };
         ahead.number(0).is_ok() && matches!(ahead.scanner.peek(), Token::Compare(_))
@@ -305,7 +304,7 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// What a single state does not show cannot be asked of every step: it would take the square of the run's length.
+    /// Rejects a history-dependent condition inside `ever`, where evaluating it would take quadratic time.
     fn refuse_within_ever(&self, begin: usize, what: &str) -> Result<(), ParseError> {
         if self.ever.is_none() {
             return Ok(());
@@ -316,7 +315,7 @@ impl<'a> Parser<'a> {
         Err(self.scanner.error_at(begin, why))
     }
 
-    /// A list of processes in parentheses.
+    /// Parses a list of processes in parentheses.
     fn processes(&mut self) -> Result<Vec<ProcessId>, ParseError> {
         self.open()?;
         let mut processes = vec![self.process()?];
@@ -338,7 +337,7 @@ impl<'a> Parser<'a> {
         Ok(found)
     }
 
-    /// One of some words in parentheses.
+    /// Parses a property id in parentheses.
     fn property(&mut self) -> Result<&'static str, ParseError> {
         let properties = Monitor::new(self.info, &self.setup).properties();
         self.one_of(&properties.iter().map(|(it, _)| it.id).collect::<Vec<_>>(), "a property")
@@ -386,7 +385,7 @@ fn single_or(mut parts: Vec<Expression>, many: fn(Vec<Expression>) -> Expression
     }
 }
 
-/// What a condition may be, for who is far off.
+/// A hint that lists the conditions, for input that resembles none of them.
 const CONDITIONS: &str = "; examples are `decided(commit) by p1`, `blocked(p1)`, `in_doubt(p1)`, `down(C)`, \
     `locks(p1)`, `violated`, `state(p1) = READY` and comparisons such as `faults <= 1`";
 

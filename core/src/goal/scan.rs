@@ -1,18 +1,18 @@
-//! The words and signs of an expression, each with its place.
+//! Splits an expression into tokens with positions.
 
 use alloc::{borrow::ToOwned, format, string::String};
 use core::fmt;
 
 use super::Comparison;
 
-/// Why a text is no expression, and where.
+/// An error from parsing an expression, with its position.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ParseError {
     /// The line, from 1.
     pub line: usize,
     /// The column in characters, from 1.
     pub column: usize,
-    /// What is wrong there, as a sentence without its stop.
+    /// The error message, without a full stop.
     pub what: String,
 }
 
@@ -38,7 +38,7 @@ pub(super) enum Token<'a> {
     End,
 }
 
-/// A text, and how far it was read.
+/// A text and the current position in it.
 #[derive(Clone, Copy)]
 pub(super) struct Scanner<'a> {
     text: &'a str,
@@ -50,7 +50,7 @@ impl<'a> Scanner<'a> {
         Self { text, place: 0 }
     }
 
-    /// The word ahead, which is not taken yet.
+    /// Returns the next word without consuming it.
     pub(super) fn word(&self, expected: &str) -> Result<&'a str, ParseError> {
         match self.peek() {
             Token::Word(word) => Ok(word),
@@ -81,7 +81,7 @@ impl<'a> Scanner<'a> {
             };
     }
 
-    /// The token ahead, and where it begins.
+    /// Returns the offset of the next token, and the token.
     pub(super) fn token(&self) -> (usize, Token<'a>) {
         let rest = &self.text[self.place..];
         let begin = self.place + (rest.len() - rest.trim_start().len());
@@ -119,7 +119,7 @@ impl<'a> Scanner<'a> {
         self.error(format!("expected {expected}; {found}"))
     }
 
-    /// An error at the token ahead.
+    /// Creates an error at the next token.
     pub(super) fn error(&self, what: String) -> ParseError {
         self.error_at(self.token().0, what)
     }
@@ -132,7 +132,7 @@ impl<'a> Scanner<'a> {
     }
 }
 
-/// The beginning of a word, so that an error stays a sentence.
+/// Truncates a word for use in an error message.
 pub(super) fn short(word: &str) -> String {
     word.chars().take(40).collect()
 }

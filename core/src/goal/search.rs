@@ -1,20 +1,20 @@
-//! What of an expression a search can judge: it sees single states, and every one of them.
+//! Determines which expressions a search can evaluate, given that it sees one state at a time.
 
 use thiserror::Error;
 
 use super::{Atom, Counter, Expression, Number, Predicate};
 use crate::protocol::ProcessSet;
 
-/// What a search cannot know.
+/// A part of an expression that a search cannot evaluate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 pub enum NotSearchable {
-    /// A counter, by its word.
+    /// The counter with this name.
     #[error("`{0}` is a total for a whole run, but a search tests individual states: remove it")]
     Counter(&'static str),
     /// The number of faults.
     #[error("`faults` cannot be used in a search goal: set the fault budget instead")]
     Faults,
-    /// Numbers that no run changes.
+    /// A comparison of constants.
     #[error("a comparison of constants is the same in every state: remove it")]
     Constants,
     /// `ever`.
@@ -23,7 +23,7 @@ pub enum NotSearchable {
     /// `at end`.
     #[error("a search tests every state, not just the final ones: remove `at end`")]
     AtEnd,
-    /// The holding of a property, by its id.
+    /// `holds`, for the property with this id.
     #[error("`holds({0})` applies to a whole run: in a search, use `violated` or `not violated`")]
     Holds(&'static str),
     /// The violation of one property, by its id.
@@ -32,10 +32,10 @@ pub enum NotSearchable {
 }
 
 impl Expression {
-    /// Whether a search can look for it.
+    /// Checks that the expression can be the goal of a search.
     ///
     /// # Errors
-    /// Names the first part that a single state does not show, or that says nothing in a search.
+    /// Returns the first part that needs more than a single state or is meaningless in a search.
     pub fn searchable(&self) -> Result<(), NotSearchable> {
         match self {
             Self::And(parts) | Self::Or(parts) => parts.iter().try_for_each(Self::searchable),
@@ -45,7 +45,7 @@ impl Expression {
         }
     }
 
-    /// Whether it is about who is blocked, which takes a look at what can follow a state.
+    /// Returns whether the expression involves blocking, which depends on the successors of a state.
     pub fn is_about_blocking(&self) -> bool {
         self.any_atom(&mut |atom| matches!(atom, Atom::Is(Predicate::Blocked, _)))
     }
@@ -55,7 +55,7 @@ impl Expression {
         self.any_atom(&mut |atom| matches!(atom, Atom::Violated(_)))
     }
 
-    /// The processes that it names.
+    /// Returns the processes that the expression names.
     pub fn processes(&self) -> ProcessSet {
         let mut named = ProcessSet::EMPTY;
         self.any_atom(&mut |atom| {
@@ -65,7 +65,7 @@ impl Expression {
         named
     }
 
-    /// Whether one of its atoms is so.
+    /// Returns whether any atom satisfies a predicate.
     fn any_atom(&self, is_so: &mut impl FnMut(&Atom) -> bool) -> bool {
         match self {
             Self::And(parts) | Self::Or(parts) => parts.iter().any(|part| part.any_atom(is_so)),
@@ -105,7 +105,7 @@ impl Atom {
 }
 
 impl Number {
-    /// The first counter in it.
+    /// Returns the first counter in the expression.
     fn counter(&self) -> Option<Counter> {
         match self {
             Self::Literal(_) | Self::Participants => None,

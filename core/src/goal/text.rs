@@ -1,4 +1,4 @@
-//! An expression as text that parses to it again, and as a sentence.
+//! Formats an expression as source text or as an English sentence.
 
 use alloc::{
     format,
@@ -10,7 +10,7 @@ use super::{Atom, Comparison, Counter, Expression, Number, Predicate};
 use crate::protocol::{Decision, ProcessId, ProcessSet, ProtocolFamily, Setup};
 
 impl Expression {
-    /// The text of the expression: [`Expression::parse`] gives it back.
+    /// Returns the source text of the expression. The inverse of [`Expression::parse`].
     pub fn text(&self, setup: &Setup) -> String {
         match self {
             Self::And(parts) => self.joined(parts, " and ", setup),
@@ -26,7 +26,7 @@ impl Expression {
         parts.join(word)
     }
 
-    /// The text of a part, in parentheses where they are needed.
+    /// Returns the text of a part, in parentheses where they are needed.
     fn nested(&self, part: &Self, setup: &Setup) -> String {
         let bare = match part {
             Self::Atom(_) | Self::Not(_) | Self::Ever(_) => true,
@@ -37,7 +37,7 @@ impl Expression {
         if bare { text } else { format!("({text})") }
     }
 
-    /// What the expression says, as a sentence without its capital and its stop.
+    /// Describes the expression in English, without an initial capital or a full stop.
     pub fn sentence(&self, setup: &Setup) -> String {
         let all = |parts: &[Self], word: &str| {
             let parts: Vec<String> = parts.iter().map(|part| part.sentence(setup)).collect();
@@ -235,7 +235,7 @@ impl Counter {
 }
 
 impl Number {
-    /// The number as [`Number::parse`] reads it.
+    /// Returns source text that [`Number::parse`] accepts.
     pub fn text(&self, setup: &Setup) -> String {
         match self {
             Self::Literal(value) => value.to_string(),
@@ -256,7 +256,7 @@ impl Number {
         }
     }
 
-    /// The text as a term: a sum stands in parentheses.
+    /// Formats the number as an operand, with parentheses around a sum.
     fn factor(&self, setup: &Setup) -> String {
         let text = self.text(setup);
         match self {
@@ -265,7 +265,7 @@ impl Number {
         }
     }
 
-    /// The number in words: `the number of messages for C`.
+    /// Returns the number in words: `the number of messages for C`.
     pub fn words(&self, setup: &Setup) -> String {
         match self {
             Self::Counted(counter, None) => format!("the {}", counter.words()),

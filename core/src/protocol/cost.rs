@@ -1,10 +1,10 @@
-//! What the literature says that a run costs, in the convention in which it says so.
+//! Published cost formulas and their counting conventions.
 
 use alloc::string::String;
 
 use super::{Options, Phase, Purpose};
 
-/// A convention of counting. It changes only what is counted, never the run.
+/// A convention for counting costs. It never affects the run itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Convention {
     /// Gray and Lamport, "Consensus on Transaction Commit", 2006: a participant initiates and its
@@ -23,7 +23,7 @@ impl Convention {
     /// Every convention.
     pub const ALL: [Self; 3] = [Self::RStar, Self::Bernstein, Self::GrayLamport];
 
-    /// The word on the command line.
+    /// Returns the id used on the command line.
     pub const fn id(self) -> &'static str {
         match self {
             Self::GrayLamport => "gl06",
@@ -32,12 +32,12 @@ impl Convention {
         }
     }
 
-    /// The convention with this word.
+    /// Returns the convention with this id.
     pub fn named(id: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|convention| convention.id().eq_ignore_ascii_case(id))
     }
 
-    /// The short name.
+    /// Returns the short name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::GrayLamport => "GL06",
@@ -46,7 +46,7 @@ impl Convention {
         }
     }
 
-    /// Where it is published: authors or system, and year.
+    /// Returns the authors or system, and the year of publication.
     pub const fn citation(self) -> &'static str {
         match self {
             Self::GrayLamport => "Gray & Lamport 2006",
@@ -55,7 +55,7 @@ impl Convention {
         }
     }
 
-    /// One sentence: who initiates and what counts.
+    /// Describes the initiator and the counting rules in one sentence.
     pub const fn about(self) -> &'static str {
         match self {
             Self::GrayLamport => {
@@ -73,12 +73,12 @@ impl Convention {
         }
     }
 
-    /// Whether final acknowledgements count.
+    /// Returns whether final acknowledgements count.
     pub const fn counts_acknowledgements(self) -> bool {
         matches!(self, Self::RStar)
     }
 
-    /// Whether messages of a phase count.
+    /// Returns whether messages of a phase count.
     pub const fn counts_messages(self, phase: Phase) -> bool {
         match phase {
             Phase::Acknowledgement => self.counts_acknowledgements(),
@@ -87,8 +87,8 @@ impl Convention {
         }
     }
 
-    /// Whether a forced write counts: all do, but for Gray and Lamport only what has to be stable
-    /// before the outcome is known, which the participants' own records of it need not be.
+    /// Returns whether a forced write counts. Gray and Lamport count only writes that must be stable before the outcome
+    /// is known, which excludes participants' decision records. Other conventions count all.
     pub const fn counts(self, purpose: Purpose, by_a_leader: bool) -> bool {
         match purpose {
             Purpose::Decision => by_a_leader || !matches!(self, Self::GrayLamport),
@@ -104,16 +104,16 @@ impl Convention {
     }
 }
 
-/// Which run a convention of counting is about.
+/// The configuration that a counting convention assumes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Described {
     /// The convention.
     pub convention: Convention,
-    /// Whether processes that the convention allows to share a machine do.
+    /// Whether processes share a machine where the convention allows it.
     pub colocated: bool,
 }
 
-/// A failure-free run whose costs are asked for.
+/// The parameters of a failure-free run, as input to cost formulas.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Case {
     /// The options of the protocol.
@@ -124,13 +124,13 @@ pub struct Case {
     pub no_votes: u32,
     /// Participants that only read, r.
     pub read_only: u32,
-    /// The first participant whose work is refused, counted from 1: of a saga, the step that fails, k.
+    /// The first participant whose work is refused, counted from 1. In a saga this is the failing step, k.
     pub refused_at: Option<u32>,
-    /// What is counted.
+    /// The counting convention.
     pub convention: Convention,
 }
 
-/// What the literature gives for a case; a quantity for which it gives no formula is absent.
+/// The published costs of a case. A quantity without a published formula is `None`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Costs {
     /// Messages between machines.
@@ -141,38 +141,38 @@ pub struct Costs {
     pub forced_writes: Option<Formula>,
     /// Forced log writes on the longest causal chain.
     pub write_delays: Option<Formula>,
-    /// Why something is absent, as a sentence.
+    /// A sentence explaining any missing formula.
     pub remark: Option<&'static str>,
 }
 
 /// A published formula, and its value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Formula {
-    /// As the literature writes it: `4N`.
+    /// The formula as published, such as `4N`.
     pub expression: &'static str,
-    /// With the numbers put in: `4·5`.
+    /// The formula with values substituted, such as `4·5`.
     pub substituted: String,
-    /// Its value.
+    /// The result.
     pub value: u32,
 }
 
 impl Costs {
-    /// No formula at all, and why.
+    /// Creates costs with no formulas, and a remark explaining why.
     pub fn without(remark: &'static str) -> Self {
         Self { remark: Some(remark), ..Self::default() }
     }
 }
 
 impl Formula {
-    /// A formula, the same with its numbers put in, and its value.
+    /// Creates a formula from its expression, its substituted form and its value.
     pub const fn new(expression: &'static str, substituted: String, value: u32) -> Self {
         Self { expression, substituted, value }
     }
 
-    /// A number that depends on nothing.
+    /// Creates a constant formula.
     ///
     /// # Panics
-    /// If it is greater than 9: a greater one has a name, and is no constant.
+    /// If `value` is greater than 9.
     pub fn constant(value: u32) -> Self {
         const DIGITS: [&str; 10] = ["0", "1", "2", "3", "4", "5", "6", "7", "8", "9"];
         let expression = DIGITS[value as usize];

@@ -1,6 +1,6 @@
-//! Every protocol behind one type: what plays a run is compiled once, not once a protocol.
+//! Type erasure for protocols, so that the simulator is compiled once instead of once per protocol.
 //!
-//! A search has numbers instead, and asks each protocol by way of `explore/schedules/processes.rs`.
+//! Searches use interned ids instead; see `explore/schedules/processes.rs`.
 
 use alloc::{boxed::Box, sync::Arc, vec::Vec};
 use core::{
@@ -15,7 +15,7 @@ use super::{
     Setup, Status, Timer, WorkOutcome,
 };
 
-/// A machine that says in [`super::Setup::code`] which one it is.
+/// A state machine that delegates to the one in [`super::Setup::code`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Erased;
 
@@ -26,7 +26,7 @@ impl Machine for Erased {
     type Record = AnyRecord;
     type Timer = u8;
 
-    /// The machine behind reads its own.
+    /// Returns no options, because the underlying state machine reads its own.
     fn config(_setup: &Setup) -> &() {
         &()
     }
@@ -48,12 +48,12 @@ impl Machine for Erased {
     }
 }
 
-/// Which machine the processes of a run are.
+/// A handle to the state machine that the processes of a run execute.
 #[derive(Clone, Copy)]
 pub struct Code(&'static dyn Operations);
 
 impl Code {
-    /// The code of a machine.
+    /// Returns the handle for state machine `M`.
     pub const fn of<M: Machine>() -> Self {
         Self(&Of::<M>(PhantomData))
     }
@@ -94,7 +94,7 @@ type AnyContext<'a> = Context<'a, Erased>;
 type AnyOutbox = Outbox<Erased>;
 type AnyInput = Input<AnyMessage, u8>;
 
-/// What a machine does, with its types erased.
+/// The type-erased methods of a state machine.
 trait Operations: Sync {
     fn machine(&self) -> TypeId;
     fn boot(&self, cx: AnyContext<'_>, log: &[AnyRecord], out: &mut AnyOutbox) -> AnyNode;
@@ -231,8 +231,8 @@ impl RecordInfo for AnyRecord {
     }
 }
 
-/// Compares what is behind. Equal values have equal hashes, but so have many others: these types are to be
-/// played with, not searched.
+/// Implements comparison by the wrapped value. Hashes are consistent but collide often, so these types suit simulation,
+/// not search.
 macro_rules! compare {
     ($($name:ident: $said:expr),*) => {$(
         impl PartialEq for $name {

@@ -1,10 +1,10 @@
-//! Families of protocols: which properties a run is judged by, and the words for its outcome.
+//! Protocol families, which determine the properties of a run and the terms for its outcome.
 
 use alloc::{format, string::String};
 
 use super::Decision;
 
-/// A family of protocols that make the same promises. What depends on it is in its [`FamilyInfo`].
+/// A family of protocols with the same properties, described by a [`FamilyInfo`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum ProtocolFamily {
     /// Atomic commitment of one transaction.
@@ -15,32 +15,32 @@ pub enum ProtocolFamily {
     Saga,
 }
 
-/// What protocols of a family have in common.
+/// The metadata shared by the protocols of a family.
 #[derive(Clone, Copy, Debug)]
 pub struct FamilyInfo {
-    /// What a run is judged by, in the literature's order.
+    /// The properties checked for each run, in the order used in the literature.
     pub properties: &'static [PropertyInfo],
-    /// What the protocols promise, in a few words, for who compares them with others.
+    /// A short summary of the guarantee, for comparison with other families.
     pub promise: &'static str,
-    /// What is decided: `transaction` or `saga`.
+    /// The unit of work: `transaction` or `saga`.
     pub unit: &'static str,
-    /// What becomes of it, in the past participle: by commit, by abort, and as long as it is neither.
+    /// The terms for a committed, an aborted and an undecided unit of work.
     pub ended: Ended,
-    /// Whether every participant decides the outcome. Else only the leaders do: the services of a saga never hear
-    /// how it ends, and a shard serves many transactions.
+    /// Whether every participant decides, rather than only the leaders. A saga's services never learn its outcome, and
+    /// a shard serves many transactions.
     pub participants_decide: bool,
     /// Whether the participants carry out steps with compensations, and lock semantically until the end.
     pub has_steps: bool,
     /// Whether publications count the costs of a run differently, so that a [`Convention`](super::Convention)
     /// matters.
     pub has_conventions: bool,
-    /// What the number of participants is called in formulas: `participants N`, `steps n`.
+    /// The name for the number of participants in formulas: `participants N` or `steps n`.
     pub size: &'static str,
-    /// What the end of a participant's local work is called: its `Vote`, or just its `Local work`.
+    /// The label for the result of a participant's local work: `Vote` or `Local work`.
     pub work: &'static str,
 }
 
-/// Past participles of what may become of a transaction or a saga.
+/// The past participles that describe the outcome of a transaction or saga.
 #[derive(Clone, Copy, Debug)]
 #[expect(missing_docs, reason = "each is the word for its decision")]
 pub struct Ended {
@@ -52,9 +52,9 @@ pub struct Ended {
 /// A property that runs are judged by.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PropertyInfo {
-    /// As the literature numbers it: `AC1`.
+    /// The id used in the literature, such as `AC1`.
     pub id: &'static str,
-    /// In a few words.
+    /// A short name.
     pub name: &'static str,
 }
 
@@ -62,7 +62,7 @@ impl ProtocolFamily {
     /// Every family.
     pub const ALL: [Self; 3] = [Self::AtomicCommit, Self::Transactions, Self::Saga];
 
-    /// Its row of the table.
+    /// Returns the family's metadata.
     pub const fn info(self) -> &'static FamilyInfo {
         match self {
             Self::AtomicCommit => &ATOMIC_COMMIT,
@@ -86,7 +86,7 @@ impl ProtocolFamily {
 }
 
 impl Decision {
-    /// The past participle in a family's words: `committed` or `aborted`, of sagas `completed` or `compensated`.
+    /// Returns `committed` or `aborted`, or for sagas `completed` or `compensated`.
     pub const fn past_tense(self, family: ProtocolFamily) -> &'static str {
         let ended = family.info().ended;
         match self {

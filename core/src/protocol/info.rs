@@ -1,62 +1,60 @@
-//! What is to be known about a protocol, as plain data that menus, links and tables iterate.
+//! Protocol metadata, as plain data for menus, links and tables.
 
 use alloc::borrow::Cow;
 
 use super::{Case, Costs, Described, Initiator, ProtocolFamily, ScriptInfo, WorkOutcome};
 
-/// How many options a protocol may have.
+/// The maximum number of options in a protocol.
 pub const MAX_OPTIONS: usize = 16;
 
-/// What is to be known about a protocol.
+/// The metadata of a protocol.
 #[derive(Clone, Debug)]
 pub struct ProtocolInfo {
-    /// Stands in links and on the command line; never changes.
+    /// The stable id used in links and on the command line.
     pub id: &'static str,
-    /// The name that people say.
+    /// The display name.
     pub name: &'static str,
-    /// One sentence: what it does.
+    /// A one-sentence description.
     pub about: &'static str,
-    /// Where it was published.
+    /// The publication that defines the protocol.
     pub source: &'static str,
-    /// What must hold for its promises.
+    /// The assumptions on which the guarantees depend.
     pub assumptions: &'static str,
-    /// One paragraph: how it fails.
+    /// A paragraph on the protocol's failure modes.
     pub how_it_fails: &'static str,
-    /// Which properties its runs are judged by.
+    /// The family, which determines the properties to check.
     pub family: ProtocolFamily,
-    /// Whether the compensations of a saga are declared independent of each other, so that no order of
-    /// them is promised.
+    /// Returns whether a saga's compensations are declared independent, so that their order is not guaranteed.
     pub independent: fn(&Options) -> bool,
-    /// The choices that a run has; the order is that of [`Options`].
+    /// The available options, in the order of [`Options`].
     pub options: &'static [OptionInfo],
-    /// Named settings of the options; the first is the protocol as such.
+    /// Named option presets. The first is the basic protocol.
     pub variants: &'static [Variant],
-    /// Options that say how often something is repeated, each with a value that keeps the number of states of a
-    /// search small.
+    /// The options that limit retries, each with a value that keeps the state space small.
     pub small_search: &'static [(&'static str, u8)],
-    /// The timers that its processes arm; a timer's kind is its place here.
+    /// The protocol's timers, indexed by kind.
     pub timers: Cow<'static, [TimerInfo]>,
-    /// The states that its processes may be seen in, in the words of its source; not the ones that every
-    /// process is in before it was seen, IDLE and RECOVERING. Their names stand in addresses.
+    /// The observable states, named as in the publication. Excludes IDLE and RECOVERING, which every process has before
+    /// its first observed state. The names appear in URLs.
     pub states: Cow<'static, [Cow<'static, str>]>,
     /// The known implementation mistakes that one of the options switches on.
     pub mistakes: &'static [MistakeInfo],
-    /// How local work may end, in the protocol's words; the first is the default.
+    /// The possible results of local work, with the protocol's names for them. The first is the default.
     pub outcomes: &'static [WorkOutcomeInfo],
-    /// What its transactions may do, if a run of it is told by a script.
+    /// The script syntax, if the protocol runs a script.
     pub script: Option<ScriptInfo>,
-    /// How many participants it takes, least and most.
+    /// The minimum and maximum number of participants.
     pub participants: (u8, u8),
-    /// Says why a combination of options makes no sense, if it makes none.
+    /// Validates a combination of options.
     pub check: fn(&Options, u8) -> Result<(), &'static str>,
-    /// Sets the options to the run that a convention of counting describes.
+    /// Sets the options that a counting convention assumes.
     pub describe: fn(&mut Options, Described),
-    /// What the literature says that a failure-free run costs.
+    /// Returns the published costs of a failure-free run.
     pub costs: fn(&Case) -> Costs,
 }
 
 impl ProtocolInfo {
-    /// The place of an option.
+    /// Returns the index of an option.
     pub fn option(&self, id: &str) -> Option<usize> {
         self.options.iter().position(|option| option.id == id)
     }
@@ -69,13 +67,13 @@ impl ProtocolInfo {
         exact.or_else(|| self.states.iter().find(|state| similar(state)))
     }
 
-    /// The protocol's word for how local work ended.
+    /// Returns the protocol's name for a result of local work.
     pub fn outcome(&self, outcome: WorkOutcome) -> &'static str {
         let known = self.outcomes.iter().find(|known| known.outcome == outcome);
         known.map_or_else(|| outcome.vote(), |known| known.name)
     }
 
-    /// The options with every default.
+    /// Returns the default options.
     pub fn defaults(&self) -> Options {
         let mut options = Options::default();
         for (place, option) in self.options.iter().enumerate() {
@@ -84,10 +82,10 @@ impl ProtocolInfo {
         options
     }
 
-    /// The options of a variant: the defaults, and what the variant sets.
+    /// Returns the default options with a variant's settings applied.
     ///
     /// # Panics
-    /// If the variant is one of another protocol, and sets an option that this one does not have.
+    /// If the variant belongs to another protocol and sets an option that this one lacks.
     pub fn options_of(&self, variant: &Variant) -> Options {
         let mut options = self.defaults();
         for (id, value) in variant.set {
@@ -96,7 +94,7 @@ impl ProtocolInfo {
         options
     }
 
-    /// The variant that these options are: the one that sets most of what they hold.
+    /// Returns the most specific variant that matches these options.
     pub fn variant_of(&self, options: &Options) -> &'static Variant {
         let holds = |variant: &&Variant| {
             variant.set.iter().all(|(id, value)| {
@@ -122,12 +120,12 @@ macro_rules! states {
 
 pub(crate) use states;
 
-/// A way in which local work may end.
+/// A possible result of local work, and its name.
 #[derive(Clone, Copy, Debug)]
 pub struct WorkOutcomeInfo {
-    /// How the work ends.
+    /// The result.
     pub outcome: WorkOutcome,
-    /// The protocol's word for it.
+    /// The protocol's name for the result.
     pub name: &'static str,
 }
 
@@ -139,23 +137,23 @@ impl WorkOutcomeInfo {
     ];
 }
 
-/// A choice that a run has.
+/// The metadata of a protocol option.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct OptionInfo {
-    /// Stands in files; never changes.
+    /// The stable id used in files.
     pub id: &'static str,
-    /// The question in a few words.
+    /// The display name.
     pub name: &'static str,
-    /// One sentence: what depends on it.
+    /// A one-sentence description of the option's effect.
     pub about: &'static str,
-    /// The answers.
+    /// The allowed values.
     pub kind: OptionKind,
-    /// The answer where none is chosen.
+    /// The default value.
     pub default: u8,
 }
 
 impl OptionInfo {
-    /// Who begins: conventions of counting differ by it.
+    /// The option that selects the initiator, on which counting conventions differ.
     pub const INITIATOR: Self = Self {
         id: "initiator",
         name: "Who initiates",
@@ -179,22 +177,22 @@ impl OptionInfo {
     };
 }
 
-/// The answers to an option.
+/// The allowed values of an option.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum OptionKind {
-    /// One of these; the value is the place.
+    /// One of a list of choices, stored as an index.
     Choice(&'static [Choice]),
-    /// A number, both ends included.
+    /// A number in an inclusive range.
     Number {
-        /// The least.
+        /// The minimum.
         least: u8,
-        /// The greatest.
+        /// The maximum.
         greatest: u8,
     },
 }
 
 impl OptionKind {
-    /// Whether a value is an answer.
+    /// Returns whether a value is allowed.
     pub fn admits(&self, value: u8) -> bool {
         match self {
             Self::Choice(choices) => usize::from(value) < choices.len(),
@@ -203,21 +201,21 @@ impl OptionKind {
     }
 }
 
-/// One answer of an [`OptionKind::Choice`].
+/// One value of an [`OptionKind::Choice`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Choice {
-    /// Stands in files; never changes.
+    /// The stable id used in files.
     pub id: &'static str,
-    /// The answer in a few words.
+    /// The display name.
     pub name: &'static str,
 }
 
 /// A named setting of the options.
 #[derive(Clone, Copy, Debug)]
 pub struct Variant {
-    /// Stands on the command line and in tables; never changes.
+    /// The stable id used on the command line and in tables.
     pub id: &'static str,
-    /// The name that people say.
+    /// The display name.
     pub name: &'static str,
     /// The options that differ from the defaults, by id.
     pub set: &'static [(&'static str, u8)],
@@ -226,15 +224,15 @@ pub struct Variant {
 /// A timer that processes of a protocol arm.
 #[derive(Clone, Debug)]
 pub struct TimerInfo {
-    /// What is missing when it fires, as in "C times out waiting for …".
+    /// The awaited event, as in "C times out waiting for …".
     pub awaits: Cow<'static, str>,
-    /// How many times the environment's timeout it runs: a process that waits for one which
-    /// waits itself has to be more patient.
+    /// The duration, as a multiple of the environment's timeout. A process needs a longer timer if it waits for another
+    /// process that is itself waiting.
     pub timeouts: u8,
 }
 
 impl TimerInfo {
-    /// A timer of a protocol of the registry.
+    /// Creates a timer for a built-in protocol.
     pub(crate) const fn new(awaits: &'static str, timeouts: u8) -> Self {
         Self { awaits: Cow::Borrowed(awaits), timeouts }
     }
@@ -243,13 +241,13 @@ impl TimerInfo {
 /// A known implementation mistake.
 #[derive(Clone, Copy, Debug)]
 pub struct MistakeInfo {
-    /// Its number in the catalogue: `M1`.
+    /// The catalogue id, such as `M1`.
     pub id: &'static str,
     /// The mistake in a sentence.
     pub about: &'static str,
-    /// What it breaks, as a property's id.
+    /// The id of the property that the mistake violates.
     pub breaks: &'static str,
-    /// The library scenario that shows it.
+    /// The library scenario that demonstrates the mistake.
     pub scenario: &'static str,
 }
 
@@ -258,17 +256,17 @@ pub struct MistakeInfo {
 pub struct Options([u8; MAX_OPTIONS]);
 
 impl Options {
-    /// The value at a place; 0 beyond the end.
+    /// Returns the value at an index, or 0 if the index is out of range.
     pub fn get(&self, place: usize) -> u8 {
         self.0.get(place).copied().unwrap_or(0)
     }
 
-    /// The values, in order.
+    /// Returns the values, in order.
     pub fn values(&self) -> impl Iterator<Item = u8> {
         self.0.into_iter()
     }
 
-    /// Sets the value at a place; nothing beyond the end.
+    /// Sets the value at an index. Does nothing if the index is out of range.
     pub fn set(&mut self, place: usize, value: u8) {
         if let Some(slot) = self.0.get_mut(place) {
             *slot = value;
@@ -276,7 +274,7 @@ impl Options {
     }
 }
 
-/// The first values; the others are 0.
+/// Collects the leading values, and sets the rest to 0.
 impl FromIterator<u8> for Options {
     fn from_iter<I: IntoIterator<Item = u8>>(values: I) -> Self {
         let mut options = Self::default();

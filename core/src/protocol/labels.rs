@@ -1,4 +1,4 @@
-//! Messages and records as an observer sees them: a word, and what they are for.
+//! The observable names and purposes of messages and records.
 
 use alloc::borrow::Cow;
 
@@ -6,15 +6,15 @@ use super::WorkOutcome;
 
 /// A message as an observer sees it.
 pub trait MessageInfo {
-    /// The word that diagrams print, in the words of the literature.
+    /// Returns the label for diagrams, as used in the literature.
     fn name(&self) -> Cow<'static, str>;
-    /// Which part of the protocol it belongs to.
+    /// Returns the protocol phase of the message.
     fn phase(&self) -> Phase;
-    /// The vote that its sender casts by saying this, if it is one.
+    /// Returns the vote that the message casts, if any.
     fn vote(&self) -> Option<WorkOutcome> {
         None
     }
-    /// The line of the program that sends it, if a program does.
+    /// Returns the source line, if a Lab program sent the message.
     fn line(&self) -> Option<u32> {
         None
     }
@@ -22,11 +22,11 @@ pub trait MessageInfo {
 
 /// A log record as an observer sees it.
 pub trait RecordInfo {
-    /// The word that diagrams print.
+    /// Returns the label for diagrams.
     fn name(&self) -> Cow<'static, str>;
-    /// What the record is for.
+    /// Returns the purpose of the record.
     fn purpose(&self) -> Purpose;
-    /// The line of the program that writes it, if a program does.
+    /// Returns the source line, if a Lab program wrote the record.
     fn line(&self) -> Option<u32> {
         None
     }
@@ -37,22 +37,21 @@ pub trait RecordInfo {
 pub enum Phase {
     /// Asks that a transaction be committed.
     Request,
-    /// Asks for votes and answers them.
+    /// Requests and casts votes.
     Voting,
-    /// Tells the decision.
+    /// Announces the decision.
     Decision,
-    /// Confirms that a decision was written down. Some conventions do not count it.
+    /// Confirms that a decision was logged. Some conventions do not count this phase.
     Acknowledgement,
     /// Asks for a decision after a failure, or brings one about.
     Recovery,
-    /// Makes sure that no process is uncertain any more before one commits (three-phase commit).
+    /// Ensures that every process has learned that all voted YES before any commits (three-phase commit).
     PreCommit,
     /// Carries out a step of a saga, or an operation of a transaction: commands and replies, or events.
     Forward,
     /// Undoes steps of a saga.
     Compensation,
-    /// Confirms to the sender of an event that it need not be sent again: a matter of the transport,
-    /// which no convention counts.
+    /// Confirms that an event need not be resent. Receipts belong to the transport, so no convention counts them.
     Receipt,
 }
 
@@ -70,7 +69,7 @@ impl Phase {
         Self::Receipt,
     ];
 
-    /// The phase in a word or two.
+    /// Returns the display name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Request => "request",
@@ -86,18 +85,18 @@ impl Phase {
     }
 }
 
-/// What a log record is for; conventions of counting differ by it.
+/// The purpose of a log record, which determines whether a convention counts it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Purpose {
-    /// Remembers that a transaction began, and with whom.
+    /// Records the start of a transaction and its participants.
     Begin,
     /// Promises to be able to commit.
     Prepare,
-    /// Remembers the outcome.
+    /// Records the outcome.
     Decision,
-    /// Remembers that no process will ask again.
+    /// Records that no process will ask for the outcome again.
     End,
-    /// Remembers that every participant voted YES (three-phase commit).
+    /// Records that every participant voted YES (three-phase commit).
     PreCommit,
     /// An acceptor's vote in an instance of consensus (Paxos).
     Accept,
@@ -105,14 +104,14 @@ pub enum Purpose {
     Promise,
     /// A local transaction of a saga, or of a store: data that others may read from now on.
     Effect,
-    /// Remembers how far a saga has come, or what has yet to be published.
+    /// Records the progress of a saga, or events that have yet to be published.
     Progress,
-    /// Remembers what a receipt is given for: like receipts, a matter of the transport.
+    /// Records the event that a receipt confirms. Like receipts, this belongs to the transport.
     Receipt,
 }
 
 impl Purpose {
-    /// The phase with which a write of this purpose is counted.
+    /// Returns the phase with which a write of this purpose is counted.
     pub const fn phase(self) -> Phase {
         match self {
             Self::Begin | Self::Prepare | Self::Accept => Phase::Voting,

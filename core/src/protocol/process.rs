@@ -6,27 +6,27 @@ use crate::num::bounded;
 
 use super::{Code, Configured, Options, Program, Script};
 
-/// A process of a run: its place in [`Setup::processes`].
+/// The index of a process in [`Setup::processes`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct ProcessId(pub u8);
 
 impl ProcessId {
-    /// The place as an index.
+    /// Returns the id as an index.
     pub const fn index(self) -> usize {
         self.0 as usize
     }
 }
 
-/// What a process is in its protocol.
+/// The role of a process in its protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Role {
     /// Asks for votes and decides (TM).
     Coordinator,
     /// Holds a part of the data and votes (RM).
     Participant,
-    /// Remembers votes, so that no single process has to (Paxos).
+    /// Stores votes, so that they do not depend on a single process (Paxos).
     Acceptor,
-    /// Sends the commands of a saga and remembers how far it has come.
+    /// Sends the commands of a saga and records its progress.
     Orchestrator,
     /// Holds a part of the data and carries out steps of sagas.
     Service,
@@ -37,7 +37,7 @@ pub enum Role {
 }
 
 impl Role {
-    /// The role in a word.
+    /// Returns the name of the role.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Coordinator => "coordinator",
@@ -50,13 +50,13 @@ impl Role {
         }
     }
 
-    /// Whether processes of this role do the local work whose outcomes a run chooses, and hold the
-    /// rows that other transactions may want.
+    /// Returns whether this role performs the local work whose results a scenario sets, and holds rows that other
+    /// transactions may request.
     pub const fn works(self) -> bool {
         matches!(self, Self::Participant | Self::Service)
     }
 
-    /// Whether processes of this role lead the others.
+    /// Returns whether processes of this role lead the others.
     pub const fn leads(self) -> bool {
         matches!(self, Self::Coordinator | Self::Orchestrator | Self::Bus | Self::Client)
     }
@@ -65,50 +65,50 @@ impl Role {
 /// One process of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Process {
-    /// Short and unique in the run: `C`, `p1`.
+    /// A short name that is unique in the run, such as `C` or `p1`.
     pub name: Cow<'static, str>,
-    /// What it is in its protocol.
+    /// The role in the protocol.
     pub role: Role,
-    /// The machine it runs on. Processes of one machine talk for nothing and crash together.
+    /// The machine that runs the process. Processes on one machine communicate at no cost and crash together.
     pub host: u8,
 }
 
-/// What every process of a run knows from the start.
+/// The static configuration of a run, known to every process.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Setup {
-    /// Which machine the processes are.
+    /// The state machine that the processes execute.
     pub code: Code,
     /// The options of the protocol.
     pub options: Options,
-    /// The same, typed.
+    /// The typed form of `options`.
     pub config: Configured,
-    /// How many participants there are.
+    /// The number of participants.
     pub participants: u8,
-    /// What the transactions do; the nth is run by the nth process.
+    /// The transactions. The nth process runs the nth transaction.
     pub script: Script,
-    /// The program that says what the processes do, if one does.
+    /// The Lab program that the processes run, if any.
     pub program: Option<Program>,
-    /// Every process; a [`ProcessId`] is a place in this list.
+    /// All processes, indexed by [`ProcessId`].
     pub processes: Vec<Process>,
 }
 
 impl Setup {
-    /// Every process with this role.
+    /// Returns every process with this role.
     pub fn with_role(&self, role: Role) -> ProcessSet {
         self.ids().filter(|id| self.processes[id.index()].role == role).collect()
     }
 
-    /// Every process whose local work's outcome the run chooses; the nth outcome is the nth's.
+    /// Returns the processes that perform local work. The scenario's nth work outcome belongs to the nth of them.
     pub fn workers(&self) -> ProcessSet {
         self.ids().filter(|id| self.processes[id.index()].role.works()).collect()
     }
 
-    /// Every process that leads others.
+    /// Returns every process that leads others.
     pub fn leaders(&self) -> ProcessSet {
         self.ids().filter(|id| self.processes[id.index()].role.leads()).collect()
     }
 
-    /// The process with this name.
+    /// Returns the process with this name.
     pub fn named(&self, name: &str) -> Option<ProcessId> {
         self.ids().find(|id| self.processes[id.index()].name == name)
     }
@@ -128,7 +128,7 @@ impl Setup {
         meant.next().filter(|_| meant.next().is_none())
     }
 
-    /// The process of another run that has the same name, else the one at the same place in the same role.
+    /// Returns the process in `other` with the same name, or else with the same role and position within that role.
     pub fn counterpart(&self, id: ProcessId, other: &Self) -> Option<ProcessId> {
         other.named(self.name(id)).or_else(|| {
             let role = self.processes[id.index()].role;
@@ -137,22 +137,22 @@ impl Setup {
         })
     }
 
-    /// The name of a process.
+    /// Returns the name of a process.
     pub fn name(&self, id: ProcessId) -> &str {
         self.processes.get(id.index()).map_or("?", |process| process.name.as_ref())
     }
 
-    /// The names of a set, to be read aloud: `p1`, `p1 and p2`, `p1, p2 and p3`.
+    /// Formats the names of a set as a list: `p1`, `p1 and p2`, `p1, p2 and p3`.
     pub fn names(&self, set: ProcessSet) -> String {
         join_names(set, &|id| self.name(id))
     }
 
-    /// Every process, in order.
+    /// Returns every process, in order.
     pub fn ids(&self) -> impl Iterator<Item = ProcessId> + use<> {
         (0..bounded(self.processes.len())).map(ProcessId)
     }
 
-    /// Every process of the machine that a process runs on, itself included.
+    /// Returns all processes on the same machine as `id`, including `id`.
     pub fn on_host_of(&self, id: ProcessId) -> ProcessSet {
         self.ids().filter(|other| self.share_host(id, *other)).collect()
     }
@@ -166,7 +166,7 @@ impl Setup {
             .collect()
     }
 
-    /// Whether two processes run on one machine.
+    /// Returns whether two processes run on one machine.
     pub fn share_host(&self, a: ProcessId, b: ProcessId) -> bool {
         self.processes[a.index()].host == self.processes[b.index()].host
     }
@@ -187,62 +187,62 @@ pub(super) fn join_names<'a>(set: ProcessSet, name: &dyn Fn(ProcessId) -> &'a st
 pub struct ProcessSet(u128);
 
 impl ProcessSet {
-    /// The greatest number of processes that a run may have.
+    /// The maximum number of processes in a run.
     pub const CAPACITY: usize = 128;
-    /// No process.
+    /// The empty set.
     pub const EMPTY: Self = Self(0);
 
-    /// The set of one process.
+    /// Creates a set with one process.
     pub const fn one(id: ProcessId) -> Self {
         Self(1 << id.0)
     }
 
-    /// Adds a process; tells whether it was missing.
+    /// Adds a process, and returns whether it was newly inserted.
     pub fn insert(&mut self, id: ProcessId) -> bool {
         let missing = !self.contains(id);
         self.0 |= 1 << id.0;
         missing
     }
 
-    /// Takes a process out; tells whether it was there.
+    /// Removes a process, and returns whether it was present.
     pub fn remove(&mut self, id: ProcessId) -> bool {
         let there = self.contains(id);
         self.0 &= !(1 << id.0);
         there
     }
 
-    /// Whether a process is in the set.
+    /// Returns whether a process is in the set.
     pub const fn contains(self, id: ProcessId) -> bool {
         self.0 & (1 << id.0) != 0
     }
 
-    /// The set as bits: bit `n` stands for process `n`.
+    /// Returns the set as a bit mask, in which bit `n` represents process `n`.
     pub const fn bits(self) -> u128 {
         self.0
     }
 
-    /// The set of these bits.
+    /// Creates a set from a bit mask.
     pub const fn from_bits(bits: u128) -> Self {
         Self(bits)
     }
 
-    /// How many processes are in the set.
+    /// Returns the number of processes in the set.
     pub const fn len(self) -> u32 {
         self.0.count_ones()
     }
 
-    /// Whether no process is in the set.
+    /// Returns whether the set is empty.
     pub const fn is_empty(self) -> bool {
         self.0 == 0
     }
 
-    /// Those in `self` and not in `other`.
+    /// Returns the processes that are in `self` but not in `other`.
     #[must_use]
     pub const fn without(self, other: Self) -> Self {
         Self(self.0 & !other.0)
     }
 
-    /// Those in either.
+    /// Returns the processes that are in either set.
     #[must_use]
     pub const fn union(self, other: Self) -> Self {
         Self(self.0 | other.0)
@@ -300,34 +300,34 @@ impl Iterator for ProcessSetIter {
     }
 }
 
-/// New names for the processes of a run: a way to exchange them.
+/// A permutation of the processes of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Names(Vec<ProcessId>);
 
 impl Names {
-    /// Every process keeps its name.
+    /// Returns the identity permutation.
     pub fn same(setup: &Setup) -> Self {
         Self(setup.ids().collect())
     }
 
-    /// Two exchange their new names.
+    /// Swaps the new names of two processes.
     #[must_use]
     pub fn swapped(mut self, one: ProcessId, other: ProcessId) -> Self {
         self.0.swap(one.index(), other.index());
         self
     }
 
-    /// The new name of a process.
+    /// Returns the new name of a process.
     pub fn of(&self, id: ProcessId) -> ProcessId {
         self.0.get(id.index()).copied().unwrap_or(id)
     }
 
-    /// The new names of a set.
+    /// Returns the new names of a set.
     pub fn of_all(&self, set: ProcessSet) -> ProcessSet {
         set.into_iter().map(|id| self.of(id)).collect()
     }
 
-    /// A list with an entry for each process, in the order of the new names.
+    /// Reorders a per-process list by the new names.
     pub fn reordered<T: Clone>(&self, list: &[T]) -> Vec<T> {
         let mut reordered = list.to_vec();
         for (entry, name) in list.iter().zip(&self.0) {

@@ -1,4 +1,4 @@
-//! A protocol that is written as a text, in the language of [`coordinator_lab`]: what a run of it carries.
+//! A protocol written in the language of [`coordinator_lab`], as stored in a scenario.
 
 use alloc::{
     borrow::Cow,
@@ -21,27 +21,28 @@ use super::{
     WorkOutcomeInfo, declarations::Queries,
 };
 
-/// A checked program, shared by all that play it. Two are equal if their texts are.
+/// A shared handle to a checked program. Programs are equal if their sources are.
 #[derive(Clone)]
 pub struct Program(Arc<Checked>);
 
 struct Checked {
     program: lab::Program,
     info: ProtocolInfo,
-    /// Compresses the text for a link. What only hands programs on does not name the code that does it.
+    /// Compresses the source for a link. A pointer, so that code that only passes programs on does not link the
+    /// compressor.
     pack: fn(&str) -> Vec<u8>,
     queries: Queries,
 }
 
-/// How hard a text is compressed for a link: as well as it can be, since it is short.
+/// The compression level for links. Sources are short, so the maximum is affordable.
 const COMPRESSION: u8 = 10;
-/// How many acceptors a program has that declares them: enough to survive the crash of one.
+/// The number of acceptors in a program that declares them: enough to tolerate one crash.
 const ACCEPTORS: u8 = 3;
 
-/// The id of whatever a program describes.
+/// The protocol id of all Lab programs.
 pub(crate) const BY_PROGRAM: &str = "lab";
 
-/// What is so of every program.
+/// The metadata common to all programs.
 pub(crate) const ANY_PROGRAM: ProtocolInfo = ProtocolInfo {
     id: BY_PROGRAM,
     name: "Protocol from the Lab",
@@ -66,39 +67,39 @@ pub(crate) const ANY_PROGRAM: ProtocolInfo = ProtocolInfo {
     costs: |_| Costs::without("There are no published cost formulas for a Lab program."),
 };
 
-/// The votes of a program that has one for participants that only read.
+/// The votes of a program that supports read-only participants.
 const VOTES_AND_READ: [WorkOutcomeInfo; 3] = [
     WorkOutcomeInfo::VOTES[0],
     WorkOutcomeInfo::VOTES[1],
     WorkOutcomeInfo { outcome: WorkOutcome::ReadOnly, name: "READ" },
 ];
 
-/// How the steps of a saga may end.
+/// The possible results of a saga step.
 const STEPS: [WorkOutcomeInfo; 2] = [
     WorkOutcomeInfo { outcome: WorkOutcome::Done, name: "done" },
     WorkOutcomeInfo { outcome: WorkOutcome::Refused, name: "refused" },
 ];
 
 impl Program {
-    /// Reads and checks a text. Its line ends become those of Unix, and its last line gets one, so that it stays
-    /// equal to itself on its way through files.
+    /// Parses and checks a source. Line endings are converted to LF and a final one is added, so that the source
+    /// survives a round trip through a file unchanged.
     ///
     /// # Errors
-    /// Everything that is wrong with it, in the order of the text.
+    /// Returns all diagnostics, in source order.
     pub fn parse(text: &str) -> Result<Self, Vec<Diagnostic>> {
         let lines: String = text.trim_end().lines().flat_map(|line| [line, "\n"]).collect();
         lab::Program::parse(&lines).map(Self::new)
     }
 
-    /// The same program judged as something else.
+    /// Returns this program with a different set of properties to check.
     ///
     /// # Errors
-    /// What the text lacks to be judged so.
+    /// If the source lacks something that those properties require.
     pub fn judged_as(&self, judge: Judge) -> Result<Self, Vec<Diagnostic>> {
         self.checked().judged_as(judge).map(Self::new)
     }
 
-    /// The same program with one of its writes made cheaper.
+    /// Returns this program with one write made cheaper.
     ///
     /// # Errors
     /// As [`coordinator_lab::Program::with_saving`].
@@ -106,14 +107,14 @@ impl Program {
         self.checked().with_saving(write, saving).map(Self::new)
     }
 
-    /// A checked program, ready to be played.
+    /// Prepares a checked program for simulation.
     fn new(program: lab::Program) -> Self {
         let info = info(&program);
         let pack = |text: &str| compress_to_vec(text.as_bytes(), COMPRESSION);
         Self(Arc::new(Checked { program, info, pack, queries: Queries::ALL }))
     }
 
-    /// Reads a text that stands in a file; what is wrong with it is said in a sentence.
+    /// Parses a source embedded in a file, and reports any error as one sentence.
     pub(crate) fn read(text: &str) -> Result<Self, String> {
         Self::parse(text).map_err(|errors| match &errors[..] {
             [] => "`program` does not compile".into(),
@@ -122,23 +123,23 @@ impl Program {
         })
     }
 
-    /// The text as a link has it, compressed as by RFC 1951.
+    /// Returns the source compressed for a link (RFC 1951).
     pub(crate) fn packed(&self) -> Vec<u8> {
         (self.0.pack)(self.text())
     }
 
-    /// Reads the text of a link; nothing if that fails, as for one in a later version of the language.
+    /// Decompresses and parses the source in a link. Returns `None` on failure, as for a newer language version.
     pub(crate) fn unpacked(packed: &[u8]) -> Option<Self> {
         let text = decompress_to_vec_with_limit(packed, lab::Program::MAX_LENGTH).ok()?;
         Self::parse(&String::from_utf8(text).ok()?).ok()
     }
 
-    /// The text.
+    /// Returns the source.
     pub fn text(&self) -> &str {
         self.checked().source()
     }
 
-    /// The program as its language knows it.
+    /// Returns the Lab's checked representation of the program.
     pub fn checked(&self) -> &lab::Program {
         &self.0.program
     }
@@ -147,12 +148,12 @@ impl Program {
         &self.0.queries
     }
 
-    /// What is to be known about it.
+    /// Returns the program's protocol metadata.
     pub fn info(&self) -> &ProtocolInfo {
         &self.0.info
     }
 
-    /// The name of the protocol as that of a TLA+ module: `TwoPhaseCommit`.
+    /// Returns the protocol's name as a TLA+ module name, such as `TwoPhaseCommit`.
     pub(crate) fn name_in_tla(&self) -> String {
         let words = self.checked().name().split(|char: char| !char.is_ascii_alphanumeric());
         let capital = |word: &str| [&word[..1].to_ascii_uppercase(), &word[1..]].concat();
@@ -164,16 +165,16 @@ impl Program {
         }
     }
 
-    /// The program as a TLA+ module, without its first line.
+    /// Translates the program to a TLA+ module without its header line.
     ///
     /// # Errors
-    /// What in the text is not written in TLA+, as a sentence.
+    /// Returns a sentence naming the construct that cannot be translated.
     pub(crate) fn tla(&self) -> Result<String, String> {
         self.checked().tla().map_err(|why| why.to_string())
     }
 
-    /// The processes of a run: the one that leads, the participants or services, the acceptors; as far as the
-    /// program says what they do.
+    /// Returns the leader, the participants or services, and the acceptors, omitting roles that the program does not
+    /// define.
     pub(crate) fn processes(&self, participants: u8) -> Vec<Process> {
         let count = |role| match role {
             lab::Role::Coordinator | lab::Role::Orchestrator => 1,

@@ -1,8 +1,8 @@
-//! The processes of one role, and the machine that is made of several.
+//! Composes a protocol's state machine from one state machine per role.
 
 use super::{Context, Input, Machine, Names, Outbox, ProcessSet, Status};
 
-/// The state of a process of one role, and its rules: [`Machine`], for a part of the processes.
+/// The state and rules of one role: a [`Machine`] for a subset of the processes.
 pub trait RoleMachine<M: Machine>: Sized {
     /// As [`Machine::boot`].
     fn boot(cx: Context<'_, M>, log: &[M::Record], out: &mut Outbox<M>) -> Self;
@@ -20,8 +20,7 @@ pub trait RoleMachine<M: Machine>: Sized {
     fn rename(&mut self, _names: &Names) {}
 }
 
-/// Makes a [`Machine`] of a protocol whose processes have roles. `Message`, `Record`, `Config` and `Wait`
-/// are in scope.
+/// Implements [`Machine`] for a protocol with roles. `Message`, `Record`, `Config` and `Wait` must be in scope.
 macro_rules! roles {
     ($machine:ident { $($(#[$doc:meta])* $($role:ident)|+ => $part:ident),+ $(,)? }) => {
         /// The volatile state of a process.

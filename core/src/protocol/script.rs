@@ -1,134 +1,133 @@
-//! What the transactions of a run do, for protocols whose runs have several: lists of operations, and
-//! their text in the textbook's notation.
+//! Scripts for protocols with several transactions: lists of operations, and their textbook notation.
 
 use alloc::{format, string::String, vec, vec::Vec};
 
 use thiserror::Error;
 
-/// What each transaction of a run does, in order. A protocol that plays no script has an empty one.
+/// The operations of each transaction in a run. Empty for protocols without scripts.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Script {
-    /// The operations of each transaction: those of T1 first.
+    /// The operations of each transaction, starting with T1.
     pub transactions: Vec<Vec<Operation>>,
 }
 
-/// One thing that a transaction does.
+/// One operation of a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Operation {
-    /// What: a place in [`ScriptInfo::verbs`].
+    /// The action, as an index into [`ScriptInfo::verbs`].
     pub verb: u8,
-    /// To what: a place in [`ScriptInfo::objects`].
+    /// The target, as an index into [`ScriptInfo::objects`].
     pub object: u8,
 }
 
-/// What may stand in the script of a protocol.
+/// The vocabulary and limits of a protocol's scripts.
 #[derive(Clone, Copy, Debug)]
 pub struct ScriptInfo {
-    /// One sentence: how a script is written.
+    /// A one-sentence description of the syntax.
     pub about: &'static str,
-    /// The words for what is done. Their order is part of every link: append only.
+    /// The names of the actions. Links encode their order, so only append.
     pub verbs: &'static [&'static str],
-    /// The words for what it is done to. Their order is part of every link: append only.
+    /// The names of the targets. Links encode their order, so only append.
     pub objects: &'static [&'static str],
-    /// The script of a run that is given none, as a text.
+    /// The text of the default script.
     pub default: &'static str,
-    /// The most transactions that a run may have.
+    /// The maximum number of transactions.
     pub transactions: usize,
-    /// The most operations that a transaction may have.
+    /// The maximum number of operations per transaction.
     pub operations: usize,
 }
 
-/// Why a text, or a list of operations, is no script of a protocol.
+/// An error from parsing or validating a script.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum ScriptError {
-    /// The protocol plays none.
+    /// The protocol does not use scripts.
     #[error("{0} does not take a script")]
     Unscripted(&'static str),
-    /// There is no transaction in it.
+    /// The script has no transactions.
     #[error("a script needs a transaction, as in `T1: {example}`")]
     Empty {
-        /// An operation.
+        /// An example of a valid operation.
         example: String,
     },
-    /// A transaction does nothing.
+    /// A transaction has no operations.
     #[error("T{transaction} is empty: add an operation such as `{example}`")]
     Idle {
-        /// Which, counted from 1.
+        /// The transaction, counted from 1.
         transaction: usize,
-        /// An operation.
+        /// An example of a valid operation.
         example: String,
     },
     /// There are too many transactions.
     #[error("transaction {found} exceeds the limit of {most} transactions per script")]
     Transactions {
-        /// The most.
+        /// The limit.
         most: usize,
-        /// How many were found before reading stopped.
+        /// The number found before parsing stopped.
         found: usize,
     },
     /// A transaction is too long.
     #[error("T{transaction} is too long: a transaction can have at most {most} operations")]
     Operations {
-        /// Which, counted from 1.
+        /// The transaction, counted from 1.
         transaction: usize,
-        /// The most.
+        /// The limit.
         most: usize,
     },
-    /// Something has not the shape of an operation.
+    /// An operation is malformed.
     #[error(
         "T{transaction}, operation {place}: cannot parse `{found}`; write an operation such as `{example}`"
     )]
     Shape {
-        /// In which transaction, counted from 1.
+        /// The transaction, counted from 1.
         transaction: usize,
-        /// Which of its operations, counted from 1.
+        /// The operation, counted from 1.
         place: usize,
-        /// What stands there.
+        /// The invalid text.
         found: String,
-        /// An operation.
+        /// An example of a valid operation.
         example: String,
     },
-    /// A word is not known.
+    /// A verb or key is unknown.
     #[error("T{transaction}, operation {place}: unknown {kind} `{found}`; expected one of {known}")]
     Word {
-        /// In which transaction, counted from 1.
+        /// The transaction, counted from 1.
         transaction: usize,
-        /// Which of its operations, counted from 1.
+        /// The operation, counted from 1.
         place: usize,
         /// `verb` or `key`.
         kind: &'static str,
-        /// What stands there.
+        /// The invalid text.
         found: String,
-        /// What may stand there.
+        /// The valid alternatives.
         known: String,
     },
-    /// A transaction has the name of another.
+    /// The name of a transaction does not match its position.
     #[error("expected `T{expected}:`, found `{found}:`; number the transactions in order")]
     Name {
-        /// What stands there.
+        /// The invalid text.
         found: String,
-        /// The number that would be right.
+        /// The expected number.
         expected: usize,
     },
 }
 
-/// How much of a faulty script is quoted, in characters.
+/// The maximum number of characters quoted in an error.
 const QUOTED: usize = 24;
 
 impl ScriptInfo {
-    /// The script of a run that is given none.
+    /// Returns the default script.
     ///
     /// # Panics
-    /// Never: a test reads the default of every protocol.
+    /// Never: a test parses the default of every protocol.
     pub fn initial(&self) -> Script {
         self.parse(self.default).expect("the default of a protocol is a script")
     }
 
-    /// Reads a script as textbooks write it: `T1: r(x) w(y)`, one transaction a line or with `;`
-    /// between two. The names `T1:`, `T2:` may be left out.
+    /// Parses a script in textbook notation, such as `T1: r(x) w(y)`. Transactions are separated by newlines or `;`,
+    /// and the names `T1:`, `T2:` are optional.
     ///
     /// # Errors
-    /// If it is no script of this protocol: which word, and where.
+    /// If the script is invalid for this protocol. The error names the word and its position.
     pub fn parse(&self, text: &str) -> Result<Script, ScriptError> {
         let mut transactions = vec![];
         let lines = text.split([';', '\n']).map(str::trim).filter(|line| !line.is_empty());
@@ -191,10 +190,10 @@ impl ScriptInfo {
         })
     }
 
-    /// Whether a script keeps within what this protocol knows and takes.
+    /// Checks a script against the protocol's vocabulary and limits.
     ///
     /// # Errors
-    /// If it does not: what is wrong, and where.
+    /// Returns the problem and its position.
     pub fn check(&self, script: &Script) -> Result<(), ScriptError> {
         let (found, most) = (script.transactions.len(), self.transactions);
         if found == 0 {
@@ -225,7 +224,7 @@ impl ScriptInfo {
         Ok(())
     }
 
-    /// A script as a text that [`ScriptInfo::parse`] reads.
+    /// Formats a script as text that [`ScriptInfo::parse`] accepts.
     pub fn text(&self, script: &Script) -> String {
         let transaction = |(number, operations): (usize, &Vec<Operation>)| {
             let words: Vec<String> = operations.iter().map(|it| self.word(*it)).collect();

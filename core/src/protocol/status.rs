@@ -1,19 +1,19 @@
-//! What an observer may know of a process, and what a process tells observers.
+//! The observable state of a process, and the notes that it reports to observers.
 
 use alloc::{borrow::Cow, vec::Vec};
 
 use super::{OptionInfo, ProcessSet};
 
-/// What an observer may know of a process.
+/// The observable state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Status {
-    /// The state in the paper's word.
+    /// The name of the state, as in the paper.
     pub state: Cow<'static, str>,
-    /// What the state means for the outcome.
+    /// The process's knowledge of the outcome.
     pub outcome_status: OutcomeStatus,
     /// Whether the process holds the locks of the transaction.
     pub locks: bool,
-    /// What else the volatile state holds, for a reader.
+    /// Other volatile state, for display.
     pub facts: Vec<Fact>,
 }
 
@@ -22,12 +22,12 @@ impl Status {
     pub(crate) const RECOVERING: &str = "RECOVERING";
 }
 
-/// What a process in this state knows about the outcome, and whether it may still decide it alone.
+/// A process's knowledge of the outcome, and whether it may still decide unilaterally.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum OutcomeStatus {
-    /// Undecided, and free to abort alone.
+    /// Undecided, and free to abort unilaterally.
     Undecided,
-    /// Has promised to commit and does not know the outcome: may not decide alone.
+    /// Has voted YES and does not know the outcome, so may not decide unilaterally.
     InDoubt,
     /// Knows the outcome.
     Decided(Decision),
@@ -36,7 +36,7 @@ pub enum OutcomeStatus {
 }
 
 impl OutcomeStatus {
-    /// Whether the process has a part in the outcome and does not know it.
+    /// Returns whether the process has a part in the outcome and does not know it.
     pub const fn is_open(self) -> bool {
         matches!(self, Self::Undecided | Self::InDoubt)
     }
@@ -45,14 +45,14 @@ impl OutcomeStatus {
 /// The outcome of a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Decision {
-    /// Everything happens.
+    /// All changes take effect.
     Commit,
-    /// Nothing happens.
+    /// No change takes effect.
     Abort,
 }
 
 impl Decision {
-    /// `commit` or `abort`.
+    /// Returns `commit` or `abort`.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Commit => "commit",
@@ -61,17 +61,17 @@ impl Decision {
     }
 }
 
-/// One thing that the volatile state of a process holds.
+/// A named value in the volatile state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Fact {
-    /// What it is.
+    /// The display name.
     pub name: Cow<'static, str>,
-    /// Its value.
+    /// The value.
     pub value: FactValue,
 }
 
 impl Fact {
-    /// What a protocol of the registry calls it, and its value.
+    /// Creates a fact with a static name.
     pub const fn new(name: &'static str, value: FactValue) -> Self {
         Self { name: Cow::Borrowed(name), value }
     }
@@ -86,112 +86,110 @@ pub enum FactValue {
     Number(u32),
     /// A word.
     Word(Cow<'static, str>),
-    /// The process may do no more of it: this option sets a bound, which the paper does not.
+    /// The process has reached the limit set by this option. The paper has no such limit.
     Spent(&'static OptionInfo),
 }
 
-/// What an observer has to be told to judge a run, because no message and no record's name says it.
+/// A fact that is needed to evaluate properties but cannot be inferred from messages or record names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Note {
     /// The local transaction of a saga's step took effect.
     Applied {
-        /// Which saga, counted from 0.
+        /// The saga, counted from 0.
         saga: u8,
-        /// Which step, counted from 0.
+        /// The step, counted from 0.
         step: u8,
     },
     /// The compensation of a saga's step took effect.
     Compensated {
-        /// Which saga, counted from 0.
+        /// The saga, counted from 0.
         saga: u8,
-        /// Which step, counted from 0.
+        /// The step, counted from 0.
         step: u8,
     },
-    /// A service promises that a step counts as compensated, although there was nothing to undo: its
-    /// effect must not come any more.
+    /// A service counts a step as compensated although there was nothing to undo. The step must no longer take effect.
     Settled {
-        /// Which saga, counted from 0.
+        /// The saga, counted from 0.
         saga: u8,
-        /// Which step, counted from 0.
+        /// The step, counted from 0.
         step: u8,
     },
-    /// A service refuses a step for good: it had no effect, and never will have one.
+    /// A service permanently refused a step, which has had no effect and never will.
     Refused {
-        /// Which saga, counted from 0.
+        /// The saga, counted from 0.
         saga: u8,
-        /// Which step, counted from 0.
+        /// The step, counted from 0.
         step: u8,
     },
-    /// A compensation was given up and handed to people, and they were told.
+    /// A compensation was abandoned, and an operator was notified to take over.
     Parked {
-        /// Which saga, counted from 0.
+        /// The saga, counted from 0.
         saga: u8,
     },
-    /// A service has marked what a step wrote as not ended with, so that others keep away: the step's
-    /// semantic lock. It is as durable as the effect, and a compensation takes it away with the effect.
+    /// A service took a semantic lock, marking a step's writes as pending to keep others away. The lock is as durable
+    /// as the effect, and a compensation removes both.
     Marked {
-        /// Which saga, counted from 0.
+        /// The saga, counted from 0.
         saga: u8,
-        /// Which step, counted from 0.
+        /// The step, counted from 0.
         step: u8,
     },
-    /// A service has taken such a mark away because the saga has completed.
+    /// A service released a semantic lock because the saga completed.
     Unmarked {
-        /// Which saga, counted from 0.
+        /// The saga, counted from 0.
         saga: u8,
-        /// Which step, counted from 0.
+        /// The step, counted from 0.
         step: u8,
     },
     /// A transaction read a value.
     Read {
-        /// Which transaction, counted from 0.
+        /// The transaction, counted from 0.
         transaction: u8,
-        /// Which key, counted from 0.
+        /// The key, counted from 0.
         key: u8,
-        /// Whose write it saw; absent: the value of the beginning.
+        /// The transaction that wrote the value, or `None` for the initial value.
         of: Option<u8>,
     },
     /// A transaction wrote a value, which is in the store from now on unless it is undone.
     Wrote {
-        /// Which transaction, counted from 0.
+        /// The transaction, counted from 0.
         transaction: u8,
-        /// Which key, counted from 0.
+        /// The key, counted from 0.
         key: u8,
     },
     /// A transaction waits for the lock on a key.
     Waits {
-        /// Which transaction, counted from 0.
+        /// The transaction, counted from 0.
         transaction: u8,
-        /// Which key, counted from 0.
+        /// The key, counted from 0.
         key: u8,
     },
-    /// A process has undone, or lost in a crash, whatever it did for a transaction before, and had
-    /// promised nothing.
+    /// A process undid all of its unprepared work for a transaction, or lost it in a crash.
     Undid {
-        /// Which transaction, counted from 0.
+        /// The transaction, counted from 0.
         transaction: u8,
     },
-    /// A coordinator keeps a decision until every participant that it told has acknowledged it.
+    /// A coordinator retains a decision until every notified participant has acknowledged it.
     Keeps,
     /// A coordinator has forgotten the transaction: from now on an inquiry gets the presumption.
     Forgot {
         /// The presumption.
         presumption: Decision,
     },
-    /// The program of a process asked for what cannot be, and the process stands still until it restarts.
+    /// A Lab program had a runtime error, and the process halts until it restarts.
     Broken {
         /// The line of the statement, counted from 1.
         line: u32,
-        /// Its column, counted from 1.
+        /// The column, counted from 1.
         column: u32,
-        /// What was impossible, as a sentence.
+        /// The error message.
         why: &'static str,
     },
-    /// A transaction, or a saga, came to its end at this process.
+    /// A transaction or saga ended at this process.
     Ended {
-        /// Which, counted from 0.
+        /// The transaction or saga, counted from 0.
         transaction: u8,
-        /// How: completed or undone.
+        /// The outcome.
         decision: Decision,
     },
 }

@@ -1,29 +1,28 @@
-//! Timers: typed within a protocol, a place in its table of timers everywhere else.
+//! Timers, which are typed within a protocol and identified by index elsewhere.
 
 use core::fmt::Debug;
 
-/// A timer of a process. How long it runs is a matter of the environment, not of the protocol.
+/// A timer of a process. The environment, not the protocol, determines its duration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Timer<T = u8> {
-    /// Which of [`ProtocolInfo::timers`](super::ProtocolInfo::timers).
+    /// The entry in [`ProtocolInfo::timers`](super::ProtocolInfo::timers).
     pub kind: T,
-    /// How often it has fired in a row before; a simulator lets each wait longer than the last. A built-in protocol may
+    /// The number of consecutive earlier timeouts, which the simulator uses for backoff. A built-in protocol may
     /// distinguish only the first attempt from later ones, because searches count no further for it.
     pub attempt: u8,
 }
 
-/// The timers that processes of a protocol arm. A timer's place in the protocol's table is part of every
-/// link that lets one fire.
+/// The kinds of timer in a protocol. Links that fire a timer encode its index in the protocol's table.
 pub trait TimerKind: Copy + Debug + PartialEq {
-    /// The place in [`ProtocolInfo::timers`](super::ProtocolInfo::timers).
+    /// Returns the index in [`ProtocolInfo::timers`](super::ProtocolInfo::timers).
     fn place(self) -> u8;
 
-    /// The timer at a place, if there is one.
+    /// Returns the timer at an index, if any.
     fn at(place: u8) -> Option<Self>;
 }
 
 impl<T> Timer<T> {
-    /// The same timer, once more. The count stays at its greatest value.
+    /// Returns this timer for the next attempt. The count saturates.
     #[must_use]
     pub fn again(self) -> Self {
         Self { kind: self.kind, attempt: self.attempt.saturating_add(1) }
@@ -31,14 +30,14 @@ impl<T> Timer<T> {
 }
 
 impl<T: TimerKind> Timer<T> {
-    /// The timer as everything but its protocol knows it.
+    /// Converts the timer to its untyped form.
     pub fn on_the_wire(self) -> Timer {
         Timer { kind: self.kind.place(), attempt: self.attempt }
     }
 }
 
 impl Timer {
-    /// The timer as its protocol knows it.
+    /// Converts the timer to its protocol's type.
     ///
     /// # Panics
     /// If the protocol has no such timer: only processes arm timers, and they arm typed ones.
@@ -66,8 +65,8 @@ impl TimerKind for u8 {
     }
 }
 
-/// Makes an enum of a protocol's timers, and its table: what each waits for, and for how many of the
-/// environment's timeouts. The order is part of every link: append only.
+/// Defines an enum and a table of a protocol's timers, each with its awaited event and its length in timeouts. Links
+/// encode the order, so only append.
 macro_rules! timers {
     ($(#[$doc:meta])* pub enum $name:ident {
         $($(#[$kind_doc:meta])* $kind:ident: $awaits:literal, $timeouts:literal;)*

@@ -1,15 +1,14 @@
-//! A key-value store in shards: strict two-phase locking, and two-phase commit across the shards.
+//! A sharded key-value store with strict two-phase locking and two-phase commit across shards.
 //!
 //! - **BHG**: Bernstein, Hadzilacos, Goodman, "Concurrency Control and Recovery in Database Systems", 1987, for
 //!   deadlocks (section 3.4), strict two-phase locking (3.5) and the commit (7.4).
-//! - **RSL78**: Rosenkrantz, Stearns, Lewis, "System Level Concurrency Control for Distributed Database
-//!   Systems", ACM TODS 3(2), 1978, for wait-die.
-//! - **R\***: Mohan, Lindsay, Obermarck, "Transaction Management in the R* Distributed Database Management
-//!   System", ACM TODS 11(4), 1986, for presumed abort (section 3).
+//! - **RSL78**: Rosenkrantz, Stearns, Lewis, "System Level Concurrency Control for Distributed Database Systems", ACM
+//!   TODS 3(2), 1978, for wait-die.
+//! - **R\***: Mohan, Lindsay, Obermarck, "Transaction Management in the R* Distributed Database Management System", ACM
+//!   TODS 11(4), 1986, for presumed abort (section 3).
 //!
-//! Each transaction of the script is run by a client, which asks the shards for one operation after
-//! the other and then coordinates the commit among those that it has asked. The key with the number k
-//! lies at shard k mod N.
+//! Each transaction in the script has a client, which sends operations to the shards one at a time and then coordinates
+//! the commit among the shards involved. Key k is stored on shard k mod N.
 //!
 //! ```text
 //! client           RUNNING -> WAIT -> COMMIT -> COMMITTED
@@ -18,22 +17,21 @@
 //!                  waiting | active | preparing -> aborted
 //! ```
 //!
-//! **Rules.** A read takes a shared lock, a write an exclusive one; both are kept until the branch has
-//! committed or aborted, through READY too. A shard writes in place and undoes what is aborted. After a
-//! restart it has the locks of the writes of every branch in READY before it takes a request. What was
-//! not ready is lost in a crash, so each answer says which life of the shard it comes from: a branch of
-//! an earlier life is refused. Reads need no lock after a restart: their transaction asks for nothing
-//! any more once a branch of it is ready.
+//! **Rules.** A read takes a shared lock and a write an exclusive lock. Both are held, through READY, until the branch
+//! commits or aborts. A shard writes in place and undoes aborted writes. After a restart it reacquires the write locks
+//! of every READY branch before accepting requests. A crash loses unprepared work, so each reply carries the shard's
+//! incarnation (`life`), and branches from earlier incarnations are refused. Read locks need not be reacquired, because
+//! a transaction makes no further requests once any of its branches is ready.
 //!
-//! **Deadlock.** Wait-die: a transaction that requests what an older one holds dies, so that only older ones wait
-//! for younger ones and no circle closes; T1 is the oldest. Timeout: a client that times out
-//! aborts. Either way the victim is told and aborts; it is not run again.
+//! **Deadlock.** Under wait-die, a transaction dies if it requests a lock held by an older one. Only older transactions
+//! wait for younger ones, so no cycle can form. T1 is the oldest. Under the timeout policy, a client aborts when it
+//! times out. In both cases the victim is notified and aborts, and is not retried.
 //!
-//! **Costs.** A request and an answer an operation, then presumed abort's 4N messages and 2N+1 forced
-//! writes among the N shards that were asked.
+//! **Costs.** One request and one reply per operation, then presumed abort's 4N messages and 2N+1 forced writes for the
+//! N shards involved.
 //!
-//! **How it fails.** It blocks as two-phase commit does: a shard in READY whose client is gone keeps its
-//! locks, and transactions that request the same keys wait too.
+//! **How it fails.** It blocks as two-phase commit does: a shard in READY whose client is gone keeps its locks, and
+//! transactions that request the same keys wait too.
 
 mod client;
 mod info;
@@ -61,52 +59,51 @@ use crate::{
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct KeyValue;
 
-/// What the processes say to each other.
+/// The messages of the store.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Message {
-    /// Do this for my transaction.
+    /// A request to execute an operation.
     Request(Request),
-    /// The operation at this place of the script is done.
+    /// An operation has been executed.
     Done {
-        /// Which operation, counted from 0.
+        /// The position of the operation, counted from 0.
         place: u8,
-        /// What it was.
+        /// The operation.
         operation: Operation,
-        /// In which life of the shard.
+        /// The shard's incarnation.
         life: u8,
-        /// Of a read: who wrote what it saw; absent: the value of the beginning.
+        /// For a read, the writer of the value, or `None` for the initial value.
         by: Option<ProcessId>,
     },
     /// An older transaction has the lock: abort.
     Die,
-    /// Can you commit what you did for me in this life?
+    /// A request to vote on the work done in this incarnation of the shard.
     VoteRequest(u8),
     /// A vote to commit.
     Yes,
-    /// A vote to abort, whether it was asked for or not: my part is undone.
+    /// A vote to abort, possibly unsolicited. The sender has undone its work.
     No,
-    /// The decision.
+    /// The decision to commit.
     Commit,
-    /// The decision.
+    /// The decision to abort.
     Abort,
-    /// The commit is in my log.
+    /// Confirmation that the commit is logged.
     Ack,
-    /// What was decided?
+    /// A request for the decision.
     Inquiry,
 }
 
 /// An operation that a client asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Request {
-    /// Its place in the transaction, counted from 0.
+    /// The position in the transaction, counted from 0.
     place: u8,
     operation: Operation,
-    /// The life of the shard in which it did the transaction's earlier operations; absent: there are
-    /// none.
+    /// The shard incarnation that executed the transaction's earlier operations, if there were any.
     life: Option<u8>,
 }
 
-/// What the logs hold. A transaction is named by its client.
+/// The log records of the store. A transaction is identified by its client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Record {
     /// Shard: can commit these writes and can undo them, whatever happens.
@@ -115,7 +112,7 @@ pub enum Record {
     Committed(ProcessId),
     /// Shard: the outcome of a transaction that was prepared, or refused.
     Aborted(ProcessId),
-    /// Shard: a new life began, in which what was not prepared is forgotten.
+    /// Shard: a new incarnation began, and unprepared work is forgotten.
     Restarted,
     /// Client: the outcome, with the shards that must acknowledge it.
     Commit(ProcessSet),
@@ -123,10 +120,10 @@ pub enum Record {
     End,
 }
 
-/// The most transactions of a run.
+/// The maximum number of transactions in a run.
 const TRANSACTIONS: u8 = 4;
 
-/// What a process waits for.
+/// The timers of the store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Wait {
     /// The client: a shard's answer to an operation.
@@ -135,15 +132,15 @@ pub enum Wait {
     Votes,
     /// The client: acknowledgements.
     Acks,
-    /// A shard: word from this client, whose transaction may still abort.
+    /// A shard: any message from this client, whose transaction may still abort.
     Word(ProcessId),
     /// A shard in READY: the decision of this client.
     Decision(ProcessId),
 }
 
 impl Wait {
-    /// A wait for a lock is one for another whole transaction; a wait for a client is one for all that the client
-    /// waits for. The order is part of every link: append only.
+    /// The timer table. A lock wait must cover another whole transaction, and a wait for a client must cover the
+    /// client's own waits. Links encode the order, so only append.
     const TABLE: Cow<'static, [TimerInfo]> = Cow::Borrowed(&[
         TimerInfo::new("an answer", 4),
         TimerInfo::new("votes", 2),
@@ -187,9 +184,9 @@ impl TimerKind for Wait {
 
 roles! {
     KeyValue {
-        /// Of a client.
+        /// The state of a client.
         Client => Client,
-        /// Of a shard.
+        /// The state of a shard.
         Participant => Shard,
     }
 }
@@ -210,7 +207,7 @@ impl Protocol for KeyValue {
     }
 }
 
-/// Where a key lies: with N shards, the nth key at shard n mod N.
+/// Returns the shard that stores a key: with N shards, key n is on shard n mod N.
 fn shard_of(setup: &Setup, key: u8) -> ProcessId {
     let clients: u8 = bounded(setup.script.transactions.len());
     ProcessId(clients + key % setup.participants)

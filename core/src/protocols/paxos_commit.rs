@@ -1,8 +1,8 @@
-//! Paxos Commit, and Faster Paxos Commit.
+//! Paxos Commit and Faster Paxos Commit.
 //!
-//! **GL06**: Gray, Lamport, "Consensus on Transaction Commit", ACM TODS 31(1), 2006, sections 4 and 5, and
-//! the TLA+ module `PaxosCommit` that belongs to it. Names are those of the paper: a resource manager
-//! (RM) is a participant here, phases are 1a, 1b, 2a and 2b. Rules carry the names of the module's actions:
+//! **GL06**: Gray, Lamport, "Consensus on Transaction Commit", ACM TODS 31(1), 2006, sections 4 and 5, and its TLA+
+//! module `PaxosCommit`. The phases are 1a, 1b, 2a and 2b as in the paper, whose resource managers (RMs) are
+//! participants here. Rules are named after the module's actions:
 //!
 //! | `PaxosCommit` | here |
 //! | --- | --- |
@@ -10,13 +10,13 @@
 //! | `Phase1a`, `Phase2a`, `Decide` | `leader.rs` |
 //! | `Phase1b`, `Phase2b` | `acceptor.rs` |
 //!
-//! The module itself is [`tla_models::PaxosCommit`](crate::tla_models::PaxosCommit);
-//! `tests/conformance/refinement.rs` holds every step of this protocol against it.
+//! The module itself is [`tla_models::PaxosCommit`](crate::tla_models::PaxosCommit), and
+//! `tests/conformance/refinement.rs` tests every step of this protocol against it.
 //!
-//! Every RM's vote is the value of an instance of consensus of its own: `prepared` or `aborted`. The
-//! transaction commits if and only if every instance chooses `prepared`. All instances share the
-//! 2F+1 acceptors and the leaders. Ballot 0 of an instance belongs to its RM, which needs no phase 1
-//! there and sends its 2a to the acceptors at once. Higher ballots belong to the leaders in turn.
+//! Each RM's vote, `prepared` or `aborted`, is chosen by a separate consensus instance. The transaction commits if and
+//! only if every instance chooses `prepared`. All instances share the 2F+1 acceptors and the leaders. Ballot 0 of an
+//! instance belongs to its RM, which skips phase 1 and sends its 2a directly to the acceptors. Higher ballots rotate
+//! among the leaders.
 //!
 //! ```text
 //! participant  WORKING -> PREPARING -> PREPARED -> COMMITTED | ABORTED
@@ -26,22 +26,21 @@
 //!              STANDBY | SUPERSEDED -> PHASE 1 (ballot b) -> PHASE 2 -> COMMIT | ABORT
 //! ```
 //!
-//! What is bundled: an acceptor answers for all instances in one message, after one write, once it
-//! has the 2a of every RM. A leader begins a ballot in all instances at once; one in which a value is
-//! chosen already gets that value again. So one `mbal` and one `bal` of an acceptor stand for those
-//! of every instance, and its values for those that have one.
+//! **Batching.** Once an acceptor has the 2a of every RM, it answers for all instances with one write and one message.
+//! A leader starts a ballot in all instances at once, and an instance that has already chosen a value gets that value
+//! again. An acceptor therefore stores one `mbal` and one `bal` for all instances, plus the value of each instance that
+//! has one.
 //!
-//! **The normal case** uses F+1 of the acceptors. A leader that misses an answer, or is asked by a
-//! participant in doubt, turns to all of them with a ballot of its own. An RM whose 2a reached
-//! no acceptor is `aborted` there, so a silent RM holds no other up.
+//! **The normal case** uses F+1 acceptors. A leader that misses a reply, or is asked by a participant in doubt, starts
+//! its own ballot with all acceptors. In that ballot an RM whose 2a reached no acceptor is `aborted`, so a silent RM
+//! does not block the others.
 //!
-//! **Costs.** (N+1)(F+3)−4 messages, five delays and N+F+1 stable writes; Faster: 2NF+3N−1 messages
-//! and four delays. With F = 0 all of that is two-phase commit's: the one acceptor is the log of the
-//! coordinator.
+//! **Costs.** (N+1)(F+3)−4 messages, five delays and N+F+1 stable writes; Faster Paxos Commit takes 2NF+3N−1 messages
+//! and four delays. With F = 0 these are the costs of two-phase commit, with the single acceptor as the coordinator's
+//! log.
 //!
-//! **How it fails.** It is never unsafe. It waits while no leader reaches F+1 acceptors; and leaders
-//! that keep superseding each other decide nothing, which is why a leader that hears of a higher
-//! ballot leaves it to the other until it is asked again.
+//! **How it fails.** The protocol is always safe, but waits while no leader can reach F+1 acceptors. Leaders that keep
+//! superseding each other never decide, so a leader that learns of a higher ballot yields until it is asked again.
 
 mod acceptor;
 mod costs;
@@ -76,14 +75,13 @@ use crate::{
 pub struct PaxosCommit;
 
 timers! {
-    /// What a process waits for.
+    /// The timers of Paxos Commit.
     pub enum Wait {
         /// A leader: the initiator, or the acceptors' answers in ballot 0.
         Votes: "the votes", 1;
         /// A leader: a majority of the acceptors in a ballot of its own.
         Majority: "a majority of the acceptors", 1;
-        /// A participant: to be asked to prepare. The leader times out first, and then has two rounds of
-        /// messages to make.
+        /// A participant: the request to prepare. The leader times out first, and then needs two rounds of messages.
         Request: "a request to prepare", 3;
         /// A participant that has prepared: the outcome.
         Outcome: "the outcome", 3;
@@ -92,18 +90,18 @@ timers! {
 
 roles! {
     PaxosCommit {
-        /// Of a leader.
+        /// The state of a leader.
         Coordinator => Leader,
-        /// Of a participant.
+        /// The state of a participant.
         Participant => Participant,
-        /// Of an acceptor.
+        /// The state of an acceptor.
         Acceptor => Acceptor,
     }
 }
 
-/// The leader that begins is always the first process.
+/// The initial leader, which is always the first process.
 const LEADER: ProcessId = ProcessId(0);
-/// The participant that initiates, where one does.
+/// The initiator, if a participant initiates.
 const INITIATOR: ProcessId = ProcessId(1);
 
 type Cx<'a> = Context<'a, PaxosCommit>;
@@ -112,7 +110,7 @@ type Out = Outbox<PaxosCommit>;
 impl Protocol for PaxosCommit {
     const INFO: ProtocolInfo = info::INFO;
 
-    /// The leader, the participants, the acceptors, the standby leader.
+    /// Returns the leader, the participants, the acceptors and the standby leader.
     fn processes(config: &Config, participants: u8) -> Vec<Process> {
         let Config { faults, machines, .. } = *config;
         // A machine has the number of the first process on it.
@@ -137,7 +135,7 @@ impl Protocol for PaxosCommit {
     }
 }
 
-/// The processes of a run, by their part in it.
+/// Looks up the processes of a run by role.
 impl Context<'_, PaxosCommit> {
     fn participants(self) -> ProcessSet {
         self.setup.with_role(Role::Participant)
@@ -147,23 +145,23 @@ impl Context<'_, PaxosCommit> {
         self.setup.with_role(Role::Acceptor)
     }
 
-    /// The F+1 acceptors that the normal case gets by with.
+    /// Returns the F+1 acceptors used in the normal case.
     fn used_acceptors(self) -> ProcessSet {
         self.acceptors().into_iter().take(self.majority()).collect()
     }
 
-    /// The acceptor that the leader may share a machine with.
+    /// Returns the acceptor that the leader may share a machine with.
     fn first_acceptor(self) -> ProcessId {
         ProcessId(self.setup.participants + 1)
     }
 
-    /// F+1 of 2F+1.
+    /// Returns the size of a majority: F+1 of 2F+1.
     fn majority(self) -> usize {
         usize::from(self.config.faults) + 1
     }
 }
 
-/// The leader of a ballot above 0: the leaders take turns. Ballot 0 of an instance is its RM's.
+/// Returns the leader of a ballot above 0: the leaders take turns. Ballot 0 of an instance is its RM's.
 fn owner(setup: &Setup, ballot: u8) -> ProcessId {
     let standby = setup.processes.len() - 1;
     if ballot % 2 == 1 { LEADER } else { ProcessId(bounded(standby)) }

@@ -1,8 +1,8 @@
 //! Three-phase commit with quorums: Skeen's Q3PC, and Keidar and Dolev's E3PC.
 //!
 //! - **Sk82**: Skeen, "A Quorum-Based Commit Protocol", 6th Berkeley Workshop, 1982.
-//! - **KD98**: Keidar, Dolev, "Increasing the Resilience of Distributed and Replicated Database Systems", JCSS
-//!   57(3), 1998.
+//! - **KD98**: Keidar, Dolev, "Increasing the Resilience of Distributed and Replicated Database Systems", JCSS 57(3),
+//!   1998.
 //!
 //! ```text
 //! coordinator                     WAIT -> PC -> COMMITTED
@@ -11,23 +11,23 @@
 //!                                   -> ABORTED (votes NO)
 //! ```
 //!
-//! Every site has one vote, the coordinator's too, and a majority is a quorum. Before a site commits, a
-//! quorum is in PC (pre-committed); before one aborts after the votes, a quorum is in PA
-//! (pre-aborted). Two quorums share a site, so only one of the two can come about.
+//! Every site, including the coordinator, has one vote, and a majority is a quorum. A commit requires a quorum in PC
+//! (pre-committed), and an abort after the voting requires a quorum in PA (pre-aborted). Any two quorums intersect, so
+//! only one outcome is possible.
 //!
-//! A site that times out takes over: elections are numbered, the sites call them in turn, and a site
-//! that has answered one ignores those before. A silent site is not taken for a crashed one, it is merely
-//! not counted.
+//! A site that times out takes over. Elections are numbered and rotate among the sites, and a site that has answered
+//! one election ignores earlier ones. A silent site is not assumed to have crashed; it is simply not counted.
 //!
-//! The protocols differ in what an elected coordinator makes of the states that it is told:
+//! The protocols differ in how an elected coordinator acts on the reported states:
 //!
-//! - **Q3PC** (Sk82): a site in PC or in PA stays there. With a PC, and enough in PC and W: PRE-COMMIT to those
-//!   in W. Else, with enough in PA and W: PRE-ABORT to them. Else it waits.
-//! - **E3PC** (KD98): every PRE-COMMIT and PRE-ABORT carries the number of its election, the *attempt*, and the
-//!   latest attempt counts: if all sites that know of it are in PC, PRE-COMMIT to all; else PRE-ABORT. A
-//!   site may change from one to the other.
+//! - **Q3PC** (Sk82): a site never switches between PC and PA. If some site is in PC and enough are in PC or W, the
+//!   coordinator sends PRE-COMMIT to those in W. Otherwise, if enough are in PA or W, it sends PRE-ABORT. Otherwise it
+//!   waits.
+//! - **E3PC** (KD98): every PRE-COMMIT and PRE-ABORT carries its election number, the *attempt*. If all sites that know
+//!   of the latest attempt are in PC, the coordinator sends PRE-COMMIT to all, and otherwise PRE-ABORT. A site may
+//!   switch between PC and PA.
 //!
-//! The paper's names of what E3PC adds to a site's log and to a poll:
+//! E3PC adds these variables to a site's log and to a poll:
 //!
 //! | KD98 | here |
 //! | --- | --- |
@@ -37,11 +37,11 @@
 //! | `Max_Attempt` | `Poll::attempt` |
 //! | `Is_Max_Attempt_Committable` | `Poll::keidar_dolev` |
 //!
-//! **Costs.** As three-phase commit: with N participants and final ACKs 6N messages and 6 delays.
+//! **Costs.** As for three-phase commit: 6N messages and 6 delays, with N participants and final ACKs.
 //!
-//! **How it fails.** It is always safe, and a site that is not connected to a quorum is blocked. In Q3PC a
-//! connected quorum can be blocked, too: one site in PC and one in PA may be left to face each other. In
-//! E3PC it never is, as long as a site may call an election: here an option bounds them.
+//! **How it fails.** Both protocols are always safe, and block any site that is not connected to a quorum. Q3PC can
+//! also block a connected quorum, such as one site in PC and one in PA. E3PC never does so as long as a site can call
+//! an election, but here an option limits the number of elections.
 
 mod costs;
 mod info;
@@ -64,10 +64,10 @@ use crate::protocol::{
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct QuorumCommit;
 
-/// The number of an election: 1 is the coordinator's, who needed none.
+/// An election number. Election 1 belongs to the original coordinator, which is not elected.
 pub type Election = u8;
 
-/// What a site can be brought to before a decision.
+/// A tentative outcome that a site adopts before the decision.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Lean {
     /// PC: a site may abort only by a quorum of PA.
@@ -76,75 +76,75 @@ pub enum Lean {
     Abort,
 }
 
-/// Where a site stands that has voted YES and not decided.
+/// The state of a site that has voted YES and not decided.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Stand {
-    /// Absent: W.
+    /// The tentative outcome, or `None` in state W.
     lean: Option<Lean>,
-    /// E3PC: the election in which it came to lean so (`Last_Attempt`); 0 in none.
+    /// E3PC: the election in which `lean` was adopted (`Last_Attempt`), or 0.
     attempt: Election,
 }
 
-/// What the sites say to each other.
+/// The messages of the protocol.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Message {
-    /// Can you commit?
+    /// A request to prepare and vote.
     VoteRequest,
     /// A vote to commit.
     Yes,
     /// A vote to abort.
     No,
-    /// Lean so, in this election.
+    /// PRE-COMMIT or PRE-ABORT, in this election.
     Prepare(Lean, Election),
-    /// I lean so, as you said in this election. In Q3PC, which logs no elections, the same one can be led
-    /// twice, to either side.
+    /// An acknowledgement of PRE-COMMIT or PRE-ABORT. Q3PC does not log elections, so one election can be led twice,
+    /// towards either outcome.
     Ack(Lean, Election),
-    /// The decision.
+    /// The decision to commit.
     Commit,
-    /// The decision.
+    /// The decision to abort.
     Abort,
-    /// The decision is in my log.
+    /// Confirmation that the decision is logged.
     Done,
-    /// An elected coordinator asks where a site stands.
+    /// An elected coordinator's request for a site's state.
     StateRequest(Election),
-    /// I stand so, and follow this election.
+    /// The sender's state, and the election that it follows.
     State(Stand, Election),
-    /// What was decided?
+    /// A request for the decision.
     Inquiry,
 }
 
-/// What the logs hold.
+/// The log records of the protocol.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Record {
-    /// Participant: can commit and can abort, whatever happens.
+    /// Participant: is able to commit or abort, even after a crash.
     Prepared,
     /// PC or PA, in this election.
     Leaning(Lean, Election),
     /// E3PC: follows this election, and none before it (`Last_Elected`).
     Elected(Election),
-    /// The outcome.
+    /// The transaction committed.
     Commit,
-    /// The outcome.
+    /// The transaction aborted.
     Abort,
 }
 
 timers! {
-    /// What a site waits for.
+    /// The timers of the protocol.
     pub enum Wait {
         /// The coordinator: votes.
         Votes: "votes", 1;
-        /// A participant: to be asked for its vote.
+        /// A participant: the vote request.
         Request: "a request to vote", 1;
         /// The site that leads: states, or acknowledgements.
         Answers: "the others' answers", 1;
-        /// The decision. The site that leads times out once before it tells.
+        /// Any site: the decision. The leader may itself time out once before announcing it.
         Decision: "the decision", 2;
     }
 }
 
 roles! {
     QuorumCommit {
-        /// Of the coordinator or of a participant: each may lead.
+        /// The state of the coordinator or a participant, either of which may lead.
         Coordinator | Participant => Site,
     }
 }
@@ -173,7 +173,7 @@ fn sites(cx: Cx<'_>) -> u8 {
     cx.setup.participants + 1
 }
 
-/// Whether `count` sites are a quorum: a majority, to commit (Sk82's VC) and to abort (VA).
+/// Returns whether `count` sites are a majority, the quorum both to commit (Sk82's VC) and to abort (VA).
 fn is_quorum(cx: Cx<'_>, count: u32) -> bool {
     2 * count > u32::from(sites(cx))
 }
@@ -182,17 +182,17 @@ fn others(cx: Cx<'_>) -> ProcessSet {
     cx.setup.ids().collect::<ProcessSet>().without(ProcessSet::one(cx.me))
 }
 
-/// The site that is elected in this election.
+/// Returns the site that is elected in this election.
 fn owner(cx: Cx<'_>, election: Election) -> ProcessId {
     ProcessId((election - 1) % sites(cx))
 }
 
-/// The election after this one.
+/// Returns the election after this one.
 fn next_election(cx: Cx<'_>, election: Election) -> Option<Election> {
     (election < last_election(cx)).then_some(election + 1)
 }
 
-/// How many elections there are is bounded, so that the number of states is.
+/// Returns the last allowed election. The limit keeps the state space finite.
 fn last_election(cx: Cx<'_>) -> Election {
     sites(cx) + cx.config.elections - 1
 }

@@ -10,25 +10,23 @@
 //!          IDLE -> TOMBSTONE (cancelled before it was executed)
 //! ```
 //!
-//! s1 begins. "Ti done" makes the next service carry out its step; "Ti failed" and "Ci done" make the
-//! one before undo its own. The last event of the saga goes to the bus, which keeps it.
-//! With the failure fanned out, "Ti failed" goes to every service before and to the bus at once: each
-//! undoes its step when it hears of it, so compensations come in any order and have to be independent of
-//! each other; "Ci done" goes to the bus alone, which knows the end when it has them all, and
-//! gives a receipt for none of them before.
+//! s1 starts the saga. "Ti done" triggers the next step; "Ti failed" and "Ci done" trigger the compensation of the
+//! previous step. The final event goes to the bus, which stores it. With fan-out, "Ti failed" goes to the bus and all
+//! earlier services at once. Each compensates on receipt, so compensations run in any order and must be independent.
+//! "Ci done" then goes only to the bus, which withholds its receipts until it has all these events and so knows that
+//! the saga has ended.
 //!
-//! A service writes its effect, the event that it owes (outbox) and the fact that it has taken the event
-//! before it (inbox) in one local transaction, and sends the event until it has a receipt.
+//! A service writes its effect, its outgoing event (outbox) and the event that it consumed (inbox) in one local
+//! transaction. It resends the outgoing event until it gets a receipt.
 //!
-//! **Costs.** With n steps: n events; 2k−1 if step k is refused; n forced writes. Through a bus each
-//! event is one publication and one delivery, but for the last, which has no subscriber: 2n−1
-//! and 4k−3 messages. Fanned out, the k events up to the failure bring about all that happens. The
-//! failure has k subscribers, and k−1 more events tell the bus what is undone: 3k−2 messages, 4k−3
-//! through the bus. The way back takes 2 message delays instead of k.
+//! **Costs.** n steps take n events and n forced writes, or 2k−1 events if step k is refused. Through a bus, each event
+//! takes a publication and a delivery, except the last, which has no subscriber: 2n−1 and 4k−3 messages. With fan-out,
+//! the k events up to the failure trigger all the work. The failure has k subscribers, and k−1 more events report the
+//! compensations to the bus: 3k−2 messages, or 4k−3 through the bus. The rollback takes 2 message delays instead of k.
 //!
-//! **How it fails.** As every saga it has no isolation, and it stays half done while a service is gone.
-//! No process knows how far it has come. A service that waits for one that is gone has nothing to react to:
-//! only a timer can cancel the next step, and that, too, has to reach the service that is gone.
+//! **How it fails.** Like every saga, it has no isolation and stays half done while a service is down. No process knows
+//! the overall progress. A service that waits for a crashed one receives no event, so only a timer can cancel the next
+//! step, and even the cancellation has to reach the crashed service.
 
 mod bus;
 mod costs;
@@ -52,55 +50,55 @@ use crate::protocol::{
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct SagaChoreographed;
 
-/// Something that has happened, or that a service wishes for.
+/// A notification about a step, or a request to cancel it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Event {
-    /// Which step, counted from 0.
+    /// The step, counted from 0.
     pub step: u8,
-    /// What became of it.
+    /// The kind of event.
     pub what: What,
 }
 
-/// What became of a step.
+/// The kind of an event about a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum What {
-    /// It has taken effect.
+    /// The step took effect.
     Done,
-    /// It has no effect, and never will have one.
+    /// The step has had no effect and never will.
     Failed,
-    /// Its effect is undone.
+    /// The step was compensated.
     Undone,
-    /// The service before it has waited too long: it is not to take effect any more.
+    /// The previous service timed out, so the step must no longer take effect.
     Cancelled,
 }
 
-/// What the processes say to each other.
+/// The messages of the protocol.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Message {
     /// An event.
     Event {
         /// The event that is published.
         event: Event,
-        /// Whether its sender has sent it before.
+        /// Whether this is a retransmission.
         again: bool,
     },
     /// This event need not be sent again.
     Receipt {
         /// The event that has been received.
         event: Event,
-        /// To whom it need not.
+        /// The subscriber that received the event.
         by: ProcessId,
     },
 }
 
-/// What the logs hold.
+/// The log records of the protocol.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Record {
-    /// Service: an effect, the event before it and the event that is owed, in one local transaction.
+    /// Service: an effect with its incoming and outgoing events, in one local transaction.
     Did(Event),
-    /// Service: the step is refused, and the event that is owed.
+    /// Service: the step was refused. Holds the outgoing event.
     Refused(Event),
-    /// Service: the step was cancelled before it was executed, and the event that is owed.
+    /// Service: the step was cancelled before it was executed. Holds the outgoing event.
     Tombstone(Event),
     /// Service: there is a receipt for the event.
     Sent(Event),
@@ -109,20 +107,20 @@ pub enum Record {
 }
 
 timers! {
-    /// What a service waits for.
+    /// The timers of a service.
     pub enum Wait {
         /// A receipt.
         Receipt: "a receipt", 1;
-        /// To try its local work again.
+        /// The delay before retrying local work.
         Retry: "a better moment", 1;
     }
 }
 
 roles! {
     SagaChoreographed {
-        /// Of the bus.
+        /// The state of the bus.
         Bus => Bus,
-        /// Of a service.
+        /// The state of a service.
         Service => Service,
     }
 }
@@ -162,7 +160,7 @@ impl Event {
         Self { step, what }
     }
 
-    /// The service that publishes it.
+    /// Returns the service that publishes the event.
     fn source(self) -> ProcessId {
         match self.what {
             What::Cancelled => service_of(self.step - 1),
@@ -170,7 +168,7 @@ impl Event {
         }
     }
 
-    /// The processes that react to it, or keep it.
+    /// Returns the processes that handle or store the event.
     fn subscribers(self, cx: Cx<'_>) -> ProcessSet {
         let one = match self.what {
             What::Done if self.is_last(cx) => BUS,
@@ -186,28 +184,28 @@ impl Event {
         ProcessSet::one(one)
     }
 
-    /// Whether the saga is completed by it.
+    /// Returns whether the event completes the saga.
     fn is_last(self, cx: Cx<'_>) -> bool {
         self.what == What::Done && self.step + 1 == cx.setup.participants
     }
 }
 
-/// The service that carries out a step.
+/// Returns the service that carries out a step.
 const fn service_of(step: u8) -> ProcessId {
     ProcessId(step + 1)
 }
 
-/// Whether a failure goes to all services before at once.
+/// Returns whether a failure is sent to all earlier services at once.
 fn is_fanned_out(cx: Cx<'_>) -> bool {
     cx.config.failure == Failure::FannedOut
 }
 
-/// Whether messages go by way of the bus.
+/// Returns whether messages go by way of the bus.
 fn goes_through_bus(cx: Cx<'_>) -> bool {
     cx.config.delivery == Delivery::Bus
 }
 
-/// Where a message for some processes is sent to first.
+/// Returns the first hop of a message to these processes.
 fn by_way_of(cx: Cx<'_>, to: ProcessSet) -> ProcessSet {
     if goes_through_bus(cx) { ProcessSet::one(BUS) } else { to }
 }

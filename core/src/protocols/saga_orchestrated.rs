@@ -1,8 +1,8 @@
-//! Sagas with an orchestrator: a sequence of local transactions, and what undoes them.
+//! Orchestrated sagas: a sequence of local transactions and their compensations.
 //!
-//! - **GS87**: Garcia-Molina, Salem, "Sagas", SIGMOD 1987, for the model: steps T1..Tn, compensations C1..Cn, and
-//!   the guarantee that either all steps take effect or those that did are undone in reverse order (section 5,
-//!   backward recovery; 6, forward recovery; 7, a compensation that cannot be done).
+//! - **GS87**: Garcia-Molina, Salem, "Sagas", SIGMOD 1987, for the model: steps T1..Tn, compensations C1..Cn, and the
+//!   guarantee that either all steps take effect or those that did are undone in reverse order (section 5, backward
+//!   recovery; 6, forward recovery; 7, a compensation that cannot be done).
 //! - **Ri18**: Richardson, "Microservices Patterns", 2018, for the orchestrator (section 4.2.2), the pivot, the
 //!   retriable steps and the semantic lock (4.3.2), and repeated messages (3.3.6).
 //! - **Seata**: the fence of its TCC mode (`CommonFenceHandler`), for the record that keeps a late step from taking
@@ -16,18 +16,16 @@
 //!               IDLE -> TOMBSTONE (compensated before it was executed)
 //! ```
 //!
-//! The orchestrator writes to its saga log before each command, and sends a command until it is
-//! answered. A service writes what it did and the key of the command, which is saga, step and
-//! direction, in one local transaction; it answers a repeated command from there. A step that was
-//! refused has no effect; one that was not answered may have one, and so it is compensated too. The
-//! pivot cannot be compensated: it is asked for until it is answered, as are the retriable steps after it.
+//! The orchestrator writes to its saga log before each command, and resends the command until it is answered. A service
+//! writes its effect and the command's key (saga, step and direction) in one local transaction, and answers repeats
+//! from that record. A refused step has no effect. An unanswered step may have one, so it is compensated too. The pivot
+//! cannot be compensated, so it is retried until it is answered, as are the retriable steps after it.
 //!
-//! **Costs.** With n steps: 2n messages and n + (n+1) forced writes; 4k−2 messages if step k is
-//! refused.
+//! **Costs.** With n steps: 2n messages and n + (n+1) forced writes; 4k−2 messages if step k is refused.
 //!
-//! **How it fails.** Each step is visible at once: there is no isolation beyond what the services do
-//! themselves. No lock outlives a local transaction, so no process is ever blocked; but a saga whose
-//! orchestrator or service is gone stays half done until it is back.
+//! **How it fails.** Each step is visible at once, with no isolation beyond what the services provide. No lock outlives
+//! a local transaction, so no process is ever blocked, but a saga stays half done while its orchestrator or a service
+//! is down.
 
 mod costs;
 mod info;
@@ -57,59 +55,59 @@ pub struct SagaOrchestrated;
 /// A command of an orchestrator, or the reply to one.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Message {
-    /// What it is about.
+    /// The operation that the message concerns.
     pub call: Call,
-    /// What it says.
+    /// The command or reply.
     pub body: Body,
 }
 
-/// What a service is to do. It is also the key by which a service knows a command again.
+/// An operation requested from a service, which also serves as the command's idempotency key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Call {
-    /// Whose words name it.
+    /// The business domain, which determines the step's name.
     pub business: Business,
-    /// Which saga, counted from 0.
+    /// The saga, counted from 0.
     pub saga: u8,
-    /// Which step, counted from 0.
+    /// The step, counted from 0.
     pub step: u8,
-    /// Whether to do it or to undo it.
+    /// The action to take on the step.
     pub direction: Direction,
 }
 
-/// What is to become of a step.
+/// An action on a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Direction {
-    /// It is carried out.
+    /// Execute the step.
     Forward,
-    /// It is compensated.
+    /// Compensate the step.
     Backward,
-    /// Its semantic lock is released, because the saga has completed.
+    /// Release the step's semantic lock, because the saga has completed.
     Release,
 }
 
-/// What a message says.
+/// The content of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Body {
-    /// Do this.
+    /// A request to perform the operation.
     Command,
-    /// It is done.
+    /// The operation succeeded.
     Done,
-    /// Not done, and never will be.
+    /// The operation was permanently refused.
     Refused,
-    /// Not done now.
+    /// The operation failed temporarily.
     Failed,
-    /// Not done now: another saga has not ended with it.
+    /// The operation must wait, because an unfinished saga holds the data.
     Busy,
 }
 
-/// What the logs hold.
+/// The log records of the protocol.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Record {
-    /// Orchestrator: the steps before this one are done; this one is going to be asked for.
+    /// Orchestrator: all earlier steps are done, and this one is about to be requested.
     Step(u8),
     /// Orchestrator: this step is going to be undone; the highest to be undone is `last`.
     Compensate {
-        /// Which step, counted from 0.
+        /// The step, counted from 0.
         step: u8,
         /// The highest step to be undone.
         last: u8,
@@ -118,7 +116,7 @@ pub enum Record {
     Completed,
     /// Orchestrator: every step that may have taken effect is undone.
     Compensated,
-    /// Orchestrator: people have to undo this step, and have been told.
+    /// Orchestrator: an operator has to undo this step, and has been notified.
     Parked(u8),
     /// Orchestrator: every lock is released.
     End,
@@ -128,14 +126,14 @@ pub enum Record {
     Effect(Call),
     /// Service: the key alone (a mistake).
     Key(Call),
-    /// Service: the step is refused for good.
+    /// Service: the step is permanently refused.
     Refused(Call),
     /// Service: the step was compensated before it was executed, and must not be executed.
     Tombstone(Call),
 }
 
 timers! {
-    /// What the orchestrator waits for.
+    /// The timers of the orchestrator.
     pub enum Wait {
         /// The reply to a step.
         Reply: "the reply to a step", 1;
@@ -148,9 +146,9 @@ timers! {
 
 roles! {
     SagaOrchestrated {
-        /// Of an orchestrator.
+        /// The state of an orchestrator.
         Orchestrator => Orchestrator,
-        /// Of a service.
+        /// The state of a service.
         Service => Service,
     }
 }
@@ -210,7 +208,7 @@ const CHECKOUT_STORY: &[StoryRole] = &[
     StoryRole::new("s3", "Shipping", ("shipped", "cancelled")),
 ];
 
-/// The words of a shop: each step, and what undoes it.
+/// The names of each checkout step and its compensation.
 const CHECKOUT_NAMES: [(&str, &str); 3] = [
     ("ReserveInventory", "ReleaseReservation"),
     ("ChargePayment", "RefundPayment"),
@@ -236,18 +234,18 @@ impl Call {
         name_of(self.business, self.step, self.direction)
     }
 
-    /// The same step, to be carried out.
+    /// Returns the forward call for the same step.
     fn forward(self) -> Self {
         Self { direction: Direction::Forward, ..self }
     }
 }
 
-/// The orchestrator of a saga.
+/// Returns the orchestrator of a saga.
 fn orchestrator_of(saga: u8) -> ProcessId {
     ProcessId(saga)
 }
 
-/// The service that carries out a step.
+/// Returns the service that carries out a step.
 fn service_of(cx: Cx<'_>, step: u8) -> ProcessId {
     ProcessId(cx.config.sagas + step)
 }

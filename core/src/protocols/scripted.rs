@@ -1,9 +1,8 @@
-//! A protocol that a program describes, as one more machine: the text says what every process does, and this
-//! module passes inputs and effects between the two.
+//! Runs a Lab program as a protocol, by translating inputs and effects between the simulator and the program.
 //!
-//! A program may ask for what cannot be, as a number below 0. Its process is *broken* then: it stands still, at a
-//! line and with a reason, until it is restarted. Observers are told by a [`Note`], since a program is expected to
-//! run without failing.
+//! A program can have a runtime error, such as a number below 0. The process is then *broken*: it halts with a line and
+//! a reason until it restarts. A [`Note`] reports this to observers, because programs are expected to run without
+//! errors.
 
 use alloc::{
     borrow::Cow,
@@ -21,14 +20,14 @@ use crate::protocol::{
     Purpose, Reached, RecordInfo, Setup, Status, Timer, Work, WorkOutcome,
 };
 
-/// Any program.
+/// The protocol that runs any Lab program.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Scripted;
 
 type Cx<'a> = protocol::Context<'a, Scripted>;
 type Out = protocol::Outbox<Scripted>;
 
-/// A program has no options: its text is there to be changed.
+/// The empty options of a program, which is configured by editing its source.
 #[derive(Clone, Copy, Debug)]
 pub struct NoOptions;
 
@@ -42,19 +41,19 @@ impl Configuration for NoOptions {
     }
 }
 
-/// What a process says to another, or writes to its log, and how an observer sees it.
+/// A message or log record, with its observable description.
 #[derive(Clone, Debug)]
 pub struct Described<T, K> {
     value: T,
     name: Arc<str>,
     kind: K,
-    /// The line of the statement that asked for it.
+    /// The source line of the statement that produced it.
     line: u32,
 }
 
-/// What travels between processes.
+/// A message between processes.
 pub type Message = Described<lab::Message, (Phase, Option<WorkOutcome>)>;
-/// What the logs hold.
+/// The log records of the protocol.
 pub type Record = Described<lab::Record, Purpose>;
 
 // How a value is seen follows from the value, and the line makes no difference to any process.
@@ -185,7 +184,7 @@ impl protocol::Machine for Scripted {
 impl Protocol for Scripted {
     const INFO: ProtocolInfo = ANY_PROGRAM;
 
-    /// None: which there are depends on the program (`Program::processes`).
+    /// Returns no processes, because they depend on the program (`Program::processes`).
     fn processes(_config: &NoOptions, _participants: u8) -> Vec<Process> {
         Vec::new()
     }
@@ -210,7 +209,7 @@ impl<'a> protocol::Context<'a, Scripted> {
         self.setup.program.as_ref().expect("no scenario is built without its program")
     }
 
-    /// Who plays which role, as the program is told it.
+    /// Returns the assignment of roles that is passed to the program.
     fn cast(self) -> lab::Context {
         self.setup.lab_context(self.me)
     }
@@ -344,7 +343,7 @@ const fn outcome_to(outcome: WorkOutcome) -> lab::Outcome {
     }
 }
 
-/// A program has one saga, and one transaction.
+/// Converts a Lab note. A program has only one saga or transaction.
 const fn note_of(note: lab::Note) -> Note {
     match note {
         lab::Note::Applied(step) => Note::Applied { saga: 0, step },

@@ -1,10 +1,10 @@
 //! Three-phase commit: no process commits while another may still be uncertain.
 //!
-//! Rules carry the sections of their sources:
+//! The rules cite sections of these sources:
 //!
 //! - **Sk81**: Skeen, "Nonblocking Commit Protocols", SIGMOD 1981, for the states and the theorem.
-//! - **BHG**: Bernstein, Hadzilacos, Goodman, "Concurrency Control and Recovery in Database Systems", 1987,
-//!   section 7.5, for the centralised protocol, its timeout actions and the termination rules TR1 to TR4.
+//! - **BHG**: Bernstein, Hadzilacos, Goodman, "Concurrency Control and Recovery in Database Systems", 1987, section
+//!   7.5, for the centralised protocol, its timeout actions and the termination rules TR1 to TR4.
 //!
 //! ```text
 //! coordinator  INITIAL -> WAIT -> PRECOMMIT -> COMMIT -> END
@@ -13,26 +13,25 @@
 //!                                   -> ABORTED (votes NO)
 //! ```
 //!
-//! **Why it does not block.** Between READY, from which a process may still abort, and COMMITTED lies a
-//! state from which no process aborts and none commits alone. So the survivors of crashes can tell from
-//! their own states what the crashed processes cannot have decided. They elect the next coordinator, which asks
-//! for states:
+//! **Why it does not block.** Between READY, from which a process may still abort, and COMMITTED lies a state from
+//! which no process aborts or commits unilaterally. The survivors of a crash can therefore infer from their own states
+//! which decision the crashed processes cannot have made. They elect a new coordinator, which collects their states:
 //!
 //! - TR1: a process aborted, or never voted: abort.
 //! - TR2: a process committed: commit.
 //! - TR3: all are in READY: abort.
 //! - TR4: a process is in PRECOMMITTED: bring the others there, then commit.
 //!
-//! Coordinators are numbered: 0 is C, then the participants in turn, round and round. A participant that has
-//! answered one takes nothing from an earlier one (the *view rule*), and one that has crashed only asks for the
-//! decision and takes no part (*passive recovery*). Without either rule the theorem fails. C writes
-//! nothing before its decision: if it crashes earlier it knows of no transaction any more, and answers inquiries
-//! so. If all processes fail, none decides until all are back; then their logs do.
+//! Coordinators are numbered: 0 is C, followed by the participants in rotation. A participant that has answered one
+//! coordinator ignores earlier ones (the *view rule*), and a recovered participant only asks for the decision (*passive
+//! recovery*). The theorem needs both rules. C logs nothing before its decision, so after an earlier crash it answers
+//! inquiries without knowledge of the transaction. If all processes fail, none decides until all have recovered, and
+//! then their logs determine the outcome.
 //!
 //! **Costs.** With N participants and final ACKs: 6N messages, 6 delays and 3N+1 forced writes.
 //!
-//! **How it fails.** All of it rests on telling a crashed process from a silent one. A partition, two lost
-//! messages, or a slow network make two coordinators that decide differently.
+//! **How it fails.** The protocol relies on distinguishing a crashed process from a silent one. A partition, two lost
+//! messages or a slow network can produce two coordinators that decide differently.
 
 mod coordinator;
 mod costs;
@@ -60,62 +59,62 @@ pub struct ThreePhase;
 /// The number of a coordinator: 0 is C, and each later one took over from an earlier one.
 type View = u8;
 
-/// What the processes say to each other.
+/// The messages of the protocol.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Message {
-    /// Can you commit?
+    /// A request to prepare and vote.
     VoteRequest,
     /// A vote to commit.
     Yes,
     /// A vote to abort.
     No,
-    /// Every vote is YES. With the number of the coordinator that says so.
+    /// Notice that every vote is YES, with the sender's view.
     PreCommit(View),
-    /// I am not uncertain any more. With the number of the coordinator that is answered.
+    /// An acknowledgement of the PRE-COMMIT in this view.
     Ack(View),
-    /// The decision.
+    /// The decision to commit.
     Commit,
-    /// The decision.
+    /// The decision to abort.
     Abort,
-    /// The decision is in my log.
+    /// Confirmation that the decision is logged.
     Done,
     /// An elected coordinator asks for a state.
     StateRequest(View),
-    /// I am in READY.
+    /// The sender is in READY.
     Uncertain(View),
-    /// I am in PRECOMMITTED.
+    /// The sender is in PRECOMMITTED.
     PreCommitted(View),
-    /// What was decided?
+    /// A request for the decision.
     Inquiry,
-    /// I have crashed, and my log holds no decision; whether it holds a pre-commit.
+    /// The sender has recovered without a logged decision. The flag is set if its log holds a pre-commit.
     Undecided(bool),
 }
 
-/// What the logs hold.
+/// The log records of the protocol.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Record {
-    /// Participant: can commit and can abort, whatever happens.
+    /// Participant: is able to commit or abort, even after a crash.
     Prepared,
     /// Every vote is YES. The coordinator writes it only under simple timeouts.
     PreCommitted,
-    /// The outcome.
+    /// The transaction committed.
     Commit,
-    /// The outcome.
+    /// The transaction aborted.
     Abort,
     /// Coordinator: every participant has acknowledged.
     End,
 }
 
 timers! {
-    /// What a process waits for.
+    /// The timers of the protocol.
     pub enum Wait {
         /// The coordinator: votes, or a request to begin.
         Votes: "votes", 1;
         /// The coordinator: acknowledgements, of PRE-COMMIT or of the decision.
         Acks: "acknowledgements", 1;
-        /// A participant: to be asked for its vote.
+        /// A participant: the vote request.
         Request: "a request to vote", 1;
-        /// A process that may not decide alone: the decision. The one that leads times out once before it tells.
+        /// A process in doubt: the decision. The leader may itself time out once before announcing it.
         Decision: "the decision", 2;
         /// An elected coordinator: states, or acknowledgements.
         Answers: "the others' answers", 1;
@@ -124,9 +123,9 @@ timers! {
 
 roles! {
     ThreePhase {
-        /// Of the coordinator.
+        /// The state of the coordinator.
         Coordinator => Coordinator,
-        /// Of a participant.
+        /// The state of a participant.
         Participant => Participant,
     }
 }
@@ -136,7 +135,7 @@ type Out = Outbox<ThreePhase>;
 
 /// The coordinator is always the first process.
 const COORDINATOR: ProcessId = ProcessId(0);
-/// The participant that initiates, where one does.
+/// The initiator, if a participant initiates.
 const INITIATOR: ProcessId = ProcessId(1);
 
 impl Protocol for ThreePhase {
@@ -154,12 +153,12 @@ impl Protocol for ThreePhase {
     }
 }
 
-/// Every process but this one.
+/// Returns every process but this one.
 fn others(cx: Cx<'_>) -> ProcessSet {
     cx.setup.ids().collect::<ProcessSet>().without(ProcessSet::one(cx.me))
 }
 
-/// BHG 7.5: asks every other process for the decision, again and again.
+/// BHG 7.5: repeatedly asks every other process for the decision.
 fn inquire(cx: Cx<'_>, timer: Timer<Wait>, out: &mut Out) {
     if timer.attempt == 0 {
         out.broadcast(others(cx), &Message::Inquiry);
@@ -169,7 +168,7 @@ fn inquire(cx: Cx<'_>, timer: Timer<Wait>, out: &mut Out) {
     out.arm(timer.again());
 }
 
-/// The decision that a message tells.
+/// Returns the decision that a message carries, if any.
 fn decision_of(message: &Message) -> Option<Decision> {
     match message {
         Message::Commit => Some(Decision::Commit),

@@ -1,16 +1,16 @@
-//! Two-phase commit: presumed nothing, presumed abort, presumed commit.
+//! Two-phase commit with presumed nothing, presumed abort or presumed commit.
 //!
-//! Rules carry the sections of their sources:
+//! The rules cite sections of these sources:
 //!
-//! - **R\***: Mohan, Lindsay, Obermarck, "Transaction Management in the R* Distributed Database Management
-//!   System", ACM TODS 11(4), 1986, for the phases and records (2.1), restart and inquiries (2.2), presumed
-//!   abort (3) and presumed commit (4).
-//! - **BHG**: Bernstein, Hadzilacos, Goodman, "Concurrency Control and Recovery in Database Systems", 1987,
-//!   section 7.4, for the timeout actions and cooperative termination.
-//! - **GL06**: Gray, Lamport, "Consensus on Transaction Commit", ACM TODS 31(1), 2006, section 3, for a
-//!   participant that initiates, and for the actions of the TLA+ module `TwoPhase` that belongs to it.
-//! - **XA**: X/Open, "Distributed Transaction Processing: The XA Specification", 1991, for a resource manager that
-//!   does not ask, and for the error that it gives about a transaction that it does not know.
+//! - **R\***: Mohan, Lindsay, Obermarck, "Transaction Management in the R* Distributed Database Management System", ACM
+//!   TODS 11(4), 1986, for the phases and records (2.1), restart and inquiries (2.2), presumed abort (3) and presumed
+//!   commit (4).
+//! - **BHG**: Bernstein, Hadzilacos, Goodman, "Concurrency Control and Recovery in Database Systems", 1987, section
+//!   7.4, for the timeout actions and cooperative termination.
+//! - **GL06**: Gray, Lamport, "Consensus on Transaction Commit", ACM TODS 31(1), 2006, section 3, for a participant
+//!   that initiates, and for the actions of the TLA+ module `TwoPhase` that belongs to it.
+//! - **XA**: X/Open, "Distributed Transaction Processing: The XA Specification", 1991, for a resource manager that does
+//!   not ask, and for the error that it gives about a transaction that it does not know.
 //!
 //! ```text
 //! coordinator  WAIT -> COMMIT | ABORT -> END             (INITIAL -> WAIT if a participant initiates)
@@ -18,8 +18,8 @@
 //!                                   -> ABORTED (votes NO)   -> DONE (votes READ)
 //! ```
 //!
-//! `coordinator.rs` and `participant.rs` begin with the rules, an arm each of one `match`; `mistakes.rs` holds what known
-//! mistakes do instead. In terms of GL06's module:
+//! `coordinator.rs` and `participant.rs` each begin with a `match` that has one arm per rule. `mistakes.rs` overrides
+//! rules for the known mistakes. The actions of GL06's module correspond to these methods:
 //!
 //! | `TwoPhase` | coordinator | participant |
 //! | --- | --- | --- |
@@ -28,16 +28,16 @@
 //! | `TMCommit`, `TMAbort` | `commit`, `abort` | |
 //! | `RMRcvCommitMsg`, `RMRcvAbortMsg` | | `commit`, `abort` |
 //!
-//! The module itself is [`tla_models::TwoPhase`](crate::tla_models::TwoPhase). `tests/conformance/refinement.rs`
-//! holds each step of this protocol, over every schedule within a fault budget, to be one of these actions or none, where
-//! participants in doubt ask the coordinator: cooperative termination has a rule more than the module.
+//! The module itself is [`tla_models::TwoPhase`](crate::tla_models::TwoPhase). `tests/conformance/refinement.rs` checks
+//! that every step, in every schedule within a fault budget, is one of these actions or a stuttering step. The test has
+//! participants in doubt ask only the coordinator, because cooperative termination has a rule that the module lacks.
 //!
-//! **Costs.** With N participants, a separate coordinator and final ACKs: 4N messages and 2N+1
-//! forced writes for a commit; 3N and N+2 under presumed commit.
+//! **Costs.** With N participants, a separate coordinator and final ACKs: 4N messages and 2N+1 forced writes for a
+//! commit; 3N and N+2 under presumed commit.
 //!
-//! **How it fails.** A participant in READY may not decide alone. If the coordinator is gone, and every process
-//! that the participant can reach is in doubt as well, it waits, with its locks held, until the coordinator is
-//! back: two-phase commit is safe, and it blocks.
+//! **How it fails.** A participant in READY may not decide unilaterally. If the coordinator is unreachable and every
+//! reachable process is also in doubt, the participant holds its locks and waits for the coordinator. Two-phase commit
+//! is safe, but it can block.
 
 mod coordinator;
 mod costs;
@@ -62,12 +62,12 @@ use crate::protocol::{
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct TwoPhase;
 
-/// What the processes say to each other.
+/// The messages of the protocol.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Message {
     /// The initiator asks the coordinator to begin (presumed commit only).
     Begin,
-    /// Can you commit?
+    /// A request to prepare and vote.
     VoteRequest,
     /// A vote to commit.
     Yes,
@@ -75,26 +75,26 @@ pub enum Message {
     No,
     /// The vote of a participant that has only read, and need not know the outcome.
     Read,
-    /// The decision.
+    /// The decision to commit.
     Commit,
-    /// The decision.
+    /// The decision to abort.
     Abort,
-    /// The decision is in my log.
+    /// Confirmation that the decision is logged.
     Ack,
-    /// What was decided?
+    /// A request for the decision.
     Inquiry,
-    /// I know of no such transaction: an error, as XA's `XAER_NOTA`.
+    /// An error: the sender does not know the transaction, like XA's `XAER_NOTA`.
     Unknown,
 }
 
-/// What the logs hold.
+/// The log records of the protocol.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Record {
     /// Coordinator: a transaction began (optional, never forced).
     Start,
     /// Coordinator, presumed commit: the participants are going to be asked.
     Collecting,
-    /// Participant: can commit and can abort, whatever happens.
+    /// Participant: is able to commit or abort, even after a crash.
     Prepared,
     /// The outcome; at the coordinator, with the participants that must acknowledge it.
     Commit(ProcessSet),
@@ -105,26 +105,26 @@ pub enum Record {
 }
 
 timers! {
-    /// What a process waits for.
+    /// The timers of the protocol.
     pub enum Wait {
         /// The coordinator: votes, or a request to begin.
         Votes: "votes", 1;
         /// The coordinator: acknowledgements.
         Acks: "acknowledgements", 1;
-        /// A participant: to be asked for its vote.
+        /// A participant: the vote request.
         Request: "a request to vote", 1;
         /// A participant that voted YES: the decision.
         Decision: "the decision", 1;
-        /// A participant that has restarted: to have read its log.
+        /// A restarted participant: the end of log recovery.
         Recovery: "the end of its recovery", 1;
     }
 }
 
 roles! {
     TwoPhase {
-        /// Of the coordinator.
+        /// The state of the coordinator.
         Coordinator => Coordinator,
-        /// Of a participant.
+        /// The state of a participant.
         Participant => Participant,
     }
 }
@@ -134,7 +134,7 @@ type Out = Outbox<TwoPhase>;
 
 /// The coordinator is always the first process.
 const COORDINATOR: ProcessId = ProcessId(0);
-/// The participant that initiates, where one does.
+/// The initiator, if a participant initiates.
 const INITIATOR: ProcessId = ProcessId(1);
 
 impl Protocol for TwoPhase {
@@ -151,7 +151,7 @@ impl Protocol for TwoPhase {
         core::iter::once(coordinator).chain((1..=participants).map(participant)).collect()
     }
 
-    /// Participants are asked alike, unless one initiates or shares the coordinator's machine.
+    /// Returns `true` unless a participant initiates or shares the coordinator's machine.
     fn interchangeable(setup: &Setup) -> bool {
         let config = Self::config(setup);
         config.initiator == Initiator::Coordinator && !config.colocated
@@ -165,7 +165,7 @@ impl Protocol for TwoPhase {
 }
 
 impl Message {
-    /// The message that tells a decision.
+    /// Returns the message that announces a decision.
     const fn telling(decision: Decision) -> Self {
         match decision {
             Decision::Commit => Self::Commit,

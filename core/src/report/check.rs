@@ -32,9 +32,9 @@ pub struct PropertyReport {
     pub id: String,
     /// The property in words.
     pub name: String,
-    /// Whether it holds within the bounds.
+    /// Whether the property holds within the bounds.
     pub result: PropertyResult,
-    /// How it is violated, why it was not checked, or which runs its holding says nothing about.
+    /// An explanation of the violation, of why the property was not checked, or of the runs that the result excludes.
     pub why: Option<String>,
     /// The interventions of the run that violates it, one phrase each.
     pub faults: Vec<String>,
@@ -47,11 +47,11 @@ pub struct PropertyReport {
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
 #[serde(rename_all = "lowercase")]
 pub enum PropertyResult {
-    /// No schedule within the bounds violates it.
+    /// No schedule within the bounds violates the property.
     Holds,
-    /// A run violates it.
+    /// A run violates the property.
     Violated,
-    /// The check says nothing about it.
+    /// The check has no result for the property.
     #[serde(rename = "not checked")]
     NotChecked,
 }

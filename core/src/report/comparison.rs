@@ -1,4 +1,4 @@
-//! Runs that were compared, as plain data.
+//! The report of a comparison, as plain data.
 
 use alloc::{string::String, vec::Vec};
 
@@ -11,14 +11,14 @@ use crate::{
     trace::Trace,
 };
 
-/// Runs beside each other. Every list of a row has an entry for each run, in the order of `runs`.
+/// A comparison of runs. Each per-run list follows the order of `runs`.
 #[derive(Clone, Debug, Serialize)]
 pub struct Comparison {
     /// The runs.
     pub runs: Vec<ComparedRun>,
-    /// What they came to and what they cost; rows that differ come first.
+    /// The outcomes and costs. Rows that differ come first.
     pub measures: Vec<Measure>,
-    /// Where they part after the last fault; absent if the same becomes of all processes.
+    /// The point at which the runs diverge after the last fault, unless all processes fare alike.
     pub divergence: Option<Vec<Parting>>,
 }
 
@@ -27,60 +27,60 @@ pub struct Comparison {
 pub struct ComparedRun {
     /// The id of the variant.
     pub protocol: &'static str,
-    /// What people call it.
+    /// The display name.
     pub name: &'static str,
     /// The faults, repairs and changes of order.
     pub faults: Vec<Fault>,
-    /// Opens the run.
+    /// A link to the run.
     pub link: String,
 }
 
-/// A fault, and what becomes of it in a run.
+/// A fault, and whether it occurs in a run.
 #[derive(Clone, Debug, Serialize)]
 pub struct Fault {
-    /// When and what, as a phrase.
+    /// A description of the trigger and the fault.
     pub words: String,
-    /// The step in which it happens; absent if it does not.
+    /// The step in which the fault occurs, if it does.
     pub step: Option<u32>,
-    /// Why it does not happen, as a clause.
+    /// A clause explaining why the fault does not occur.
     pub why: Option<String>,
 }
 
-/// The same question to each run.
+/// A row of the comparison, with one value per run.
 #[derive(Clone, Debug, Serialize)]
 pub struct Measure {
-    /// Names it.
+    /// The machine-readable id.
     pub id: &'static str,
-    /// What is measured.
+    /// The display name.
     pub name: &'static str,
-    /// Whether the answers differ.
+    /// Whether the values differ.
     pub differs: bool,
-    /// The answers.
+    /// The value for each run.
     pub values: Vec<Value>,
 }
 
-/// An answer.
+/// The value of a measure in one run.
 #[derive(Clone, Debug, Serialize)]
 pub struct Value {
-    /// As a table has it; a time that goes on where the run is cut off has a `+`.
+    /// The text for a table. A duration that was still open when the run was cut off is marked with `+`.
     pub text: String,
-    /// The number, if it is one.
+    /// The value, if it is numeric.
     pub number: Option<u32>,
 }
 
-/// What a run does where others do something else.
+/// The point at which a run diverges from the others.
 #[derive(Clone, Debug, Serialize)]
 pub struct Parting {
-    /// After how many steps it shows.
+    /// The number of steps after which the difference appears.
     pub step: u32,
-    /// When that is, in simulated time.
+    /// The simulated time of the difference.
     pub tick: u32,
-    /// What happens, or that nothing does.
+    /// A description of the event, or of its absence.
     pub sentence: String,
 }
 
 impl Comparison {
-    /// Compares runs with their traces, in the same order.
+    /// Compares runs, each paired with its trace.
     pub fn new(runs: &[(Under, Trace)], convention: Convention) -> Self {
         let traces: Vec<&Trace> = runs.iter().map(|(_, trace)| trace).collect();
         let parting = |(parting, trace): (compare::Parting, &&Trace)| Parting {

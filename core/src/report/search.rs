@@ -1,4 +1,4 @@
-//! Searches, cells of the fault matrix and minimised runs as plain data, with their sentences.
+//! Reports of searches, fault matrix cells and minimised runs, as plain data with English summaries.
 
 use alloc::{
     format,
@@ -24,19 +24,19 @@ use crate::{
     simulate::simulate,
 };
 
-/// A search through every schedule.
+/// The report of an exhaustive search.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify), tsify(missing_as_null))]
 pub struct SearchReport {
-    /// How it ended.
+    /// The result of the search.
     pub result: SearchResult,
     /// Distinct states found.
     pub states: u64,
-    /// Transitions between them tried.
+    /// Transitions explored.
     pub transitions: u64,
-    /// Steps on the shortest way to the farthest state.
+    /// The length of the shortest path to the farthest state.
     pub depth: u32,
-    /// Up to which depth every state was found.
+    /// The depth up to which all states were found.
     pub complete_depth: u32,
     /// Bytes allocated.
     pub bytes: u64,
@@ -46,40 +46,40 @@ pub struct SearchReport {
     pub limit: Option<QueryLimit>,
     /// The result as a sentence.
     pub sentence: String,
-    /// What was searched, as a sentence.
+    /// A sentence describing the bounds of the search.
     pub covered: String,
-    /// The id of the property that the run found violates, if it violates one.
+    /// The id of the property that the witness violates, if any.
     pub property: Option<String>,
-    /// What the run found shows, as a sentence.
+    /// A sentence explaining the witness.
     pub why: Option<String>,
-    /// The interventions of the run found, a phrase each.
+    /// A phrase for each intervention of the witness.
     pub faults: Vec<String>,
-    /// Those of them that only order events.
+    /// The interventions that only reorder events.
     pub ordering: Vec<String>,
-    /// Opens the run found; absent as well if its program is too long for a link.
+    /// A link to the witness, if there is one and its program fits in a link.
     pub link: Option<String>,
 }
 
-/// What [`SearchReport::covered`] leaves out, if several runs were searched as one.
+/// A suffix for [`SearchReport::covered`], for use when several scenarios were searched together.
 pub const EVERY_VOTE: &str = " Every combination of votes was searched.";
 
-/// How a search ended.
+/// The result of a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
 #[serde(rename_all = "lowercase")]
 pub enum SearchResult {
-    /// With a run that shows the goal.
+    /// A run reaches the goal.
     Found,
     /// Every schedule within the budget was searched, and none shows the goal.
     None,
-    /// At a limit: inconclusive.
+    /// Inconclusive: the search reached a limit.
     Limit,
-    /// It was stopped: inconclusive.
+    /// Inconclusive: the search was stopped.
     Stopped,
 }
 
 impl SearchReport {
-    /// Reports a search; nothing of one that goes on.
+    /// Reports a search, or returns `None` if it has not finished.
     pub fn new(query: &Query, result: &QueryResult, progress: &Progress) -> Option<Self> {
         let (ending, witness, limit) = match result {
             QueryResult::Unfinished => return None,
@@ -121,7 +121,7 @@ impl SearchReport {
         }
     }
 
-    /// Whether the run found violates a property that was searched for.
+    /// Returns whether the witness violates a property that the search checked.
     pub fn is_violation(&self) -> bool {
         // The run found for an expression names a property only if the expression is `violated(…)`.
         matches!(self.goal, Goal::Violated | Goal::Safety | Goal::Expression(_))
@@ -129,10 +129,10 @@ impl SearchReport {
     }
 }
 
-/// What a query looks for, as a sentence without its capital and its stop; an expression in words.
+/// Describes a query's goal in English, without an initial capital or a full stop.
 ///
 /// # Errors
-/// If the goal cannot be searched for in the run of the query.
+/// If the goal is not searchable in the query's scenario.
 pub fn goal_in_words(query: &Query) -> Result<String, QueryError> {
     query.check()?;
     Ok(match query.target()? {
@@ -231,7 +231,7 @@ fn described(Query { scenario, budget, .. }: &Query) -> String {
     words
 }
 
-/// A number with a comma at every thousand.
+/// Formats a number with commas as thousands separators.
 pub fn grouped(number: u64) -> String {
     let digits = number.to_string();
     let mut words = String::new();
@@ -251,21 +251,21 @@ pub struct CellReport {
     pub protocol: String,
     /// The id of the class of faults.
     pub class: String,
-    /// Whether no property can be violated; absent where a limit ended the search before it was known.
+    /// Whether the protocol is safe. Unset if the search was inconclusive.
     pub safe: Option<bool>,
-    /// Whether a process can be blocked; absent where it was not searched, or a limit ended the search.
+    /// Whether a process can block. Unset if the search was skipped or inconclusive.
     pub blocking: Option<bool>,
     /// States explored by all searches of the cell.
     pub states: u64,
     /// Whether a limit ended a search.
     pub limited: bool,
-    /// Whether nothing found contradicts the literature.
+    /// Whether the results are consistent with the literature.
     pub as_published: bool,
-    /// What the run found shows, as a sentence.
+    /// A sentence explaining the witness.
     pub why: Option<String>,
-    /// The interventions of the run found, a phrase each.
+    /// A phrase for each intervention of the witness.
     pub faults: Vec<String>,
-    /// Opens a run that violates a property, or else one in which a process is blocked.
+    /// A link to a run that violates a property, or else to one that blocks a process.
     pub link: Option<String>,
 }
 
@@ -297,26 +297,26 @@ impl CellReport {
 /// A run with the fewest interventions that lead to the same outcome.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ShrinkReport {
-    /// The outcome that was kept.
+    /// The preserved outcome.
     pub outcome: String,
-    /// How many interventions there were.
+    /// The number of interventions before shrinking.
     pub before: usize,
-    /// How many are enough.
+    /// The number of interventions after shrinking.
     pub after: usize,
-    /// Those, a phrase each.
+    /// A phrase for each remaining intervention.
     pub interventions: Vec<String>,
-    /// Those of them that only order events.
+    /// The interventions that only reorder events.
     pub ordering: Vec<String>,
-    /// How many are enough, as a sentence.
+    /// A sentence stating how many interventions are needed.
     pub sentence: String,
-    /// What the run shows, as a sentence; absent if it is only decisions.
+    /// A sentence explaining the violation or blocking, if there is any.
     pub why: Option<String>,
-    /// Opens it.
+    /// A link to the minimised run.
     pub link: String,
 }
 
 impl ShrinkReport {
-    /// Reports what [`shrink`](crate::explore::shrink) made of a run.
+    /// Reports the result of [`shrink`](crate::explore::shrink).
     pub fn new(before: &Scenario, least: &Scenario) -> Self {
         let trace = simulate(least);
         let verdict = Verdict::at(&trace, trace.len());

@@ -1,4 +1,4 @@
-//! The writes of a program that were judged, as plain data.
+//! The analysis of a program's log writes, as plain data.
 
 use alloc::{format, string::String, vec::Vec};
 
@@ -11,40 +11,40 @@ use crate::explore::{
     writes::{Need, WriteSearch},
 };
 
-/// Which writes of a program are needed.
+/// A report of the writes that a program needs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct WritesReport {
-    /// Every write, in the order of the text.
+    /// All writes, in source order.
     pub writes: Vec<WriteReport>,
-    /// How many states were searched, all searches together.
+    /// The total number of states searched.
     pub states: u64,
-    /// What was searched, as a sentence.
+    /// A sentence describing the bounds of the search.
     pub covered: String,
 }
 
 /// A write of a program.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct WriteReport {
-    /// Its line, counted from 1.
+    /// The line, counted from 1.
     pub line: u32,
-    /// Its column, counted from 1.
+    /// The column, counted from 1.
     pub column: u32,
     /// The statement.
     pub write: String,
-    /// Whether it is needed: `needed`, `lazy` (but no process has to wait for it), `unneeded`, `unreached` or `unknown`.
+    /// One of `needed`, `lazy` (needed, but need not be forced), `unneeded`, `unreached` or `unknown`.
     pub need: &'static str,
-    /// The same as a sentence.
+    /// `need` as a sentence.
     pub sentence: String,
-    /// The id of the property that is violated without it, or without waiting for it.
+    /// The id of the property that is violated if the write is removed or made lazy.
     pub property: Option<&'static str>,
-    /// How, as a sentence.
+    /// A sentence explaining the violation.
     pub why: Option<String>,
-    /// Opens a run of the changed program that shows it; absent as well if the program is too long for a link.
+    /// A link to a counterexample for the modified program, if there is one and the program fits in a link.
     pub link: Option<String>,
 }
 
 impl WritesReport {
-    /// Reports what was found so far.
+    /// Reports the results so far.
     pub fn new(query: &Query, search: &WriteSearch) -> Self {
         let program = query.scenario.program.as_ref();
         let name = program.map_or("", |program| program.checked().name());

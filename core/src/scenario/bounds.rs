@@ -1,4 +1,4 @@
-//! What the numbers of a scenario may be: a limit on everything, so that every run ends.
+//! Limits on the values in a scenario, which ensure that every run ends.
 
 use alloc::string::String;
 

@@ -1,4 +1,4 @@
-//! The same choices for another protocol, so that one can be seen beside the other.
+//! Converts a scenario to another protocol, for comparison.
 
 use alloc::string::String;
 
@@ -9,42 +9,42 @@ use crate::{
     protocols::ProtocolId,
 };
 
-/// The options that mean the same in every protocol that has them, and so stay what they were.
+/// The options that have the same meaning in all protocols, and so are preserved.
 const SHARED_OPTIONS: [&str; 1] = ["initiator"];
 
-/// An intervention that has no place in a run with other choices.
+/// An intervention that does not apply to an edited scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LeftOut {
-    /// The intervention, with the names of the run before.
+    /// The intervention, in terms of the original scenario.
     pub intervention: Intervention,
-    /// Why it has none.
+    /// The reason why it does not apply.
     pub why: NoPlace,
 }
 
-/// Why an intervention has no place in a run with other choices.
+/// The reason why an intervention does not apply to an edited scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NoPlace {
-    /// It names a process of the run before that the other does not have.
+    /// The intervention names a process that no longer exists.
     Process(ProcessId),
-    /// It lets a timer fire, and what a timer waits for is the protocol's own.
+    /// The intervention fires a timer, and timers are specific to a protocol.
     Timer,
-    /// It makes no sense in any run with those choices, as this part of a sentence says.
+    /// The intervention is impossible in the new scenario, for the reason in this clause.
     Senseless(String),
 }
 
-/// Which part of an intervention names a message.
+/// The part of an intervention that refers to a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Named {
-    /// Its trigger.
+    /// The trigger.
     ByTrigger,
-    /// Its fault.
+    /// The fault.
     ByFault,
 }
 
 impl Draft {
-    /// The choices for another protocol, as far as it has them: as many participants as it takes,
-    /// their votes where it knows such, who initiates, the times and the seed. Its other options are its
-    /// own. Interventions are left to [`edited`](crate::simulate::edited).
+    /// Converts the draft to another protocol. The participant count, votes, initiator, environment and seed are kept
+    /// as far as that protocol supports them; other options are reset. Use [`edited`](crate::simulate::edited) to
+    /// convert interventions.
     #[must_use]
     pub fn carried_to(&self, protocol: ProtocolId) -> Self {
         let info = protocol.info();
@@ -66,9 +66,9 @@ impl Draft {
         carried
     }
 
-    /// An intervention of this run in one with other choices, or why it has no place there. Processes are
-    /// those of the same name or in the same role. `message` gets a message as it is named here, as it is
-    /// with the processes there, and whether it is the fault's or the trigger's, and says what it is called.
+    /// Converts an intervention to another scenario, or explains why it does not apply. Processes are matched by name
+    /// or role. `message` receives the original reference, the reference with converted processes, and whether it
+    /// belongs to the fault or the trigger, and returns the final reference.
     pub(crate) fn carry(
         &self,
         intervention: &Intervention,
@@ -87,7 +87,7 @@ impl Draft {
         }
     }
 
-    /// Sets an option as it is here, if the other protocol has the same choice and it fits the rest.
+    /// Copies an option, if the other protocol has the same choice and it is compatible with the rest.
     fn carry_option(&self, id: &str, carried: &mut Self) {
         let (from, to) = (self.info(), carried.info());
         let (Some(here), Some(there)) = (from.option(id), to.option(id)) else {

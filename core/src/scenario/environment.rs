@@ -1,4 +1,4 @@
-//! How long things take in a run.
+//! The latencies, durations and timeouts of a run.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,4 +1,4 @@
-//! A run as a JSON file: the same choices as in a link, in long form, to be written by hand too.
+//! The JSON scenario format, which holds the same settings as a link in a form that can be written by hand.
 
 mod error;
 mod reader;
@@ -103,13 +103,13 @@ enum Value {
     Number(u32),
 }
 
-/// What every version of the file has.
+/// The fields common to all versions of the format.
 #[derive(Deserialize)]
 struct Versioned {
     coordinator: u32,
 }
 
-/// Options, none of them twice.
+/// Deserialises options, rejecting duplicate keys.
 fn each_once<'de, D: Deserializer<'de>>(source: D) -> Result<BTreeMap<String, Value>, D::Error> {
     struct EachOnce;
     impl<'de> Visitor<'de> for EachOnce {
@@ -132,7 +132,7 @@ fn each_once<'de, D: Deserializer<'de>>(source: D) -> Result<BTreeMap<String, Va
     source.deserialize_map(EachOnce)
 }
 
-/// A vote, by its word.
+/// A vote, written as its id.
 #[derive(Clone, Copy, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "&'static str")]
 struct Vote(WorkOutcome);
@@ -168,7 +168,7 @@ fn one() -> u32 {
 }
 
 impl Scenario {
-    /// The run as a JSON file, with every choice in it.
+    /// Serialises the scenario as JSON, including every setting.
     #[expect(clippy::missing_panics_doc, reason = "every key of the file is a string")]
     pub fn to_json(&self) -> String {
         let setup = self.setup();
@@ -200,7 +200,7 @@ impl Scenario {
         text
     }
 
-    /// Reads a JSON file.
+    /// Parses a JSON scenario file.
     pub fn from_json(text: &str) -> Result<Self, FileError> {
         let file = read_file(text)?;
         let Some((protocol, mut options)) = protocol_named(&file.protocol, Some(&LANGUAGE)) else {
@@ -269,7 +269,7 @@ fn read_file(text: &str) -> Result<File, FileError> {
     reader::read(text)
 }
 
-/// The protocol, or the variant of one, with this id, and its options.
+/// Returns the protocol and options for a protocol or variant id.
 pub(super) fn protocol_named(
     id: &str,
     language: Option<&Language>,

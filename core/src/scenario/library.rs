@@ -1,12 +1,11 @@
-//! The named runs: each opens by its name, and says what to watch for.
+//! The library of named runs, each with a description of what to watch for.
 //!
-//! They stand in `library.txt`, which the compiler reads: a mistake in its layout is an error there. A line
-//! that begins with `#` is the heading of a group. Each run is a paragraph: its name and its aliases, its
-//! title, what to watch for, perhaps `symptoms: ` with the words of reports by which [`find`] finds it, and the
-//! run as [`Scenario::to_text`] writes it.
+//! The runs are in `library.txt`, which is parsed at compile time, so a layout error fails the build. A line that
+//! begins with `#` is a group heading. Each run is a paragraph with its name and aliases, its title, what to watch for,
+//! an optional `symptoms: ` line with search terms for [`find`], and the scenario in the format of
+//! [`Scenario::to_text`].
 //!
-//! The first of them has a file of its own, and [`FIRST`] does not name the others: a page that begins with it need not
-//! have them.
+//! The first run has its own file, so that a page that only uses [`FIRST`] does not link the others.
 
 mod search;
 
@@ -18,25 +17,25 @@ use crate::protocols::{ProtocolId, two_phase::TwoPhase};
 /// A named run.
 #[derive(Clone, Copy, Debug)]
 pub struct Entry {
-    /// Its name in links and on the command line; never changes.
+    /// The stable id used in links and on the command line.
     pub id: &'static str,
-    /// Other names for it, apart by spaces, from the lists of schedules and mistakes; empty if there are none.
+    /// Space-separated aliases from the lists of schedules and mistakes. May be empty.
     pub alias: &'static str,
-    /// Under which heading it stands.
+    /// The heading of the run's group.
     pub group: &'static str,
-    /// What happens, in a few words.
+    /// A short title.
     pub title: &'static str,
-    /// What to watch for, in a sentence or two.
+    /// One or two sentences on what to watch for.
     pub watch_for: &'static str,
-    /// Words of reports and questions that it answers to; empty if its title and its text have them.
+    /// Search terms from bug reports and questions. Empty if the title and description already contain them.
     pub symptoms: &'static str,
-    /// The run, as [`Scenario::to_text`] writes it, without the last line's end.
+    /// The scenario in the format of [`Scenario::to_text`], without the final newline.
     text: &'static str,
 }
 
 const TEXT: &str = include_str!("library.txt");
 
-/// The first run, which opens where no other is asked for.
+/// The first run, which opens by default.
 pub static FIRST: Entry = FIRST_ENTRY;
 
 const FIRST_ENTRY: Entry = {
@@ -50,7 +49,7 @@ const FIRST_ENTRY: Entry = {
     }
 };
 
-/// The run of [`FIRST`], without a reader of texts.
+/// Returns the scenario of [`FIRST`] without linking the text parser.
 #[expect(clippy::missing_panics_doc, reason = "it is valid")]
 pub fn first_run() -> Scenario {
     let draft = Draft::new(ProtocolId::of::<TwoPhase>(), DEFAULT_PARTICIPANTS);
@@ -62,10 +61,10 @@ pub const LIBRARY: &[Entry] = &ENTRIES;
 
 static ENTRIES: [Entry; COUNT] = entries();
 
-/// Counted once: the compiler takes a second to go through the text, each time that it compiles this crate.
+/// The number of entries. It is computed once, because a pass over the text adds a second to each compilation.
 const COUNT: usize = 1 + count();
 
-/// What a paragraph is.
+/// A parsed paragraph of the library.
 enum Paragraph {
     Heading(&'static str),
     Run(Entry),
@@ -105,7 +104,7 @@ const fn entries() -> [Entry; COUNT] {
     entries
 }
 
-/// The first paragraph of a text, and what follows it. It looks at each byte once: see [`COUNT`].
+/// Splits off the first paragraph, reading each byte only once; see [`COUNT`].
 const fn paragraph(text: &'static str) -> (Paragraph, &'static str) {
     let (first, rest) = cut(text, b'\n');
     let (id, alias) = cut(first, b' ');
@@ -138,7 +137,7 @@ const fn paragraph(text: &'static str) -> (Paragraph, &'static str) {
     (Paragraph::Run(Entry { id, alias, group: "", title, watch_for, symptoms, text }), after)
 }
 
-/// A text before and after the first place of `separator`, or all of it and nothing.
+/// Splits a text at the first `separator`. The second part is empty if there is none.
 const fn cut(text: &'static str, separator: u8) -> (&'static str, &'static str) {
     let bytes = text.as_bytes();
     let mut place = 0;
@@ -152,19 +151,19 @@ const fn cut(text: &'static str, separator: u8) -> (&'static str, &'static str) 
     (text, "")
 }
 
-/// What the library says about a run, if it stands there.
+/// Returns the library entry for a scenario, if there is one.
 pub fn entry_of(scenario: &Scenario) -> Option<&'static Entry> {
     let text = scenario.to_text();
     LIBRARY.iter().find(|entry| entry.text == text.trim_ascii_end())
 }
 
-/// The run with this name or one of its aliases, in whatever case.
+/// Returns the entry with this name or alias, ignoring case.
 pub fn entry(id: &str) -> Option<&'static Entry> {
     LIBRARY.iter().find(|entry| entry.names().any(|name| name.eq_ignore_ascii_case(id)))
 }
 
 impl Entry {
-    /// The run.
+    /// Parses the entry's scenario.
     ///
     /// # Panics
     /// Never: a test reads every entry.
@@ -176,7 +175,7 @@ impl Entry {
         scenario
     }
 
-    /// Its name and its aliases.
+    /// Returns the entry's name and aliases.
     pub fn names(&self) -> impl Iterator<Item = &'static str> {
         core::iter::once(self.id).chain(self.alias.split_ascii_whitespace())
     }

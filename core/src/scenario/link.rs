@@ -1,6 +1,6 @@
-//! A run as an address: `#/play/<code>`, where the code is a version character and, in base64url,
-//! a checksum and the fields of [`super::link_format`]; or `#/play/<name>@<step>/<panel>` for a run of the library, where
-//! step and panel may be missing.
+//! Encodes a run in a URL fragment. In `#/play/<code>`, the code is a version character followed by a checksum and the
+//! fields of [`super::link_format`] in base64url. A library run is `#/play/<name>@<step>/<panel>`, where the step and
+//! panel are optional.
 
 use alloc::{format, string::String};
 
@@ -14,26 +14,26 @@ use super::{
 };
 use crate::{nearest::nearest, protocol::Convention};
 
-/// A run, and where in it and how it is looked at.
+/// A scenario with a cursor and view settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Link {
     /// The run.
     pub scenario: Scenario,
-    /// The step at which it stands; absent: at the beginning.
+    /// The step to open, or `None` for the start.
     pub cursor: Option<u32>,
-    /// How it is looked at.
+    /// The view settings.
     pub view: View,
-    /// [`crate::trace::Trace::digest`] as the sender saw it. If it differs here, the sender's
-    /// version plays the run differently.
+    /// The sender's [`crate::trace::Trace::digest`]. A mismatch means that the sender's version simulates the run
+    /// differently.
     pub check: Option<u32>,
 }
 
-/// How a run is looked at.
+/// The view settings stored in a link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct View {
-    /// In which convention costs are counted.
+    /// The convention for counting costs.
     pub convention: Convention,
-    /// Which panel stands in front; a page's own numbering.
+    /// The selected panel, as numbered by the page.
     pub panel: u8,
 }
 
@@ -43,35 +43,35 @@ impl Default for View {
     }
 }
 
-/// Why a text is no link to a run. Each says what was received and what to do.
+/// An error from parsing a link. Each message describes the input and how to fix it.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum LinkError {
-    /// There is nothing.
+    /// The link is empty.
     #[error("there is no run in this link: its code is empty")]
     Empty,
-    /// It looks like a name, and no library scenario has it.
+    /// The text is not the name of a library run, but resembles one.
     #[error("no run in the library is called `{name}`; the nearest name is `{nearest}`")]
     UnknownName {
-        /// What was received.
+        /// The given name.
         name: String,
         /// The nearest name.
         nearest: &'static str,
     },
-    /// The same, and no name is near.
+    /// The text looks like a name, but resembles no library run.
     #[error("no run in the library is called `{0}` or anything similar")]
     NoName(String),
-    /// It is the name of a protocol.
+    /// The text names a protocol instead of a run.
     #[error("`{name}` is a protocol, not a run; the library has a run of it called `{run}`")]
     ProtocolName {
-        /// The protocol's.
+        /// The protocol's name.
         name: String,
-        /// A run of it.
+        /// A library run of that protocol.
         run: &'static str,
     },
-    /// What follows `@` is not a step.
+    /// The text after `@` is not a step number.
     #[error("`{0}` after the `@` is not a step number")]
     Step(String),
-    /// It begins with a version that is not known.
+    /// The format version is unknown.
     #[error(
         "this link uses format version `{version}`, but only version `1` is supported: open \
          it on the site that created it, or update Coordinator (received length: {length})"
@@ -79,20 +79,20 @@ pub enum LinkError {
     Version {
         /// The version's character.
         version: char,
-        /// How long the code is.
+        /// The length of the code.
         length: usize,
     },
-    /// It has a character that no code has.
+    /// The code contains an invalid character.
     #[error(
         "this link has an invalid character `{found}` at position {place}: copy the whole \
          link again (received length: {length})"
     )]
     Character {
-        /// The first one that no code has.
+        /// The first invalid character.
         found: char,
-        /// Where in the code, counted from 1.
+        /// The position in the code, counted from 1.
         place: usize,
-        /// How long the code is.
+        /// The length of the code.
         length: usize,
     },
     /// The checksum is wrong.
@@ -101,39 +101,39 @@ pub enum LinkError {
          again (received length: {length})"
     )]
     Damaged {
-        /// How long the code is.
+        /// The length of the code.
         length: usize,
     },
-    /// The checksum is right and it cannot be read.
+    /// The checksum is correct, but this version cannot decode the fields.
     #[error(
         "this link needs a newer version of Coordinator: reload the page, or open the link on \
          the site that created it (received length: {length})"
     )]
     Newer {
-        /// How long the code is.
+        /// The length of the code.
         length: usize,
     },
-    /// The checksum is right and it contradicts itself.
+    /// The checksum is correct, but the fields contradict each other.
     #[error("this link is invalid: its contents are inconsistent")]
     Malformed,
-    /// It is an address, and none of a run.
+    /// The text is a URL that does not refer to a run.
     #[error("this URL does not point to a run: expected `#/play/` followed by a code")]
     Address,
-    /// Its protocol is not known.
+    /// The protocol is unknown.
     #[error(
         "this link uses the protocol `{0}`, which this version of Coordinator does not support"
     )]
     Protocol(String),
-    /// A value in it is out of range.
+    /// A value is out of range.
     #[error("this link is invalid: {0}")]
     Invalid(#[from] Invalid),
-    /// It is too long.
+    /// The link is too long.
     #[error("a link can have at most {MAX_LENGTH} characters, but this one has {0}")]
     TooLong(usize),
 }
 
 impl LinkError {
-    /// The run of the library that may have been meant.
+    /// Returns the run of the library that may have been meant.
     pub const fn suggestion(&self) -> Option<&'static str> {
         match self {
             Self::UnknownName { nearest: run, .. } | Self::ProtocolName { run, .. } => Some(run),
@@ -144,23 +144,23 @@ impl LinkError {
 
 /// The version that is written.
 const VERSION: char = '1';
-/// What stands before the code in an address.
+/// The prefix of the code in a URL.
 const ROUTE: &str = "#/play/";
-/// How long a link may be.
+/// The maximum length of a link.
 const MAX_LENGTH: usize = 32_768;
 
 impl Link {
-    /// A run at its beginning, looked at as usual.
+    /// Creates a link to the start of a run, with the default view.
     pub fn new(scenario: Scenario) -> Self {
         Self { scenario, cursor: None, view: View::default(), check: None }
     }
 
-    /// Reads an address, `#/play/…`, a bare code, or the name of a run of the library.
+    /// Parses a URL, a `#/play/…` fragment, a bare code or the name of a library run.
     pub fn parse(text: &str) -> Result<Self, LinkError> {
         Self::read(text, Some(&LANGUAGE))
     }
 
-    /// The same for a page that plays no programs: a link to one is to a protocol that is not there.
+    /// Like `parse`, but without Lab support: a link to a program has an unknown protocol.
     pub fn parse_without_program(text: &str) -> Result<Self, LinkError> {
         Self::read(text, None)
     }
@@ -204,13 +204,13 @@ impl Link {
         }
     }
 
-    /// `#/play/…`, to be put behind the address of any page that plays runs. A run of the library
-    /// is called by its name.
+    /// Returns the `#/play/…` fragment, to be appended to the URL of any page that plays runs. A library run is
+    /// referred to by name.
     pub fn address(&self) -> String {
         self.address_as(entry_of(&self.scenario))
     }
 
-    /// The same for who knows what the library calls the run.
+    /// Like `address`, for a caller that has already looked up the library entry.
     pub fn address_as(&self, named: Option<&Entry>) -> String {
         match named {
             Some(entry) if self.view.convention == View::default().convention => {
@@ -225,12 +225,12 @@ impl Link {
         }
     }
 
-    /// The same; nothing if it would be too long to be read again, as with the text of a long program.
+    /// Like `address`, but returns `None` if the link would be too long to parse, as with a long program.
     pub fn shareable(&self) -> Option<String> {
         Some(self.address()).filter(|address| address.len() <= MAX_LENGTH)
     }
 
-    /// The code alone.
+    /// Returns the code without the route prefix.
     #[expect(clippy::missing_panics_doc, reason = "every field of a link serialises")]
     pub fn code(&self) -> String {
         let payload = postcard::to_allocvec(&link_format::fields_of(self))
@@ -275,8 +275,7 @@ impl Link {
     }
 }
 
-/// Whether a text may be a code of another version: names are short, or have either no capitals or
-/// nothing else.
+/// Returns whether a text could be a code of another version. Names, unlike codes, are short or in a single case.
 fn is_code(text: &str) -> bool {
     let in_alphabet = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '_';
     let has = |kind: fn(&char) -> bool| text.chars().any(|c| kind(&c));
@@ -286,14 +285,14 @@ fn is_code(text: &str) -> bool {
         && has(char::is_ascii_lowercase)
 }
 
-/// Whether a text is rather a name than a code: small letters and hyphens.
+/// Returns whether a text looks like a name, with lower-case letters and hyphens.
 fn is_like_a_name(text: &str) -> bool {
     text.len() >= 8
         && text.contains('-')
         && !text.chars().any(|c| c.is_ascii_uppercase() || c == '_')
 }
 
-/// What to say of a name that no run has.
+/// Returns the error for an unknown name.
 fn unknown(name: &str) -> LinkError {
     let small = name.to_ascii_lowercase();
     let runs_it = |entry: &&Entry| {

@@ -1,5 +1,5 @@
-//! Version 1 on the wire: what differs from the defaults, as a list of fields. A field that this
-//! version does not know comes from a newer one; a field is never changed, only added.
+//! Version 1 of the link format: a list of the fields that differ from the defaults. Fields are only added, never
+//! changed, so an unknown field comes from a newer version.
 
 use alloc::{string::String, vec::Vec};
 
@@ -14,12 +14,12 @@ use crate::{
     protocol::{Convention, Operation, ProcessId, ProcessSet, Script, WorkOutcome},
 };
 
-/// How many participants a run has that does not say it.
+/// The default number of participants.
 pub(super) const DEFAULT_PARTICIPANTS: u8 = 3;
-/// The protocol of a run that does not say it.
+/// The default protocol.
 const DEFAULT_PROTOCOL: &str = "2pc";
 
-/// Append only: the order of the variants is the format.
+/// A field of a link. The order of the variants defines the format, so only append new ones.
 #[derive(Serialize, Deserialize)]
 pub(super) enum Field {
     Protocol(String),
@@ -37,19 +37,19 @@ pub(super) enum Field {
     Convention(u8),
     Panel(u8),
     Check(u32),
-    /// Transactions, and of each operation its verb and its object.
+    /// The transactions, as lists of (verb, object) pairs.
     Script(Vec<Vec<(u8, u8)>>),
-    /// An intervention, and what the messages say that its trigger and its fault name, where they are named by that.
+    /// An intervention with the optional labels of the messages in its trigger and its fault.
     LabelledIntervention(Intervention<u8, u128, Unlabelled>, Option<Label>, Option<Label>),
-    /// The text of a program, compressed as by RFC 1951.
+    /// The compressed source of a program (RFC 1951).
     Program(Vec<u8>),
     Title(String),
-    /// Where a note stands, what the message says that is named there, and what the note says.
+    /// A note's trigger, the label of the trigger's message, and the note's text.
     Note(Trigger<u8, Unlabelled>, Option<Label>, String),
     Slow(Slow),
 }
 
-/// A message but for its label.
+/// A message reference without its label.
 #[derive(Clone, Copy, Serialize, Deserialize)]
 pub(super) struct Unlabelled {
     from: u8,
@@ -70,17 +70,17 @@ impl Unlabelled {
     }
 }
 
-/// What is not right with the fields of a link.
+/// An error from decoding the fields of a link.
 pub(super) enum Wrong {
-    /// It names a protocol that is not there.
+    /// The protocol is unknown.
     Protocol(String),
-    /// It has a choice that is not there.
+    /// A value is unknown to this version.
     Newer,
-    /// It contradicts itself, which no version does.
+    /// The fields contradict each other, so no version wrote them.
     Malformed,
 }
 
-/// The draft of a link, its cursor, view and check value.
+/// The draft, cursor, view and checksum of a link.
 pub(super) type Decoded = (Draft, Option<u32>, View, Option<u32>);
 
 pub(super) fn fields_of(link: &Link) -> Vec<Field> {
@@ -132,7 +132,7 @@ pub(super) fn fields_of(link: &Link) -> Vec<Field> {
     fields
 }
 
-/// In the form that every version reads, if no message in it has a label.
+/// Encodes an intervention, using the form that every version reads unless a message has a label.
 fn intervention(intervention: &Intervention) -> Field {
     let plain = intervention.rename(&|id| id.0, &|set| set.bits(), &Unlabelled::of);
     let label = |message: Option<&MessageRef>| message.and_then(|it| it.label);
@@ -214,7 +214,7 @@ fn environment(environment: &Environment, fields: &mut Vec<Field>) {
     fields.extend(environment.slow.map(Field::Slow));
 }
 
-/// The one value of a field that may stand only once, if it stands at all.
+/// Returns the value of a field that may occur at most once.
 fn only<T>(mut values: impl Iterator<Item = T>) -> Result<Option<T>, Wrong> {
     let first = values.next();
     if values.next().is_some() { Err(Wrong::Malformed) } else { Ok(first) }

@@ -1,12 +1,11 @@
-//! The same intervention with its processes named in another way: by place in a run, by number in a
-//! link, by name in a file.
+//! Converts the process references in interventions: ids in a run, numbers in a link and names in a file.
 
 use core::convert::Infallible;
 
 use super::{Intervention, Trigger};
 
 impl<P, S, M> Intervention<P, S, M> {
-    /// Names processes, sets of them and messages in another way.
+    /// Converts the references to processes, process sets and messages.
     pub(crate) fn rename<Q, T, N>(
         &self,
         name: &impl Fn(&P) -> Q,
@@ -24,7 +23,7 @@ impl<P, S, M> Intervention<P, S, M> {
         }
     }
 
-    /// Names processes, sets of them and messages in another way, where there may be none.
+    /// Tries to convert the references to processes, process sets and messages.
     pub(crate) fn try_rename<Q, T, N, E>(
         &self,
         name: &impl Fn(&P) -> Result<Q, E>,
@@ -37,7 +36,7 @@ impl<P, S, M> Intervention<P, S, M> {
 }
 
 impl<P, M> Trigger<P, M> {
-    /// The message that it names, if it names one.
+    /// Returns the trigger's message, if any.
     pub(super) const fn message(&self) -> Option<&M> {
         match self {
             Self::Sent(message) | Self::Received(message) => Some(message),
@@ -45,7 +44,7 @@ impl<P, M> Trigger<P, M> {
         }
     }
 
-    /// The same, to be changed.
+    /// Returns a mutable reference to the trigger's message, if any.
     pub(super) const fn message_mut(&mut self) -> Option<&mut M> {
         match self {
             Self::Sent(message) | Self::Received(message) => Some(message),
@@ -53,7 +52,7 @@ impl<P, M> Trigger<P, M> {
         }
     }
 
-    /// Names processes and messages in another way.
+    /// Converts the references to processes and messages.
     pub(super) fn map<Q, N>(
         &self,
         name: &impl Fn(&P) -> Q,

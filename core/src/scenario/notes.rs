@@ -1,4 +1,4 @@
-//! What the author of a run says about it: a title, and sentences at some of its steps. They change nothing in the run.
+//! The author's title and per-step notes, which do not affect the run.
 
 use alloc::{
     format,
@@ -12,16 +12,16 @@ use thiserror::Error;
 use super::{Draft, MessageRef, Scenario, Trigger};
 use crate::protocol::{ProcessId, Setup};
 
-/// How many characters a title may have.
+/// The maximum length of a title, in characters.
 pub const MAX_TITLE: usize = 120;
-/// How many characters a note may have: what a reader takes in while a step is shown.
+/// The maximum length of a note, in characters: short enough to read while a step is shown.
 pub const MAX_NOTE: usize = 300;
-/// How many notes a run may have.
+/// The maximum number of notes in a run.
 pub const MAX_NOTES: usize = 100;
-/// How many bytes all notes may have together, in UTF-8: what a link has room for beside all interventions.
+/// The maximum total size of the notes in UTF-8 bytes, so that they fit in a link with all interventions.
 pub const MAX_NOTES_BYTES: usize = 12_000;
 
-/// Why the notes of a draft are refused.
+/// An error from validating the notes of a draft.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum InvalidNotes {
     /// The title is too long.
@@ -33,12 +33,12 @@ pub enum InvalidNotes {
     /// All notes together are too long.
     #[error("the notes can total at most {MAX_NOTES_BYTES} bytes, not {0}")]
     Long(usize),
-    /// A note is empty or too long, or stands at what no run has.
+    /// A note is empty or too long, or has an impossible trigger.
     #[error("note {place}: {why}")]
     Note {
-        /// Its place, counted from 1.
+        /// The position in the list, counted from 1.
         place: usize,
-        /// Why, as a sentence without its stop.
+        /// The reason, as a sentence without a full stop.
         why: String,
     },
 }
@@ -46,9 +46,9 @@ pub enum InvalidNotes {
 /// The title of a run, and the notes at its steps.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Notes {
-    /// What the run is called; empty if it has no title of its own.
+    /// The title, or an empty string if there is none.
     pub title: String,
-    /// What is said at its steps, in no order.
+    /// The notes, in no particular order.
     pub list: Vec<Note>,
 }
 
@@ -67,7 +67,7 @@ pub struct Note<P = ProcessId, M = MessageRef<P>> {
 }
 
 impl Scenario {
-    /// Whether another run is the same but for what its author says about it.
+    /// Returns whether two scenarios are equal apart from their titles and notes.
     pub fn plays_as(&self, other: &Self) -> bool {
         let silent = |it: &Self| Draft { notes: Notes::default(), ..it.draft() };
         silent(self) == silent(other)
@@ -75,7 +75,7 @@ impl Scenario {
 }
 
 impl<P, M> Note<P, M> {
-    /// The same note with processes and messages named in another way, where there may be none.
+    /// Tries to convert the note's references to processes and messages.
     pub(super) fn try_rename<Q, N, E>(
         &self,
         name: &impl Fn(&P) -> Result<Q, E>,
@@ -86,7 +86,7 @@ impl<P, M> Note<P, M> {
 }
 
 impl Note {
-    /// The same note with the names of its processes.
+    /// Returns the note with process names in place of ids.
     pub(super) fn rename(&self, setup: &Setup) -> Note<String> {
         let name = |id: &ProcessId| setup.name(*id).to_string();
         let trigger = self.trigger.map(&name, &|message| message.map(&name));
@@ -95,12 +95,12 @@ impl Note {
 }
 
 impl Notes {
-    /// Whether nothing is said about the run.
+    /// Returns whether there is no title and no note.
     pub const fn is_empty(&self) -> bool {
         self.title.is_empty() && self.list.is_empty()
     }
 
-    /// Brings every text on one line, without spaces around it.
+    /// Trims each text and collapses it to one line.
     pub(super) fn tidy(&mut self) {
         let texts = self.list.iter_mut().map(|note| &mut note.text);
         for text in texts.chain([&mut self.title]) {
@@ -131,7 +131,7 @@ impl Notes {
     }
 }
 
-/// A text as a title: on one line, without spaces around it.
+/// Trims a title and collapses it to one line.
 ///
 /// # Errors
 /// If it has more than [`MAX_TITLE`] characters.
@@ -143,7 +143,7 @@ pub fn title(text: &str) -> Result<String, InvalidNotes> {
     }
 }
 
-/// A text without line breaks, control characters and spaces that say nothing.
+/// Removes line breaks, control characters and redundant spaces.
 fn one_line(text: &str) -> String {
     let words = text.split(|char: char| char.is_whitespace() || char.is_control());
     words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ")

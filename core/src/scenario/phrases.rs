@@ -1,4 +1,4 @@
-//! Triggers and faults in English: one table of phrases that a writer fills in and a reader matches.
+//! English phrases for triggers and faults. One table of templates drives both formatting and parsing.
 
 use alloc::{
     format,
@@ -16,7 +16,7 @@ pub(crate) struct Names<'a> {
     pub(crate) info: &'a ProtocolInfo,
 }
 
-/// What stands in the holes of a phrase; a phrase has some of them.
+/// The values of a template's placeholders. Each template uses a subset.
 #[derive(Clone, Copy)]
 struct Holes {
     process: ProcessId,
@@ -40,8 +40,8 @@ const EMPTY: Holes = Holes {
     timer: 0,
 };
 
-/// Makes the writer and the reader of a type from its phrases, and the list of them. A value is written
-/// by the first phrase whose shape it has; the compiler sees to it that there is one.
+/// Generates a type's formatter, parser and list of templates. A value is formatted with the first matching template,
+/// and the compiler checks that there is one.
 macro_rules! phrases {
     ($type:ident, $list:ident, $write:ident, $read:ident;
      $($phrase:literal [$($hole:ident),*] ($($shape:tt)+);)+) => {
@@ -53,7 +53,7 @@ macro_rules! phrases {
             }
         }
 
-        /// The value, or what is wrong with the phrase that comes nearest; nothing if none is near.
+        /// Parses a phrase. The error describes the closest template's mismatch, or is `None` if no template is close.
         pub(crate) fn $read(text: &str, names: Names<'_>) -> Result<$type, Option<String>> {
             let mut nearest = None;
             $(match matched($phrase, text, names) {
@@ -112,7 +112,7 @@ phrases! { Fault, FAULTS, fault, read_fault;
         (Fault::UncertainWrite(process));
 }
 
-/// A phrase, cut at its holes: what stands before the next hole, the hole's name, and the rest.
+/// Splits a template into the text before the next placeholder, the placeholder's name, and the rest.
 fn next_hole(phrase: &str) -> Option<(&str, &str, &str)> {
     let (before, rest) = phrase.split_once('{')?;
     let (hole, rest) = rest.split_once('}')?;
@@ -140,7 +140,7 @@ fn filled(phrase: &str, holes: &Holes, names: Names<'_>) -> String {
     text
 }
 
-/// What stands in the holes if a text is this phrase; an error if it is, but for what stands in one.
+/// Returns the placeholder values if `text` matches the template, or an error if it matches with an invalid value.
 fn matched(phrase: &str, text: &str, names: Names<'_>) -> Result<Option<Holes>, String> {
     let mut holes = EMPTY;
     let (mut phrase, mut text) = (phrase, text);
@@ -204,7 +204,7 @@ fn process(name: &str, setup: &Setup) -> Result<ProcessId, String> {
     })
 }
 
-/// A set as a list: `p1, p2`.
+/// Formats a set as a list: `p1, p2`.
 fn group(set: ProcessSet, setup: &Setup) -> String {
     set.into_iter().map(|id| setup.name(id)).collect::<Vec<_>>().join(", ")
 }
@@ -213,7 +213,7 @@ fn read_group(text: &str, setup: &Setup) -> Result<ProcessSet, String> {
     text.split(',').map(|name| process(name.trim(), setup)).collect()
 }
 
-/// A message, named as in an intervention: `the 1st message from C to p1`.
+/// Formats a message reference, such as `the 1st message from C to p1`.
 pub(crate) fn message(message: MessageRef, setup: &Setup) -> String {
     let (from, to) = (setup.name(message.from), setup.name(message.to));
     let what = message.label.as_ref().map_or("message", Label::as_str);
@@ -255,7 +255,7 @@ fn read_message(text: &str, Names { setup, info }: Names<'_>) -> Result<MessageR
     })
 }
 
-/// What a timer's process waits for.
+/// Returns the description of the event that a timer waits for.
 pub(crate) fn awaited(info: &ProtocolInfo, timer: u8) -> &str {
     info.timers.get(usize::from(timer)).map_or("an answer", |timer| &timer.awaits)
 }

@@ -1,4 +1,4 @@
-//! The program of a run whose protocol is written as a text, and where files have it.
+//! The Lab program of a scenario, and its embedding in files.
 
 use alloc::{format, string::String, vec::Vec};
 
@@ -8,31 +8,31 @@ use crate::{
     protocols::ProtocolId,
 };
 
-/// The language of programs, for a reader of runs. Who reads runs of the registry alone does not name it: a page that
-/// plays no programs then has neither its parser nor what plays them, which are 83 KB gzipped.
+/// Lab support for scenario parsers. A page that reads only built-in protocols does not refer to this, and so omits the
+/// Lab's parser and evaluator (83 KB gzipped).
 pub(super) struct Language {
     protocol: ProtocolId,
     pub(super) read: fn(&str) -> Result<Program, String>,
     pub(super) unpack: fn(&[u8]) -> Option<Program>,
 }
 
-/// The one that there is.
+/// The only instance.
 pub(super) static LANGUAGE: Language =
     Language { protocol: ProtocolId::LAB, read: Program::read, unpack: Program::unpacked };
 
-/// The protocol with this id: one of the registry, or any program where there is a language.
+/// Returns the protocol with this id. The Lab protocol is recognised only if `language` is given.
 pub(super) fn protocol_of(id: &str, language: Option<&Language>) -> Option<ProtocolId> {
     let any = language.map(|it| it.protocol).filter(|any| any.info().id == id);
     any.or_else(|| ProtocolId::named(id))
 }
 
 impl Draft {
-    /// What is to be known about the protocol, or about the program that describes it.
+    /// Returns the metadata of the protocol or Lab program.
     pub fn info(&self) -> &ProtocolInfo {
         self.program.as_ref().map_or_else(|| self.protocol.info(), Program::info)
     }
 
-    /// A failure-free run of a program in which every participant votes YES.
+    /// Creates a failure-free run of a program in which every participant votes YES.
     pub fn of_program(program: &Program, participants: u8) -> Self {
         Self { program: Some(program.clone()), ..Self::new(ProtocolId::LAB, participants) }
     }
@@ -55,7 +55,7 @@ impl Draft {
         Err(Invalid::Program(wrong))
     }
 
-    /// Takes in the text of a program, if there is one.
+    /// Parses and stores the source of a program, if one is given.
     pub(super) fn read_program(
         &mut self,
         text: Option<&str>,
@@ -72,12 +72,12 @@ impl Draft {
     }
 }
 
-/// What begins a program in a run as a person writes it; its lines follow, indented.
+/// The line that introduces an indented program in the text format.
 const HEADING: &str = "program:";
 const INDENT: &str = "    ";
 
-/// Takes the program out of a run as a person writes it: what is left has as many lines, and what was found has none
-/// of the indentation. Nothing behind `end` is looked at.
+/// Extracts and unindents the program in a text scenario, preserving the line numbers of the remainder. Text after
+/// `end` is ignored.
 pub(super) fn taken_out(text: &str, end: &str) -> (String, Option<String>) {
     let (mut rest, mut program): (Vec<&str>, Option<String>) = (Vec::new(), None);
     let (mut within, mut ended) = (false, false);
@@ -99,7 +99,7 @@ pub(super) fn taken_out(text: &str, end: &str) -> (String, Option<String>) {
     (rest.join("\n"), program)
 }
 
-/// A program as it stands in such a run.
+/// Formats a program for a text scenario.
 pub(super) fn put_in(program: &str) -> String {
     let mut text = String::from(HEADING) + "\n";
     for line in program.lines() {

@@ -1,12 +1,12 @@
-//! Texts as values in the query of an address.
+//! Escapes and unescapes values in URL query strings.
 
 use alloc::string::String;
 
-/// What stands for a character that has a meaning of its own in an address.
+/// The escapes for characters that are special in a URL.
 const ESCAPES: [(char, &str); 5] =
     [('%', "%25"), ('+', "%2B"), ('&', "%26"), ('#', "%23"), ('\n', "%0A")];
 
-/// A text as a value in an address; a space is a `+`.
+/// Escapes a query value. A space becomes `+`.
 pub fn escaped(text: &str) -> String {
     let mut out = String::new();
     for char in text.chars() {
@@ -18,13 +18,13 @@ pub fn escaped(text: &str) -> String {
     out
 }
 
-/// The text of such a value, as it stands in the address.
+/// Unescapes a query value.
 pub fn unescaped(value: &str) -> String {
     decoded(&value.replace('+', " "))
 }
 
-/// A part of an address without its escapes. Other programs escape more than [`escaped`] does; a `%` that begins no
-/// escape is one.
+/// Decodes all percent escapes, because other software escapes more than [`escaped`] does. A `%` that begins no escape
+/// is kept.
 pub fn decoded(text: &str) -> String {
     let mut parts = text.split('%');
     let mut out = parts.next().unwrap_or_default().as_bytes().to_vec();

@@ -1,25 +1,25 @@
-//! The script of a draft: what its transactions do, if its protocol plays one.
+//! The script of a draft, for protocols that use one.
 
 use super::Draft;
 use crate::protocol::{ProtocolInfo, Script, ScriptError};
 
 impl Draft {
-    /// The same run with other transactions, in the textbook's notation: `T1: r(x) w(y); T2: r(y)`.
+    /// Replaces the script with one in textbook notation, such as `T1: r(x) w(y); T2: r(y)`.
     ///
     /// # Errors
-    /// If it is no script of the protocol: which word, and where.
+    /// If the script is invalid for the protocol. The error names the word and its position.
     pub fn scripted(self, text: &str) -> Result<Self, ScriptError> {
         let script = parse(self.info(), text)?;
         Ok(Self { script, ..self })
     }
 
-    /// What the transactions do, as a text; absent if the protocol plays no script.
+    /// Returns the script as text, or `None` if the protocol does not use scripts.
     pub fn script_text(&self) -> Option<alloc::string::String> {
         self.info().script.map(|info| info.text(&self.script))
     }
 }
 
-/// The script of a run that is given none.
+/// Returns the default script.
 pub(super) fn initial(info: &ProtocolInfo) -> Script {
     info.script.map_or_else(Script::default, |info| info.initial())
 }

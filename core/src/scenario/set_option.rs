@@ -1,4 +1,4 @@
-//! Options by their ids: an unknown one is an error, never ignored.
+//! Sets options by id. An unknown id is always an error.
 
 use super::{Draft, Invalid};
 
@@ -6,8 +6,8 @@ impl Draft {
     /// Sets an option by its id.
     ///
     /// # Panics
-    /// If the protocol has no such option, or the option no such value: ids that stand in code are known.
-    /// For others there is [`Draft::set_option`].
+    /// If the option is unknown or the value is invalid. Use [`Draft::set_option`] for ids and values that come from
+    /// input.
     #[must_use]
     pub fn with_option(mut self, id: &str, value: u8) -> Self {
         if let Err(unknown) = self.set_option(id, value) {
@@ -16,7 +16,7 @@ impl Draft {
         self
     }
 
-    /// Sets an option by its id, if there is one that may have this value.
+    /// Sets an option by its id, or returns an error if the id or value is invalid.
     pub fn set_option(&mut self, id: &str, value: u8) -> Result<(), Invalid> {
         let info = self.info();
         let Some(place) = info.option(id) else {

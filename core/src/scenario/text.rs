@@ -1,4 +1,4 @@
-//! A run as a person writes it: a line a choice, a line an intervention.
+//! The text format of a scenario, with one setting or intervention per line.
 //!
 //! ```text
 //! # The coordinator crashes before it decides.
@@ -8,16 +8,16 @@
 //! at tick 200: recover C
 //! ```
 //!
-//! The protocol, or a variant of it, comes first. Other choices, in any order: `participants` or
-//! `votes` (`yes, no, read, fail`), `script`, `latency` (`10`, `5 to 15`, `exponential 10`),
-//! `force-ticks`, `work-ticks`, `timeout-ticks`, `patience-ticks`, `slow` (`participant 2, 10 times`), `seed`,
-//! and each option of the protocol by its id. What is not said is as usual. `title` names the run. All other lines are interventions, or notes:
-//! sentences that are shown at a step, as in `just after C receives its 3rd vote: note All votes are in`. A line that
-//! begins with `#` is a comment, and a line `----` ends the text: golden runs have there what comes of it. The protocol
-//! `lab` has its program behind a line `program:`, indented by four spaces.
+//! The protocol or variant comes first. The other settings may follow in any order: `participants` or `votes` (`yes,
+//! no, read, fail`), `script`, `latency` (`10`, `5 to 15`, `exponential 10`), `force-ticks`, `work-ticks`,
+//! `timeout-ticks`, `patience-ticks`, `slow` (`participant 2, 10 times`), `seed`, and each protocol option by its id.
+//! Omitted settings take their defaults. `title` names the run. All other lines are interventions or notes. A note is
+//! shown at a step, as in `just after C receives its 3rd vote: note All votes are in`. A line that begins with `#` is a
+//! comment. A line `----` ends the scenario, and golden runs store their expected output after it. For the protocol
+//! `lab`, the source follows a line `program:`, indented by four spaces.
 //!
-//! Case is ignored, except in the message names of a Lab source. A process may be named by a role that only it has, and an
-//! intervention may be one sentence, as in `crash the coordinator before C’s first log write`.
+//! Case is ignored, except in the message names of a Lab source. A process may be named by a role that only it has, and
+//! an intervention may be one sentence, as in `crash the coordinator before C’s first log write`.
 
 mod intervention;
 
@@ -44,31 +44,31 @@ use super::{
 };
 use crate::protocol::{OptionKind, WorkOutcome};
 
-/// Why a text is no run.
+/// An error from parsing a text scenario.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum TextError {
     /// A line cannot be read.
     #[error("line {line}: {why}")]
     Line {
-        /// Its number, counted from 1.
+        /// The line number, counted from 1.
         line: usize,
-        /// Why, as a sentence without its stop.
+        /// The reason, as a sentence without a full stop.
         why: String,
     },
-    /// It does not say which protocol runs.
+    /// The protocol is not specified.
     #[error("a scenario must begin with its protocol, such as `protocol: 2pc`")]
     NoProtocol,
-    /// The choices make no run.
+    /// The settings do not form a valid scenario.
     #[error(transparent)]
     Invalid(#[from] Invalid),
 }
 
 /// The line that ends a run; what follows is not read.
 const END: &str = "----";
-/// What begins a note where an intervention has its fault.
+/// The prefix that marks a note, in place of a fault.
 const NOTE: &str = "note ";
 
-/// The lines that say something, with their numbers from 1, each cut at its first colon.
+/// Returns the significant lines, numbered from 1 and split at their first colon.
 fn lines(text: &str) -> impl Iterator<Item = (usize, &str, Option<&str>)> {
     let said = (1..).zip(text.lines()).map(|(line, text)| (line, text.trim()));
     let said = said.take_while(|(_, text)| *text != END);
@@ -81,12 +81,12 @@ fn lines(text: &str) -> impl Iterator<Item = (usize, &str, Option<&str>)> {
 }
 
 impl Scenario {
-    /// Reads a run in the form that a person writes.
+    /// Parses a scenario in the text format.
     pub fn from_text(text: &str) -> Result<Self, TextError> {
         Self::read(text, Some(&LANGUAGE))
     }
 
-    /// The same for a page that plays no programs: there is no protocol `lab`.
+    /// Like `from_text`, but without support for the protocol `lab`.
     pub fn from_text_without_program(text: &str) -> Result<Self, TextError> {
         Self::read(text, None)
     }
@@ -133,7 +133,7 @@ impl Scenario {
         Ok(draft.build()?)
     }
 
-    /// The run in the form that a person writes: what differs from the defaults.
+    /// Formats the scenario as text, omitting default settings.
     pub fn to_text(&self) -> String {
         let info = self.info();
         let variant = info.variant_of(&self.options);
@@ -200,7 +200,7 @@ const SETTINGS: [&str; 11] = [
     "seed",
 ];
 
-/// Makes a choice that is no intervention; nothing if a line says none.
+/// Applies a setting, or returns `None` if the line is not a setting.
 fn choose(draft: &mut Draft, left: &str, right: &str) -> Option<Result<(), String>> {
     let environment = &mut draft.environment;
     Some(match left {
@@ -251,10 +251,10 @@ fn vote(word: &str) -> Result<WorkOutcome, String> {
 }
 
 impl FromStr for Latency {
-    /// A sentence without its stop.
+    /// A sentence without a full stop.
     type Err = String;
 
-    /// Reads `10`, `5 to 15` or `exponential 10`. That it is within its bounds is checked with its run.
+    /// Parses `10`, `5 to 15` or `exponential 10`. The range is checked when the scenario is built.
     fn from_str(text: &str) -> Result<Self, String> {
         let text = &text.to_ascii_lowercase();
         if let Some(mean) = text.strip_prefix("exponential ") {
@@ -278,10 +278,10 @@ impl fmt::Display for Latency {
 }
 
 impl FromStr for Slow {
-    /// A sentence without its stop.
+    /// A sentence without a full stop.
     type Err = String;
 
-    /// Reads `participant 2, 10 times`. That it is within its bounds is checked with its run.
+    /// Parses `participant 2, 10 times`. The range is checked when the scenario is built.
     fn from_str(text: &str) -> Result<Self, String> {
         let text = text.to_ascii_lowercase();
         let words = text.strip_prefix("participant ").and_then(|it| it.strip_suffix(" times"));
@@ -314,7 +314,7 @@ fn option(kind: OptionKind, word: &str) -> Result<u8, String> {
 }
 
 impl Environment {
-    /// Writes what differs from the defaults.
+    /// Writes the non-default settings.
     fn write(&self, line: &mut impl FnMut(&str, &str)) {
         let usual = Self::default();
         if self.latency != usual.latency {

@@ -1,17 +1,17 @@
-//! How the local work of each process ends if no intervention makes it fail.
+//! The result of each process's local work, unless an intervention makes it fail.
 
 use alloc::vec::Vec;
 
 use super::Scenario;
 use crate::protocol::{ProcessId, Setup, Work, WorkOutcome};
 
-/// How the local work of each process ends if no intervention makes it fail.
+/// The result of each process's local work, unless an intervention makes it fail.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WorkOutcomes(Vec<WorkOutcome>);
 
 impl Scenario {
-    /// How the local work of each of these processes ends if no intervention makes it fail: the nth
-    /// vote is that of the nth process that works.
+    /// Returns the result of each process's local work, unless an intervention makes it fail. The nth vote belongs to
+    /// the nth worker.
     pub fn work_outcomes(&self, setup: &Setup) -> WorkOutcomes {
         let mut votes = self.votes.iter().copied();
         let outcome = |id: ProcessId| {
@@ -23,8 +23,8 @@ impl Scenario {
 }
 
 impl WorkOutcomes {
-    /// How a piece of work of a process ends. Only what was done is compensated, and no vote of a
-    /// scenario refuses it.
+    /// Returns the result of a piece of work. Only completed work is compensated, and votes never refuse a
+    /// compensation.
     pub fn of(&self, id: ProcessId, work: Work) -> WorkOutcome {
         match work {
             Work::Compensate(_) => WorkOutcome::Done,
@@ -32,7 +32,7 @@ impl WorkOutcomes {
         }
     }
 
-    /// Whether the local work of two processes ends alike.
+    /// Returns whether the local work of two processes has the same result.
     pub fn are_alike(&self, one: ProcessId, other: ProcessId) -> bool {
         self.0[one.index()] == self.0[other.index()]
     }

@@ -1,5 +1,5 @@
-//! From interventions that name a step to ones that name an event, so that they mean the same when
-//! participants, votes, times or the protocol change.
+//! Anchors step triggers to events, so that interventions keep their meaning when the participants, votes, timing or
+//! protocol change.
 
 use alloc::{vec, vec::Vec};
 use core::mem::{Discriminant, discriminant};
@@ -18,36 +18,35 @@ use crate::{
     trace::{Fate, MessageView, Step, Trace, after, counts},
 };
 
-/// How many steps are replayed to find anchors; interventions for which none are left keep the number of
-/// their step. A second or two in a browser.
+/// The maximum number of steps replayed to find anchors, which takes a second or two in a browser. Any remaining
+/// interventions keep their step triggers.
 const MAX_REPLAYED_STEPS: u64 = 2_000_000;
 
-/// A run with other choices, and what of the run before has no place in it.
+/// An edited scenario, and the interventions that no longer apply.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Edited {
-    /// The choices.
+    /// The edited draft.
     pub draft: Draft,
     /// The interventions that were left out.
     pub left_out: Vec<LeftOut>,
 }
 
-/// The same run with each intervention that names a step anchored to the event that it comes after, and
-/// with messages named by what they say. An intervention keeps the number of its step if no event says
-/// the same: what a fault does must not change, nor when, nor how the run ends. Only its place among what
-/// happens at the same tick may change.
+/// Returns the scenario with each step trigger anchored to the preceding event, and messages identified by label. A
+/// step trigger is kept if no event is equivalent. Anchoring preserves the effect and time of each fault and the end of
+/// the run; only the order within a tick may change.
 pub fn anchored(scenario: &Scenario) -> Scenario {
     let places: Vec<usize> = (0..scenario.interventions.len()).collect();
     Anchoring::new(scenario).anchor(&places)
 }
 
-/// The same run with one intervention [`anchored`], by its place in the scenario.
+/// Returns the scenario with only the intervention at index `place` [`anchored`].
 pub fn anchored_at(scenario: &Scenario, place: usize) -> Scenario {
     Anchoring::new(scenario).anchor(&[place])
 }
 
-/// A run with other choices, in which its interventions mean the same: they are anchored to events, their
-/// processes are found by name or role, and a message that is called otherwise there is the one of the
-/// same phase. `change` makes the other choices, and leaves the interventions to this function.
+/// Edits a scenario while preserving the meaning of its interventions. They are anchored to events, processes are
+/// matched by name or role, and renamed messages are matched by phase. `change` should edit the settings, but not the
+/// interventions.
 #[must_use]
 pub fn edited(scenario: &Scenario, change: impl FnOnce(&mut Draft)) -> Edited {
     let anchored = anchored(scenario);
@@ -60,8 +59,8 @@ pub fn edited(scenario: &Scenario, change: impl FnOnce(&mut Draft)) -> Edited {
     carried(&anchored, draft)
 }
 
-/// The interventions of a run, as far as other choices have a place for them. Apart from [`edited`], so that
-/// the page holds it once and not once a control.
+/// Copies the applicable interventions to `draft`. This is separate from the generic [`edited`], so that it is compiled
+/// once instead of once per caller.
 fn carried(scenario: &Scenario, mut draft: Draft) -> Edited {
     let participants = draft.votes.len();
     let slow = &mut draft.environment.slow;
@@ -107,7 +106,7 @@ fn carried(scenario: &Scenario, mut draft: Draft) -> Edited {
     Edited { draft: Draft { interventions, ..draft }, left_out }
 }
 
-/// An intervention in a run with other choices, or why it has no place there.
+/// Converts an intervention to an edited scenario, or explains why it does not apply.
 fn moved(
     before: &Trace,
     after: &Trace,
@@ -132,8 +131,8 @@ fn moved(
     Ok(Intervention { trigger: trigger.unwrap_or(there.trigger), fault: there.fault })
 }
 
-/// Where a note stands in a run with other choices: at the same event, or at the same step if the event is of a process
-/// that is not there.
+/// Converts a note's trigger to an edited scenario: the same event, or the same step if the event's process no longer
+/// exists.
 fn carried_trigger(trigger: &Trigger, calm: &Draft, (before, after): (&Trace, &Trace)) -> Trigger {
     let name = |original: &_, carried, named| {
         counterpart(before, after, *original, carried, named).unwrap_or(carried)
@@ -146,7 +145,7 @@ fn carried_trigger(trigger: &Trigger, calm: &Draft, (before, after): (&Trace, &T
     }
 }
 
-/// What happens in a run, without who is blocked.
+/// Simulates a run without analysing blocking.
 pub(super) fn played(scenario: &Scenario) -> Trace {
     let mut simulation = Simulation::new(scenario);
     simulation.trace.end = simulation.play();
@@ -157,7 +156,7 @@ pub(super) fn played(scenario: &Scenario) -> Trace {
 /// A run whose interventions are anchored one by one.
 struct Anchoring {
     trace: Trace,
-    /// How many more steps may be replayed.
+    /// The remaining replay budget, in steps.
     left: u64,
 }
 
@@ -178,7 +177,7 @@ impl Anchoring {
         self.trace.scenario
     }
 
-    /// The run in which an intervention is anchored to an event, if there is one that says the same.
+    /// Returns the run with an intervention anchored to an equivalent event, if there is one.
     fn anchored_at(&mut self, place: usize) -> Option<Trace> {
         let step = step_of(&self.trace, place)?;
         let fault = labelled(&self.trace, &self.trace.scenario.interventions[place].fault);
@@ -195,7 +194,7 @@ impl Anchoring {
     }
 }
 
-/// The step in which an intervention took effect.
+/// Returns the step in which an intervention took effect.
 pub(super) fn step_of(trace: &Trace, place: usize) -> Option<u32> {
     let is_at = |step: &Step| step.intervention.map(usize::from) == Some(place);
     trace.steps.iter().position(is_at).map(bounded)
@@ -208,12 +207,12 @@ fn comes_to_the_same(one: &Trace, other: &Trace, cursor: u32) -> bool {
         && one.snapshot(u32::MAX) == other.snapshot(u32::MAX)
 }
 
-/// What becomes of each message, apart from when.
+/// Returns the fate of each message, ignoring timing.
 fn fates(trace: &Trace) -> impl Iterator<Item = (ProcessId, ProcessId, Discriminant<Fate>)> {
     trace.messages.iter().map(|it| (it.from, it.to, discriminant(&it.fate)))
 }
 
-/// The fault with its message named by what it says.
+/// Returns the fault with its message identified by label.
 fn labelled(trace: &Trace, fault: &Fault) -> Fault {
     let named = |message: &MessageRef| match trace.message(*message) {
         Some(id) => Ok::<_, core::convert::Infallible>(trace.labelled(id)),
@@ -225,7 +224,7 @@ fn labelled(trace: &Trace, fault: &Fault) -> Fault {
     }
 }
 
-/// The event that a fault is about: the sending of the message that is dropped, the write that fails.
+/// Returns the event that a fault is about: the sending of the message that is dropped, the write that fails.
 pub(super) fn own_event(trace: &Trace, step: u32, fault: &Fault) -> Option<Trigger> {
     match fault {
         // A trigger names no copy.
@@ -254,8 +253,8 @@ pub(super) fn own_event(trace: &Trace, step: u32, fault: &Fault) -> Option<Trigg
     }
 }
 
-/// Triggers that may come at a step, the plainest first: the event that the fault is about, what last
-/// happened at its process or was sent to it, what last happened at all; each at the tick of the step.
+/// Returns candidate triggers at the tick of a step, simplest first: the fault's own event, the latest event at or
+/// message to its process, and the latest event overall.
 fn candidates(trace: &Trace, step: u32, fault: &Fault) -> impl Iterator<Item = Trigger> {
     let at = trace.at(step + 1);
     let earlier = trace.steps[..step as usize].iter().rev().take_while(|it| it.at == at);
@@ -273,15 +272,15 @@ fn candidates(trace: &Trace, step: u32, fault: &Fault) -> impl Iterator<Item = T
     [own_event(trace, step, fault), there, latest].into_iter().flatten()
 }
 
-/// Whether an event happens at a process, or is a message's being sent to it.
+/// Returns whether an event occurs at a process or sends a message to it.
 fn concerns(event: &Event, process: ProcessId) -> bool {
     let is_sent_there = matches!(event, Event::Sent { to, .. } if *to == process);
     event.process() == Some(process) || is_sent_there
 }
 
-/// The message of the same phase and number between the same two processes, in another run; for a trigger,
-/// which tells only when, else that of the same sender to whom it sends such first. Absent if there is none,
-/// or if the message is there by its own name.
+/// Finds the message with the same phase, number, sender and receiver in another run. A trigger only marks a time, so
+/// it may fall back on the sender's first receiver in that phase. Returns `None` if there is no match, or if the
+/// message exists under its original name.
 fn counterpart(
     before: &Trace,
     after: &Trace,

@@ -1,10 +1,9 @@
-//! Who is blocked when: operational, in doubt, and not freed by anything that can still happen
-//! without another fault or a repair.
+//! Determines when processes are blocked: up, in doubt, and unable to decide without another fault or a repair.
 //!
-//! Between two interventions only the protocol moves, so whoever is blocked there stays blocked
-//! until the next one: the set only grows. It is found at the end of each such stretch and traced
-//! back by bisection. To find it, the world is left to itself, twice: once everything in flight
-//! arrives before any timer fires, once the timers fire first. Who decides in either is not blocked.
+//! Between two interventions only the protocol acts, so the set of blocked processes can only grow. The set is computed
+//! at the end of each such interval, and its changes are located by bisection. To compute it, the world is run on
+//! without interventions twice: once with messages delivered before timers fire, and once with timers first. A process
+//! that decides in either run is not blocked.
 
 use alloc::vec::Vec;
 use core::cell::Cell;
@@ -19,12 +18,12 @@ use crate::{
     world::{Action, World},
 };
 
-/// How many actions a world that is left to itself may take; retries do not end by themselves.
+/// The maximum number of actions in one look-ahead, since retries can continue forever.
 const MAX_ACTIONS: u32 = 100_000;
-/// How many actions the whole search may take: about a second on a slow machine.
+/// The maximum number of actions in the whole analysis: about a second on a slow machine.
 const MAX_SEARCH: u64 = 4_000_000;
 
-/// Who is blocked from which cursor on, and up to which cursor that is known.
+/// Returns the blocked processes from each cursor on, and the cursor up to which the analysis is complete.
 pub(super) fn over_time(
     scenario: &Scenario,
     setup: &Setup,
@@ -75,7 +74,7 @@ impl Promises {
 struct Stretch {
     first: u32,
     last: u32,
-    /// Who is in doubt at the last of them.
+    /// The processes in doubt at the last cursor.
     in_doubt: ProcessSet,
 }
 
@@ -117,9 +116,9 @@ struct Search<'a> {
     setup: &'a Setup,
     actions: &'a [(u32, Action)],
     stretches: Vec<Stretch>,
-    /// How often every timer may fire with nothing changing before the world counts as stuck.
+    /// The number of times that every timer may fire without a change before the world counts as stuck.
     idle_rounds: u32,
-    /// How many actions the search has taken so far.
+    /// The number of actions taken so far.
     spent: Cell<u64>,
 }
 
@@ -178,7 +177,7 @@ impl Search<'_> {
     }
 }
 
-/// Notes every change between two cursors of which the answers are known.
+/// Records every change between two cursors whose blocked sets are known.
 fn bisect(
     at: &impl Fn(u32) -> ProcessSet,
     low: (u32, ProcessSet),
@@ -197,7 +196,7 @@ fn bisect(
     bisect(at, middle, high, note);
 }
 
-/// The run so far, done again.
+/// A replay of the run so far.
 #[derive(Clone)]
 struct Replay<'a> {
     setup: &'a Setup,
@@ -206,7 +205,7 @@ struct Replay<'a> {
     promises: Promises,
 }
 
-/// Who is in doubt now and still would be, were the world left to itself.
+/// Returns the processes that would remain in doubt without further interventions.
 fn stuck(search: &Search<'_>, run: &Replay<'_>) -> ProcessSet {
     let now = run.in_doubt_of(run.setup.ids().collect());
     if now.is_empty() {
@@ -242,7 +241,7 @@ impl Replay<'_> {
         among.into_iter().filter(doubts).collect()
     }
 
-    /// Lets everything happen that is no fault and no repair, until nothing changes any more.
+    /// Runs without faults or repairs until nothing changes.
     fn left_alone(&self, search: &Search<'_>, timers_first: bool) -> Self {
         let mut run = self.clone();
         let mut budget = MAX_ACTIONS;
@@ -267,7 +266,7 @@ impl Replay<'_> {
         run
     }
 
-    /// Lets every process carry out its effects, work end and messages arrive, oldest first.
+    /// Executes pending effects, finishes work and delivers messages, oldest first.
     fn drain(&mut self, budget: &mut u32) {
         loop {
             self.advance(budget);

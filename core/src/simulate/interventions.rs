@@ -1,4 +1,4 @@
-//! The interventions of a scenario: when the trigger of each has come, and what it does then.
+//! Tracks the triggers of a scenario's interventions, and applies their faults.
 
 use alloc::vec::Vec;
 
@@ -23,9 +23,9 @@ pub(super) struct Interventions {
 /// An intervention that has yet to take effect.
 #[derive(Clone, Debug)]
 struct Pending {
-    /// Its place in the scenario.
+    /// The index among the scenario's interventions.
     place: u16,
-    /// How many events there have been of the kind that its trigger counts.
+    /// The number of events so far that match the trigger.
     seen: u16,
 }
 
@@ -40,8 +40,7 @@ impl Interventions {
         &self.list[usize::from(self.pending[pending].place)].trigger
     }
 
-    /// Takes out the first intervention whose trigger has come. `next` is the time of the earliest
-    /// entry of the agenda, absent if it is empty.
+    /// Removes the first intervention whose trigger has fired. `next` is the time of the earliest agenda entry, if any.
     pub(super) fn due(
         &mut self,
         step: u32,
@@ -84,8 +83,7 @@ impl Interventions {
         }
     }
 
-    /// Of two pending interventions whose triggers have come, the one that comes first: the one that
-    /// names the earlier time, else the one that stands first in the scenario.
+    /// Returns the earlier of two triggered interventions, by time and then by scenario order.
     fn earlier(&self, first: Option<usize>, second: usize) -> usize {
         let tick = |pending: usize| match self.trigger(pending) {
             Trigger::Tick(at) => Some(*at),
@@ -98,7 +96,7 @@ impl Interventions {
         }
     }
 
-    /// The latest time that a pending intervention names.
+    /// Returns the latest time that a pending intervention names.
     pub(super) fn last_tick(&self) -> Tick {
         let ticks = (0..self.pending.len()).filter_map(|pending| match self.trigger(pending) {
             Trigger::Tick(at) => Some(Tick(*at)),
@@ -107,12 +105,12 @@ impl Interventions {
         ticks.max().unwrap_or_default()
     }
 
-    /// Whether an intervention waits for a step.
+    /// Returns whether an intervention waits for a step.
     pub(super) fn await_a_step(&self) -> bool {
         (0..self.pending.len()).any(|pending| matches!(self.trigger(pending), Trigger::Step(_)))
     }
 
-    /// Counts what interventions are named by.
+    /// Counts an event towards the triggers that it matches.
     pub(super) fn observe(&mut self, trace: &Trace, event: &Event) {
         for pending in &mut self.pending {
             if counts(&self.list[usize::from(pending.place)].trigger, trace, event) {
@@ -130,13 +128,13 @@ impl Interventions {
         }
     }
 
-    /// The scenario with those that were added to it.
+    /// Returns the scenario with the interventions added during the run.
     pub(super) fn added_to(&self, scenario: &Scenario) -> Scenario {
         let draft = Draft { interventions: self.list.clone(), ..scenario.draft() };
         draft.build().expect("the messages that were lost are those of the run")
     }
 
-    /// The interventions whose trigger never came.
+    /// Returns the interventions whose triggers never fired.
     pub(super) fn unmet(&self) -> impl Iterator<Item = Refused> + '_ {
         self.pending.iter().map(|pending| Refused {
             intervention: pending.place,
@@ -151,7 +149,7 @@ fn writes_next(world: &World<Erased>, process: ProcessId) -> bool {
 }
 
 impl Simulation<'_> {
-    /// Of the messages from this place on, which have just been sent, loses those that chance takes.
+    /// Applies random losses to the newly sent messages, starting at index `from`.
     pub(super) fn lose_by_chance(&mut self, from: usize) {
         let Some(is_lost) = self.is_lost else {
             return;
@@ -168,7 +166,7 @@ impl Simulation<'_> {
         }
     }
 
-    /// Lets an intervention happen, or notes why it cannot.
+    /// Applies an intervention, or records why it is impossible.
     pub(super) fn intervene(&mut self, place: u16) {
         let intervention = self.interventions.list[usize::from(place)].clone();
         if let Trigger::Tick(at) = intervention.trigger {

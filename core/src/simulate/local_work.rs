@@ -1,4 +1,4 @@
-//! How local work is going to end in a run: as the scenario says, unless an intervention makes it fail.
+//! Determines the results of local work from the scenario's votes and any injected failures.
 
 use alloc::{vec, vec::Vec};
 
@@ -10,13 +10,13 @@ use crate::{
     world::Observer,
 };
 
-/// How local work is going to end. It is settled when the work begins.
+/// The results of local work, each fixed when the work begins.
 #[derive(Clone, Debug)]
 pub(super) struct LocalWork {
     outcomes: WorkOutcomes,
-    /// How many more pieces of work of each process fail; 0: all of them.
+    /// The remaining number of failures for each process, where 0 means unlimited.
     failing: Vec<Option<u16>>,
-    /// What each process is working on, and how that will end.
+    /// The work in progress at each process, with its result.
     under_way: Vec<Vec<(Work, WorkOutcome)>>,
 }
 
@@ -30,7 +30,7 @@ impl LocalWork {
         }
     }
 
-    /// How the work that a process is doing will end.
+    /// Returns the result that work in progress will have.
     pub(super) fn outcome_of(&self, process: ProcessId, work: Work) -> WorkOutcome {
         let under_way = &self.under_way[process.index()];
         let known = under_way.iter().find(|(other, _)| *other == work);
@@ -52,7 +52,7 @@ impl LocalWork {
         WorkOutcome::Failed
     }
 
-    /// Notes what an event means for local work.
+    /// Updates the state of local work from an event.
     pub(super) fn observe(&mut self, event: &Event) {
         match event {
             Event::WorkBegan { process, work } => {

@@ -1,4 +1,4 @@
-//! When an intervention happens under other rules: in another protocol, variant or program.
+//! Adapts triggers to another protocol, variant or program.
 
 use alloc::vec::Vec;
 
@@ -11,12 +11,12 @@ use crate::{
     trace::{Trace, after as trigger_after},
 };
 
-/// The trigger of an intervention where the event that it waits for never comes or means something else: the coordinator's
-/// first log write is its decision in one protocol and comes before the votes in another. Absent if the trigger serves.
+/// Returns a replacement for a trigger whose event never occurs or has changed meaning, or `None` if none is needed.
+/// For example, the coordinator's first log write is its decision in one protocol, but precedes the votes in another.
 ///
-/// The new trigger is the log write of the same purpose, or the same number of votes received if the intervention came just
-/// after a vote; in another protocol the votes go first. Else it is the same tick. `left` is how many more steps may be
-/// replayed.
+/// The replacement is the log write with the same purpose or, if the intervention directly followed a vote, the same
+/// number of received votes. Across protocols, votes take precedence. The fallback is the same tick. `left` is the
+/// remaining replay budget, in steps.
 pub(super) fn trigger_instead(
     before: &Trace,
     after: &Trace,
@@ -51,7 +51,7 @@ pub(super) fn trigger_instead(
     Some(found.unwrap_or_else(|| tick(before, step))).filter(|it| *it != there.trigger)
 }
 
-/// When a fault happens that came after a vote to a process that has no counterpart.
+/// Returns a trigger for a fault that followed a vote to a process without a counterpart.
 pub(super) fn after_vote_elsewhere(
     (before, after): (&Trace, &Trace),
     place: usize,
@@ -69,7 +69,7 @@ fn tick(before: &Trace, step: u32) -> Trigger {
     Trigger::Tick(before.at(step + 1).0)
 }
 
-/// The process whose log write a trigger waits for, and the number of the write.
+/// Returns the process whose log write a trigger waits for, and the number of the write.
 const fn write(trigger: &Trigger) -> Option<(ProcessId, u16)> {
     match trigger {
         Trigger::BeforeWrite { process, nth } | Trigger::AfterWrite { process, nth } => {
@@ -79,7 +79,7 @@ const fn write(trigger: &Trigger) -> Option<(ProcessId, u16)> {
     }
 }
 
-/// The trigger that waits for the write of the same purpose, with the same number among those.
+/// Returns the trigger for the write with the same purpose and the same position among such writes.
 fn same_write(
     before: &Trace,
     after: &Trace,
@@ -105,7 +105,7 @@ fn same_write(
     })
 }
 
-/// What a process writes to its log for, in order.
+/// Returns the purposes of a process's log writes, in order.
 fn purposes(trace: &Trace, writer: ProcessId) -> Vec<Purpose> {
     let purpose = |event: &Event| match event {
         Event::Wrote { process, purpose, .. } if *process == writer => Some(*purpose),
@@ -114,7 +114,7 @@ fn purposes(trace: &Trace, writer: ProcessId) -> Vec<Purpose> {
     trace.events.iter().filter_map(purpose).collect()
 }
 
-/// How many votes a process has received before a step, if the last thing that happened to it at that tick was a vote.
+/// Returns the number of votes that a process received before a step, if its latest event in that tick was a vote.
 fn votes_just_received(trace: &Trace, step: u32, process: ProcessId) -> Option<u16> {
     let at = trace.steps[step as usize].at;
     let first = trace.steps.partition_point(|it| it.at < at);
@@ -126,8 +126,8 @@ fn votes_just_received(trace: &Trace, step: u32, process: ProcessId) -> Option<u
     }
 }
 
-/// The trigger that waits until a process has received this number of votes, or all, if it is the number of all before. If it
-/// never does, until another has: in Paxos Commit the acceptors receive them.
+/// Returns a trigger for a process receiving `votes` votes, or all votes if that was the original total. If it never
+/// does, another process is used, such as an acceptor in Paxos Commit.
 fn after_votes(before: &Trace, trace: &Trace, votes: u16, process: ProcessId) -> Option<Trigger> {
     let is_all = usize::from(votes) == before.scenario.votes.len();
     let votes = if is_all { bounded(trace.scenario.votes.len()) } else { votes };

@@ -26,13 +26,13 @@ impl Random {
         self.0
     }
 
-    /// A number below `bound`, which is not zero; the bias of the last few is of no matter here.
+    /// Returns a number below `bound`, which must not be zero. The slight bias is irrelevant here.
     pub(crate) fn below(&mut self, bound: u32) -> u32 {
         let wide = u64::from(self.next()) * u64::from(bound);
         low_half(wide >> 32)
     }
 
-    /// How long the next message takes, at least one tick.
+    /// Draws the latency of the next message, which is at least one tick.
     pub(super) fn latency(&mut self, latency: Latency) -> u32 {
         match latency {
             Latency::Constant(ticks) => u32::from(ticks),
@@ -46,8 +46,8 @@ impl Random {
         }
     }
 
-    /// −ln(u) for a uniform u in (0, 1], in units of 2⁻¹⁶, without floats: the whole part of the
-    /// binary logarithm from the leading zeros, sixteen bits of fraction by repeated squaring.
+    /// Returns −ln(u) for a uniform u in (0, 1], in units of 2⁻¹⁶, without floats. The integer part of the binary
+    /// logarithm comes from the leading zeros, and sixteen fractional bits from repeated squaring.
     fn exponential(&mut self) -> u32 {
         let drawn = self.next();
         let zeros = drawn.leading_zeros();

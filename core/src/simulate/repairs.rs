@@ -1,4 +1,4 @@
-//! What frees those who are blocked: each repair is tried out.
+//! Finds the repairs that unblock processes, by simulating each one.
 
 use alloc::vec::Vec;
 
@@ -10,7 +10,7 @@ use crate::{
     trace::Trace,
 };
 
-/// How many repairs are tried out: with more processes down a reader has other questions.
+/// The maximum number of repairs to try. A longer list would not help the user.
 const MOST_REPAIRS: usize = 16;
 
 /// A repair after which blocked processes learn the outcome.
@@ -18,12 +18,12 @@ const MOST_REPAIRS: usize = 16;
 pub struct Repair {
     /// A restart or the end of all cuts.
     pub fault: Fault,
-    /// Who is no longer in doubt at the end of a run in which nothing else is repaired and nothing else fails.
+    /// The processes that end up no longer in doubt, given no other repair or fault.
     pub frees: ProcessSet,
 }
 
-/// The repairs that free at least one of the processes that are blocked after `cursor` steps. There may be none: some
-/// need two repairs, and some cannot be freed at all.
+/// Returns the repairs that free at least one process that is blocked after `cursor` steps. There may be none, because
+/// some processes need two repairs and some cannot be freed at all.
 ///
 /// ```
 /// use coordinator_core::{fault::Fault, protocol::ProcessId, scenario, simulate::{repairs, simulate}};
@@ -58,7 +58,7 @@ pub fn repairs(trace: &Trace, cursor: u32) -> Vec<Repair> {
         .collect()
 }
 
-/// The run up to the cursor, then the repair, and then only what follows by itself.
+/// Simulates the run up to the cursor, applies the repair, and continues without further interventions.
 fn with_repair(trace: &Trace, cursor: u32, fault: Fault) -> Option<Trace> {
     let mut draft = Draft { notes: Notes::default(), ..trace.scenario.draft() };
     let happened: Vec<u16> =

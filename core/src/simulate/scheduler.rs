@@ -1,4 +1,4 @@
-//! What is going to happen, in the order `(tick, sequence)`.
+//! The queue of future events, ordered by `(tick, sequence)`.
 
 use alloc::{collections::BinaryHeap, vec, vec::Vec};
 use core::{cmp::Reverse, mem};
@@ -12,7 +12,7 @@ use crate::{
     trace::Tick,
 };
 
-/// Something that is going to happen unless it is overtaken.
+/// A scheduled event, which occurs unless it becomes stale.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Due {
     /// The transaction begins.
@@ -27,8 +27,8 @@ pub(super) enum Due {
     Fire(ProcessId, Timer),
 }
 
-/// An entry of the agenda. It counts only as long as its `version` is the current one of what it is
-/// about: a crash, a new timer or a delay makes older entries stale.
+/// An agenda entry. It is valid only while its `version` matches that of its subject: a crash, a new timer or a delay
+/// makes older entries stale.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Entry {
     pub(super) at: Tick,
@@ -37,7 +37,7 @@ pub(super) struct Entry {
     pub(super) version: u32,
 }
 
-/// What is going to happen.
+/// The queue of scheduled events.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Agenda {
     heap: BinaryHeap<Reverse<Entry>>,
@@ -63,7 +63,7 @@ impl Agenda {
     }
 }
 
-/// The clockwork of a run: the agenda, the luck, and which entries still count.
+/// The scheduling state of a run: the agenda, the random number generator and the current entry versions.
 #[derive(Clone, Debug)]
 pub(super) struct Scheduler {
     /// The time now.
@@ -71,36 +71,36 @@ pub(super) struct Scheduler {
     agenda: Agenda,
     random: Random,
     environment: Environment,
-    /// The process of the participant that is slower than the others, and how many times.
+    /// The slow participant and its slowdown factor.
     slow: Option<(ProcessId, u32)>,
-    /// How many of the environment's timeouts each kind of timer runs.
+    /// The length of each kind of timer, as a multiple of the environment's timeout.
     timeouts: Vec<u8>,
     processes: Vec<Clock>,
     pub(super) work: LocalWork,
     arrivals: Vec<Arrival>,
 }
 
-/// What the clockwork knows of a message.
+/// The scheduling state of a message.
 #[derive(Clone, Copy, Debug)]
 struct Arrival {
-    /// When it is going to arrive.
+    /// The scheduled arrival time.
     at: Tick,
     /// The version of that entry.
     version: u32,
-    /// How many times as long it takes because of who sends or gets it.
+    /// The slowdown factor due to the sender or receiver.
     times: u32,
 }
 
-/// What the clockwork knows of a process.
+/// The scheduling state of a process.
 #[derive(Clone, Debug)]
 struct Clock {
-    /// How often it has crashed.
+    /// The number of crashes so far.
     epoch: u32,
-    /// Whether an entry for its next effect stands in the agenda.
+    /// Whether the next effect is already scheduled.
     advancing: bool,
     /// The version of each of its timers.
     timers: Vec<u32>,
-    /// What arrived while it was busy.
+    /// The inputs that arrived while the process was busy.
     waiting: Vec<(Due, u32)>,
 }
 
@@ -133,7 +133,7 @@ impl Scheduler {
         }
     }
 
-    /// The next entry that still counts, which stays in the agenda.
+    /// Returns the next valid entry without removing it.
     pub(super) fn next(&mut self) -> Option<Entry> {
         while let Some(entry) = self.agenda.peek().copied() {
             if self.counts(&entry) {
@@ -144,7 +144,7 @@ impl Scheduler {
         None
     }
 
-    /// Takes the next entry out and sets the clock to it.
+    /// Removes the next entry and advances the clock to its time.
     pub(super) fn take(&mut self) -> Option<Due> {
         let entry = self.next()?;
         self.agenda.pop();
@@ -155,7 +155,7 @@ impl Scheduler {
         Some(entry.due)
     }
 
-    /// Whether nothing is left but timers that have fired before, and what is stale.
+    /// Returns whether only retry timers and stale entries remain.
     pub(super) fn only_retries(&self) -> bool {
         let retry = |entry: &Entry| matches!(entry.due, Due::Fire(_, timer) if timer.attempt > 0);
         self.agenda.entries().all(|entry| retry(entry) || !self.counts(entry))
@@ -167,20 +167,20 @@ impl Scheduler {
         (u32::from(self.environment.timeout_ticks) * u32::from(timeouts)) << MAX_DOUBLINGS
     }
 
-    /// Puts what a busy process cannot take yet aside until it can.
+    /// Defers an input until a busy process can accept it.
     pub(super) fn wait(&mut self, process: ProcessId, due: Due) {
         let version = self.version(due);
         self.processes[process.index()].waiting.push((due, version));
     }
 
-    /// A process can take inputs again, or is down and will never take them.
+    /// Releases the deferred inputs of a process that has become idle or crashed.
     pub(super) fn release(&mut self, process: ProcessId) {
         for (due, version) in mem::take(&mut self.processes[process.index()].waiting) {
             self.agenda.add(self.now, due, version);
         }
     }
 
-    /// The next effect of a process will be carried out, at once or when its write is done.
+    /// Schedules the next effect of a process, immediately or after the duration of a forced write.
     pub(super) fn advance(&mut self, process: ProcessId, forced: bool) {
         let clock = &mut self.processes[process.index()];
         if mem::replace(&mut clock.advancing, true) {
@@ -192,12 +192,12 @@ impl Scheduler {
         self.agenda.add(self.later(ticks), Due::Advance(process), epoch);
     }
 
-    /// How the work that a process is doing will end.
+    /// Returns the result that work in progress will have.
     pub(super) fn outcome_of(&self, process: ProcessId, work: Work) -> WorkOutcome {
         self.work.outcome_of(process, work)
     }
 
-    /// Lets a message arrive later.
+    /// Postpones the arrival of a message.
     pub(super) fn delay(&mut self, message: MessageId, ticks: u32) {
         let Arrival { at, version, .. } = &mut self.arrivals[message.index()];
         *at = Tick(at.0.max(self.now.0).saturating_add(ticks));
@@ -205,7 +205,7 @@ impl Scheduler {
         self.agenda.add(*at, Due::Arrive(message), *version);
     }
 
-    /// Notes in the agenda what an event entails.
+    /// Schedules the consequences of an event.
     pub(super) fn observe(&mut self, event: &Event) {
         self.work.observe(event);
         match event {
@@ -253,7 +253,7 @@ impl Scheduler {
         self.agenda.add(at, Due::Arrive(message), 0);
     }
 
-    /// How many times as long something takes in which these processes have a part.
+    /// Returns the slowdown factor for an activity that involves these processes.
     fn times(&self, processes: &[ProcessId]) -> u32 {
         let slow = self.slow.filter(|(slow, _)| processes.contains(slow));
         slow.map_or(1, |(_, times)| times)
@@ -287,5 +287,5 @@ impl Scheduler {
     }
 }
 
-/// How often the wait of a timer doubles.
+/// The maximum number of times that a timeout doubles.
 const MAX_DOUBLINGS: u8 = 3;

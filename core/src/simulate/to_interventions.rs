@@ -1,5 +1,5 @@
-//! From a list of actions to a scenario that plays them: what the agenda would have let happen anyway is
-//! left to it, and the rest becomes interventions.
+//! Converts a list of actions to a scenario. Only actions that the scheduler would not take by itself become
+//! interventions.
 
 use alloc::vec::Vec;
 
@@ -11,11 +11,11 @@ use crate::{
     world::Action,
 };
 
-/// The scenario that plays these actions first, beginning with [`Action::Begin`], and then goes on by
-/// itself. What intervenes in `scenario` is left out, and so is an action that cannot be done.
+/// Returns a scenario that replays `actions`, starting with [`Action::Begin`], and then continues normally. The
+/// interventions of `scenario` and any impossible actions are dropped.
 ///
 /// # Errors
-/// If the actions take more interventions than a run may have.
+/// If the actions need more interventions than a scenario allows.
 pub fn steer(scenario: &Scenario, actions: &[Action]) -> Result<Scenario, Invalid> {
     // What was said of the run is not said of another one.
     let alone = Draft { interventions: Vec::new(), notes: Notes::default(), ..scenario.draft() };
@@ -46,7 +46,7 @@ impl Simulation<'_> {
         found
     }
 
-    /// Whether the agenda lets this happen next.
+    /// Returns whether this action is next on the agenda.
     fn comes_next(&self, action: &Action) -> bool {
         let mut ahead = self.clockwork.clone();
         while let Some(due) = ahead.take() {
@@ -61,7 +61,7 @@ impl Simulation<'_> {
         false
     }
 
-    /// The intervention that does this, if one can.
+    /// Returns the fault that performs an action, if there is one.
     fn intervention(&self, action: &Action) -> Option<Fault> {
         let named =
             |id: &MessageId| self.trace.messages.get(id.index()).map(MessageView::named).ok_or(());

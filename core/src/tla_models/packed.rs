@@ -1,4 +1,4 @@
-//! What the three models share: resource managers, and how equal parts lie side by side in a word.
+//! Code shared by the three models: resource manager states and bit packing.
 
 use alloc::{format, string::String, vec::Vec};
 
@@ -6,16 +6,16 @@ use crate::checker::Invariant;
 
 use super::Invalid;
 
-/// `rmState[rm]`: how far a resource manager is.
+/// `rmState[rm]`: the state of a resource manager.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum RmState {
-    /// It works on its part of the transaction.
+    /// Working on its part of the transaction.
     Working,
-    /// It is ready for either decision.
+    /// Ready for either decision.
     Prepared,
-    /// It has committed.
+    /// Has committed.
     Committed,
-    /// It has aborted.
+    /// Has aborted.
     Aborted,
 }
 
@@ -26,7 +26,7 @@ impl RmState {
         self as u64
     }
 
-    /// From the lowest two bits.
+    /// Decodes the lowest two bits.
     pub(super) const fn from_bits(bits: u64) -> Self {
         match bits & 3 {
             0 => Self::Working,
@@ -36,7 +36,7 @@ impl RmState {
         }
     }
 
-    /// In one word, as the modules spell it.
+    /// Returns the name used in the modules.
     pub(super) const fn name(self) -> &'static str {
         match self {
             Self::Working => "working",
@@ -47,9 +47,9 @@ impl RmState {
     }
 }
 
-/// A model of resource managers whose states are words.
+/// A model of resource managers whose state is packed into a `u64`.
 pub(super) trait ResourceManagers: crate::checker::Model<State = u64> {
-    /// The state of each.
+    /// Returns the state of each resource manager.
     fn rm_states(&self, state: u64) -> impl Iterator<Item = RmState> + Clone;
 
     /// `TCConsistent`: no resource manager has aborted while another has committed.
@@ -58,12 +58,12 @@ pub(super) trait ResourceManagers: crate::checker::Model<State = u64> {
         !(all.clone().any(|it| it == RmState::Aborted) && all.any(|it| it == RmState::Committed))
     }
 
-    /// The only invariant that there is.
+    /// Returns the model's only invariant.
     fn tc_consistent() -> Vec<Invariant<Self>> {
         [Invariant { name: "TCConsistent", holds: Self::is_consistent }].into()
     }
 
-    /// `r1 working, r2 prepared`.
+    /// Formats the states, as in `r1 working, r2 prepared`.
     fn describe_rm_states(&self, state: u64) -> String {
         let name = |(place, state): (usize, RmState)| format!("r{} {}", place + 1, state.name());
         let words: Vec<String> = self.rm_states(state).enumerate().map(name).collect();
@@ -71,7 +71,7 @@ pub(super) trait ResourceManagers: crate::checker::Model<State = u64> {
     }
 }
 
-/// Checks how many resource managers there are.
+/// Validates the number of resource managers.
 pub(super) const fn resource_managers(
     specification: &'static str,
     found: u32,
@@ -83,7 +83,7 @@ pub(super) const fn resource_managers(
     Ok(found)
 }
 
-/// The lowest `width` bits, all set.
+/// Returns a mask of the lowest `width` bits.
 pub(super) const fn ones(width: u32) -> u64 {
     match 1_u64.checked_shl(width) {
         Some(above) => above - 1,
@@ -91,7 +91,7 @@ pub(super) const fn ones(width: u32) -> u64 {
     }
 }
 
-/// Orders the lowest `count` parts of `width` bits each. What lies above stays.
+/// Sorts the lowest `count` fields of `width` bits each, leaving higher bits unchanged.
 pub(super) fn sorted(word: u64, width: u32, count: u32) -> u64 {
     let mut sorted = word;
     for last in 1..count {

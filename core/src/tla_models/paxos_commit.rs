@@ -1,13 +1,11 @@
 //! Module `PaxosCommit`: an instance of Paxos consensus for every resource manager's vote.
 //!
-//! A resource manager proposes its own vote in ballot 0 of its instance; acceptors remember it. A leader
-//! may begin a higher ballot in any instance: it asks the acceptors, and proposes what a majority of them
-//! shows to be possibly chosen, or `aborted` if nothing is. The transaction commits once every instance
-//! has chosen `prepared`, and aborts once some instance has chosen `aborted`. Who leads is left open, and
-//! several may at once.
+//! A resource manager proposes its vote in ballot 0 of its instance, and the acceptors store it. A leader may start a
+//! higher ballot in any instance. It polls the acceptors and proposes the value that a majority shows may have been
+//! chosen, or `aborted` if there is none. The transaction commits once every instance has chosen `prepared`, and aborts
+//! once any has chosen `aborted`. Leader election is unspecified, and there may be several leaders at once.
 //!
-//! With 2 resource managers, 3 acceptors and the ballots 0 and 1 there are 1,321,761 states, the farthest
-//! 28 deep.
+//! With 2 resource managers, 3 acceptors and ballots 0 and 1, there are 1,321,761 states and the depth is 28.
 
 mod sent;
 
@@ -22,8 +20,8 @@ use super::{
 };
 use crate::checker::{Invariant, Model};
 
-/// The model. A state is a word: a row for every resource manager, above them a bit each for `Commit`
-/// and `Abort` in msgs. A row, its lowest bits first:
+/// The `PaxosCommit` model. A state is a `u64` with one row per resource manager, followed by one bit each for `Commit`
+/// and `Abort` in `msgs`. The layout of a row, lowest bits first, is:
 ///
 /// ```text
 /// 2 bits                rmState[rm]
@@ -34,34 +32,33 @@ use crate::checker::{Invariant, Model};
 ///     a bit a ballot > 0    whether its phase1b with ins = rm is in msgs
 /// ```
 ///
-/// The rest of the module's state follows from that. A ballot of an instance has at most one phase2a
-/// message, so its value is that of every phase2b message of the ballot. An acceptor sends whenever it
-/// changes `aState`, so its `mbal` is the highest ballot for which it sent anything and its `bal` the
-/// highest for which it sent phase2b. What a phase1b message reports is the highest phase2b below its
-/// ballot, because after it the acceptor takes nothing lower any more.
+/// The rest of the module's state can be derived. A ballot of an instance has at most one phase2a message, which gives
+/// the value of all its phase2b messages. An acceptor sends a message whenever it changes `aState`, so `mbal` is the
+/// highest ballot in which it sent anything and `bal` the highest in which it sent phase2b. A phase1b message reports
+/// the highest phase2b below its ballot, because the acceptor accepts no lower ballot afterwards.
 #[derive(Clone, Copy, Debug)]
 pub struct PaxosCommit {
     resource_managers: u32,
     acceptors: u32,
     max_ballot: u32,
-    /// How many acceptors make a majority.
+    /// The number of acceptors in a majority.
     majority: u32,
     symmetry: bool,
 }
 
-/// What a phase2a message proposes, and an instance chooses.
+/// A value that a phase2a message proposes and an instance chooses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Value {
     /// The resource manager has prepared.
     Prepared,
-    /// It has aborted, or its state is not known.
+    /// The resource manager has aborted, or its state is unknown.
     Aborted,
 }
 
 impl Value {
     const BITS: u32 = 2;
 
-    /// Zero stands for no value.
+    /// Encodes the value. Zero is reserved for no value.
     const fn bits(self) -> u64 {
         match self {
             Self::Prepared => 1,
@@ -85,7 +82,7 @@ impl Value {
     }
 }
 
-/// What happens, by the names of the module; resource managers and acceptors are counted from 0.
+/// The actions of the module. Resource managers and acceptors are counted from 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Action {
     RMPrepare(u32),
@@ -126,8 +123,8 @@ impl PaxosCommit {
     const MOST_ACCEPTORS: u32 = 5;
     const HIGHEST_BALLOT: u32 = 3;
 
-    /// Takes 1 to 8 resource managers, 1 to 5 acceptors and a highest ballot of 0 to 3, if all that fits
-    /// into a word, and whether names matter.
+    /// Creates the model for 1 to 8 resource managers, 1 to 5 acceptors and a highest ballot of 0 to 3, with optional
+    /// symmetry reduction. The state must fit in a `u64`.
     pub fn new(instance: &Instance) -> Result<Self, Invalid> {
         let Instance { acceptors, max_ballot, symmetry, .. } = *instance;
         let resource_managers = resource_managers("PaxosCommit", instance.resource_managers, 8)?;
@@ -156,7 +153,7 @@ impl PaxosCommit {
         self.ballots() + self.max_ballot
     }
 
-    /// Where the cells begin in a row.
+    /// Returns the offset of the cells in a row.
     const fn header(&self) -> u32 {
         RmState::BITS + self.max_ballot + Value::BITS * self.ballots()
     }
@@ -173,7 +170,7 @@ impl PaxosCommit {
         self.commit_bit() + 1
     }
 
-    /// Within a row, as are the next three.
+    /// Returns the position of a phase1a bit. This and the next three functions give offsets within a row.
     const fn phase1a_bit(ballot: u32) -> u32 {
         RmState::BITS + ballot - 1
     }
@@ -196,7 +193,7 @@ impl PaxosCommit {
         Value::from_bits(row >> self.phase2a_bits(ballot))
     }
 
-    /// The ballot of the last value that the acceptor took, if lower than `below`.
+    /// Returns the highest ballot under `below` in which the acceptor accepted a value.
     fn accepted(&self, row: u64, acceptor: u32, below: u32) -> Option<u32> {
         (0..below).rev().find(|ballot| row >> self.phase2b_bit(acceptor, *ballot) & 1 == 1)
     }
@@ -205,14 +202,14 @@ impl PaxosCommit {
         row >> self.phase1b_bit(acceptor, ballot) & 1 == 1
     }
 
-    /// The highest ballot that the acceptor has heard of.
+    /// Returns the highest ballot that the acceptor has heard of.
     fn mbal(&self, row: u64, acceptor: u32) -> u32 {
         let promised = (1..self.ballots()).rev().find(|it| self.has_promised(row, acceptor, *it));
         let accepted = self.accepted(row, acceptor, self.ballots());
         promised.max(accepted).unwrap_or(0)
     }
 
-    /// Whether the instance has chosen this value: a majority has taken it in one ballot.
+    /// Returns whether the instance has chosen this value, meaning that a majority accepted it in one ballot.
     fn has_chosen(&self, row: u64, value: Value) -> bool {
         (0..self.ballots()).any(|ballot| {
             let took = |acceptor: &u32| row >> self.phase2b_bit(*acceptor, ballot) & 1 == 1;
@@ -221,8 +218,8 @@ impl PaxosCommit {
         })
     }
 
-    /// Whether the leader of a ballot may find that this is the value to propose, from the reports of
-    /// some majority: it has the value of the highest ballot in it, or no ballot at all.
+    /// Returns whether some majority's reports allow the leader of a ballot to propose this value: it must be the value
+    /// of their highest ballot, or `aborted` if they report none.
     fn may_propose(&self, row: u64, ballot: u32, value: Value) -> bool {
         let promised = (0..self.acceptors).filter(|it| self.has_promised(row, *it, ballot));
         let reports = promised.map(|acceptor| self.accepted(row, acceptor, ballot));
@@ -295,7 +292,7 @@ impl PaxosCommit {
         }
     }
 
-    /// The state with the cells of two acceptors exchanged in every row.
+    /// Returns the state with the cells of two acceptors exchanged in every row.
     fn with_exchanged(&self, state: u64, one: u32, other: u32) -> u64 {
         let mut exchanged = state;
         for rm in 0..self.resource_managers {
@@ -307,7 +304,7 @@ impl PaxosCommit {
         exchanged
     }
 
-    /// The least of all states that come of renaming the first `free` acceptors and all resource managers.
+    /// Returns the smallest state under all renamings of the resource managers and the first `free` acceptors.
     fn least(&self, state: u64, free: u32) -> u64 {
         if free <= 1 {
             return sorted(state, self.row(), self.resource_managers);

@@ -1,11 +1,11 @@
-//! Module `TCommit`: what it is to commit a transaction, whatever the protocol.
+//! Module `TCommit`: the protocol-independent specification of transaction commit.
 //!
-//! Each resource manager prepares by itself. One that is prepared may commit if all are prepared or have
-//! committed; one that has not decided may abort if none has committed. Both look at all states at once,
-//! which no distributed program can: protocols must make do with messages.
+//! Each resource manager prepares independently. A prepared one may commit if all are prepared or committed, and an
+//! undecided one may abort if none has committed. Both actions read the global state, which a distributed protocol has
+//! to replace with messages.
 //!
-//! With N resource managers there are 3ᴺ + 2ᴺ − 1 states, the farthest 2N + 1 deep: each is working,
-//! prepared or aborted, or each is prepared or committed.
+//! With N resource managers there are 3ᴺ + 2ᴺ − 1 states, and the depth is 2N + 1. Either each is working, prepared or
+//! aborted, or each is prepared or committed.
 
 use alloc::{string::String, vec::Vec};
 use core::fmt;
@@ -16,14 +16,14 @@ use super::{
 };
 use crate::checker::{Invariant, Model};
 
-/// The model: a state is `rmState`, two bits a resource manager.
+/// The `TCommit` model. A state is `rmState`, with two bits per resource manager.
 #[derive(Clone, Copy, Debug)]
 pub struct TCommit {
     resource_managers: u32,
     symmetry: bool,
 }
 
-/// What a resource manager, counted from 0, does.
+/// An action of a resource manager, counted from 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Action {
     /// `Prepare(rm)`
@@ -45,7 +45,7 @@ impl fmt::Display for Action {
 }
 
 impl TCommit {
-    /// Takes the number of resource managers, 1 to 32, and whether their names matter.
+    /// Creates the model for 1 to 32 resource managers, with optional symmetry reduction.
     pub fn new(instance: &Instance) -> Result<Self, Invalid> {
         let resource_managers = resource_managers("TCommit", instance.resource_managers, 32)?;
         Ok(Self { resource_managers, symmetry: instance.symmetry })

@@ -1,11 +1,11 @@
 //! Module `TwoPhase`: two-phase commit.
 //!
-//! Resource managers prepare unasked and say so; the transaction manager (TM) collects `Prepared`
-//! messages and commits once it has all of them, or aborts at any time before. An abort that a resource
-//! manager chooses is not announced: the TM may as well abort by itself.
+//! Resource managers prepare spontaneously and send `Prepared`. The transaction manager (TM) commits once it has all
+//! these messages, and may abort at any earlier time. A resource manager does not announce its own abort, because the
+//! TM can abort spontaneously.
 //!
-//! With N resource managers there are 6ᴺ + 4ᴺ + 2ᴺ states, the farthest 3N + 2 deep: 6ᴺ once the TM has
-//! aborted, 4ᴺ while it has not decided, 2ᴺ once it has committed.
+//! With N resource managers there are 6ᴺ + 4ᴺ + 2ᴺ states: 6ᴺ after the TM aborts, 4ᴺ before it decides and 2ᴺ after it
+//! commits. The depth is 3N + 2.
 
 use alloc::{format, string::String, vec::Vec};
 use core::fmt;
@@ -16,7 +16,7 @@ use super::{
 };
 use crate::checker::{Invariant, Model};
 
-/// The model. A state is a word:
+/// The `TwoPhase` model. A state is a `u64` with this layout:
 ///
 /// ```text
 /// bits 4rm, 4rm + 1   rmState[rm]
@@ -25,8 +25,8 @@ use crate::checker::{Invariant, Model};
 /// bits 60, 61         tmState
 /// ```
 ///
-/// `Commit` is in msgs exactly while tmState is "committed", and `Abort` while it is "aborted": the two
-/// change together and never back.
+/// `Commit` is in `msgs` if and only if `tmState` is "committed", and `Abort` if and only if it is "aborted", because
+/// they change together and irreversibly.
 #[derive(Clone, Copy, Debug)]
 pub struct TwoPhase {
     resource_managers: u32,
@@ -38,27 +38,27 @@ const SENT: u64 = 0b0100;
 const RECEIVED: u64 = 0b1000;
 const TM: u32 = 60;
 
-/// A state in parts, for a refinement mapping.
+/// An unpacked state, for a refinement mapping.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Seen {
     /// `rmState`, one for each resource manager.
     pub rm_state: Vec<RmState>,
     /// `tmState`
     pub tm_state: TmState,
-    /// Whose `Prepared` is in msgs.
+    /// For each resource manager, whether its `Prepared` is in `msgs`.
     pub sent: Vec<bool>,
-    /// Who is in `tmPrepared`.
+    /// For each resource manager, whether it is in `tmPrepared`.
     pub tm_prepared: Vec<bool>,
 }
 
-/// `tmState`: what the transaction manager has decided.
+/// `tmState`: the state of the transaction manager.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum TmState {
-    /// Nothing yet.
+    /// Has not decided.
     Init,
-    /// To commit.
+    /// Has decided to commit.
     Committed,
-    /// To abort.
+    /// Has decided to abort.
     Aborted,
 }
 
@@ -67,7 +67,7 @@ impl TmState {
         self as u64
     }
 
-    /// From the lowest two bits.
+    /// Decodes the lowest two bits.
     const fn from_bits(bits: u64) -> Self {
         match bits & 3 {
             0 => Self::Init,
@@ -78,7 +78,7 @@ impl TmState {
 }
 
 impl Seen {
-    /// The initial state of this number of resource managers.
+    /// Returns the initial state of this number of resource managers.
     pub fn initial(resource_managers: usize) -> Self {
         Self {
             rm_state: alloc::vec![RmState::Working; resource_managers],
@@ -116,7 +116,7 @@ impl fmt::Display for Action {
 }
 
 impl TwoPhase {
-    /// Takes the number of resource managers, 1 to 15, and whether their names matter.
+    /// Creates the model for 1 to 15 resource managers, with optional symmetry reduction.
     pub fn new(instance: &Instance) -> Result<Self, Invalid> {
         let greatest = TM / PART;
         let resource_managers =
@@ -124,7 +124,7 @@ impl TwoPhase {
         Ok(Self { resource_managers, symmetry: instance.symmetry })
     }
 
-    /// The state that has these parts, one for each of the instance's resource managers.
+    /// Packs a state, which must have one entry per resource manager of the instance.
     pub fn state(self, seen: &Seen) -> u64 {
         let parts = seen.rm_state.iter().zip(&seen.sent).zip(&seen.tm_prepared);
         let parts = (0..self.resource_managers).zip(parts);

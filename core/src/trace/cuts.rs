@@ -1,27 +1,27 @@
-//! The partitions of a run, from the beginning of each to its end.
+//! The partitions of a run and their durations.
 
 use alloc::vec::Vec;
 
 use super::Trace;
 use crate::{event::Event, protocol::ProcessSet};
 
-/// A time in which nothing gets from some processes to others.
+/// An interval in which messages from some processes cannot reach others.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Cut {
-    /// From any of these processes,
+    /// The senders.
     pub from: ProcessSet,
-    /// to any of these.
+    /// The receivers.
     pub to: ProcessSet,
-    /// Whether nothing gets back either.
+    /// Whether the reverse direction is cut too.
     pub both_ways: bool,
-    /// The first cursor at which it is so.
+    /// The first cursor at which the cut is in effect.
     pub since: u32,
-    /// The first cursor at which it is so no more; absent if it lasts to the end of the run.
+    /// The first cursor at which the cut is healed, or `None` if it lasts to the end of the run.
     pub until: Option<u32>,
 }
 
 impl Trace {
-    /// Every cut of the run, in the order of their beginnings.
+    /// Returns all cuts of the run, ordered by start.
     pub fn cuts(&self) -> Vec<Cut> {
         let mut cuts: Vec<Cut> = Vec::new();
         for step in 0..self.len() {

@@ -10,8 +10,7 @@ use crate::{
     },
 };
 
-/// FNV-1a over 64 bits (Fowler, Noll, Vo), folded to 32. No defence against forgery: it tells runs
-/// apart that ought to be the same.
+/// 64-bit FNV-1a (Fowler, Noll, Vo), folded to 32 bits. It detects accidental differences between runs, not forgery.
 pub(super) struct Fnv(u64);
 
 impl Default for Fnv {
@@ -52,7 +51,7 @@ impl Fnv {
         self.byte(timer.attempt);
     }
 
-    /// What is derived from other events, such as plans, stays out.
+    /// Hashes an event, omitting derived data such as plans.
     pub(super) fn event(&mut self, event: &Event) {
         match event {
             Event::Began => self.byte(1),
@@ -165,7 +164,7 @@ impl Fnv {
         }
     }
 
-    /// Making ready is the work that has no number.
+    /// Hashes a piece of work. `Prepare` has no step number.
     fn work(&mut self, work: Work) {
         match work {
             Work::Prepare => {}

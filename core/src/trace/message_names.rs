@@ -13,7 +13,7 @@ impl Trace {
         name == label || self.scenario.program.is_none() && name.eq_ignore_ascii_case(label)
     }
 
-    /// The message that is named so, if it was in flight at all.
+    /// Resolves a message reference, or returns `None` if the message was never in flight.
     pub fn message(&self, named: MessageRef) -> Option<MessageId> {
         let nth = match named.label {
             None => named.nth,
@@ -31,8 +31,7 @@ impl Trace {
         Some(MessageId(bounded(place)))
     }
 
-    /// How a scenario names a message by what it says; by its place among all, if that is too long for
-    /// a label.
+    /// Returns a reference to a message by label, or by position if its name is too long for a label.
     pub fn labelled(&self, message: MessageId) -> MessageRef {
         let it = &self.messages[message.index()];
         let Some(label) = Label::new(&it.name) else {

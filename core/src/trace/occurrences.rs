@@ -10,7 +10,7 @@ use crate::{
 };
 
 impl Trace {
-    /// The cursor at which a trigger comes, were it to change nothing; absent if it never does.
+    /// Returns the cursor at which a trigger would fire in this run, or `None` if it never would.
     pub fn cursor_of(&self, trigger: &Trigger) -> Option<u32> {
         let nth = match trigger {
             Trigger::Step(step) => return (*step <= self.len()).then_some(*step),
@@ -38,8 +38,8 @@ impl Trace {
         Some(bounded(after - usize::from(before)))
     }
 
-    /// The trigger that names what has just happened at a cursor, so that it means the same in other runs; the number
-    /// of the step if nothing in it can be named.
+    /// Returns a trigger for the event just before a cursor, which keeps its meaning in other runs. Falls back on the
+    /// step number if no event is suitable.
     pub fn trigger_at(&self, cursor: u32) -> Trigger {
         let events = cursor.checked_sub(1).map_or(0..0, |step| self.event_range(step));
         let named = events.filter_map(|place| after(self, place));
@@ -47,8 +47,8 @@ impl Trace {
         there.next().unwrap_or(Trigger::Step(cursor))
     }
 
-    /// The notes of the run, each with the cursor at which it is shown, in their order; without those whose event does
-    /// not happen.
+    /// Returns the notes in order, each with the cursor at which it is shown. Notes whose triggers never fire are
+    /// omitted.
     pub fn notes(&self) -> Vec<(u32, &str)> {
         let list = self.scenario.notes.list.iter();
         let at = |note: &'_ Note| self.cursor_of(&note.trigger);
@@ -59,7 +59,7 @@ impl Trace {
     }
 }
 
-/// Whether an event is of the kind of which a trigger names the nth, or the very event that it names.
+/// Returns whether an event is the one that a trigger names, or of the kind that it counts.
 pub(crate) fn counts(trigger: &Trigger, trace: &Trace, event: &Event) -> bool {
     match (trigger, event) {
         (Trigger::Sent(named), Event::Sent { from, to, name, .. }) => {
@@ -88,7 +88,7 @@ pub(crate) fn counts(trigger: &Trigger, trace: &Trace, event: &Event) -> bool {
     }
 }
 
-/// The trigger that comes with an event, by its place in the trace; absent if none does.
+/// Returns the trigger that fires on the event at index `place`, if any.
 pub(crate) fn after(trace: &Trace, place: usize) -> Option<Trigger> {
     let event = &trace.events[place];
     let trigger = |nth| {

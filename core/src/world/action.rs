@@ -1,4 +1,4 @@
-//! What may happen to a world, and who watches.
+//! The actions that change a world, and their observers.
 
 use alloc::vec::Vec;
 
@@ -7,7 +7,7 @@ use crate::{
     protocol::{ProcessId, Work, WorkOutcome},
 };
 
-/// Something that may happen next.
+/// A transition of a world.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Action {
     /// The transaction begins: every process that is up gets [`Input::Start`](crate::protocol::Input::Start).
@@ -20,18 +20,17 @@ pub enum Action {
     Finish(ProcessId, Work, WorkOutcome),
     /// An armed timer fires.
     Fire(ProcessId, u8),
-    /// A fault or a repair. That the next pieces of local work are going to fail
-    /// ([`Fault::Fail`](crate::fault::Fault::Fail)) the world only tells: whoever drives it says how
-    /// work ends. What only orders events ([`Nature::Order`](crate::fault::Nature::Order)) is refused:
-    /// it is one of the actions above.
+    /// A fault or repair. The world only reports [`Fault::Fail`](crate::fault::Fault::Fail), because its driver
+    /// determines how work ends. Reorderings ([`Nature::Order`](crate::fault::Nature::Order)) are rejected; use the
+    /// other variants instead.
     Fault(WorldFault),
 }
 
-/// Who watches a world change.
+/// A receiver of a world's events.
 pub trait Observer {
-    /// Whether it needs [`Event::Planned`] and every [`Event::Changed`], which are costly to make.
+    /// Returns whether the observer needs [`Event::Planned`] and every [`Event::Changed`], which are costly to create.
     fn watches(&self) -> bool;
-    /// Sees an event.
+    /// Receives an event.
     fn see(&mut self, event: Event);
 }
 
@@ -45,7 +44,7 @@ impl Observer for Vec<Event> {
     }
 }
 
-/// Watches nothing, for a search that judges states only.
+/// Ignores all events, for a search that evaluates only states.
 impl Observer for () {
     fn watches(&self) -> bool {
         false

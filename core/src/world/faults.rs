@@ -1,4 +1,4 @@
-//! What faults and repairs do to a world.
+//! Applies faults and repairs to a world.
 
 use super::{
     Observer, Running, World,
@@ -13,7 +13,7 @@ use crate::{
 };
 
 impl<P: Machine> World<P> {
-    /// Lets a fault or a repair happen, or says why it cannot and changes nothing.
+    /// Applies a fault or repair, or returns an error and leaves the world unchanged.
     pub(super) fn fault(
         &mut self,
         setup: &Setup,
@@ -105,7 +105,7 @@ impl<P: Machine> World<P> {
         }
     }
 
-    /// Whether a message is in flight between two machines, where something may happen to it.
+    /// Checks that a message is in flight between two machines, where faults can affect it.
     fn crosses(&self, setup: &Setup, id: MessageId) -> Result<(), ActionError> {
         let flight = self.network.flight(id).ok_or(ActionError::NotInFlight)?;
         if setup.share_host(flight.from, flight.to) {
@@ -160,7 +160,7 @@ impl<P: Machine> World<P> {
         Ok(())
     }
 
-    /// The record that a process is about to force.
+    /// Returns the record that a process is about to force.
     fn forces(&self, process: ProcessId) -> Result<&P::Record, ActionError> {
         match self.node(process).next_effect() {
             Some(Effect::Force(record)) => Ok(record),
@@ -168,7 +168,7 @@ impl<P: Machine> World<P> {
         }
     }
 
-    /// Keeps as many of the first records of a process that is down as a fault says.
+    /// Truncates the log of a crashed process to the length that a fault specifies.
     fn set_back(
         &mut self,
         process: ProcessId,

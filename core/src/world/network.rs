@@ -1,4 +1,4 @@
-//! The messages in flight, and the links that let nothing through.
+//! The messages in flight and the cut links.
 
 use alloc::{collections::VecDeque, vec::Vec};
 
@@ -18,13 +18,13 @@ pub struct Network<M> {
 /// A message in flight.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Flight<M> {
-    /// Which; for observers, no process sees it.
+    /// The id, which is visible to observers but not to processes.
     pub id: MessageId,
-    /// From whom.
+    /// The sender.
     pub from: ProcessId,
-    /// To whom.
+    /// The receiver.
     pub to: ProcessId,
-    /// What it says.
+    /// The content.
     pub message: M,
 }
 
@@ -35,7 +35,7 @@ impl<M> Default for Network<M> {
 }
 
 impl<M: Clone> Network<M> {
-    /// Every message in flight, oldest first.
+    /// Returns every message in flight, oldest first.
     pub fn flights(&self) -> &VecDeque<Flight<M>> {
         &self.flights
     }
@@ -48,13 +48,13 @@ impl<M: Clone> Network<M> {
         id
     }
 
-    /// Takes a message out of flight.
+    /// Removes a message from the network and returns it.
     pub fn take(&mut self, id: MessageId) -> Option<Flight<M>> {
         let place = self.place(id)?;
         self.flights.remove(place)
     }
 
-    /// The message in flight with this identity.
+    /// Returns the message in flight with this identity.
     pub fn flight(&self, id: MessageId) -> Option<&Flight<M>> {
         self.place(id).map(|place| &self.flights[place])
     }
@@ -65,21 +65,21 @@ impl<M: Clone> Network<M> {
         Some(self.send(from, to, message))
     }
 
-    /// Lets nothing through from the one set to the other.
+    /// Cuts all links from one set of processes to another.
     pub fn cut(&mut self, from: ProcessSet, to: ProcessSet) {
         if !self.cuts.contains(&(from, to)) {
             self.cuts.push((from, to));
         }
     }
 
-    /// Lets everything through; tells whether anything was cut.
+    /// Heals all cuts, and returns whether there were any.
     pub fn heal(&mut self) -> bool {
         let cut = !self.cuts.is_empty();
         self.cuts.clear();
         cut
     }
 
-    /// Whether a message would get through.
+    /// Returns whether a message would get through.
     pub fn connects(&self, from: ProcessId, to: ProcessId) -> bool {
         !self.cuts.iter().any(|(left, right)| left.contains(from) && right.contains(to))
     }

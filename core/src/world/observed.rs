@@ -1,4 +1,4 @@
-//! What an observer sees of effects and states.
+//! The observable forms of effects and states.
 
 use alloc::vec;
 
@@ -7,7 +7,7 @@ use crate::{
     protocol::{Effect, Machine, MessageInfo, OutcomeStatus, ProcessId, RecordInfo, Status},
 };
 
-/// The status of a process whose state has not been observed yet.
+/// Returns the status of a process whose state has not been observed yet.
 pub(crate) fn unobserved(state: &'static str) -> Status {
     Status {
         state: state.into(),
@@ -21,7 +21,7 @@ pub(super) fn wrote<R: RecordInfo>(process: ProcessId, record: &R, forced: bool)
     Event::Wrote { process, name: record.name(), purpose: record.purpose(), forced }
 }
 
-/// An effect as an observer sees it in the list; timers and notes are not worth showing.
+/// Returns the observable form of a queued effect, or `None` for timers and notes.
 pub(crate) fn planned<P: Machine>(effect: &Effect<P::Message, P::Record>) -> Option<Planned> {
     match effect {
         Effect::Send { to, message, .. } => Some(Planned::Send { to: *to, name: message.name() }),

@@ -1,5 +1,5 @@
-//! A world to try out in what a single process does: for the search through all schedules, which keeps
-//! processes and messages apart.
+//! Direct access to a world, for computing single-process transitions. The search needs this because it stores
+//! processes and messages separately.
 
 use super::{Flight, Node, World};
 use crate::{
@@ -8,18 +8,18 @@ use crate::{
 };
 
 impl<P: Machine> World<P> {
-    /// A world that has begun, with these processes and nothing in flight.
+    /// Creates a world that has begun, with these processes and nothing in flight.
     #[cfg(feature = "reference-model")]
     pub(crate) fn of(nodes: alloc::vec::Vec<Node<P>>) -> Self {
         Self { nodes, network: super::Network::default(), begun: true }
     }
 
-    /// Puts a process in a state, as if it had got there.
+    /// Replaces the state of a process.
     pub(crate) fn put(&mut self, id: ProcessId, node: Node<P>) {
         self.nodes[id.index()] = node;
     }
 
-    /// Makes a process be down, as if it had never run.
+    /// Marks a process as down, as if it had never run.
     pub(crate) fn take_down(&mut self, id: ProcessId) {
         self.nodes[id.index()].running = None;
     }
@@ -41,7 +41,7 @@ impl<P: Machine> World<P> {
 }
 
 impl<P: Protocol> Node<P> {
-    /// Renames processes in everything that it holds.
+    /// Renames the processes throughout this node.
     pub(crate) fn rename(&mut self, names: &Names) {
         if let Some(running) = &mut self.running {
             P::rename_node(&mut running.state, names);

@@ -1,4 +1,4 @@
-//! The stable log of a process: what a crash keeps, and what it loses.
+//! The log of a process, and its behaviour in a crash.
 
 /// Records in the order in which they were written.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -25,12 +25,12 @@ impl<R> StableLog<R> {
         self.records.push(record);
     }
 
-    /// Loses what is not stable, and tells how many records that were.
+    /// Discards the records that are not stable, and returns their number.
     pub fn crash(&mut self) -> usize {
         self.set_back(self.stable)
     }
 
-    /// Keeps the first `kept` records, which are stable, and tells how many are lost.
+    /// Truncates the log to its first `kept` records, which are stable, and returns the number lost.
     pub fn set_back(&mut self, kept: usize) -> usize {
         let before = self.records.len();
         self.records.truncate(kept);
@@ -38,14 +38,14 @@ impl<R> StableLog<R> {
         before - self.stable
     }
 
-    /// Makes every record stable; tells whether any was not.
+    /// Makes every record stable, and returns whether any was not already.
     pub fn flush(&mut self) -> bool {
         let flushed = self.stable < self.records.len();
         self.stable = self.records.len();
         flushed
     }
 
-    /// How many records a crash would keep.
+    /// Returns the number of records that would survive a crash.
     pub fn stable(&self) -> usize {
         self.stable
     }
@@ -72,7 +72,7 @@ impl<R> StableLog<R> {
         self.records.iter_mut().for_each(change);
     }
 
-    /// Every record, oldest first.
+    /// Returns every record, oldest first.
     pub fn records(&self) -> &[R] {
         &self.records
     }

@@ -1,4 +1,4 @@
-//! Handlers, functions, statements and expressions: each name is looked up, each kind is found.
+//! Name resolution and type checking for handlers, functions, statements and expressions.
 
 mod calls;
 mod expression;
@@ -16,16 +16,16 @@ use crate::{
     vocabulary::EVENTS,
 };
 
-/// How deep functions may call each other, and how many names a handler may have at a time.
+/// The maximum call depth, and the maximum number of locals in scope.
 const MAX_CALLS: u32 = 8;
 const MAX_LOCALS: usize = 64;
 
-/// What a role declares.
+/// The declarations of a role.
 pub(super) struct Scope<'r, 'a> {
     role: &'r RoleDeclaration<'a>,
-    /// The place of its first timer among all.
+    /// The program-wide index of the role's first timer.
     first_timer: usize,
-    /// Those that are declared so far.
+    /// The variables declared so far.
     pub(super) variables: Vec<VariableInfo>,
 }
 
@@ -35,23 +35,23 @@ impl<'r, 'a> Scope<'r, 'a> {
     }
 }
 
-/// Checks a handler, a function or a value.
+/// A checker for one handler, function or expression.
 pub(super) struct Body<'b, 'e, 'r, 'a> {
     checker: &'b mut Checker<'e>,
     scope: &'b Scope<'r, 'a>,
     locals: Vec<(String, Kind)>,
-    /// Where `from p` can be written: behind the messages of a handler that names no sender.
+    /// The insertion point for `from p` in a message handler that does not name its sender.
     unnamed_sender: Option<Span>,
-    /// Whether the log can be read: in a handler of `boot`.
+    /// Whether this is a `boot` handler, which may read the log.
     boots: bool,
-    /// Whether `log has commit(told)` may give names: what follows runs only if it is true.
+    /// Whether `log has commit(told)` may bind names, because the code that follows runs only if it is true.
     binds: bool,
 }
 
-/// What a part of a text means, if it has no mistake.
+/// The result of checking a syntax node.
 type Found<T> = Result<T, Told>;
 
-/// There is a mistake, and it is among the errors: only what tells one makes this.
+/// Evidence that an error was reported. Only code that reports an error creates this value.
 struct Told;
 
 impl<'b, 'e, 'r, 'a> Body<'b, 'e, 'r, 'a> {
@@ -59,12 +59,12 @@ impl<'b, 'e, 'r, 'a> Body<'b, 'e, 'r, 'a> {
         Self { checker, scope, locals: vec![], unnamed_sender: None, boots: false, binds: false }
     }
 
-    /// A value of any kind. A wrong one is complained of, and stands for itself from then on.
+    /// Checks an expression of any type. If it is invalid, reports the error and returns a placeholder.
     pub(super) fn value(mut self, expression: &syntax::Expression<'_>) -> (Kind, Expression) {
         self.expression(expression).unwrap_or((Kind::Processes, Expression::Everyone))
     }
 
-    /// A value that is a process or several.
+    /// Checks an expression that must be a process or a set of processes.
     pub(super) fn processes(mut self, expression: &syntax::Expression<'_>) -> Expression {
         self.receivers(expression).unwrap_or(Expression::Everyone)
     }
@@ -146,7 +146,7 @@ impl<'b, 'e, 'r, 'a> Body<'b, 'e, 'r, 'a> {
         Ok(kind)
     }
 
-    /// Complains of names for more or fewer values than an input carries.
+    /// Reports a handler that binds more or fewer arguments than its input carries.
     fn carries(&mut self, handler: &Handler<'_>, event: &syntax::Event<'_>, count: usize) -> Told {
         if let (EventKind::Message(message), [sender], None, 0) =
             (event.kind, &*event.arguments, handler.from, count)
@@ -162,7 +162,7 @@ impl<'b, 'e, 'r, 'a> Body<'b, 'e, 'r, 'a> {
         self.complain(event.span, format!("This input carries {}.", values(count)))
     }
 
-    /// The sender lies behind what the message carries.
+    /// Declares the sender as the local after the message's arguments.
     fn sender(&mut self, handler: &Handler<'_>, from: Name<'_>) {
         if handler.events.iter().all(|event| matches!(event.kind, EventKind::Message(_))) {
             self.declare(from, Kind::Process);
@@ -180,7 +180,7 @@ impl<'b, 'e, 'r, 'a> Body<'b, 'e, 'r, 'a> {
         Told
     }
 
-    /// Gives a new name to the next local place.
+    /// Binds `name` to the next local slot.
     fn declare(&mut self, name: Name<'_>, kind: Kind) -> u8 {
         self.checker.free(name);
         let known = self.scope.variables.iter().any(|variable| variable.name == name.text);
@@ -198,9 +198,9 @@ impl<'b, 'e, 'r, 'a> Body<'b, 'e, 'r, 'a> {
     }
 }
 
-/// Names of what is declared.
+/// Name resolution.
 impl Body<'_, '_, '_, '_> {
-    /// `others` may stand in its place, and may be what was meant.
+    /// Resolves a message name. `others` lists further words that are valid here, for spelling suggestions.
     fn message(&mut self, name: Name<'_>, others: &[&str]) -> Found<u8> {
         let messages = self.checker.messages.iter().map(|message| message.name.as_str());
         let Some(place) = messages.clone().position(|message| message == name.text) else {
@@ -223,7 +223,7 @@ impl Body<'_, '_, '_, '_> {
         declared("state", name, states, &how).map_err(|error| self.tell(error))
     }
 
-    /// Timers of all roles have one numbering.
+    /// Resolves a timer name to its program-wide index.
     fn timer(&mut self, name: Name<'_>) -> Found<u8> {
         let timers = self.scope.role.timers.iter().map(|timer| timer.name.text);
         let how = format!("in the role: `timer {} awaits …`", name.text);
@@ -237,7 +237,7 @@ impl Body<'_, '_, '_, '_> {
         declared("function", name, functions, &how).map_err(|error| self.tell(error))
     }
 
-    /// Where the value of a name lies.
+    /// Returns the type and storage location of a name.
     fn place(&self, name: &str) -> Option<(Kind, Place)> {
         if let Some(place) = self.locals.iter().position(|(local, _)| local == name) {
             return Some((self.locals[place].1, Place::Local(number(place))));
@@ -247,7 +247,7 @@ impl Body<'_, '_, '_, '_> {
     }
 }
 
-/// The place of a name among those that are declared. `how` says where and how one is, for who has declared none yet.
+/// Returns the index of a declared name. `how` explains how to declare one, in case there are none yet.
 fn declared<'k>(
     what: &str,
     name: Name<'_>,
@@ -265,7 +265,7 @@ fn declared<'k>(
     Err(error)
 }
 
-/// A parameter without its place in the text.
+/// Converts a parameter, dropping its span.
 pub(super) fn parameter(parameter: &syntax::Parameter<'_>) -> Parameter {
     Parameter { name: parameter.name.text.to_owned(), kind: parameter.kind }
 }
@@ -274,12 +274,12 @@ const fn constant(kind: Kind, value: Value) -> (Kind, Expression) {
     (kind, Expression::Constant(value))
 }
 
-/// `1 value`, `2 values`
+/// Formats a count, such as `1 value` or `2 values`.
 fn values(count: usize) -> String {
     format!("{count} value{}", if count == 1 { "" } else { "s" })
 }
 
-/// The place in a list of what is declared.
+/// Converts a declaration index to `u8`.
 fn number(place: usize) -> u8 {
     // A longer list is an error that is told already, so its code never runs.
     u8::try_from(place).unwrap_or(u8::MAX)

@@ -1,4 +1,4 @@
-//! Works out values. The checker has found every kind; a value of another kind was made by another program.
+//! Evaluates expressions. The code is type-checked, so a value of the wrong type must come from another program.
 
 use alloc::boxed::Box;
 
@@ -38,7 +38,7 @@ impl Run<'_> {
         u8::try_from(number).or_else(|_| self.fail(Reason::Number))
     }
 
-    /// A set of processes, or the set of one.
+    /// Evaluates an expression to a set, treating a single process as a singleton.
     pub(super) fn set(&mut self, expression: &Expression) -> Result<Processes> {
         let value = self.value(expression)?;
         value.processes().map_or_else(|| self.fail(Reason::Foreign), Ok)
@@ -84,7 +84,7 @@ impl Run<'_> {
         process.map_or_else(|| self.fail(Reason::NoProcess), |process| Ok(Value::Process(process)))
     }
 
-    /// Looks for the latest record of a sort, and gives names to what it holds.
+    /// Finds the latest record of a kind and binds its arguments.
     fn find(&mut self, last: bool, record: u8, first: Option<u8>) -> Result<bool> {
         let log = if last { &self.log[self.log.len().saturating_sub(1)..] } else { self.log };
         let Some(found) = log.iter().rfind(|written| written.declaration == record) else {

@@ -1,4 +1,4 @@
-//! What comes in, and what answers it.
+//! Lints for unhandled inputs and unreachable handlers.
 
 use alloc::{format, string::ToString, vec, vec::Vec};
 
@@ -12,7 +12,7 @@ use crate::{
 };
 
 impl Lints<'_, '_> {
-    /// Messages come late and twice, so one may come in any state.
+    /// Warns about unhandled messages. A delayed or duplicated message can arrive in any state.
     pub(super) fn unheard(&mut self) {
         let handlers = &self.code.handlers;
         for (place, message) in self.program.messages().iter().enumerate() {
@@ -56,7 +56,7 @@ impl Lints<'_, '_> {
         }
     }
 
-    /// The first handler that fits is the one that runs.
+    /// Warns about handlers that never run. Only the first matching handler is executed.
     pub(super) fn never_run(&mut self) {
         let mut never = vec![];
         for (place, handler) in self.code.handlers.iter().enumerate() {
@@ -96,7 +96,7 @@ impl Lints<'_, '_> {
     }
 }
 
-/// Messages that no process sends, and those that go to a role that never answers them.
+/// Returns warnings for messages that are never sent, or are sent to a role that never handles them.
 pub(super) fn undelivered(program: &Program) -> Vec<Diagnostic> {
     let ways: Vec<Path<'_>> = program.code.iter().flat_map(paths).collect();
     let hears = |role: Option<Role>, message: u8| {
@@ -133,7 +133,7 @@ pub(super) fn undelivered(program: &Program) -> Vec<Diagnostic> {
     warnings
 }
 
-/// The role to whose processes a message goes, if the text says so: `participants - yes`.
+/// Returns the recipients' role if it is statically known, as in `participants - yes`.
 fn addressed(to: &Expression) -> Option<Role> {
     match to {
         Expression::Only(role) | Expression::All(role) => Some(*role),

@@ -1,4 +1,4 @@
-//! What a crash leaves, and what grows without end.
+//! Lints for crash recovery and unbounded state.
 
 use alloc::{format, vec, vec::Vec};
 
@@ -11,7 +11,7 @@ use crate::{
 };
 
 impl Lints<'_, '_> {
-    /// A record that no handler of `boot` looks for does not help after a crash.
+    /// Warns about records that no `boot` handler reads, since they cannot help recovery.
     pub(super) fn records_unread(&mut self) {
         let asked: Vec<&Expression> = self
             .ways
@@ -37,7 +37,7 @@ impl Lints<'_, '_> {
         }
     }
 
-    /// Variables are gone after a crash. One that is read where a process goes on after it has to be given again.
+    /// Warns about variables that are read after a crash without having been restored.
     pub(super) fn variables_lost(&mut self) {
         let changed =
             self.ways.iter().filter(|way| !way.boots()).fold(0, |all, way| all | way.assigned());
@@ -66,7 +66,7 @@ impl Lints<'_, '_> {
         }
     }
 
-    /// The numbers that are counted and compared only: a count may begin anew after a crash.
+    /// Returns the variables used only for counting and comparing, which may safely reset after a crash.
     fn counts(&self) -> u64 {
         let mut used = 0;
         for statement in self.ways.iter().flat_map(Path::statements) {
@@ -82,7 +82,7 @@ impl Lints<'_, '_> {
         numbers.fold(0, |all, (place, _)| all | 1 << place) & !used
     }
 
-    /// A search visits every state, and a counter without a bound makes new ones without end.
+    /// Warns about unbounded counters, which keep creating new states for a search to visit.
     pub(super) fn counters(&mut self) {
         let mut grows = vec![];
         for way in &self.ways {

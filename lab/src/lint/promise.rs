@@ -1,4 +1,4 @@
-//! A YES, a decision and an acknowledgement each promise that something is on disk.
+//! Checks that YES votes, decisions and acknowledgements are durable before they are sent.
 
 use alloc::{collections::BTreeMap, format, vec, vec::Vec};
 
@@ -9,15 +9,14 @@ use crate::{
     path::Path,
 };
 
-/// The last record of each purpose that was written, with the statement that brought it to the disk: itself, or a
-/// later one that forces another record.
+/// Maps each purpose to the statement that made its last record durable: the write itself, or a later forced write.
 type Written<'a> = BTreeMap<Purpose, &'a Statement>;
 
 /// The length of the word `append`.
 const LENGTH_OF_APPEND: u32 = 6;
 
 impl Lints<'_, '_> {
-    /// A YES, a decision and an acknowledgement each promise that something is on disk.
+    /// Warns if a YES vote, decision or acknowledgement is sent before its record is durable.
     pub(super) fn promises(&mut self) {
         if self.program.judge() != Judge::AtomicCommit {
             return;
@@ -47,7 +46,7 @@ impl Lints<'_, '_> {
         self.warnings.extend(broken);
     }
 
-    /// What is wrong with a message that leaves after some records were written.
+    /// Checks a sent message against the records written before it.
     fn broken_promise(
         &self,
         way: &Path<'_>,
@@ -97,8 +96,8 @@ impl Lints<'_, '_> {
         Some(Diagnostic { fix, ..Diagnostic::warning(writes.span, text, "forced-write") })
     }
 
-    /// Whether a way leads to a decision that needs no record: the empty log says the same, or one that only says that
-    /// the transaction has begun, which means ABORT.
+    /// Returns whether a path reaches a decision that needs no record, because it is implied by an empty log or, for
+    /// ABORT, by a log with only a `begin` record.
     fn is_presumed(&self, way: &Path<'_>) -> bool {
         let mut presumptions: Vec<Decision> =
             self.code.states.iter().filter_map(|state| state.presumes).collect();
@@ -113,7 +112,7 @@ impl Lints<'_, '_> {
         })
     }
 
-    /// Whether it is on disk that the transaction has begun.
+    /// Returns whether the start of the transaction is logged durably.
     fn notes_the_beginning(&self) -> bool {
         let begins =
             |record: u8| self.program.records()[usize::from(record)].purpose == Purpose::Begin;

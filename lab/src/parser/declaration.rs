@@ -1,4 +1,4 @@
-//! Declarations: messages, records, roles and what is in them.
+//! Parses declarations of messages, records, roles and role members.
 
 use alloc::{format, vec, vec::Vec};
 
@@ -32,7 +32,7 @@ impl<'a> Parser<'a> {
         protocol
     }
 
-    /// `lab 1`. A text of another version is not read any further.
+    /// Parses the `lab 1` header. Parsing stops if the version is unsupported.
     fn version(&mut self) {
         let span = self.peek().span;
         self.begin_item();
@@ -96,7 +96,7 @@ impl<'a> Parser<'a> {
         Ok(())
     }
 
-    /// What belongs into a role stands behind it if there is a brace too many. It is read as if there was not.
+    /// Parses a member that an extra brace left outside its role, as if the brace were absent.
     fn stray(&mut self, word: Name<'a>, protocol: &mut Protocol<'a>) -> Parsed<()> {
         let Some(role) = protocol.roles.last_mut().filter(|_| MEMBERS.contains(&word.text)) else {
             self.whole = false;
@@ -120,7 +120,7 @@ impl<'a> Parser<'a> {
         Ok(Parameter { name, kind })
     }
 
-    /// `commit(told: processes), abort`, and the colon behind it. `use_of` is an example of what stands there.
+    /// Parses a list such as `commit(told: processes), abort` and its colon. `use_of` is an example for error messages.
     pub(super) fn declared(
         &mut self,
         what: &str,
@@ -189,7 +189,7 @@ impl<'a> Parser<'a> {
         Ok(role)
     }
 
-    /// A declaration that cannot be read may be of a name that is used elsewhere.
+    /// Parses a role member. An invalid one may have declared a name that is used elsewhere.
     fn member_of(&mut self, role: &mut RoleDeclaration<'a>) -> Parsed<()> {
         let word = self.peek().text;
         let declares = !["on", "ignore"].contains(&word) && !STATEMENTS.contains(&word);
@@ -305,7 +305,7 @@ impl<'a> Parser<'a> {
         Ok(TimerDeclaration { name, awaits, timeouts })
     }
 
-    /// `on YES from p in WAIT when … { … }`, behind its first word.
+    /// Parses `on YES from p in WAIT when … { … }` after its first word.
     pub(super) fn handler(&mut self, span: Span) -> Parsed<Handler<'a>> {
         let events = self.list(Self::event)?;
         let from = if self.eat("from") { Some(self.name("a name for the sender")?) } else { None };

@@ -1,4 +1,4 @@
-//! Expressions, by the binding of their operators.
+//! Parses expressions by operator precedence.
 
 use alloc::{boxed::Box, format, vec};
 
@@ -15,7 +15,7 @@ impl<'a> Parser<'a> {
         self.nested(|this| this.operation(0))
     }
 
-    /// Operands with operators of a row of [`OPERATORS`] between them, or of a later one.
+    /// Parses an expression whose operators are in row `row` of [`OPERATORS`] or a later row.
     fn operation(&mut self, row: usize) -> Parsed<Expression<'a>> {
         let Some(operators) = OPERATORS.get(row) else {
             return self.operand();
@@ -83,7 +83,7 @@ impl<'a> Parser<'a> {
         Ok(Expression { span: self.span_from(span), kind })
     }
 
-    /// Complains of a `=` behind a value that is to be compared.
+    /// Reports `=` where a comparison is expected.
     pub(super) fn gives_nothing(&mut self) -> Parsed<()> {
         if !self.sees("=") {
             return Ok(());
@@ -92,7 +92,7 @@ impl<'a> Parser<'a> {
         self.fail(Diagnostic::error(self.peek().span, message).instead("=="))
     }
 
-    /// Complains of `yes.size`, as other languages have it.
+    /// Reports unsupported field syntax, such as `yes.size`.
     fn part_of<T>(&mut self, value: Name<'a>) -> Parsed<T> {
         let dot = self.next().span;
         let message = format!(
@@ -108,7 +108,7 @@ impl<'a> Parser<'a> {
         self.fail(Diagnostic { fix: Some(fix), ..error })
     }
 
-    /// `log has commit(told)`, `log ends with end`, behind its first word.
+    /// Parses `log has commit(told)` or `log ends with end` after its first word.
     fn log(&mut self) -> Parsed<ExpressionKind<'a>> {
         let last = self.eat("ends");
         self.expect(if last { "with" } else { "has" })?;

@@ -1,4 +1,4 @@
-//! Statements, and what is in a block.
+//! Parses statements and blocks.
 
 use alloc::{format, vec, vec::Vec};
 
@@ -70,7 +70,7 @@ impl<'a> Parser<'a> {
         Ok(Statement { span: self.span_from(verb.span), kind })
     }
 
-    /// `x = …`, `x += …`, `f(…)`, or a word that was meant to be a statement.
+    /// Parses `x = …`, `x += …` or `f(…)`, or reports an unknown statement.
     fn change(&mut self, name: Name<'a>) -> Parsed<StatementKind<'a>> {
         let operator = match self.peek().text {
             "=" => None,
@@ -90,7 +90,7 @@ impl<'a> Parser<'a> {
         Ok(StatementKind::Assign { name, operator, value: self.expression()? })
     }
 
-    /// What to say of a word that begins no statement, by what comes behind it.
+    /// Returns the error for a word that cannot start a statement, based on the tokens after it.
     fn no_statement(&self, Name { text, span }: Name<'a>) -> Diagnostic {
         if ["return", "break", "continue"].contains(&text) {
             let message = format!("The language has no `{text}`. Use `if` to skip statements.");

@@ -1,4 +1,4 @@
-//! What a handler or a function does, as a value: all that the process knows afterwards.
+//! Translates a handler or function body to an expression for the resulting process state.
 
 use alloc::{format, string::String, vec::Vec};
 
@@ -11,15 +11,14 @@ use crate::{
     syntax::{Name, Statement, StatementKind, WorkKind},
 };
 
-/// Translates statements of a role. Each one that changes what the process knows gets a name for the result, since a
-/// value in TLA+ never changes.
+/// A translator for a role's statements. TLA+ values are immutable, so each state change binds a fresh name.
 pub(super) struct Body {
     role: Role,
-    /// How many names were given.
+    /// The number of names generated so far.
     names: u32,
 }
 
-/// A text in TLA+, or what the text of the program has that cannot be written so.
+/// TLA+ source, or a diagnostic for a construct that cannot be translated.
 pub(super) type Translated = Result<String, Diagnostic>;
 
 impl Body {
@@ -32,7 +31,7 @@ impl Body {
         format!("{}{}", identifier(name), self.names)
     }
 
-    /// What the process knows after some statements.
+    /// Returns an expression for the process state after a block.
     pub(super) fn block(
         &mut self,
         statements: &[Statement<'_>],
@@ -73,14 +72,14 @@ impl Body {
         Ok(format!("LET {}\nIN  {}", steps.join("\n    "), indented(&result, 4)))
     }
 
-    /// A name with a value, under a name of its own: one that is given again has another value.
+    /// Binds a local to a fresh TLA+ name, since it may be reassigned.
     fn local(&mut self, name: Name<'_>, value: Value, scope: &mut Scope<'_>) -> (String, String) {
         let given = self.new_name(name.text);
         scope.set(name.text, Value::plain(value.kind, given.clone()));
         (given, value.text)
     }
 
-    /// What the process knows after a statement that is about more than a local name.
+    /// Returns the process state after a statement that affects more than a local.
     fn statement(&mut self, statement: &Statement<'_>, scope: &Scope<'_>) -> Translated {
         let state = &scope.state;
         Ok(match &statement.kind {
@@ -132,8 +131,8 @@ impl Body {
         })
     }
 
-    /// A block that may run or not. Only what the process knows comes out of it: names of `let` outside must stay as they
-    /// are.
+    /// Translates a conditional block. It yields only the process state, so it must not assign to outer `let`
+    /// variables.
     fn branch(
         &mut self,
         span: Span,
@@ -152,7 +151,7 @@ impl Body {
         Ok(after)
     }
 
-    /// A loop, as a function of the processes that have had their turn: the lowest was the first.
+    /// Translates a loop to a function of the processes visited so far, in ascending order.
     fn each(
         &mut self,
         span: Span,
@@ -180,7 +179,7 @@ impl Body {
     }
 }
 
-/// What a function of a role is called.
+/// Returns the TLA+ name of a role's function.
 pub(super) fn function_name(role: Role, name: &str) -> String {
     format!("{}_{}", name_of(role), identifier(name))
 }

@@ -1,4 +1,4 @@
-//! What a role declares and does.
+//! Translates a role's declarations and handlers to TLA+.
 
 use alloc::{
     format,
@@ -24,7 +24,7 @@ use crate::{
 /// Runs with more processes than this use the horizon that is safe for any size.
 const MAX_LISTED_SIZE: u8 = 10;
 
-/// A role of a program, as it is declared and as it was checked.
+/// The syntax and checked form of a role.
 #[derive(Clone, Copy)]
 pub(super) struct RoleText<'p> {
     pub(super) program: &'p Program,
@@ -37,7 +37,7 @@ impl<'p> RoleText<'p> {
         Scope { state: "s".into(), variables: &self.info.variables, locals: vec![] }
     }
 
-    /// Its functions, each behind those that it calls.
+    /// Translates the role's functions, placing callees before their callers.
     pub(super) fn functions(self) -> Translated {
         let mut left: Vec<&Function<'_>> = self.declared.functions.iter().collect();
         let mut text = String::new();
@@ -63,7 +63,7 @@ impl<'p> RoleText<'p> {
         Ok(format!("{name}(self, s{parameters}) ==\n    {}\n\n", indented(&body, 4)))
     }
 
-    /// What a process of the role does on an input: the first handler that fits says it, as in the text.
+    /// Translates the role's handlers. As in the source, the first match wins.
     pub(super) fn handlers(self) -> Translated {
         let mut branches = vec![];
         for handler in &self.declared.handlers {
@@ -84,7 +84,7 @@ impl<'p> RoleText<'p> {
         ))
     }
 
-    /// When a handler fits, and what its names mean.
+    /// Returns the condition under which a handler matches, and the names it binds.
     fn condition(self, handler: &Handler<'_>) -> (String, Scope<'p>) {
         let mut scope = self.scope();
         let inputs = handler.events.iter().map(|event| match event.kind {
@@ -120,7 +120,7 @@ impl<'p> RoleText<'p> {
         (condition.join(" /\\ "), scope)
     }
 
-    /// Gives meaning to the names in `log has commit(told)`. They stand where `and` joins all.
+    /// Binds the names in `log has commit(told)`, which can occur only in the guard's top-level conjunction.
     fn bind(self, guard: &Expression<'_>, scope: &mut Scope<'_>) {
         match &guard.kind {
             ExpressionKind::Binary { operator: Operator::And, left, right } => {
@@ -137,7 +137,7 @@ impl<'p> RoleText<'p> {
         }
     }
 
-    /// A process that has just started, or restarted with an empty log.
+    /// Returns the state of a process that starts or restarts with an empty log.
     pub(super) fn new_process(self) -> String {
         let (mut scope, mut values) = (self.scope(), vec![]);
         for variable in &self.declared.variables {
@@ -162,7 +162,7 @@ impl<'p> RoleText<'p> {
         format!("LET {}\nIN  {}]", steps.join("\n    "), indented(&fields.join(",\n "), 4))
     }
 
-    /// Whose messages are missing when a timer fires.
+    /// Returns the processes that each timer waits for.
     pub(super) fn awaits(self) -> String {
         let scope = self.scope();
         let timers = self.declared.timers.iter().map(|timer| {
@@ -191,7 +191,7 @@ impl<'p> RoleText<'p> {
         cases.collect::<String>() + "1"
     }
 
-    /// The outcome that a process knows in a state.
+    /// Returns the outcome known in each state.
     pub(super) fn outcomes(self) -> String {
         let of = |decision| {
             let states = self.info.states.iter();
@@ -203,7 +203,7 @@ impl<'p> RoleText<'p> {
         format!("{commit}{{\"commit\"}}\nELSE {abort}{{\"abort\"}}\nELSE {{}}")
     }
 
-    /// What the states and variables of a process may be.
+    /// Returns the type invariant for the role's states and variables.
     pub(super) fn types(self) -> String {
         let states: Vec<String> = self.info.states.iter().map(|it| quoted(&it.name)).collect();
         let mut types = vec![format!("/\\ s.state \\in {{{}}}", states.join(", "))];
@@ -221,7 +221,7 @@ impl<'p> RoleText<'p> {
     }
 }
 
-/// The names of what a message or a record carries. Its first part is its own name.
+/// Binds the arguments of a message or record. The first element of its tuple is its name.
 fn carried<'n>(
     tuple: &str,
     names: impl Iterator<Item = &'n str>,

@@ -1,4 +1,4 @@
-//! Values in TLA+.
+//! Translates expressions to TLA+.
 
 use alloc::{
     format,
@@ -11,7 +11,7 @@ use crate::{
     syntax::{Call, Expression, ExpressionKind, Operator},
 };
 
-/// A value, its kind, and the operator that joins its parts outside of all brackets, if one does.
+/// A TLA+ expression with its type and its outermost operator, if any.
 #[derive(Clone, Debug)]
 pub(super) struct Value {
     pub(super) text: String,
@@ -24,8 +24,8 @@ impl Value {
         Self { text, kind, operator: None }
     }
 
-    /// As a part of a longer value. TLA+ does not say what binds more of most operators, so only what is joined alike
-    /// needs no brackets.
+    /// Formats the value as an operand of `operator`. TLA+ leaves most operator precedence undefined, so an expression
+    /// with a different outermost operator is parenthesised.
     pub(super) fn within(&self, operator: &str) -> String {
         const CHAINED: [&str; 6] = ["\\cup", "\\cap", "+", "*", "/\\", "\\/"];
         match self.operator {
@@ -35,7 +35,7 @@ impl Value {
         }
     }
 
-    /// One process counts as the set of it.
+    /// Converts a single process to a singleton set.
     pub(super) fn into_set(self) -> Self {
         match self.kind {
             Kind::Process => Self::plain(Kind::Processes, format!("{{{}}}", self.text)),
@@ -72,18 +72,18 @@ impl Value {
     }
 }
 
-/// What names mean at a place of the text.
+/// The bindings in scope at a point in the source.
 #[derive(Clone, Debug)]
 pub(super) struct Scope<'p> {
-    /// What stands for all that the process knows here: `s`, or `s3` after three statements.
+    /// The name of the current process state: `s`, or `s3` after three statements.
     pub(super) state: String,
     pub(super) variables: &'p [VariableInfo],
-    /// Names that a handler or a function gives, with their values.
+    /// The locals and their values.
     pub(super) locals: Vec<(String, Value)>,
 }
 
 impl Scope<'_> {
-    /// Gives a name a value, or another one.
+    /// Binds or rebinds `name`.
     pub(super) fn set(&mut self, name: &str, value: Value) {
         match self.locals.iter_mut().find(|(known, _)| known == name) {
             Some((_, old)) => *old = value,
@@ -151,31 +151,31 @@ impl Scope<'_> {
         }
     }
 
-    /// Values with commas between them.
+    /// Translates expressions to a comma-separated list.
     fn list(&self, expressions: &[Expression<'_>]) -> String {
         let texts: Vec<String> = expressions.iter().map(|it| self.value(it).text).collect();
         texts.join(", ")
     }
 
-    /// A message or a record: its name, then what it carries.
+    /// Translates a message or record to a tuple of its name and arguments.
     pub(super) fn tuple(&self, Call { name, arguments }: &Call<'_>) -> String {
         let comma = if arguments.is_empty() { "" } else { ", " };
         format!("<<{}{comma}{}>>", quoted(name.text), self.list(arguments))
     }
 
-    /// What stands behind a function's name, beside the process and what it knows.
+    /// Translates a call's explicit arguments, which are passed along with the process and its state.
     pub(super) fn arguments(&self, expressions: &[Expression<'_>]) -> String {
         let comma = if expressions.is_empty() { "" } else { ", " };
         format!("(self, {}{comma}{})", self.state, self.list(expressions))
     }
 }
 
-/// A name of the language as a string.
+/// Formats a name as a TLA+ string.
 pub(super) fn quoted(name: &str) -> String {
     format!("\"{name}\"")
 }
 
-/// The field of a variable, beside those that every process has. The words of TLA+ are all capitals.
+/// Returns a variable's field name, avoiding the built-in fields and the upper-case keywords of TLA+.
 pub(super) fn field(name: &str) -> String {
     let name = identifier(name);
     let is_taken = ["state", "todo", "timers", "prepares", "fired"].contains(&name.as_str())
@@ -183,7 +183,7 @@ pub(super) fn field(name: &str) -> String {
     if is_taken { name + "_" } else { name }
 }
 
-/// A name with the characters that TLA+ has for one.
+/// Converts a name to a valid TLA+ identifier.
 pub(super) fn identifier(name: &str) -> String {
     name.replace('_', "__").replace('-', "_")
 }

@@ -16,10 +16,10 @@ use crate::blocks::Check;
 
 /// The smallest number of participants that a stage searches with. See [`Check::sizes`].
 pub const PARTICIPANTS: u8 = 2;
-/// The most states that one search may take: a browser needs some seconds for them.
+/// The state limit per search, which a browser reaches in a few seconds.
 const MOST_STATES: u32 = 300_000;
 
-/// Judges a protocol by one check after the other, some states at a time, until one fails.
+/// An incremental search that runs a stage's checks in order until one fails.
 pub struct StageSearch {
     /// The unfinished searches, each with the index of its check. The current one is last.
     pending: Vec<(usize, Search)>,
@@ -100,10 +100,10 @@ impl StageSearch {
         Ok(self.pending.is_empty().then_some(Ok(())))
     }
 
-    /// Judges to the end.
+    /// Runs the search to completion.
     ///
     /// # Errors
-    /// As [`Self::advance`].
+    /// See [`Self::advance`].
     pub fn finish(&mut self) -> Result<Result<(), Failure>, String> {
         loop {
             if let Some(answer) = self.advance(MOST_STATES)? {
@@ -112,12 +112,12 @@ impl StageSearch {
         }
     }
 
-    /// What was reached of the program by the checks that it passes.
+    /// Returns the code covered by the checks that passed.
     pub const fn reached(&self) -> &Reached {
         &self.reached
     }
 
-    /// How many states the finished searches have found.
+    /// Returns the number of states found by the finished searches.
     pub const fn states(&self) -> u64 {
         self.states
     }
@@ -164,7 +164,7 @@ impl Schedules {
     }
 }
 
-/// The role of the process that crashes first in a run.
+/// Returns the role of the first process to crash.
 fn first_crash(scenario: &Scenario) -> Option<String> {
     let crashed = scenario.interventions.iter().find_map(|it| match it.fault {
         Fault::Crash(id) => Some(id),
@@ -196,7 +196,7 @@ fn require_judged(search: &WriteSearch) -> Result<(), String> {
     }
 }
 
-/// A forced write that nothing needs, or nothing waits for.
+/// Reports a forced write that could be removed or made lazy, if there is one.
 fn needless(search: &WriteSearch, check: usize) -> Option<Failure> {
     let (write, need) = search.writes().iter().find(|(write, need)| {
         write.forced && matches!(need, Need::Unneeded | Need::Lazy | Need::Unreached)

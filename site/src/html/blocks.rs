@@ -20,13 +20,13 @@ use crate::{
 pub(super) struct Writer<'a, 'b> {
     pub(super) page: &'a Page,
     pub(super) line: usize,
-    /// Among the blocks of its kind on the page, counted from 1. Progress is kept under this name.
+    /// The one-based position among the page's blocks of this kind. Saved progress refers to this number.
     pub(super) place: usize,
     pub(super) references: &'a References<'a>,
     pub(super) figures: &'b mut Figures,
 }
 
-/// The word of a kind of block, as its author writes it.
+/// Returns the block's fence name in Markdown.
 pub(super) const fn name(block: &Block) -> &'static str {
     match block {
         Block::Run(_) => "run",
@@ -81,7 +81,7 @@ impl Writer<'_, '_> {
         )
     }
 
-    /// An author's sentence, with its links and numbers.
+    /// Renders inline Markdown, resolving links and numbers.
     fn text(&self, text: &str) -> String {
         inline(text, self.page, self.line, self.references).0
     }
@@ -94,7 +94,7 @@ impl Writer<'_, '_> {
         format!("<details><summary>{summary}</summary>{body}</details>")
     }
 
-    /// The picture of a run, what it shows, and the same in words.
+    /// Renders a figure with its caption and text description.
     fn picture(&mut self, run: &str, at: Option<u32>, caption: Option<&str>) -> String {
         let Ok(trace) = self.references.runs.get(run) else { return String::new() };
         let picture = self.figures.add(&trace, at);
@@ -139,7 +139,7 @@ impl Writer<'_, '_> {
         format!("{}{choices}{answer}", self.paragraph("ask", &predict.ask))
     }
 
-    /// A goal as a list of its parts, in words.
+    /// Renders a goal as a list of conditions.
     fn goal(&self, goal: &str, start: &str) -> String {
         let Ok(trace) = self.references.runs.get(start) else { return String::new() };
         let Ok(judged) = judge::goal(goal, &trace, trace.len()) else { return String::new() };
@@ -250,7 +250,7 @@ impl Writer<'_, '_> {
         format!(r#"{ask}<ul class="suspects">{suspects}</ul>{answers}"#)
     }
 
-    /// A protocol to write: what it is judged by, the text to begin with, and answers.
+    /// Renders a `write` block: its checks, starter program and answers.
     fn write(&self, write: &WriteBlock) -> String {
         let root = self.references.root;
         let (Ok(start), Ok(answer)) =
@@ -284,7 +284,7 @@ impl Writer<'_, '_> {
         )
     }
 
-    /// Where the rows differ that its author chose.
+    /// Renders the differences between the initially selected rows.
     fn compare(compare: &Compare) -> String {
         let mut heads = String::new();
         for name in &compare.choose {

@@ -11,13 +11,13 @@ use crate::{
     references::TO_LEARN,
 };
 
-/// How many blocks of a page can be solved: all but figures and comparisons.
+/// Counts a page's exercises, which are all blocks except figures and comparisons.
 pub(super) fn exercises(body: &Body) -> usize {
     let is_exercise = |piece: &&Piece| matches!(piece, Piece::Block(block, _) if blocks::exercise(block).is_some());
     body.pieces.iter().filter(is_exercise).count()
 }
 
-/// The list of the pages of a kind, under the headings that they name.
+/// Renders the index for one kind of page, grouped by heading.
 pub(crate) fn list(kind: Kind, pages: &[(Page, Body)], head_tags: &str) -> String {
     let mut main = format!(
         r#"<nav class="crumbs" aria-label="You are here"><a href="{TO_LEARN}index.html">Learn</a></nav><h1>{}</h1><p class="summary">{}</p>"#,
@@ -42,7 +42,7 @@ pub(crate) fn list(kind: Kind, pages: &[(Page, Body)], head_tags: &str) -> Strin
     .around(&main)
 }
 
-/// The questions to begin with, folded: the first ten by their numbers.
+/// Renders a collapsed list of the first ten questions.
 fn first_of(pages: &[(Page, Body)]) -> String {
     let questions = pages.iter().map(|(page, _)| page).filter(|page| page.kind == Kind::Interview);
     let mut first: Vec<&Page> =
@@ -52,7 +52,7 @@ fn first_of(pages: &[(Page, Body)]) -> String {
     folded("Short of time? Start with these ten questions", links)
 }
 
-/// The way to the mistakes that are made most.
+/// Renders the link to the most common mistakes.
 fn common_mistakes(pages: &[(Page, Body)]) -> String {
     let is_it = |page: &&Page| page.kind == Kind::Reference && page.slug == "common-mistakes";
     let page = pages.iter().map(|(page, _)| page).find(is_it);
@@ -65,7 +65,7 @@ fn common_mistakes(pages: &[(Page, Body)]) -> String {
     })
 }
 
-/// The items of a list, from a folder's own address on.
+/// Renders list items with URLs that start with `folder`.
 pub(super) fn items(kind: Kind, pages: &[(Page, Body)], folder: &str) -> String {
     let of_kind: Vec<&(Page, Body)> = pages.iter().filter(|(page, _)| page.kind == kind).collect();
     let mut tracks: Vec<Option<&str>> = Vec::new();
@@ -118,7 +118,7 @@ fn link_data(Page { kind, front, .. }: &Page) -> String {
     }
 }
 
-/// The tasks that help before one.
+/// Renders the prerequisites of a task.
 fn before(page: &Page, all: &[&(Page, Body)]) -> String {
     let numbers = page.front.needs.iter().filter_map(|name| {
         let (needed, _) = all.iter().find(|(page, _)| page.is_called(name))?;
@@ -133,10 +133,10 @@ fn before(page: &Page, all: &[&(Page, Body)]) -> String {
     }
 }
 
-/// Where what is typed finds its answers, once the page is live.
+/// The mount point of the search widget.
 pub(super) const SEARCH: &str = r#"<div data-live="search"></div>"#;
 
-/// Links under a heading that opens them: addresses and titles.
+/// Renders a collapsible list of links from URLs and titles.
 fn folded<'a>(heading: &str, links: impl Iterator<Item = (String, &'a str)>) -> String {
     let link = |(address, title): (String, &str)| {
         format!(r#"<a href="{}">{}</a>"#, escaped(&address), escaped(title))
@@ -145,7 +145,7 @@ fn folded<'a>(heading: &str, links: impl Iterator<Item = (String, &'a str)>) -> 
     format!("<details><summary>{heading}</summary><ul>{links}</ul></details>")
 }
 
-/// The page that searches; without a script it is the list of all that there is.
+/// Renders the search page, which lists everything if JavaScript is unavailable.
 pub(crate) fn search(pages: &[(Page, Body)], head_tags: &str) -> String {
     let mut main = format!(
         r#"<nav class="crumbs" aria-label="You are here"><a href="index.html">Learn</a></nav><h1>Search</h1>{SEARCH}<h2>All pages and runs</h2>"#
@@ -161,7 +161,7 @@ pub(crate) fn search(pages: &[(Page, Body)], head_tags: &str) -> String {
     Frame { title: "Search", summary, to_learn: "", head_tags, data: None }.around(&main)
 }
 
-/// A page whose content comes with its address, or is made by its visitor.
+/// Renders a page whose content comes from its URL or from the visitor.
 pub(crate) fn shell(title: &str, summary: &str, part: &str, head_tags: &str) -> String {
     let main = format!(
         r#"<nav class="crumbs" aria-label="You are here"><a href="index.html">Learn</a></nav><h1>{title}</h1><p class="summary">{summary}</p><section class="block" data-live="{part}"><p>Enable JavaScript to create or open <a href="task.html">a custom task</a>.</p></section>"#

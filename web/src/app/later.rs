@@ -74,39 +74,39 @@ fn widget(widget: Lazy) -> Html {
     }
 }
 
-/// The views once they have come, or nothing if the browser cannot get them.
+/// A future that resolves to the views, or to `None` if loading fails.
 pub type Coming = Pin<Box<dyn Future<Output = Option<&'static Later>>>>;
 
-/// Where the views come from.
+/// A loader for the views.
 #[derive(Clone, Copy)]
 pub struct Source(pub fn() -> Coming);
 
 impl Source {
-    /// The program itself, where it is whole, as in tests.
+    /// The loader for an unsplit module, as used in tests.
     pub const HERE: Self = Self(|| Box::pin(ready(Some(Later::views()))));
 
-    /// Waits until the views are here, or cannot be got.
+    /// Waits until the views have loaded or failed to load.
     pub async fn arrival(self) -> Arrival {
         (self.0)().await.map_or(Arrival::Missing, Arrival::Here)
     }
 }
 
-/// There is one for a page.
+/// A page has only one loader, so all values are equal.
 impl PartialEq for Source {
     fn eq(&self, _: &Self) -> bool {
         true
     }
 }
 
-/// How far the views have come.
+/// The loading state of the views.
 #[derive(Clone, Copy, Default)]
 pub enum Arrival {
-    /// They are on their way.
+    /// The views are loading.
     #[default]
     Coming,
-    /// They are here.
+    /// The views have loaded.
     Here(&'static Later),
-    /// The browser cannot get them.
+    /// Loading failed.
     Missing,
 }
 
@@ -116,7 +116,7 @@ impl PartialEq for Arrival {
     }
 }
 
-/// Gets the views, after the page has drawn itself, unless they were here before.
+/// Loads the views after the first render, unless they are already loaded.
 #[hook]
 pub fn use_later(source: Source, before: Arrival) -> Arrival {
     let arrival = use_state_eq(|| before);

@@ -17,7 +17,7 @@ use crate::{
     widgets::controls::import::DropTarget,
 };
 
-/// A dot at the way to Check, in the bar at the top and where that is a menu.
+/// CSS that adds a dot to the Check link and to the collapsed navigation menu.
 const DOT: &str = r#".screens a[data-screen="Check"], .screens-button { position: relative; }
 .screens a[data-screen="Check"]::after, .screens-button::after {
   content: "" / "a check is running"; position: absolute; inset: 5px 4px auto auto; width: 7px; height: 7px;
@@ -27,13 +27,13 @@ const DOT: &str = r#".screens a[data-screen="Check"], .screens-button { position
 /// The properties of [`Unseen`].
 #[derive(Clone, PartialEq, Properties)]
 pub struct UnseenProps {
-    /// What Check is given, so that the first load has one kind of properties for both.
+    /// Check's properties, reused so that the first load needs only one properties type.
     pub page: CheckProps,
-    /// The address that the page was opened by, from the `#` on.
+    /// The initial URL fragment, including the `#`.
     pub opened_by: AttrValue,
 }
 
-/// Shows nothing unless something is dragged over the page, or a search goes on behind another screen.
+/// Renders nothing, except during a drag over the page or a background search.
 #[component]
 pub fn Unseen(props: &UnseenProps) -> Html {
     let CheckProps { state, check, table, worker, .. } = &props.page;

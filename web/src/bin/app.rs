@@ -62,8 +62,8 @@ fn mount(first: State, opened_by: String, arrival: Arrival) {
 
 const SOURCE: Source = Source(|| Box::pin(async { parts::later().await.ok() }));
 
-/// What a first visit does not need. In a page that ships, each part is a file of its own, which is fetched when it is
-/// called for: it has all that is named only here.
+/// Code that a first visit does not need. In a release build, each entry becomes a chunk that is fetched on demand and
+/// contains the code reachable only from that entry.
 mod parts {
     use super::{Compare, Lab, Later, Opening, learn, open};
     use wasm_split_helpers::SplitLoaderError;
@@ -86,7 +86,7 @@ mod parts {
     }
 
     parts! {
-        /// What an address opens.
+        /// Parses a URL into the state to open.
         opening: fn(&str, &str) -> Opening = open;
 
         /// The other views of the playground.
@@ -95,10 +95,10 @@ mod parts {
         /// The page that compares runs.
         compare: () = drop(yew::Renderer::<Compare>::new().render());
 
-        /// The page on which people write protocols of their own.
+        /// The Lab page.
         lab: () = drop(yew::Renderer::<Lab>::new().render());
 
-        /// What makes a page of Learn live.
+        /// Learn's interactive widgets.
         learn: () = learn::mount();
     }
 }

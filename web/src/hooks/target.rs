@@ -13,7 +13,7 @@ use crate::run::store::Selection;
 /// The attribute that holds a target.
 pub const ATTRIBUTE: &str = "data-target";
 
-/// A selection as the value of [`ATTRIBUTE`].
+/// Encodes a selection as a value of [`ATTRIBUTE`].
 pub fn code(target: Selection) -> String {
     match target {
         Selection::None => String::new(),
@@ -23,7 +23,7 @@ pub fn code(target: Selection) -> String {
     }
 }
 
-/// The selection that a value of [`ATTRIBUTE`] names.
+/// Parses a value of [`ATTRIBUTE`].
 pub fn parse(code: &str) -> Option<Selection> {
     let rest = code.get(1..)?;
     match code.get(..1)? {
@@ -37,7 +37,7 @@ pub fn parse(code: &str) -> Option<Selection> {
     }
 }
 
-/// The target that an event hit, and its element.
+/// Returns the target that an event hit, and its element.
 pub fn of(event: &Event) -> Option<(Selection, Element)> {
     let hit: Element = event.target()?.dyn_into().ok()?;
     let element = hit.closest(&format!("[{ATTRIBUTE}]")).ok()??;
@@ -45,7 +45,7 @@ pub fn of(event: &Event) -> Option<(Selection, Element)> {
     Some((target, element))
 }
 
-/// What a target is called.
+/// Returns the display name of a target.
 pub fn name(trace: &Trace, target: Selection) -> String {
     let setup: &Setup = &trace.setup;
     match target {

@@ -15,34 +15,34 @@ use crate::{
     run::{model::run::Run, opening, store::State},
 };
 
-/// How long the address rests after a step was written, so that a scrubbed run does not flood the browser's history:
-/// browsers refuse more than a hundred entries in ten seconds or so.
+/// The minimum interval between URL updates while scrubbing. Browsers reject more than about 100 history updates in ten
+/// seconds.
 const REST_MS: u32 = 250;
-/// The same while the run plays: to write it takes the browser half a frame.
+/// The minimum interval during playback, since an update takes about half a frame.
 const REST_PLAYING_MS: u32 = 1_000;
 
 /// The session storage key of the run that [`routes::RESUME_ROUTE`] opens.
 const LAST_RUN: &str = "coordinator-last-run";
 
-/// The whole address of the page as it is.
+/// Returns the absolute URL of the current state.
 pub fn whole_address(state: &State) -> String {
     let here = place().unwrap_or_default();
     format!("{here}{}", state.address())
 }
 
-/// The whole address of the run of a link.
+/// Returns the absolute URL of a run's link.
 pub fn of_link(link: &str) -> String {
     format!("{}{link}", place().unwrap_or_default())
 }
 
-/// The whole address of a page that lies beside this one.
+/// Returns the absolute URL of a sibling page.
 pub fn beside(address: &str) -> String {
     let here = place().unwrap_or_default();
     let folder = here.rfind('/').map_or("", |end| &here[..=end]);
     format!("{folder}{address}")
 }
 
-/// Keeps the address and the state the same, both ways. `opened` is the one that the state was made from.
+/// Synchronises the URL and the state in both directions. `opened` is the URL that produced the initial state.
 #[hook]
 pub fn use_address(state: &UseReducerHandle<State>, opened: &str) {
     let dispatcher = state.dispatcher();
@@ -83,16 +83,16 @@ pub fn use_address(state: &UseReducerHandle<State>, opened: &str) {
     });
 }
 
-/// Writes the address: at once where a run, a screen or a pause is reached, and else now and then.
+/// A throttled URL writer. A new run, a new screen or a pause is written immediately.
 struct Writer {
-    /// The address that was last written or read.
+    /// The URL last written or read.
     seen: RefCell<String>,
     written: RefCell<Option<Written>>,
     wanted: RefCell<Option<UseReducerHandle<State>>>,
     rest: RefCell<Option<Timeout>>,
 }
 
-/// What makes an address that is to be written at once.
+/// The state whose change triggers an immediate URL update.
 #[derive(Clone, PartialEq)]
 struct Written {
     run: Rc<Run>,
@@ -111,7 +111,7 @@ impl Writer {
         }
     }
 
-    /// Whether the browser is at another address, of which we have yet to hear.
+    /// Returns whether the browser's URL has changed and the change has not been handled yet.
     fn is_outrun(&self) -> bool {
         *self.seen.borrow() != page::fragment()
     }
@@ -150,8 +150,8 @@ impl Writer {
     }
 }
 
-/// Writes the address. Another screen and a run that was opened are places to come back from:
-/// the browser's way back leads to them, not through every step of a run.
+/// Updates the URL. Only a new screen or a newly opened run adds a history entry, so that Back does not go through
+/// every step.
 fn write(state: &State, opened: bool) {
     let address = whole_address(state);
     let shown = received();
@@ -171,7 +171,7 @@ fn write(state: &State, opened: bool) {
     storage::keep_in_tab(LAST_RUN, &routes::Route::parse(&page::decoded_fragment()).run);
 }
 
-/// What stands behind the `#`, decoded; empty if there is nothing.
+/// Returns the decoded URL fragment, or an empty string if there is none.
 pub fn received() -> String {
     let text = page::decoded_fragment();
     if text == routes::RESUME_ROUTE {
@@ -181,7 +181,7 @@ pub fn received() -> String {
     if routes::is_blank(&text) { String::new() } else { text }
 }
 
-/// The page's own address, without the fragment.
+/// Returns the page's URL without its fragment.
 fn place() -> Option<String> {
     let href = web_sys::window()?.location().href().ok()?;
     Some(href.split('#').next().unwrap_or_default().into())

@@ -8,7 +8,7 @@ use crate::run::store::{Action, Dispatch, Notice};
 /// Long enough to read a sentence twice.
 const READ_MS: u32 = 8_000;
 
-/// Dismisses a notice that need not be closed by hand.
+/// Dismisses a temporary notice after a delay.
 #[hook]
 pub fn use_auto_dismiss(notice: Option<&Notice>, dispatch: &Dispatch) {
     let passing = notice.filter(|it| !it.stays).map(|it| it.words.clone());

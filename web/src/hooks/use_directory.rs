@@ -15,7 +15,7 @@ thread_local! {
     static FETCHED: RefCell<Option<Rc<Directory>>> = const { RefCell::new(None) };
 }
 
-/// The directory, or why there is none, as a sentence; nothing until it has come.
+/// Returns the search index or an error message, or `None` until the fetch completes.
 #[hook]
 pub fn use_directory(is_wanted: bool) -> Option<Result<Rc<Directory>, AttrValue>> {
     let directory = use_state(|| FETCHED.with_borrow(Clone::clone).map(Ok));

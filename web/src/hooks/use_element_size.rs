@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use crate::run::diagram::Size;
 
-/// The size of an element, followed as it changes; `at_first` until it is known.
+/// Tracks the size of an element. Uses `at_first` until the element is measured.
 #[hook]
 pub fn use_element_size(node: &NodeRef, at_first: impl FnOnce() -> Size) -> Size {
     let size = use_state_eq(at_first);

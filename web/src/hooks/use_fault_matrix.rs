@@ -1,4 +1,4 @@
-//! The fault matrix of the page: a pool of workers checks it cell by cell.
+//! Computes the fault matrix, cell by cell, on a worker pool.
 
 use std::collections::VecDeque;
 
@@ -11,25 +11,25 @@ use crate::{
     run::model::fault_matrix::{FaultMatrix, Filled, News},
 };
 
-/// How much memory each search may take, in MiB.
+/// The memory limit per search, in MiB.
 const MEMORY_OF_A_CELL: u32 = 512;
 
-/// The fault matrix of the page, and the ways to start and to stop its workers.
+/// A handle for reading, starting and stopping the fault matrix computation.
 #[derive(Clone)]
 pub struct FaultMatrixHandle {
-    /// Its state.
+    /// The current results.
     pub table: UseReducerHandle<FaultMatrix>,
     pool: PoolHandle,
 }
 
-/// There is one for a page.
+/// A page has only one fault matrix.
 impl PartialEq for FaultMatrixHandle {
     fn eq(&self, other: &Self) -> bool {
         self.table == other.table
     }
 }
 
-/// The fault matrix of the page.
+/// Creates the page's fault matrix handle.
 #[hook]
 pub fn use_fault_matrix() -> FaultMatrixHandle {
     let table = use_reducer(FaultMatrix::default);
@@ -38,7 +38,7 @@ pub fn use_fault_matrix() -> FaultMatrixHandle {
 }
 
 impl FaultMatrixHandle {
-    /// Begins to fill the cells that are not filled; all of them, if none is left.
+    /// Computes the missing cells, or all cells if none is missing.
     pub fn start(&self) {
         let cells = &self.table.cells;
         let is_full = self.table.done() == cells.len();
@@ -70,14 +70,14 @@ impl FaultMatrixHandle {
         self.pool.start(cells, heard);
     }
 
-    /// Ends the workers. Cells that were searched stay.
+    /// Stops the workers, keeping the finished cells.
     pub fn stop(&self) {
         self.pool.stop();
         self.table.dispatch(News::Ended);
     }
 }
 
-/// Asks for the cell at a place.
+/// Builds the request for the cell at index `place`.
 fn request(place: usize) -> (usize, Request) {
     let (row, class) = FaultMatrix::place(place);
     let (variant, class) = (row.variant.into(), class.id().into());

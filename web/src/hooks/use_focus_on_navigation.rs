@@ -4,8 +4,8 @@ use yew::prelude::*;
 
 use crate::{platform::focus, run::store::State};
 
-/// Gives the focus to a screen that was gone to, as soon as it is there, and to the explanation of what could not
-/// be opened. Tries again when `loaded` changes, since both may be loaded lazily.
+/// Focuses a new screen or an import error once it is rendered. Retries when `loaded` changes, since both may be loaded
+/// lazily.
 #[hook]
 pub fn use_focus_on_navigation(state: &State, loaded: impl Copy + PartialEq + 'static) {
     use_focus_on_screen(state.screen, loaded);
@@ -16,7 +16,7 @@ pub fn use_focus_on_navigation(state: &State, loaded: impl Copy + PartialEq + 's
     });
 }
 
-/// Gives the focus to a screen that was gone to, as soon as it is there.
+/// Focuses a new screen once it is rendered.
 #[hook]
 pub fn use_focus_on_screen<T: Copy + PartialEq + 'static>(
     screen: T,

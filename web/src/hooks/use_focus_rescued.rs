@@ -5,8 +5,8 @@ use yew::prelude::*;
 
 use crate::platform::focus;
 
-/// Gives the focus to an element after a change by which it was lost: a button that is gone, or can no longer be
-/// pressed, cannot have it. A focus that is anywhere else stays there, and so it does at first.
+/// Focuses `home` if a change removed or disabled the focused element. Does nothing on the first render or if another
+/// element has the focus.
 #[hook]
 pub fn use_focus_rescued<T: PartialEq + 'static>(home: &NodeRef, changed: T) {
     let begun = use_mut_ref(|| false);

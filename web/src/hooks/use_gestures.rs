@@ -12,12 +12,12 @@ use crate::{
     run::store::{Action, Dispatch, MenuRequest, Selection},
 };
 
-/// How long a finger must rest.
+/// The duration of a long press.
 const LONG_PRESS_MS: u32 = 500;
-/// How far it may stray meanwhile, in CSS pixels.
+/// The maximum movement during a long press, in CSS pixels.
 const STRAY: i32 = 9;
 
-/// The listeners of a drawing on whose elements menus open.
+/// The event handlers that open menus on a drawing's elements.
 #[derive(Clone)]
 pub struct Gestures {
     /// For `oncontextmenu`.
@@ -35,18 +35,18 @@ pub struct Gestures {
 struct Press {
     timer: Option<Timeout>,
     at: (i32, i32),
-    /// The press has opened a menu: the click that follows it must not act.
+    /// Whether the press opened a menu, so that the following click must be ignored.
     done: bool,
 }
 
 impl Gestures {
-    /// Whether the click that is being handled ends a long press, and so means nothing more.
+    /// Returns whether the current click ends a long press and should be ignored.
     pub fn swallows_click(&self) -> bool {
         core::mem::take(&mut self.press.borrow_mut().done)
     }
 }
 
-/// Asks for menus by right click and long press.
+/// Returns handlers that open a menu on right click or long press.
 #[hook]
 pub fn use_gestures(dispatch: &Dispatch) -> Gestures {
     let press = use_mut_ref(Press::default);
@@ -87,7 +87,7 @@ pub fn use_gestures(dispatch: &Dispatch) -> Gestures {
     Gestures { context_menu, down, moved, up, press }
 }
 
-/// A finger has been put down.
+/// Starts timing a long press.
 fn rest(event: &PointerEvent, dispatch: &Dispatch, press: &Rc<RefCell<Press>>) {
     press.borrow_mut().done = false;
     if event.pointer_type() == "mouse" {
@@ -107,7 +107,7 @@ fn rest(event: &PointerEvent, dispatch: &Dispatch, press: &Rc<RefCell<Press>>) {
     press.timer = Some(timer);
 }
 
-/// A menu beside an element: for keys, which have no place.
+/// Positions a menu next to an element, for keyboard events, which have no coordinates.
 pub fn at_element(hit: Selection, element: &Element) -> MenuRequest {
     let bounds = element.get_bounding_client_rect();
     let pixels = crate::run::diagram::round;
@@ -118,7 +118,7 @@ pub fn at_element(hit: Selection, element: &Element) -> MenuRequest {
     }
 }
 
-/// Focuses the element of a target within a drawing; tells whether there is one.
+/// Focuses a target's element in a drawing. Returns whether it exists.
 pub fn focus(drawing: &Element, hit: Selection) -> bool {
     let found =
         drawing.query_selector(&format!("[{}=\"{}\"]", target::ATTRIBUTE, target::code(hit)));

@@ -1,4 +1,4 @@
-//! What the worker makes of a goal that is an expression: the page itself carries no parser.
+//! Validates goal expressions in the worker, so that the page needs no parser.
 
 use coordinator_core::explore::{Goal, SearchSettings};
 use coordinator_worker::messages::{Reply, Request, Unread};
@@ -6,11 +6,10 @@ use yew::prelude::*;
 
 use crate::platform::worker::{Answer, WorkerHandle};
 
-/// The sentence of an expression, or why it cannot be searched for, as a sentence too.
+/// A description of a goal expression, or an error message.
 pub type GoalWords = Result<AttrValue, AttrValue>;
 
-/// The words for the goal of a search of the run of a link; nothing for a goal with a name, and until the worker has
-/// answered.
+/// Returns the description of a goal expression, or `None` for a named goal or until the worker replies.
 #[hook]
 pub fn use_goal_words(
     worker: &WorkerHandle,

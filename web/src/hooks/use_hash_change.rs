@@ -6,9 +6,9 @@ use yew::prelude::*;
 use super::use_listener::use_listener;
 use crate::platform::page;
 
-/// Calls back with the new fragment at every change since the first render. Only that render's `changed` is used.
+/// Calls `changed` with the new fragment on every change after the first render. Only that render's callback is used.
 ///
-/// Call it before any hook that writes the address, or the page's own first write counts as a change.
+/// Call this before any hook that writes the URL, or the page's own first write counts as a change.
 #[hook]
 pub fn use_hash_change(changed: impl Fn(String) + 'static) {
     let changed = use_callback((), move |(): (), ()| changed(page::fragment()));

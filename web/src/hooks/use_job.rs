@@ -1,4 +1,4 @@
-//! What takes long: a worker of its own does it.
+//! Runs long jobs in a dedicated worker.
 
 use std::{
     cell::RefCell,
@@ -16,11 +16,11 @@ use crate::{
 
 type Line = RefCell<Option<(WorkerHandle, Ticket)>>;
 
-/// A worker that does one thing at a time. A worker never gives memory back, so each thing has its own.
+/// A runner for one job at a time. Each job gets a new worker, because workers never release memory.
 #[derive(Clone, Default)]
 pub struct LongJob(Rc<Line>);
 
-/// There is one for each handle.
+/// Each handle has only one runner.
 impl PartialEq for LongJob {
     fn eq(&self, other: &Self) -> bool {
         Rc::ptr_eq(&self.0, &other.0)
@@ -28,7 +28,7 @@ impl PartialEq for LongJob {
 }
 
 impl LongJob {
-    /// Asks for something; what goes on ends.
+    /// Starts a job, cancelling any job in progress.
     pub fn start(&self, request: &Request, answered: Callback<Answer>) {
         let home = Rc::downgrade(&self.0);
         let heard = Callback::from(move |answer: Answer| {
@@ -42,7 +42,7 @@ impl LongJob {
         *self.0.borrow_mut() = Some((helper, ticket));
     }
 
-    /// Stops it; it answers with what it knows. Tells whether the worker hears it: one that has not begun is gone.
+    /// Asks the job to stop and reply with its partial result. Returns `false`, and discards it, if it has not started.
     pub fn stop(&self) -> bool {
         let heard = self.0.borrow().as_ref().is_none_or(|(helper, ticket)| helper.stop(*ticket));
         if !heard {
@@ -52,7 +52,7 @@ impl LongJob {
     }
 }
 
-/// Ends a worker that has said its last: it would keep its memory.
+/// Terminates a worker after its final reply, to release its memory.
 fn hang_up(line: &Weak<Line>) {
     let Some(line) = line.upgrade() else { return };
     let is_through = line.borrow().as_ref().is_some_and(|(helper, _)| helper.is_idle());
@@ -61,15 +61,15 @@ fn hang_up(line: &Weak<Line>) {
     }
 }
 
-/// Something that takes long, and the ways to begin and to end it.
+/// A handle for starting, stopping and observing a long job.
 #[derive(Clone, PartialEq)]
 pub struct JobHandle {
-    /// How far it is.
+    /// The state of the job.
     pub job: UseReducerHandle<Job>,
     line: LongJob,
 }
 
-/// A job for the page.
+/// Creates a job handle.
 #[hook]
 pub fn use_job() -> JobHandle {
     let job = use_reducer(Job::default);
@@ -78,7 +78,7 @@ pub fn use_job() -> JobHandle {
 }
 
 impl JobHandle {
-    /// Begins it; one that goes on ends.
+    /// Starts a job, cancelling any job in progress.
     pub fn start(&self, request: &Request) {
         let dispatcher = self.job.dispatcher();
         dispatcher.dispatch(News::Asked(request.clone()));
@@ -86,12 +86,12 @@ impl JobHandle {
         self.line.start(request, heard);
     }
 
-    /// Forgets what came of it.
+    /// Discards the result.
     pub fn forget(&self) {
         self.job.dispatch(News::Withdrawn);
     }
 
-    /// Stops it; it answers with what it knows.
+    /// Stops the job, which replies with its partial result.
     pub fn stop(&self) {
         if !self.line.stop() {
             self.job.dispatch(News::Withdrawn);

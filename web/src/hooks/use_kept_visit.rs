@@ -15,11 +15,11 @@ use crate::{
     },
 };
 
-/// The last figure is the version of what stands there.
+/// The storage key, which ends with the format version.
 const VISIT: &str = "coordinator-visit-1";
 const MATRIX: &str = "coordinator-matrix-1";
 
-/// Keeps undo, redo and the branches of a visit, and takes them up after a reload. Tells whether that is done.
+/// Saves the undo history and branches, and restores them after a reload. Returns whether restoring has finished.
 #[hook]
 pub fn use_kept_history(state: &UseReducerHandle<State>) -> bool {
     let is_taken_up = use_state_eq(|| false);
@@ -38,7 +38,7 @@ pub fn use_kept_history(state: &UseReducerHandle<State>) -> bool {
     *is_taken_up
 }
 
-/// Keeps the cells that were searched, and takes them up after a reload, unless the worker is another build by then.
+/// Saves the finished cells and restores them after a reload, unless the worker's build has changed.
 #[hook]
 pub fn use_kept_matrix(matrix: &FaultMatrixHandle) {
     let taken_up = use_mut_ref(|| false);

@@ -14,7 +14,7 @@ use crate::{
 /// The id of the dialog that lists the keys.
 pub const HELP_DIALOG: &str = "help";
 
-/// Listens for the keys of the page.
+/// Installs the page's keyboard shortcuts.
 #[hook]
 pub fn use_keys(screen: Screen, dispatch: &Dispatch) {
     let dispatch = dispatch.clone();
@@ -41,7 +41,7 @@ pub fn use_keys(screen: Screen, dispatch: &Dispatch) {
     use_listener(document, "keydown", heard);
 }
 
-/// Listens for the keys that go through a run, while they are `heeded`, on a page that is about nothing else.
+/// Installs page-wide playback shortcuts, which are active while `heeded` is true.
 #[hook]
 pub fn use_run_keys(heeded: bool, dispatch: &Dispatch) {
     let tools = (heeded, dispatch.clone());
@@ -57,13 +57,13 @@ pub fn use_run_keys(heeded: bool, dispatch: &Dispatch) {
     use_listener(|| web_sys::window()?.document().map(EventTarget::from), "keydown", heard);
 }
 
-/// What a key asks for within a run, if it is not for what has the focus.
+/// Returns the action for a key, unless the focused element handles that key.
 pub fn action_of(event: &KeyboardEvent) -> Option<Action> {
     let focus = Focus::of(event);
     if is_ours(event, focus) { action(event, focus) } else { None }
 }
 
-/// Whether a key is for the page, and not for what has the focus.
+/// Returns whether the page, rather than the focused element, should handle a key.
 pub fn is_for_the_page(event: &KeyboardEvent) -> bool {
     is_ours(event, Focus::of(event))
 }
@@ -78,23 +78,23 @@ fn is_ours(event: &KeyboardEvent, focus: Focus) -> bool {
     !taken && !event.default_prevented() && !dialog::is_open()
 }
 
-/// Whether a key is held that makes another one a command.
+/// Returns whether a command modifier key is held.
 pub fn is_command(event: &KeyboardEvent) -> bool {
     event.ctrl_key() || event.meta_key()
 }
 
-/// What has the focus, as far as keys are concerned.
+/// The kind of focused element, which determines the keys that it consumes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Focus {
-    /// Something that takes text.
+    /// A text field.
     Typing,
-    /// Something that Space activates.
+    /// A control that Space activates.
     Control,
-    /// Something that takes letters and arrows: a list of choices.
+    /// A list of choices, which consumes letters and arrow keys.
     Choosing,
-    /// Something that takes the arrows, such as a slider.
+    /// A control that consumes arrow keys, such as a slider.
     Arrows,
-    /// Nothing of the kind.
+    /// Any other element.
     Page,
 }
 
@@ -126,7 +126,7 @@ impl Focus {
     }
 }
 
-/// Whether a key works on every screen: the others go through a run that is not in sight.
+/// Returns whether a shortcut works on every screen, including those that show no run.
 const fn is_everywhere(action: &Action) -> bool {
     matches!(action, Action::Undo | Action::Redo | Action::Dismiss)
 }

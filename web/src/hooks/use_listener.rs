@@ -4,7 +4,7 @@ use gloo_events::{EventListener, EventListenerOptions};
 use web_sys::{Event, EventTarget};
 use yew::prelude::*;
 
-/// Calls back on every event of a name at a target, for as long as the component lives.
+/// Listens for an event on a target while the component is mounted.
 #[hook]
 pub fn use_listener(
     target: impl Fn() -> Option<EventTarget> + 'static,

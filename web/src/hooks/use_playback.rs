@@ -13,7 +13,7 @@ use crate::run::{
 /// Steps that would be shown faster than this are shown together.
 const FRAME_MS: u32 = 16;
 
-/// Dispatches [`Action::Tick`] for as long as the state says that the run plays.
+/// Dispatches [`Action::Tick`] while the run is playing.
 #[hook]
 pub fn use_playback(state: &State, dispatch: &Dispatch) {
     let dispatch = dispatch.clone();
@@ -27,7 +27,7 @@ pub fn use_playback(state: &State, dispatch: &Dispatch) {
     });
 }
 
-/// How many steps come next together, and in how many milliseconds.
+/// Returns the number of steps in the next frame and the delay before it, in milliseconds.
 fn next(run: &Rc<Run>, cursor: u32, speed_percent: u32) -> (u32, u32) {
     let (mut steps, mut wait) = (0, 0);
     while cursor + steps < run.end() && wait < FRAME_MS {

@@ -5,8 +5,8 @@ use yew::prelude::*;
 
 use super::use_listener::use_listener;
 
-/// Whether the popover with this id is open. The calling component draws the popover in its first render; otherwise its
-/// opening is never noticed.
+/// Returns whether the popover `id` is open. The caller must include the popover in its first render, or opening it is
+/// never detected.
 #[hook]
 pub fn use_popover_open(id: &'static str) -> bool {
     let opened = use_state_eq(|| false);

@@ -15,18 +15,18 @@ use crate::{
 
 const KEY: &str = "coordinator-runs";
 
-/// The runs; none if the browser keeps nothing.
+/// Loads the recent runs, or returns an empty list if storage is unavailable.
 pub fn stored() -> RecentRuns {
     storage::read(KEY).map(|text| RecentRuns::from_text(&text)).unwrap_or_default()
 }
 
-/// Keeps the runs, if the browser lets it.
+/// Saves the recent runs, if storage is available.
 pub fn keep(runs: &RecentRuns) {
     storage::keep(KEY, &runs.to_text());
 }
 
-/// Keeps the run that is open, unless the library has it. `line` is the same as long as each run is made of the one
-/// before it: of these only the last is kept. Without a line nothing is kept yet.
+/// Saves the open run, unless it is a library run. `line` identifies a series of edits, of which only the latest is
+/// kept. Nothing is saved while `line` is `None`.
 #[hook]
 pub fn use_recent_runs(run: &Rc<Run>, line: Option<(u32, u32)>) {
     // The last run that was kept here, and its line.

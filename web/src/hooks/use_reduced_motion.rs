@@ -6,7 +6,7 @@ use yew::prelude::*;
 use super::use_listener::use_listener;
 use crate::platform::media::{motion_query, reduced_motion};
 
-/// The same, followed as it changes.
+/// Returns the reduced-motion preference, and re-renders when it changes.
 #[hook]
 pub fn use_reduced_motion() -> bool {
     let reduced = use_state_eq(reduced_motion);

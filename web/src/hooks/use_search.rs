@@ -1,4 +1,4 @@
-//! The model check of the page: it runs in a worker of its own.
+//! Runs the page's model check in a dedicated worker.
 
 use coordinator_core::explore::{Change, SearchSettings};
 use coordinator_worker::messages::{Request, SmallerCase};
@@ -7,15 +7,15 @@ use yew::prelude::*;
 use super::use_job::LongJob;
 use crate::run::model::search_state::{News, SearchState};
 
-/// The search of the page, and the ways to begin and to end it.
+/// A handle for starting, stopping and observing a search.
 #[derive(Clone, PartialEq)]
 pub struct SearchHandle {
-    /// Its state.
+    /// The state of the search.
     pub state: UseReducerHandle<SearchState>,
     job: LongJob,
 }
 
-/// A search for the page.
+/// Creates a search handle.
 #[hook]
 pub fn use_search() -> SearchHandle {
     let state = use_reducer(SearchState::default);
@@ -24,13 +24,13 @@ pub fn use_search() -> SearchHandle {
 }
 
 impl SearchHandle {
-    /// Begins a search; one that goes on ends.
+    /// Starts a search, cancelling any search in progress.
     pub fn start(&self, link: String, settings: SearchSettings) {
         let request = Request::Check { link: link.clone(), settings: settings.clone() };
         self.begin(News::Asked(link, settings), &request);
     }
 
-    /// Searches a smaller case of what was searched.
+    /// Replaces the current search with a smaller case.
     pub fn reduce(&self, case: SmallerCase) {
         if let Some((_, settings)) = self.state.searched.clone() {
             let SmallerCase { link, grain, changes } = case;
@@ -50,7 +50,7 @@ impl SearchHandle {
         self.job.start(request, heard);
     }
 
-    /// Looks for a run that differs from those found so far by the place of its last fault.
+    /// Searches for a run whose last fault occurs at a different point than in those found so far.
     pub fn another(&self) {
         let Some((link, settings)) = self.state.searched.clone() else {
             return;
@@ -64,7 +64,7 @@ impl SearchHandle {
         }
     }
 
-    /// Stops it; it answers with what it knows.
+    /// Stops the search, which replies with its partial result.
     pub fn stop(&self) {
         if !self.job.stop() {
             self.state.dispatch(News::Withdrawn);

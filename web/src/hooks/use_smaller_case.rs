@@ -1,4 +1,4 @@
-//! What the worker proposes to search instead of a search that takes too long.
+//! Asks the worker for a smaller case when a search takes too long.
 
 use coordinator_core::explore::SearchSettings;
 use coordinator_worker::messages::{Reply, Request, SmallerCase};
@@ -9,8 +9,8 @@ use crate::{
     run::model::search_state::SearchState,
 };
 
-/// The smaller case of a search that is too large; absent for another search, if there is none, and until the worker has
-/// answered.
+/// Returns a smaller case, or `None` if the search is not too large, no smaller case exists, or the worker has not
+/// replied yet.
 #[hook]
 pub fn use_smaller_case(worker: &WorkerHandle, search: &SearchState) -> Option<SmallerCase> {
     let heard = use_state(|| None::<((String, SearchSettings), SmallerCase)>);

@@ -7,8 +7,7 @@ pub use crate::routes::theme::Theme;
 
 const KEY: &str = "coordinator-theme";
 
-/// The theme, and a callback that goes to the next one. It is kept between visits if the browser
-/// lets it.
+/// Returns the theme and a callback that selects the next one. The choice is saved if storage is available.
 #[hook]
 pub fn use_theme() -> (Theme, Callback<()>) {
     let theme = use_state_eq(stored);
@@ -23,12 +22,12 @@ pub fn use_theme() -> (Theme, Callback<()>) {
     (*theme, toggle)
 }
 
-/// Shows a page in the colours that the reader chose before.
+/// Applies the saved theme.
 pub fn apply_stored() {
     apply(stored());
 }
 
-/// Shows the page in these colours.
+/// Applies a theme to the page.
 pub fn apply(theme: Theme) {
     let document = web_sys::window().and_then(|window| window.document());
     if let Some(root) = document.and_then(|document| document.document_element()) {

@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use crate::{routes::Screen, run::model::run::Run};
 
-/// Keeps the title of the window.
+/// Keeps the document title up to date.
 #[hook]
 pub fn use_title(run: &Rc<Run>, screen: Screen) {
     use_effect_with((run.clone(), screen), |(run, screen)| {
@@ -18,7 +18,7 @@ pub fn use_title(run: &Rc<Run>, screen: Screen) {
 }
 
 impl Screen {
-    /// The title of the window: for tabs, bookmarks and the browser's history.
+    /// Returns the document title, as shown in tabs, bookmarks and history.
     pub fn title(self, run: &Run) -> String {
         let about = match self {
             Self::Play | Self::Present => format!("{} · {}", run.title(), run.protocol()),

@@ -4,7 +4,7 @@ use yew::prelude::*;
 
 use crate::platform::worker::WorkerHandle;
 
-/// The worker of the page, for as long as the component lives.
+/// Returns a worker handle that lives as long as the component.
 #[hook]
 pub fn use_worker() -> WorkerHandle {
     (*use_memo((), |()| WorkerHandle::default())).clone()

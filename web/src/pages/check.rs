@@ -40,11 +40,11 @@ use table::TruthTable;
 /// The properties of [`Check`].
 #[derive(Clone, PartialEq, Properties)]
 pub struct CheckProps {
-    /// The page.
+    /// The application state.
     pub state: UseReducerHandle<State>,
-    /// Light or dark.
+    /// The colour theme.
     pub theme: Theme,
-    /// Goes to the next theme.
+    /// Selects the next theme.
     pub on_theme: Callback<()>,
     /// Reads and writes files, and shrinks runs.
     pub worker: WorkerHandle,
@@ -54,7 +54,7 @@ pub struct CheckProps {
     pub table: FaultMatrixHandle,
 }
 
-/// The screen.
+/// Renders the Check screen.
 #[component]
 pub fn Check(props: &CheckProps) -> Html {
     let CheckProps { state, theme, on_theme, worker, check, table } = props;
@@ -103,14 +103,14 @@ pub fn Check(props: &CheckProps) -> Html {
     }
 }
 
-/// What counts of a run, as a code: what intervenes in it is left out.
+/// Returns the link code of a scenario without its interventions.
 fn code_of(scenario: &Scenario) -> String {
     let mut draft = scenario.draft();
     draft.interventions.clear();
     Link::new(draft.build().unwrap_or_else(|_| scenario.clone())).code()
 }
 
-/// The two kinds of search.
+/// Renders the switch between a single check and the fault matrix.
 fn kinds(state: &UseReducerHandle<State>) -> Html {
     let is_table = state.screen == Screen::Table;
     html! {
@@ -121,7 +121,7 @@ fn kinds(state: &UseReducerHandle<State>) -> Html {
     }
 }
 
-/// Whether what was asked is what the form asks. It does not ask for another run than the first.
+/// Returns whether the last search matches the form, ignoring requests for another run.
 fn is_current(check: &SearchHandle, run: &Scenario, now: &SearchSettings) -> bool {
     let asked = check.state.asked.as_ref();
     // A counterexample stays valid, but a pass also vouches for the run that was checked.
@@ -187,8 +187,7 @@ fn filled(table: &FaultMatrixHandle) -> String {
     format!("{} of {} cells checked.", table.table.done(), table.table.cells.len())
 }
 
-/// The bar at the bottom: start or stop, and the progress. One button does both, so that the focus
-/// stays on it.
+/// Renders the bottom bar with the progress. A single button starts and stops the search, so that it retains the focus.
 fn bar(
     running: bool,
     begin: &'static str,

@@ -35,10 +35,10 @@ use pane::PaneView;
 use state::{Action, State};
 use table::table;
 
-/// The styles of this page alone: they come with its program, and weigh nothing elsewhere.
+/// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("compare/compare.css");
 
-/// The whole page.
+/// Renders the Compare page.
 #[component]
 pub fn Compare() -> Html {
     let state: UseReducerHandle<State> = use_reducer(first_state);
@@ -96,12 +96,12 @@ pub fn Compare() -> Html {
     }
 }
 
-/// What a run is called: by its variant.
+/// Returns the name of a pane's variant.
 fn name_of(pane: &state::Pane) -> &'static str {
     pane.state.run.protocol()
 }
 
-/// Which run is in front, where there is room for one.
+/// Renders the tabs that select the visible run on narrow screens.
 fn tabs(state: &UseReducerHandle<State>) -> Html {
     let tab = |(place, pane): (usize, &state::Pane)| {
         let dispatch = state.dispatcher();

@@ -30,7 +30,7 @@ use crate::{
 };
 use state::ReadOnly;
 
-/// The styles of this page alone: they come with its program, and weigh nothing elsewhere.
+/// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("embed/embed.css");
 
 #[derive(PartialEq, Properties)]
@@ -39,7 +39,7 @@ pub(crate) struct EmbedPageProps {
     pub(crate) comparison: Callback<String, Html>,
 }
 
-/// The whole page.
+/// Renders the embed page.
 #[component]
 pub(crate) fn EmbedPage(props: &EmbedPageProps) -> Html {
     // Another address is another page: nothing here is worth keeping.
@@ -62,7 +62,7 @@ pub(crate) fn EmbedPage(props: &EmbedPageProps) -> Html {
     }
 }
 
-/// The run of an address, or why there is none.
+/// Renders the run in a URL, or an error.
 fn run_in_frame(address: &str) -> Html {
     match Embedding::parse(&decoded(address)) {
         Ok(embedding) => html! { <RunInFrame key={address.to_owned()} {embedding} /> },
@@ -81,7 +81,7 @@ struct RunInFrameProps {
     embedding: Embedding,
 }
 
-/// The run.
+/// Renders an embedded run.
 #[component]
 fn RunInFrame(props: &RunInFrameProps) -> Html {
     let Embedding { show, theme, .. } = props.embedding;
@@ -117,7 +117,7 @@ fn RunInFrame(props: &RunInFrameProps) -> Html {
     }
 }
 
-/// Tells the page around the frame how high this one is. Nobody hears it where there is no frame.
+/// Posts the frame's height to the parent page, if there is one.
 fn tell_height(height: i32) {
     let message = Object::new();
     for (name, value) in [("type", HEIGHT_MESSAGE.into()), ("height", JsValue::from(height))] {

@@ -67,10 +67,10 @@ use writes::writes;
 /// The first stage of Learn: a page in `docs/stages`.
 const FIRST_STAGE: &str = "collect-votes";
 
-/// The styles of this page alone: they come with its program, and weigh nothing elsewhere.
+/// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("lab/lab.css");
 
-/// The whole page.
+/// Renders the Lab page.
 #[component]
 pub fn Lab() -> Html {
     let state: UseReducerHandle<Autosaved> = use_reducer(Autosaved::load);
@@ -166,7 +166,7 @@ pub fn Lab() -> Html {
     }
 }
 
-/// The way in for who has written nothing yet.
+/// Renders the introduction for users who have not written anything yet.
 fn welcome() -> Html {
     html! {
         <p class="welcome">
@@ -196,7 +196,7 @@ fn state_diagrams(state: &UseReducerHandle<Autosaved>, at: &AtCursor) -> Html {
     }
 }
 
-/// Which diagram is drawn.
+/// Renders the diagram selector.
 fn drawings(state: &UseReducerHandle<Autosaved>) -> Html {
     let choice = |name: String, action: Action, is_drawn: bool| {
         let dispatch = state.dispatcher();
@@ -217,7 +217,7 @@ fn drawings(state: &UseReducerHandle<Autosaved>) -> Html {
     }
 }
 
-/// Goes to a line of the text, if the run is that of the text.
+/// Returns a callback that jumps to a source line, if the run matches the current source.
 fn on_line(state: &UseReducerHandle<Autosaved>) -> Option<Callback<u32>> {
     let (text, dispatch) = (state.document.text.clone(), state.dispatcher());
     state.is_followed().then(|| {
@@ -238,14 +238,14 @@ const fn front_class(front: Part) -> &'static str {
     }
 }
 
-/// What is played while the text has errors.
+/// Describes the program that runs while the source has errors.
 fn earlier(state: &State) -> String {
     let program = state.run.run.scenario().program.as_ref();
     let name = program.map_or("", |program| program.checked().name());
     format!("The source has errors. This run uses the last valid version of “{name}”.")
 }
 
-/// A sentence about the last action.
+/// Renders the notice about the last action.
 fn notice(state: &UseReducerHandle<Autosaved>) -> Html {
     let Some(words) = &state.notice else { return html! {} };
     let dispatch = state.dispatcher();
@@ -258,7 +258,7 @@ fn notice(state: &UseReducerHandle<Autosaved>) -> Html {
     }
 }
 
-/// Which part is in front, where there is room for one.
+/// Renders the tabs that select the visible pane on narrow screens.
 fn parts(state: &UseReducerHandle<Autosaved>) -> Html {
     let part = |part: Part| {
         let dispatch = state.dispatcher();

@@ -40,16 +40,16 @@ use search::Search;
 use task_builder::TaskBuilder;
 use task_page::TaskPage;
 
-/// The attribute of a block: what it asks, as JSON.
+/// The attribute that holds a block's definition as JSON.
 const ATTRIBUTE: &str = "data-block";
 
-/// The attribute of a page and of a block that are live, and of the parts that are empty until the page is.
+/// The attribute that marks mounted pages and blocks, and the mount points of widgets.
 const LIVE: &str = "data-live";
 
 /// The id of the rail's table of contents.
 const CONTENTS: &str = "rail-contents";
 
-/// Makes the page live: its blocks, and what only a live page has.
+/// Mounts the page's interactive blocks and widgets.
 pub fn mount() {
     let Some(window) = web_sys::window() else { return };
     let Some(document) = window.document() else { return };
@@ -68,10 +68,10 @@ pub fn mount() {
     }
 }
 
-/// How far from the window a block is made live, so that it is when it comes into view.
+/// The viewport margin within which blocks are mounted, so that they are ready before they appear.
 const NEAR: &str = "60% 0px";
 
-/// Makes each block live once it is near the window: a page has many, and one reads the first of them first.
+/// Mounts each block as it approaches the viewport.
 fn mount_near(blocks: &[Element], root: Element) {
     // What waits for a live page, such as a test, looks for this.
     let is_live = move || {
@@ -102,7 +102,7 @@ fn mount_near(blocks: &[Element], root: Element) {
     }
 }
 
-/// Makes every block below an element live.
+/// Mounts every block inside `root`.
 fn mount_blocks(root: &Element) -> Vec<AppHandle<BlockView>> {
     blocks(root).into_iter().filter_map(mount_block).collect()
 }
@@ -112,7 +112,7 @@ fn blocks(root: &Element) -> Vec<Element> {
     found.as_ref().map(focus::elements).unwrap_or_default()
 }
 
-/// Makes a block live. One that cannot be read stays as it came.
+/// Mounts a block. If its definition is invalid, the static HTML remains.
 fn mount_block(element: Element) -> Option<AppHandle<BlockView>> {
     let props = props_of(&element)?;
     if focus::active().is_some_and(|active| element.contains(Some(&active))) {
@@ -125,7 +125,7 @@ fn mount_block(element: Element) -> Option<AppHandle<BlockView>> {
     Some(yew::Renderer::<BlockView>::with_root_and_props(element, props).render())
 }
 
-/// Makes the parts of a page that are empty without a script.
+/// Mounts the widgets that have no static version.
 fn mount_parts(document: &Document) {
     let part = |name: &str| document.query_selector(&format!("[{LIVE}={name}]")).ok().flatten();
     if let Some(place) = part("progress") {

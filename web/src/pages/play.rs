@@ -28,17 +28,17 @@ use crate::{
 /// The properties of [`Play`].
 #[derive(Clone, PartialEq, Properties)]
 pub struct PlayProps {
-    /// The page.
+    /// The application state.
     pub state: UseReducerHandle<State>,
-    /// Light or dark.
+    /// The colour theme.
     pub theme: Theme,
-    /// Goes to the next theme.
+    /// Selects the next theme.
     pub on_theme: Callback<()>,
     /// Reads and writes files.
     pub worker: WorkerHandle,
 }
 
-/// The screen.
+/// Renders the Play screen.
 #[component]
 pub fn Play(props: &PlayProps) -> Html {
     let PlayProps { state, theme, on_theme, worker } = props;

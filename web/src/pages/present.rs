@@ -13,17 +13,17 @@ use crate::{
     },
 };
 
-/// A caption with more characters has smaller ones.
+/// The caption length above which a smaller font is used.
 const LONG_CAPTION: usize = 130;
 
 /// The properties of [`Present`].
 #[derive(Clone, PartialEq, Properties)]
 pub struct PresentProps {
-    /// The page.
+    /// The application state.
     pub state: UseReducerHandle<State>,
 }
 
-/// The screen.
+/// Renders the presentation screen.
 #[component]
 pub fn Present(props: &PresentProps) -> Html {
     let state = &props.state;

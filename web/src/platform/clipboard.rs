@@ -4,7 +4,7 @@ use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use yew::Callback;
 
-/// Puts a text on the clipboard; tells whether it is there.
+/// Copies text to the clipboard, then calls `done` with whether it succeeded.
 pub fn copy(text: &str, done: Callback<bool>) {
     // A page without a secure origin has no clipboard, and its property is undefined.
     let clipboard = web_sys::window().map(|window| window.navigator().clipboard());

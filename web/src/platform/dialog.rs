@@ -21,7 +21,7 @@ pub fn close_popover(id: &str) {
     }
 }
 
-/// Whether a dialog or a popover is open: keys are its own then.
+/// Returns whether a dialog or popover is open, in which case it handles the keyboard.
 pub fn is_open() -> bool {
     let open = document()
         .and_then(|document| document.query_selector("dialog[open], :popover-open").ok().flatten());

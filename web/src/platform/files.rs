@@ -6,15 +6,15 @@ use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{Blob, BlobPropertyBag, File, HtmlAnchorElement, Response, Url};
 use yew::Callback;
 
-/// The greatest file that is read.
+/// The maximum size of a file to read, in bytes.
 const MOST_BYTES: f64 = 4_000_000.0;
 
-/// Saves a text as a file; tells whether the browser took it.
+/// Downloads text as a file. Returns whether the browser accepted it.
 pub fn download(name: &str, mime: &str, text: &str) -> bool {
     blob(mime, text).is_some_and(|blob| save(name, &blob))
 }
 
-/// Saves a file; tells whether the browser took it.
+/// Downloads a blob as a file. Returns whether the browser accepted it.
 pub fn save(name: &str, blob: &Blob) -> bool {
     offer(name, blob).is_some()
 }
@@ -36,14 +36,14 @@ fn offer(name: &str, blob: &Blob) -> Option<()> {
     Url::revoke_object_url(&address).ok()
 }
 
-/// The text of a file beside this page, if it comes.
+/// Fetches the text at a relative URL. Returns `None` on failure.
 pub async fn fetch(address: &str) -> Option<String> {
     let answer = JsFuture::from(web_sys::window()?.fetch_with_str(address)).await.ok()?;
     let answer: Response = answer.dyn_into().ok().filter(Response::ok)?;
     JsFuture::from(answer.text().ok()?).await.ok()?.as_string()
 }
 
-/// Reads a file as text, or says in a sentence why not.
+/// Reads a file, then calls `done` with its text or an error message.
 pub fn read(file: File, done: Callback<Result<String, String>>) {
     if file.size() > MOST_BYTES {
         return done

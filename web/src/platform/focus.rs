@@ -6,19 +6,19 @@ use web_sys::{
     SvgElement,
 };
 
-/// The element that has the focus.
+/// Returns the focused element.
 pub fn active() -> Option<Element> {
     document()?.active_element()
 }
 
-/// Whether the focus is nowhere, or on what can no longer take it.
+/// Returns whether nothing is focused or the focused element is no longer focusable.
 pub fn is_lost() -> bool {
     active().is_none_or(|element| {
         element.tag_name() == "BODY" || element.matches(":disabled").unwrap_or(false)
     })
 }
 
-/// Gives an element the focus; tells whether it could take it. One that cannot leaves it where it is.
+/// Focuses an element and returns whether it succeeded. On failure the focus is unchanged.
 pub fn give(element: &Element) -> bool {
     if let Some(element) = element.dyn_ref::<HtmlElement>() {
         return element.focus().is_ok();
@@ -26,13 +26,12 @@ pub fn give(element: &Element) -> bool {
     element.dyn_ref::<SvgElement>().is_some_and(|element| element.focus().is_ok())
 }
 
-/// Gives the focus to the first element of the page that a selector finds; tells whether there is one that could
-/// take it.
+/// Focuses the first element that matches `selector`, and returns whether it succeeded.
 pub fn give_first(selector: &str) -> bool {
     first(selector).is_some_and(|element| give(&element))
 }
 
-/// Brings the first element that a selector finds into view, by the least scrolling.
+/// Scrolls just enough to reveal the first element that matches `selector`.
 pub fn show_first(selector: &str) {
     if let Some(element) = first(selector) {
         let options = ScrollIntoViewOptions::new();
@@ -46,13 +45,13 @@ fn first(selector: &str) -> Option<Element> {
     document()?.query_selector(selector).ok().flatten()
 }
 
-/// The elements of the page that a selector finds, in its order.
+/// Returns the elements that match `selector`, in document order.
 pub fn stops(selector: &str) -> Vec<Element> {
     let found = document().and_then(|document| document.query_selector_all(selector).ok());
     found.as_ref().map(elements).unwrap_or_default()
 }
 
-/// The elements of a list.
+/// Collects the elements of a node list.
 pub fn elements(list: &NodeList) -> Vec<Element> {
     (0..list.length()).filter_map(|nth| list.get(nth)?.dyn_into().ok()).collect()
 }

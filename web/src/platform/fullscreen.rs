@@ -2,20 +2,20 @@
 
 use web_sys::{Document, Element};
 
-/// Asks the browser for the whole screen, as it allows after a click or a key. Without it the page has its window.
+/// Requests full-screen mode, which requires a user gesture. If refused, the page stays in its window.
 pub fn enter() {
     let root = document().and_then(|document| document.document_element());
     let _ = root.as_ref().map(Element::request_fullscreen);
 }
 
-/// Gives it back.
+/// Leaves full-screen mode.
 pub fn leave() {
     if is_on() {
         let _ = document().as_ref().map(Document::exit_fullscreen);
     }
 }
 
-/// Whether the page has it.
+/// Returns whether the page is in full-screen mode.
 pub fn is_on() -> bool {
     document().is_some_and(|document| document.fullscreen_element().is_some())
 }

@@ -2,12 +2,12 @@
 
 use web_sys::MediaQueryList;
 
-/// Whether the reader asks for less motion now.
+/// Returns whether the user prefers reduced motion.
 pub fn reduced_motion() -> bool {
     motion_query().is_some_and(|query| query.matches())
 }
 
-/// The query that [`reduced_motion`] answers.
+/// Returns the media query used by [`reduced_motion`].
 pub fn motion_query() -> Option<MediaQueryList> {
     // There is no browser where the page of a first visit is drawn ahead of time.
     if cfg!(not(target_arch = "wasm32")) {

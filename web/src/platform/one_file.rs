@@ -5,8 +5,8 @@ use wasm_bindgen::JsCast as _;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{CssStyleSheet, Response};
 
-/// The file of a page that shows `address`, such as `#/embed/x5`. `folder` is the address of the playground, to which
-/// its links lead. Absent if the browser does not get the parts.
+/// Builds a standalone page for `address`, such as `#/embed/x5`, whose links lead to the site at `folder`. Returns
+/// `None` if an asset cannot be fetched.
 pub async fn one_file(address: &str, title: &str, folder: &str) -> Option<String> {
     let script = data_url("embed.js", "text/javascript").await?;
     let program = data_url("embed_bg.wasm", "application/wasm").await?;
@@ -36,8 +36,8 @@ await start({{ module_or_path: "{program}" }});
     ))
 }
 
-/// A file beside this page, as an address that holds it. Its kind is given, since hosts call a script by several names,
-/// and a browser takes only some of them for a program.
+/// Fetches a file as a `data:` URL with the MIME type `kind`. The type is explicit because some hosts serve scripts
+/// with a type that browsers reject.
 async fn data_url(name: &str, kind: &str) -> Option<String> {
     let answer = JsFuture::from(web_sys::window()?.fetch_with_str(name)).await.ok()?;
     let answer: Response = answer.dyn_into().ok().filter(Response::ok)?;
@@ -47,7 +47,7 @@ async fn data_url(name: &str, kind: &str) -> Option<String> {
     Some(format!("data:{kind};base64,{content}"))
 }
 
-/// Every rule of this page.
+/// Returns all CSS rules of this page.
 pub fn style() -> Option<String> {
     let sheets = web_sys::window()?.document()?.style_sheets();
     let mut style = String::new();
@@ -61,7 +61,7 @@ pub fn style() -> Option<String> {
     Some(style)
 }
 
-/// A text as the value of an attribute.
+/// Escapes text for an HTML attribute.
 pub fn escaped(text: &str) -> String {
     text.replace('&', "&amp;").replace('"', "&quot;").replace('<', "&lt;")
 }

@@ -2,35 +2,35 @@
 
 use wasm_bindgen::JsValue;
 
-/// The way from this page to the folder of the playground, with its last `/`: a page of Learn says it in its first
-/// tag, and the playground itself is there.
+/// Returns the relative path to the site root. Learn pages declare it, with a trailing `/`, on their root element. The
+/// playground is already at the root.
 pub fn root() -> String {
     root_attribute("data-root").unwrap_or_else(|| "./".into())
 }
 
-/// What the program mounts on this page, if it is not the playground.
+/// Returns the name of the view to mount, or `None` for the playground.
 pub fn mounts() -> Option<String> {
     root_attribute("data-mounts")
 }
 
-/// What the page says of itself in its first tag.
+/// Returns an attribute of the root element.
 fn root_attribute(attribute: &str) -> Option<String> {
     let document = web_sys::window().and_then(|window| window.document());
     document?.document_element()?.get_attribute(attribute)
 }
 
-/// What stands behind the `#` of this page's address, with that mark; empty if there is nothing.
+/// Returns the URL fragment including the `#`, or an empty string if there is none.
 pub fn fragment() -> String {
     web_sys::window().and_then(|window| window.location().hash().ok()).unwrap_or_default()
 }
 
-/// The same as a person reads it.
+/// Returns the percent-decoded URL fragment.
 pub fn decoded_fragment() -> String {
     let hash = fragment();
     js_sys::decode_uri(&hash).ok().and_then(|text| text.as_string()).unwrap_or(hash)
 }
 
-/// Leads to another page, by its address from this one. The browser's way back does not lead here again.
+/// Redirects to a relative URL, replacing the current history entry.
 pub fn go_on_to(address: &str) {
     // A browser that refuses stays where it is.
     let _ = web_sys::window().map(|window| window.location().replace(address));
@@ -42,7 +42,7 @@ pub fn navigate(url: &str) {
     let _ = web_sys::window().map(|window| window.location().assign(url));
 }
 
-/// Writes the whole address of this page. The browser's way back stays what it is.
+/// Replaces the page's URL without adding a history entry.
 pub fn write_address(address: &str) {
     let history = web_sys::window().and_then(|window| window.history().ok());
     // A browser that refuses keeps its old address; nothing else depends on it.

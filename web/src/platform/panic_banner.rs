@@ -6,7 +6,7 @@ use yew::set_custom_panic_hook;
 
 static PANICKED: AtomicBool = AtomicBool::new(false);
 
-/// From now on the first panic is shown on the page, and each is logged to the console.
+/// Installs a hook that logs every panic to the console and shows a banner for the first.
 pub fn show_on_panic() {
     set_custom_panic_hook(Box::new(|info| {
         console_error_panic_hook::hook(info);
@@ -16,12 +16,12 @@ pub fn show_on_panic() {
     }));
 }
 
-/// Whether there was a panic, which may have left a render half done.
+/// Returns whether there was a panic, which may have left a render half done.
 pub(super) fn has_panicked() -> bool {
     PANICKED.load(Ordering::Relaxed)
 }
 
-/// Shows the banner. It goes around Yew, which may be what broke.
+/// Shows the banner without using Yew, which may be the cause of the panic.
 pub fn show() {
     let Some(document) = web_sys::window().and_then(|window| window.document()) else { return };
     let (Some(body), Ok(told)) = (document.body(), document.create_element("p")) else { return };

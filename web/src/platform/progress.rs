@@ -14,32 +14,32 @@ use crate::{
 };
 use wasm_bindgen::JsCast as _;
 
-/// The record.
+/// The storage key of the progress record.
 const KEY: &str = "coordinator-learn";
-/// The last import or reset.
+/// The storage key of the last import or reset.
 const CHANGE_KEY: &str = "coordinator-learn-change";
 /// The task that the learner last worked on, such as `tasks/saga`.
 const LAST_TASK_KEY: &str = "coordinator-learn-task";
 /// The window event that reports a change made in this tab. `storage` only fires in other tabs.
 pub(crate) const CHANGED: &str = "progresschange";
-/// The attribute of a text that stands on another page than its own: that page, as `interview/saga-or-2pc`.
+/// The attribute that names the original page of embedded content, such as `interview/saga-or-2pc`.
 pub(crate) const PAGE: &str = "data-page";
 
-/// What is said where nothing can be kept.
+/// The message shown when storage is unavailable.
 pub(crate) const DENIED: &str =
     "Browser storage is unavailable, so your progress will be lost when you leave this page.";
 
 thread_local! {
-    /// The record of a page that is not allowed to keep it.
+    /// The in-memory record used when storage is unavailable.
     static NOT_KEPT: RefCell<Option<Record>> = const { RefCell::new(None) };
 }
 
-/// The text of the record in storage, readable or not.
+/// Returns the stored record as raw text, which may be invalid.
 pub(crate) fn stored() -> Option<String> {
     storage::read(KEY)
 }
 
-/// The record.
+/// Loads the record.
 pub(crate) fn load() -> Result<Record, RecordError> {
     let saved = stored().map_or_else(|| Ok(Record::default()), |text| Record::parse(&text))?;
     match NOT_KEPT.with_borrow(Clone::clone) {
@@ -49,7 +49,7 @@ pub(crate) fn load() -> Result<Record, RecordError> {
     }
 }
 
-/// Keeps a record, at once: a page may be closed at any time. Tells whether it will be there after that.
+/// Saves the record immediately, since the page may close at any time. Returns whether it was persisted.
 pub(crate) fn keep(record: &Record) -> bool {
     let kept = storage::keep(KEY, &record.text());
     NOT_KEPT.set((!kept).then(|| record.clone()));
@@ -63,7 +63,7 @@ fn announce_change() {
     }
 }
 
-/// Forgets the record and what could be undone.
+/// Deletes the record and its undo data.
 pub(crate) fn forget() {
     storage::forget(KEY);
     storage::forget(CHANGE_KEY);
@@ -72,12 +72,12 @@ pub(crate) fn forget() {
     announce_change();
 }
 
-/// The last import or reset, if it can be undone.
+/// Returns the last import or reset, if it can be undone.
 pub(crate) fn last_change() -> Option<Change> {
     serde_json::from_str(&storage::read(CHANGE_KEY)?).ok()
 }
 
-/// Remembers an import or a reset, so that it can be undone; nothing, once it was.
+/// Saves an import or reset for undo. `None` clears it.
 pub(crate) fn remember_change(change: Option<&Change>) {
     match change {
         Some(change) => {
@@ -89,14 +89,14 @@ pub(crate) fn remember_change(change: Option<&Change>) {
     }
 }
 
-/// The page, as `tasks/saga`: the last two parts of its path without the ending.
+/// Returns the last two path segments without the extension, such as `tasks/saga`.
 fn page_of(path: &str) -> String {
     let mut parts = routes::learn::stem(path).rsplit('/');
     let (name, folder) = (parts.next().unwrap_or_default(), parts.next().unwrap_or_default());
     format!("{folder}/{name}")
 }
 
-/// A block of this page by its id, and its name in the record.
+/// Returns the element of block `id` and its name in the record.
 fn block(id: &str) -> Option<(Element, String)> {
     let window = web_sys::window()?;
     let block = window.document()?.get_element_by_id(id)?;
@@ -146,8 +146,8 @@ pub(crate) fn tally(record: &Record, link: &HtmlAnchorElement) -> Tally {
     Tally::of(record, &page_of(&link.pathname()), total.unwrap_or_default())
 }
 
-/// Notes that a block of another page is solved, by its name in the record. Where nothing can be kept, or the record cannot
-/// be read, the pages of Learn say so.
+/// Marks an exercise on another page as solved. Unavailable storage or an invalid record is reported by the Learn
+/// pages, not here.
 pub(crate) fn note(name: &str) {
     if let Ok(mut record) = load()
         && record.solve(name)
@@ -156,13 +156,13 @@ pub(crate) fn note(name: &str) {
     }
 }
 
-/// Whether a block is solved.
+/// Returns whether a block is solved.
 pub(crate) fn is_solved(id: &str) -> bool {
     let (Some((_, name)), Ok(record)) = (block(id), load()) else { return false };
     record.has_solved(&name)
 }
 
-/// What is said where the record cannot be read.
+/// Returns the message for an invalid record.
 pub(crate) fn unreadable(error: &RecordError) -> String {
     format!(
         "Your saved progress cannot be read: {error}. New answers will not be saved. On Learn’s home page you can \
@@ -170,7 +170,7 @@ pub(crate) fn unreadable(error: &RecordError) -> String {
     )
 }
 
-/// Says something once, where the learner looks.
+/// Shows a warning after a block, at most once.
 fn warn_after(block: &Element, words: &str) {
     let Some(document) = web_sys::window().and_then(|window| window.document()) else { return };
     let said = document.query_selector(".not-kept").ok().flatten();
@@ -185,7 +185,7 @@ fn warn_after(block: &Element, words: &str) {
     }
 }
 
-/// Says beside the links to pages with exercises how many of them are done.
+/// Annotates links with the number of solved exercises on the target page.
 pub(crate) fn mark_links(document: &Document) {
     const MARK: &str = "solved-count";
     let is_mark = |element: &Element| element.class_name() == MARK;

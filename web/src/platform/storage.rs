@@ -6,7 +6,7 @@ fn storage() -> Option<Storage> {
     web_sys::window()?.local_storage().ok().flatten()
 }
 
-/// The text of a key.
+/// Reads a value from local storage.
 pub fn read(key: &str) -> Option<String> {
     read_in(storage(), key)
 }
@@ -15,7 +15,7 @@ fn read_in(storage: Option<Storage>, key: &str) -> Option<String> {
     storage?.get_item(key).ok().flatten()
 }
 
-/// Keeps a text, at once: a page may be closed at any time. Tells whether the browser lets it.
+/// Writes a value immediately, since the page may close at any time. Returns whether it succeeded.
 pub fn keep(key: &str, text: &str) -> bool {
     keep_in(storage(), key, text)
 }
@@ -24,7 +24,7 @@ fn keep_in(storage: Option<Storage>, key: &str, text: &str) -> bool {
     storage.is_some_and(|storage| storage.set_item(key, text).is_ok())
 }
 
-/// Forgets what is kept under a key.
+/// Removes a value from local storage.
 pub fn forget(key: &str) {
     if let Some(storage) = storage() {
         // A storage that cannot be written keeps nothing that there would be to forget.
@@ -32,17 +32,17 @@ pub fn forget(key: &str) {
     }
 }
 
-/// The storage of this tab: it outlives a reload, and ends with the tab.
+/// Returns the session storage, which survives a reload but not closing the tab.
 fn tab_storage() -> Option<Storage> {
     web_sys::window()?.session_storage().ok().flatten()
 }
 
-/// The text that this tab has under a key.
+/// Reads a value from session storage.
 pub fn read_in_tab(key: &str) -> Option<String> {
     read_in(tab_storage(), key)
 }
 
-/// Keeps a text for as long as this tab is open. Where the browser does not let it, the text before it stays.
+/// Writes a value to session storage. On failure, the previous value remains.
 pub fn keep_in_tab(key: &str, text: &str) {
     keep_in(tab_storage(), key, text);
 }

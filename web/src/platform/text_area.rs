@@ -6,13 +6,13 @@ use coordinator_core::num::bounded;
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlDocument, HtmlTextAreaElement};
 
-/// What is selected, in units of UTF-16.
+/// Returns the selection, in UTF-16 code units.
 pub fn selected(area: &HtmlTextAreaElement) -> Range<usize> {
     let place = |found: Result<Option<u32>, _>| found.ok().flatten().unwrap_or(0) as usize;
     place(area.selection_start())..place(area.selection_end())
 }
 
-/// Gives the field the focus and selects a part, in units of UTF-16.
+/// Focuses the field and selects a range of UTF-16 code units.
 pub fn select(area: &HtmlTextAreaElement, part: Range<usize>) {
     let (start, end) = (bounded(part.start), bounded(part.end));
     // A field that cannot take them stays as it is.
@@ -20,7 +20,7 @@ pub fn select(area: &HtmlTextAreaElement, part: Range<usize>) {
     let _ = area.set_selection_range(start, end);
 }
 
-/// Writes over a part, in units of UTF-16, as if it were typed. The field then tells of its input as ever.
+/// Replaces a range of UTF-16 code units as if the text were typed, firing the usual `input` event.
 pub fn write(area: &HtmlTextAreaElement, part: Range<usize>, text: &str) {
     select(area, part);
     let document = web_sys::window().and_then(|window| window.document());

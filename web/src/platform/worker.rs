@@ -15,30 +15,30 @@ use yew::prelude::*;
 
 use crate::platform::page;
 
-/// The file of the worker, beside the playground's page.
+/// The worker's script, relative to the site root.
 const FILE: &str = "worker_loader.js";
-/// The error if it does not start.
+/// The error shown if the worker fails to start.
 const NO_START: &str = "the browser could not start the background worker. Reload the page, or use a browser that \
                  supports module workers";
-/// The error if it stops.
+/// The error shown if the worker stops unexpectedly.
 const STOPPED: &str =
     "the background worker stopped. Try again or reload the page; your run is saved in the URL";
 
-/// The worker's reply to a request, or a sentence about why there is none.
+/// The worker's reply, or an error message.
 pub type Answer = Result<Reply, String>;
 
-/// The worker of the page, as its users hold it.
+/// A shared handle to a worker.
 #[derive(Clone, Default)]
 pub struct WorkerHandle(Rc<RefCell<Requests>>);
 
-/// There is one for a page.
+/// A page has only one shared worker.
 impl PartialEq for WorkerHandle {
     fn eq(&self, other: &Self) -> bool {
         Rc::ptr_eq(&self.0, &other.0)
     }
 }
 
-/// Requests that wait, and the connection to the worker if one was started.
+/// The pending requests, and the connection if the worker has started.
 #[derive(Default)]
 struct Requests {
     connection: Option<Connection>,
@@ -48,7 +48,7 @@ struct Requests {
     asked: Vec<(Ticket, Callback<Answer>)>,
 }
 
-/// A running worker; to drop it ends it.
+/// A running worker, which is terminated on drop.
 struct Connection {
     worker: Worker,
     ready: bool,
@@ -65,8 +65,8 @@ impl Drop for Connection {
 }
 
 impl WorkerHandle {
-    /// Asks the worker, and starts it if it does not run. Every reply is handed on, until the last;
-    /// the ticket is for [`WorkerHandle::stop`].
+    /// Sends a request, starting the worker if necessary. `answered` receives every reply. Returns a ticket for
+    /// [`WorkerHandle::stop`].
     pub fn ask(&self, request: &Request, answered: Callback<Answer>) -> Ticket {
         let ticket;
         {
@@ -86,8 +86,8 @@ impl WorkerHandle {
         ticket
     }
 
-    /// Stops a search, which then answers with what it knows. Tells whether the worker could hear it: one
-    /// that is not there yet has not begun.
+    /// Stops a search, which replies with its partial result. Returns `false` if the worker is not ready, in which case
+    /// the search has not started.
     pub fn stop(&self, ticket: Ticket) -> bool {
         let mut requests = self.0.borrow_mut();
         let is_ready = requests.connection.as_ref().is_some_and(|connection| connection.ready);
@@ -97,7 +97,7 @@ impl WorkerHandle {
         is_ready
     }
 
-    /// Whether no request is unanswered.
+    /// Returns whether all requests have been answered.
     pub fn is_idle(&self) -> bool {
         self.0.borrow().asked.is_empty()
     }

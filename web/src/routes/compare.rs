@@ -20,25 +20,25 @@ use super::{COMPARE_PAGE, COMPARE_ROUTE, comparison, theme::Theme};
 use lineup::Lineup;
 use settings::Settings;
 
-/// What is compared where an address does not say it.
+/// The default comparison.
 const FIRST: &str = "2pc-coordinator-crash,3pc,paxos-commit";
-/// How many participants a variant has if no run says it.
+/// The number of participants if no run specifies it.
 const PARTICIPANTS: u8 = 3;
 
-/// What an address holds.
+/// A parsed comparison URL.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Address {
     /// The runs.
     pub lineup: Lineup,
-    /// How far one has gone through them.
+    /// The index of the current row.
     pub row: usize,
-    /// What their cursors have in common.
+    /// The rule by which cursors are synchronised.
     pub lock: Lock,
-    /// Whether the space-time diagrams are shown, not the stages.
+    /// Whether sequence diagrams are shown instead of network views.
     pub diagram: bool,
-    /// Whether it is shown to an audience.
+    /// Whether presentation mode is on.
     pub presented: bool,
-    /// Many runs of each, if it asks for them.
+    /// The batch settings, if a batch is requested.
     pub batch: Option<Settings>,
 }
 
@@ -48,8 +48,7 @@ impl Address {
         format!("{COMPARE_PAGE}{self}")
     }
 
-    /// Reads an address as the browser has it, with its escapes, and with or without what stands before it. What cannot be
-    /// read is left out, with a sentence each.
+    /// Parses a percent-encoded URL or fragment. Invalid parts are skipped, and a message is returned for each.
     pub fn parse(text: &str) -> (Self, Vec<String>) {
         let text = text.split_once(COMPARE_ROUTE).map_or("", |(_, rest)| rest);
         let (runs, query) = text.split_once('?').unwrap_or((text, ""));
@@ -77,7 +76,7 @@ impl Address {
     }
 }
 
-/// The runs of an address, and what is wrong with those that are missing.
+/// Parses the list of runs, returning a message for each invalid one.
 fn lineup(text: &str, source: usize) -> (Lineup, Vec<String>) {
     let text = if text.is_empty() { FIRST } else { text };
     let texts: Vec<&str> = text.split(',').collect();
@@ -117,7 +116,7 @@ fn lineup_of_first() -> Lineup {
     lineup
 }
 
-/// The run whose faults all have.
+/// Parses the run that supplies the shared fault list.
 fn read(text: &str) -> Result<Option<Scenario>, String> {
     match Link::parse_without_program(text) {
         Ok(link) => Ok(Some(link.scenario)),
@@ -131,7 +130,7 @@ fn read(text: &str) -> Result<Option<Scenario>, String> {
     }
 }
 
-/// Another run: a variant with all else of the first, or choices of its own.
+/// Parses another run: either a full scenario, or a variant that inherits its other settings from `model`.
 fn other(text: &str, model: Option<&Scenario>) -> Result<Scenario, String> {
     let variant = model.and_then(|model| as_variant(model, text));
     if let Some(variant) = variant {
@@ -144,7 +143,7 @@ fn other(text: &str, model: Option<&Scenario>) -> Result<Scenario, String> {
     }
 }
 
-/// Longer texts are cut in a sentence.
+/// The length at which input is truncated in error messages.
 const MOST_LETTERS: usize = 40;
 
 fn complaint(text: &str, why: &str) -> String {
@@ -180,7 +179,7 @@ impl core::fmt::Display for Address {
     }
 }
 
-/// The address of a comparison in these colours.
+/// Returns the URL of a comparison with a theme.
 pub(crate) fn in_theme(address: &Address, theme: Theme) -> String {
     let address = address.to_string();
     if theme == Theme::System {
@@ -190,7 +189,7 @@ pub(crate) fn in_theme(address: &Address, theme: Theme) -> String {
     format!("{address}{mark}theme={}", theme.name())
 }
 
-/// The colours that an address asks for.
+/// Returns the theme that a URL selects.
 pub(crate) fn theme_of(address: &str) -> Theme {
     let (_, query) = address.split_once('?').unwrap_or_default();
     let name = query.split('&').find_map(|it| it.strip_prefix("theme="));

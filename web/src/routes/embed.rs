@@ -6,28 +6,28 @@ use coordinator_core::scenario::Link;
 
 use crate::routes::{EMBED_PAGE, EMBED_ROUTE, Screen, theme::Theme};
 
-/// What a frame shows, and how.
+/// The content and options of an embedded run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Embedding {
-    /// The run, and where it stands at first.
+    /// The run and its initial cursor.
     pub link: Link,
-    /// The first cursor that can be gone to.
+    /// The first accessible cursor.
     pub from: u32,
-    /// The last one; absent: the end of the run.
+    /// The last accessible cursor. Defaults to the end of the run.
     pub to: Option<u32>,
-    /// What is drawn.
+    /// The drawings to show.
     pub show: Show,
-    /// Its colours.
+    /// The colour theme.
     pub theme: Theme,
 }
 
-/// What is drawn of a run.
+/// The drawings that an embedded run shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Show {
-    /// The processes, and the messages between them.
+    /// The network view.
     #[default]
     Stage,
-    /// The space-time diagram.
+    /// The sequence diagram.
     Diagram,
     /// Both.
     Both,
@@ -37,7 +37,7 @@ impl Show {
     /// Every choice.
     pub const ALL: [Self; 3] = [Self::Stage, Self::Diagram, Self::Both];
 
-    /// Its word in an address.
+    /// Returns the value used in URLs.
     pub const fn id(self) -> &'static str {
         match self {
             Self::Stage => "stage",
@@ -48,12 +48,12 @@ impl Show {
 }
 
 impl Embedding {
-    /// The run of a link, whole, drawn as a stage.
+    /// Creates an embedding that shows the whole run in the network view.
     pub const fn new(link: Link) -> Self {
         Self { link, from: 0, to: None, show: Show::Stage, theme: Theme::System }
     }
 
-    /// Reads an address, or says in a sentence why it cannot be read.
+    /// Parses a URL, or returns an error message.
     pub fn parse(address: &str) -> Result<Self, String> {
         let rest = address.split_once(EMBED_ROUTE).map_or("", |(_, rest)| rest);
         let (run, query) = rest.split_once('?').unwrap_or((rest, ""));
@@ -80,7 +80,7 @@ impl Embedding {
     }
 }
 
-/// The value of a choice that is one of a few words.
+/// Parses a parameter that must be one of `all`.
 fn of<T: Copy>(all: &[T], id: fn(T) -> &'static str, choice: &str) -> Result<T, String> {
     let (key, value) = choice.split_once('=').unwrap_or((choice, ""));
     let found = all.iter().copied().find(|it| id(*it).eq_ignore_ascii_case(value));
@@ -117,7 +117,7 @@ impl Display for Embedding {
     }
 }
 
-/// What the page around the frame is told the height by: `{ type: "coordinator:height", height: 480 }`, in CSS pixels.
+/// The message that reports the height in CSS pixels to the parent: `{ type: "coordinator:height", height: 480 }`.
 pub const HEIGHT_MESSAGE: &str = "coordinator:height";
 
 /// Returns the URL that embeds the run or comparison in `fragment`.

@@ -6,22 +6,22 @@ use coordinator_core::{lab::TEMPLATES, scenario::Link};
 
 use crate::routes::{COMPARE_ROUTE, LAB_PAGE, LAB_ROUTE, Route, STAGE_ROUTE, Screen, other_page};
 
-/// What an address holds.
+/// The content of a Lab URL.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Opened {
-    /// No text: the visitor's own is shown.
+    /// Nothing, so the user's own source is shown.
     Nothing,
-    /// A text.
+    /// The source of a program.
     Text(String),
-    /// A run, with its text.
+    /// A run, including its program.
     Run(Box<Link>),
     /// A stage of Learn, by the file name of its page.
     Stage(Rc<str>),
-    /// What cannot be read, and why, in a sentence.
+    /// An invalid URL, with an error message.
     Unreadable(String),
 }
 
-/// Reads what stands behind the `#` of an address. Where it names a run, it may be written as for the playground.
+/// Parses a URL fragment. Runs may also use the playground's format.
 pub fn parse(fragment: &str) -> Opened {
     if let Some(name) = fragment.strip_prefix(STAGE_ROUTE) {
         return stage(name);
@@ -58,7 +58,7 @@ fn stage(name: &str) -> Opened {
     Opened::Stage(name.into())
 }
 
-/// The address of a run with its text, from the folder of the playground; nothing if it would be too long.
+/// Returns the root-relative URL of a run and its program, or `None` if it would be too long.
 pub fn of(link: &Link) -> Option<String> {
     link.shareable().as_deref().map(of_play_link)
 }

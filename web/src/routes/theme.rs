@@ -3,7 +3,7 @@
 /// A colour theme.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Theme {
-    /// As the system says.
+    /// The system preference.
     System,
     /// Light.
     Light,
@@ -15,7 +15,7 @@ impl Theme {
     /// Every choice.
     pub const ALL: [Self; 3] = [Self::System, Self::Light, Self::Dark];
 
-    /// The choice in a word.
+    /// Returns the theme's name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::System => "system",
@@ -24,7 +24,7 @@ impl Theme {
         }
     }
 
-    /// The choice that the button makes next.
+    /// Returns the theme that the toggle selects next.
     #[must_use]
     pub const fn next(self) -> Self {
         match self {

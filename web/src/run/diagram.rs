@@ -1,6 +1,6 @@
-//! The drawings as plain geometry, without the DOM.
+//! The geometry of the drawings, independent of the DOM.
 //!
-//! Everything is in whole pixels, so that layouts can be compared and kept.
+//! All coordinates are whole pixels, so that layouts can be compared and cached.
 
 pub mod arrows;
 pub mod causal_past;
@@ -16,37 +16,37 @@ pub mod thumbnail;
 
 use coordinator_core::num::bounded;
 
-/// A place in a drawing.
+/// A point in a drawing.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Point {
-    /// To the right.
+    /// The distance from the left edge.
     pub x: i32,
-    /// Downwards.
+    /// The distance from the top edge.
     pub y: i32,
 }
 
 /// A width and a height.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Size {
-    /// To the right.
+    /// The width, in pixels.
     pub width: i32,
-    /// Downwards.
+    /// The height, in pixels.
     pub height: i32,
 }
 
-/// A box.
+/// A rectangle.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Rect {
-    /// Its left edge.
+    /// The left edge.
     pub x: i32,
-    /// Its upper edge.
+    /// The top edge.
     pub y: i32,
-    /// Its size.
+    /// The size.
     pub size: Size,
 }
 
 impl Point {
-    /// The point that lies `percent` of the way to another.
+    /// Returns the point `percent` of the way to `other`.
     #[must_use]
     pub const fn towards(self, other: Self, percent: i32) -> Self {
         Self {
@@ -57,27 +57,27 @@ impl Point {
 }
 
 impl Rect {
-    /// The box of this size around a point.
+    /// Creates a rectangle centred on a point.
     pub const fn around(center: Point, size: Size) -> Self {
         Self { x: center.x - size.width / 2, y: center.y - size.height / 2, size }
     }
 
-    /// The point in the middle.
+    /// Returns the centre.
     pub const fn center(self) -> Point {
         Point { x: self.x + self.size.width / 2, y: self.y + self.size.height / 2 }
     }
 
-    /// The right edge.
+    /// Returns the right edge.
     pub const fn right(self) -> i32 {
         self.x + self.size.width
     }
 
-    /// The lower edge.
+    /// Returns the bottom edge.
     pub const fn bottom(self) -> i32 {
         self.y + self.size.height
     }
 
-    /// Whether two boxes come closer to each other than `gap`.
+    /// Returns whether two boxes come closer to each other than `gap`.
     pub const fn closer_than(self, other: Self, gap: i32) -> bool {
         self.x < other.right() + gap
             && other.x < self.right() + gap
@@ -85,7 +85,7 @@ impl Rect {
             && other.y < self.bottom() + gap
     }
 
-    /// Where the straight way from the middle towards `target` leaves the box.
+    /// Returns the point where a line from the centre to `target` leaves the rectangle.
     #[must_use]
     pub fn edge_towards(self, target: Point) -> Point {
         let center = self.center();
@@ -104,13 +104,13 @@ impl Rect {
     }
 }
 
-/// The nearest whole pixel.
+/// Rounds to the nearest pixel.
 #[expect(clippy::cast_possible_truncation, reason = "a drawing has far fewer pixels")]
 pub(crate) fn round(pixels: f64) -> i32 {
     pixels.round() as i32
 }
 
-/// How many pixels a text of the given size takes, about.
+/// Estimates the width of text at a font size, in pixels.
 pub fn text_width(text: &str, font: i32) -> i32 {
     let percent = |letter| match letter {
         'i' | 'j' | 'l' | 'I' | ' ' | ',' | '.' => 32,

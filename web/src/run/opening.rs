@@ -13,11 +13,11 @@ use crate::{
     run::store::{Action, Problem, State},
 };
 
-/// What an address of the playground opens.
+/// The destination of a playground URL.
 pub enum Opening {
-    /// Another page, by its address from the folder of the playground.
+    /// Another page, given by its URL relative to the site root.
     Page(String),
-    /// The playground, or an explanation of why it cannot be opened so.
+    /// The playground's state, which includes an error if the URL is invalid.
     Playground(Box<State>),
 }
 
@@ -47,7 +47,7 @@ fn default_run(name: &str) -> Option<Scenario> {
     Draft { options, ..Draft::new(protocol, PARTICIPANTS.clamp(least, greatest)) }.build().ok()
 }
 
-/// Reads the address of the playground, as it stands behind the `#` and as a person reads it.
+/// Resolves a URL fragment, given in raw (`address`) and decoded (`received`) form.
 pub fn open(address: &str, received: &str) -> Opening {
     if let Some(page) = other_page(address) {
         return Opening::Page(page);
@@ -68,7 +68,7 @@ pub fn open(address: &str, received: &str) -> Opening {
     Opening::Playground(state.into())
 }
 
-/// What has to be done on the open page, in this order, when its address becomes this one.
+/// Returns the actions to dispatch, in order, when the URL changes to `received`.
 pub fn actions(received: &str) -> Vec<Action> {
     let route = route(received);
     let opened = action(received, false);
@@ -81,7 +81,7 @@ pub fn actions(received: &str) -> Vec<Action> {
     asked.into_iter().chain(opened).chain(problem.map(Action::CannotOpen)).collect()
 }
 
-/// The action that a text, pasted as a link, asks for. One with a step is not played.
+/// Returns the action that opens a pasted link. A link with a cursor does not start playback.
 pub fn action(received: &str, play: bool) -> Action {
     match Link::parse_without_program(&route(received).run) {
         Ok(link) => Action::Open { play: play && link.cursor.is_none(), link: Box::new(link) },
@@ -89,7 +89,7 @@ pub fn action(received: &str, play: bool) -> Action {
     }
 }
 
-/// The problem of an address that names no run.
+/// Returns the error for a URL that does not contain a valid run.
 fn unread(received: &str, error: &LinkError) -> Problem {
     let why = match error {
         LinkError::Protocol(id) if id == "lab" => {
@@ -100,7 +100,7 @@ fn unread(received: &str, error: &LinkError) -> Problem {
     Problem { received: received.into(), why, suggestion: error.suggestion() }
 }
 
-/// The problem of an address that asks for what its protocol does not have.
+/// Returns an error if a URL requests something that its protocol does not support.
 fn misfit(received: &str, route: &Route, scenario: &Scenario) -> Option<Problem> {
     if route.screen != Screen::Check {
         return None;

@@ -20,17 +20,17 @@ pub use fault_button::FaultButton;
 pub use notice::Notice;
 pub use state::{Dialog, Invitation, MenuRequest, Problem, Selection, Speed, State};
 
-/// How components act. It compares by pointer, so it never causes a render.
+/// A dispatcher for actions. It compares by pointer, so it never causes a render.
 #[derive(Clone, PartialEq)]
 pub enum Dispatch {
-    /// On the one run of a page, or of a player in a text.
+    /// Dispatches to the single run of a page or lesson player.
     Page(UseReducerDispatcher<State>),
-    /// On one of several runs that are compared.
+    /// Dispatches to one run of a comparison.
     Pane(Callback<Action>),
 }
 
 impl Dispatch {
-    /// Acts.
+    /// Dispatches an action.
     pub fn dispatch(&self, action: Action) {
         match self {
             Self::Page(state) => state.dispatch(action),

@@ -18,22 +18,22 @@ use crate::{
     widgets::window,
 };
 
-/// They come with the view, and weigh nothing before.
+/// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("causal_past.css");
 
-/// Whose past, and when.
+/// The process and cursor that define a causal past.
 #[derive(Clone, PartialEq)]
 pub struct PastOf {
     /// The run.
     pub run: Rc<Run>,
-    /// After how many of its steps.
+    /// The number of steps shown.
     pub cursor: u32,
     /// The process.
     pub process: ProcessId,
 }
 
 impl PastOf {
-    /// What a page shows, if it does.
+    /// Returns the causal past currently shown, if any.
     pub fn shown(state: &State) -> Option<Self> {
         let State { run, cursor, past_of, .. } = state;
         past_of.map(|process| Self { run: run.clone(), cursor: *cursor, process })
@@ -44,7 +44,7 @@ impl PastOf {
     }
 }
 
-/// The sentence, above the diagram.
+/// Renders the description above the diagram.
 pub fn words(of: &PastOf, dispatch: &Dispatch) -> Html {
     html! { <Words of={of.clone()} dispatch={dispatch.clone()} /> }
 }
@@ -77,13 +77,13 @@ fn Words(props: &WordsProps) -> Html {
     }
 }
 
-/// What draws the past over the diagram, in a program that has this view from the beginning.
+/// Returns the overlay callback, for modules that do not load this view lazily.
 pub fn over(of: &PastOf) -> Callback<Sheet, Html> {
     let of = of.clone();
     Callback::from(move |sheet: Sheet| layer(&of, &sheet))
 }
 
-/// What lies over the diagram.
+/// Renders the overlay.
 pub fn layer(of: &PastOf, sheet: &Sheet) -> Html {
     let picture = &sheet.picture;
     let past = of.past();

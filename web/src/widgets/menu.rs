@@ -34,16 +34,16 @@ use crate::{
 pub struct ActionMenuProps {
     /// The run.
     pub run: Rc<Run>,
-    /// After how many of its steps.
+    /// The number of steps shown.
     pub cursor: u32,
-    /// On what, and where.
+    /// The menu's target and position.
     pub request: MenuRequest,
     /// The process whose causal past is shown.
     #[prop_or_default]
     pub past_of: Option<ProcessId>,
-    /// How to act.
+    /// The action dispatcher.
     pub dispatch: Dispatch,
-    /// The kinds of faults on offer, and votes, by their ids; without it, all.
+    /// The ids of the allowed fault kinds and of vote changes. `None` allows everything.
     #[prop_or_default]
     pub may: Option<Vec<String>>,
     /// The fault button whose menu to show instead of the target's.
@@ -51,7 +51,7 @@ pub struct ActionMenuProps {
     pub button: Option<FaultButton>,
 }
 
-/// The menu of acts on a process, a message or a link.
+/// Renders the action menu for a process, message or link.
 #[component]
 pub fn ActionMenu(props: &ActionMenuProps) -> Html {
     let root = use_node_ref();
@@ -137,7 +137,7 @@ fn contents(props: &ActionMenuProps, page: Page) -> (String, Vec<Group>) {
     (title, on_page(groups, page))
 }
 
-/// Above a sheet on a phone, which has no Escape.
+/// Renders a close button for phones, which have no Escape key.
 fn close_button(dispatch: &Dispatch) -> Html {
     let dispatch = dispatch.clone();
     let onclick = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::CloseMenu));
@@ -176,8 +176,7 @@ fn line(entry: &Entry, choose: &Callback<Act>) -> Html {
     }
 }
 
-/// Beside the place that was hit and inside the window; a style sheet makes it a bottom sheet on
-/// small screens.
+/// Positions the menu next to the click and within the window. On small screens, CSS turns it into a bottom sheet.
 fn place(request: MenuRequest, groups: &[Group]) -> String {
     let height = |entry: &Entry| if entry.note.is_some() { 46 } else { 32 };
     let lines: i32 = groups.iter().flat_map(|group| &group.entries).map(height).sum();
@@ -185,7 +184,7 @@ fn place(request: MenuRequest, groups: &[Group]) -> String {
     format!("--menu-x:{}px;--menu-y:{}px;--menu-height:{}px", request.x, request.y, lines + titles)
 }
 
-/// The focus goes into the menu, and in the end back to where it came from.
+/// Moves the focus into the menu, and restores it when the menu closes.
 #[hook]
 fn use_focus_kept(root: &NodeRef, page: Page, hit: Selection) {
     let menu = root.clone();
@@ -212,7 +211,7 @@ fn use_focus_kept(root: &NodeRef, page: Page, hit: Selection) {
     });
 }
 
-/// The run that a menu belongs to: an element that keeps its keys to itself, else the page.
+/// Returns the menu's owner: the enclosing element that handles its own keys, or else the page.
 fn home_of(menu: &Element) -> Option<Element> {
     let own = menu.closest(&format!("[{OWN_KEYS}]")).ok().flatten();
     own.or_else(|| menu.owner_document()?.document_element())
@@ -223,7 +222,7 @@ fn find(home: &Element, hit: Selection) -> Option<Element> {
     home.query_selector(&query).ok()?
 }
 
-/// Moves the focus within the menu; tells whether the key means to.
+/// Moves the focus within the menu. Returns whether the key was handled.
 fn walk(menu: &Element, key: &str, backwards: bool) -> bool {
     let Ok(found) = menu.query_selector_all(".menu-entry") else {
         return false;
@@ -249,7 +248,7 @@ fn walk(menu: &Element, key: &str, backwards: bool) -> bool {
     true
 }
 
-/// The next line that begins with a letter.
+/// Returns the index of the next entry that starts with `letter`.
 fn with_letter(lines: &[Element], letter: &str, here: Option<usize>) -> Option<usize> {
     let mut letters = letter.chars();
     let (Some(wanted), None) = (letters.next(), letters.next()) else {

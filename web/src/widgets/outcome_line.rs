@@ -16,7 +16,7 @@ use crate::run::model::{at_cursor::AtCursor, labels, markers::MarkerKind, run::R
 /// Further consequences appear only on the cards.
 const MAX_CONSEQUENCES: usize = 2;
 
-/// The state of the run, in one line of tags.
+/// Renders the state of the run as a line of tags.
 pub fn outcome(at: &AtCursor) -> Html {
     let AtCursor { run, cursor, snapshot, .. } = at;
     let cursor = *cursor;
@@ -79,7 +79,7 @@ fn violated(at: &AtCursor) -> Option<&Property> {
     at.consequences().first().map_or_else(|| verdict.violated(), |it| verdict.property(it.property))
 }
 
-/// The names of a few, the number of many.
+/// Returns the names of the processes, or their count if there are many.
 fn who(run: &Run, set: ProcessSet) -> String {
     const FEW: u32 = 5;
     let setup = &run.trace.setup;

@@ -4,10 +4,10 @@ use yew::prelude::*;
 
 use super::controls::icon::{Icon, icon};
 
-/// They come with the pages that compare runs, and weigh nothing elsewhere.
+/// The styles, bundled with this code to keep them out of the first load.
 pub const STYLE: &str = include_str!("parting.css");
 
-/// What happens, with more about it in small letters, and the way there. It stands out once it is seen.
+/// Renders the button, with `more` as secondary text. It is highlighted once the difference is reached.
 pub fn button(what: Html, more: String, is_seen: bool, onclick: Callback<MouseEvent>) -> Html {
     html! {
         <button type="button" class={classes!("parting", is_seen.then_some("is-seen"))} {onclick}>

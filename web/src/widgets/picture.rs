@@ -1,4 +1,4 @@
-//! A drawing in pixels.
+//! Exports drawings as standalone SVG and PNG images.
 
 use js_sys::{Promise, encode_uri_component};
 use wasm_bindgen::{JsCast as _, JsValue};
@@ -12,16 +12,16 @@ use crate::{
 
 /// Pixels for each unit of the drawing, so that it is sharp in print and on dense screens.
 const SCALE: f64 = 2.0;
-/// The longest side and the greatest area that every browser draws, in pixels.
+/// The maximum side length and area that all browsers support, in pixels.
 const LONGEST: f64 = 16_384.0;
 const GREATEST: f64 = 16_777_216.0;
 
-/// What lies over the stage for a while, and the room of a note where there is none.
+/// The selector for temporary overlays and empty captions, which exports omit.
 const NOT_DRAWN: &str = ":is(.notice,.invitation,.problem,.caption:empty)";
 
-/// What stands on the stage now, under a title, as an SVG that stands alone; absent if no stage is in sight.
+/// Returns the network view as a standalone SVG with a title, or `None` if it is hidden.
 pub fn of_stage(title: &str) -> Option<String> {
-    /// The room of the title, in pixels.
+    /// The height of the title, in pixels.
     const TITLE: i32 = 44;
     let window = web_sys::window()?;
     let scene = window.document()?.query_selector(".scene").ok().flatten()?;
@@ -41,7 +41,7 @@ pub fn of_stage(title: &str) -> Option<String> {
     alone(&html, Size { width, height: height + TITLE }, wide, "")
 }
 
-/// An element as an SVG that stands alone, with its name for screen readers and a link that leads back.
+/// Returns an element as a standalone SVG with an accessible name and a link back.
 pub fn of_element(element: &Element, title: &str, link: &str) -> Option<String> {
     let (title, link) = (escaped(title), escaped(link));
     let about = format!("<title>{title}</title><desc>{link}</desc>");
@@ -54,7 +54,7 @@ fn size_of(element: &Element) -> Size {
     Size { width: round(bounds.width()), height: round(bounds.height()) }
 }
 
-/// HTML of this page that has a size, with the page's styles, as an SVG that is so wide.
+/// Wraps HTML of a given size, with the page's styles, in an SVG of width `wide`.
 fn alone(html: &str, Size { width, height }: Size, wide: i32, about: &str) -> Option<String> {
     let root = web_sys::window()?.document()?.document_element()?;
     let theme = root.get_attribute("data-theme").unwrap_or_default();
@@ -70,7 +70,7 @@ fn alone(html: &str, Size { width, height }: Size, wide: i32, about: &str) -> Op
     ))
 }
 
-/// An SVG that stands alone, as a PNG; absent if the browser cannot draw it. A very long one has fewer pixels a unit.
+/// Converts a standalone SVG to a PNG, or returns `None` on failure. Very long images use a lower resolution.
 pub async fn png(svg: &str) -> Option<Blob> {
     let image = HtmlImageElement::new().ok()?;
     // The page's policy lets in pictures of this kind, and the canvas may be read afterwards.

@@ -15,10 +15,10 @@ use crate::{
     run::store::{Action, Dispatch, Speed, State},
 };
 
-/// They come with the view, and weigh nothing before.
+/// The styles, bundled with this code to keep them out of the first load.
 pub const STYLE: &str = include_str!("presentation.css");
 
-/// What is told of the keys until one is pressed, or the screen clicked.
+/// Returns the keyboard hints, which are shown until the first key press or click.
 const fn keys(has_notes: bool) -> [(&'static str, &'static str); 5] {
     [
         ("← →", "previous or next event"),
@@ -32,23 +32,23 @@ const fn keys(has_notes: bool) -> [(&'static str, &'static str); 5] {
     ]
 }
 
-/// How far one has gone through what is shown.
+/// The playback state of a presentation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Progress {
-    /// After how many steps one stands.
+    /// The number of steps shown.
     pub cursor: u32,
-    /// How many there are.
+    /// The total number of steps.
     pub end: u32,
-    /// Whether it plays.
+    /// Whether playback is running.
     pub playing: bool,
-    /// How fast, as chosen.
+    /// The selected speed.
     pub speed: Speed,
-    /// Whether its author says something at a step.
+    /// Whether any step has a note.
     pub has_notes: bool,
 }
 
 impl Progress {
-    /// That of a run.
+    /// Returns the playback state of a run.
     pub fn of(state: &State) -> Self {
         let State { cursor, playing, speed, .. } = *state;
         let (end, has_notes) = (state.run.end(), !state.run.notes.is_empty());
@@ -59,17 +59,17 @@ impl Progress {
 /// The properties of a [`Presentation`].
 #[derive(Clone, PartialEq, Properties)]
 pub struct PresentationProps {
-    /// What is shown.
+    /// The title.
     pub title: AttrValue,
-    /// How far it is.
+    /// The playback state.
     pub progress: Progress,
-    /// Goes through it, and ends the presentation by going to [`Screen::Play`].
+    /// The dispatcher for navigation. Going to [`Screen::Play`] ends the presentation.
     pub dispatch: Dispatch,
-    /// What stands below the title.
+    /// The content below the title.
     pub children: Html,
 }
 
-/// The screen.
+/// Renders the presentation frame.
 #[component]
 pub fn Presentation(props: &PresentationProps) -> Html {
     let PresentationProps { title, progress, dispatch, children } = props;
@@ -142,13 +142,13 @@ pub fn Presentation(props: &PresentationProps) -> Html {
     }
 }
 
-/// The key of a remote control that a click stands for: back in the left third of the screen, on in the rest.
+/// Maps a click to a clicker key: back in the left third of the screen, forward elsewhere.
 const fn key_at(x: i32, width: i32) -> &'static str {
     if x < width / 3 { "PageUp" } else { "PageDown" }
 }
 
-/// What a key does. The arrows go from event to event. The keys of a remote control go from note to note, and play what
-/// lies between; where there are no notes they go from key event to key event.
+/// Returns the action for a key. Arrow keys move by event. Clicker keys move between notes, playing the steps in
+/// between, or between key events if there are no notes.
 fn action(key: &str, progress: &Progress) -> Option<Action> {
     let Progress { cursor, end, playing, has_notes, .. } = *progress;
     Some(match key {

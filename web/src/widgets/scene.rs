@@ -13,16 +13,16 @@ use crate::{
     widgets::lazy::{Lazy, lazy},
 };
 
-/// Whether a run is what its page is about, or one of several in a text.
+/// The context in which a run is shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Place {
-    /// It is what the page is about: its stage is a landmark.
+    /// The run is the page's main content, so its network view is a landmark.
     Page,
-    /// It stands in a text.
+    /// The run is embedded in text.
     Text,
 }
 
-/// The stage, and what belongs to it.
+/// Renders the network view with its outcome line, caption and overlays.
 pub fn scene(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch, place: Place) -> Html {
     html! {
         <section class="scene" aria-label="Network view" role={(place == Place::Text).then_some("group")}>
@@ -50,8 +50,7 @@ pub fn scene(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch, place: Place
     }
 }
 
-/// What the author of the run says at the cursor. A run with notes has room for one at every step, so that the stage
-/// stays where it is.
+/// Renders the note at the cursor. Runs with notes reserve the space at every step, so that the layout does not shift.
 fn caption(at: &AtCursor) -> Html {
     if at.run.notes.is_empty() {
         return html! {};

@@ -1,7 +1,7 @@
 //! The sequence diagram: one lane per process, with time running to the right.
 //!
-//! The picture is laid out once for a run and a zoom, and drawn in chunks of which only those in
-//! the window exist. The cursor, what lies beyond it and the selection are thin layers above.
+//! The layout is computed once per run and zoom level, and only visible chunks are rendered. The cursor, the shading of
+//! future steps and the selection are lightweight overlays.
 
 mod chunk;
 mod highlight;
@@ -42,30 +42,30 @@ use scroll::{use_filled, use_window};
 pub struct SpaceTimeProps {
     /// The run.
     pub run: Rc<Run>,
-    /// After how many of its steps.
+    /// The number of steps shown.
     pub cursor: u32,
     /// The selection.
     pub selection: Selection,
-    /// Draws what lies over the diagram, with what has just happened, as far as that is to be seen.
+    /// Renders an overlay, including any visible marks of the latest step.
     #[prop_or_default]
     pub over: Option<Callback<Sheet, Html>>,
-    /// How to act.
+    /// The action dispatcher.
     pub dispatch: Dispatch,
 }
 
-/// The diagram, as far as it is drawn.
+/// The rendered part of a diagram.
 #[derive(Clone)]
 pub struct Sheet {
-    /// All of it.
+    /// The complete layout.
     pub picture: Rc<Picture>,
     /// The chunks that are drawn.
     pub chunks: Range<i32>,
 }
 
-/// The attribute of a mark: the cursor just after it.
+/// The attribute that holds the cursor just after a mark.
 const SEEK: &str = "data-cursor";
 
-/// The space-time diagram.
+/// Renders the sequence diagram.
 #[component]
 pub fn SpaceTime(props: &SpaceTimeProps) -> Html {
     let (root, scroller, sheet) = (use_node_ref(), use_node_ref(), use_node_ref());
@@ -135,7 +135,7 @@ pub fn SpaceTime(props: &SpaceTimeProps) -> Html {
     }
 }
 
-/// What a click asks for.
+/// Returns the action for a click.
 fn click(event: &MouseEvent, picture: &Picture, sheet: &NodeRef) -> Option<Action> {
     let hit = event.target().and_then(|hit| hit.dyn_into::<Element>().ok());
     let mark = hit.and_then(|hit| hit.closest(&format!("[{SEEK}]")).ok().flatten());
@@ -186,7 +186,7 @@ struct LanesProps {
     picture: Rc<Picture>,
 }
 
-/// The lines on which everything stands.
+/// Renders the lane lines.
 #[component]
 fn Lanes(props: &LanesProps) -> Html {
     let lanes = props.picture.lanes;

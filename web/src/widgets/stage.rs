@@ -1,7 +1,7 @@
 //! The network view: processes, links and messages in flight.
 //!
-//! Nothing is rendered from frame to frame. A step of the run renders what changed in it, and
-//! messages travel by animations that the browser runs on its own: see `travel`.
+//! Nothing is rendered per frame. Each step renders only its changes, and the browser animates the messages; see
+//! `travel`.
 
 mod flight;
 mod keys;
@@ -47,23 +47,23 @@ use view_model::{LinkModel, StageInput, StageModel};
 pub struct StageProps {
     /// The run at the cursor.
     pub at: Rc<AtCursor>,
-    /// Whether it plays.
+    /// Whether playback is running.
     pub playing: bool,
-    /// How fast, in per cent.
+    /// The playback speed, in percent.
     pub speed_percent: u32,
     /// The selection.
     pub selection: Selection,
-    /// How to act.
+    /// The action dispatcher.
     pub dispatch: Dispatch,
-    /// The room that it has until it is measured, if not what the window most likely leaves for it.
+    /// The size to use until the view is measured. Defaults to an estimate from the window size.
     #[prop_or_default]
     pub at_first: Option<Size>,
-    /// Whether all of it has to be in sight: smaller cards are better than a part that is cut off.
+    /// Whether the whole view must be visible, even if that requires smaller cards.
     #[prop_or_default]
     pub whole: bool,
 }
 
-/// The stage.
+/// Renders the network view.
 #[component]
 pub fn Stage(props: &StageProps) -> Html {
     let (frame, root) = (use_node_ref(), use_node_ref());
@@ -172,7 +172,7 @@ struct BackdropProps {
     links: Rc<Vec<LinkModel>>,
 }
 
-/// Machines and links, below everything else.
+/// Renders machines and links behind everything else.
 #[component]
 fn Backdrop(BackdropProps { layout, links }: &BackdropProps) -> Html {
     let Size { width, height } = layout.size;
@@ -200,7 +200,7 @@ fn Backdrop(BackdropProps { layout, links }: &BackdropProps) -> Html {
     }
 }
 
-/// Where everything stands, and the least height that the stage needs.
+/// Returns the layout and its minimum height.
 #[hook]
 fn use_layout(run: &Rc<Run>, measured: Size, whole: bool) -> (Rc<StageLayout>, i32) {
     let setup = use_memo(run.clone(), |run| run.trace.setup.clone());
@@ -212,7 +212,7 @@ fn use_layout(run: &Rc<Run>, measured: Size, whole: bool) -> (Rc<StageLayout>, i
     (layout, *least)
 }
 
-/// Every target of the stage, in the order in which arrow keys visit them.
+/// Returns all targets in arrow key order.
 fn targets(snapshot: &Snapshot, pairs: &[Pair]) -> Vec<Selection> {
     let processes = (0..bounded(snapshot.processes.len())).map(ProcessId).map(Selection::Process);
     let messages = snapshot.flights.iter().map(|flight| Selection::Message(flight.id));

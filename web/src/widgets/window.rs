@@ -2,7 +2,7 @@
 
 use crate::run::diagram::{Size, round};
 
-/// The room that the stage of the page has, as the style sheets give it.
+/// Estimates the space that the style sheets give the network view.
 pub fn stage_room() -> Size {
     let Size { width, height } = size();
     if is_wide() {
@@ -12,28 +12,28 @@ pub fn stage_room() -> Size {
     }
 }
 
-/// The room that the space-time diagram has where it stands below the stage.
+/// Estimates the space for the sequence diagram below the network view.
 pub fn diagram_room() -> Size {
     let Size { width, height } = size();
     Size { width: width - beside(width), height: (height - ABOVE_AND_BELOW) * 4 / 9 - BORDERS }
 }
 
-/// The width of the inspector, the gap before it, and the borders of both.
+/// Returns the combined width of the inspector, the gap before it and the borders.
 fn beside(width: i32) -> i32 {
     (46 + width / 4).clamp(430, 560) + 46
 }
 
-/// The bars above and below, and the gap between the stage and the diagram.
+/// The combined height of the top and bottom bars and the gap between the two drawings.
 const ABOVE_AND_BELOW: i32 = 160;
 const BORDERS: i32 = 2;
 
-/// Whether there is room for more than the stage and one panel, as `narrow.css` has it.
+/// Returns whether the window uses the wide layout, as defined by `narrow.css`.
 pub fn is_wide() -> bool {
     let Size { width, height } = size();
     width > 820 && height > 520
 }
 
-/// The size of the window; that of a laptop where there is no browser, when the page of a first visit is drawn.
+/// Returns the window size, or a laptop's size during prerendering.
 fn size() -> Size {
     const LAPTOP: Size = Size { width: 1_440, height: 900 };
     if cfg!(not(target_arch = "wasm32")) {

@@ -23,13 +23,13 @@ fn remark(Span { at, start, end }: Span, words: String) -> Remark {
     Remark { line: at.line, start, end, words }
 }
 
-/// What no schedule has reached of a program.
+/// Returns remarks for the code that no schedule reached.
 pub(super) fn unreached(program: &Program, reached: &Reached) -> Vec<Remark> {
     let unreached = program.checked().unreached(reached).into_iter();
     unreached.map(|span| remark(span, "This code never ran during the check.".into())).collect()
 }
 
-/// A protocol that is judged by a stage.
+/// A job that checks a program against a stage.
 pub(super) struct Judging {
     program: Program,
     mistakes: Vec<KnownMistake>,
@@ -70,7 +70,7 @@ impl Judging {
     }
 }
 
-/// A protocol whose log writes are left out in turn.
+/// A job that tests a program without each of its log writes in turn.
 pub(super) struct Weighing {
     query: Query,
     search: WriteSearch,
@@ -97,7 +97,7 @@ impl Weighing {
         }
     }
 
-    /// What is known so far.
+    /// Returns the results so far.
     pub(super) fn answer(&self) -> Reply {
         let report = WritesReport::new(&self.query, &self.search);
         let writes = self.search.writes();

@@ -1,5 +1,5 @@
-//! `cargo xtask bench checker`: exhaustive searches in the browser beside their goals, and beside
-//! stateright's, which runs natively with every core.
+//! `cargo xtask bench checker`: times exhaustive searches in the browser against their targets and against stateright,
+//! which runs natively on every core.
 use std::collections::BTreeMap;
 
 use anyhow::{Context, Result};
@@ -7,18 +7,18 @@ use anyhow::{Context, Result};
 use super::{in_browser, native};
 use crate::setup::{self, Purpose};
 
-/// What a line of the measuring target says: who searched what, in how many milliseconds.
+/// Durations in milliseconds, keyed by engine and search.
 type Measured = BTreeMap<(String, String), f64>;
 
 const BROWSER: &str = "wasm, ours";
 const NATIVE: &str = "native, ours";
 
-/// The search, and the goal in milliseconds.
+/// The target duration of each search, in milliseconds.
 const SOON_ENOUGH: [(&str, f64); 3] =
     [("TwoPhase N=7", 300.0), ("TwoPhase N=9, symmetry", 200.0), ("PaxosCommit", 3_000.0)];
-/// A search of a protocol of the registry, the same of a program of the Lab, and how many times as long that may take.
+/// A search of a built-in protocol, the equivalent search of a Lab program, and the maximum slowdown factor.
 const PROGRAM: (&str, &str, f64) = ("World of 2pc N=3", "World of 2pc N=3, as a program", 1.3);
-/// How many times as long stateright should take for its own model of `TwoPhase N=9`.
+/// The target speed-ups over stateright on its own model of `TwoPhase N=9`.
 const TIMES_FASTER: [(&str, f64); 2] = [("stateright DFS", 3.0), ("stateright BFS", 8.0)];
 
 pub(crate) fn bench() -> Result<()> {

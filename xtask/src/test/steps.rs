@@ -14,7 +14,7 @@ use crate::process::{output_of, run};
 use crate::setup::Purpose;
 use crate::toolchain::{BARE_METAL, BareMetal};
 
-/// The cheapest first, in each lane.
+/// All steps, cheapest first within each lane.
 pub(super) const STEPS: [Step; 15] = [
     step("fmt", "the sources are formatted", Needs::Cargo, Lane::Native, fmt),
     step(
@@ -90,7 +90,7 @@ const fn step(name: &'static str, what: &'static str, needs: Needs, lane: Lane, 
     Step { name, what, needs, lane, after: &[], run }
 }
 
-/// How many random cases each property is tried with: by itself a test tries a few hundred.
+/// The number of random cases per property test. The default is a few hundred.
 const CASES: (&str, &str) = ("COORDINATOR_CASES", "3000");
 
 fn fmt(environment: &Environment) -> Result<Verdict> {
@@ -132,7 +132,7 @@ fn scripts(environment: &Environment) -> Result<Verdict> {
 // Which features a dependency is compiled with depends on the packages that are asked for. These four ask
 // for the whole workspace, so that they share what they compile.
 
-/// What the command line is built with to be tested whole; users build it without.
+/// The flag that enables the CLI's stateright engine for tests. User builds omit it.
 pub(crate) const SECOND_ENGINE: &str = "--features=coordinator/stateright";
 
 fn tidy(environment: &Environment) -> Result<Verdict> {
@@ -166,7 +166,7 @@ fn docs(environment: &Environment) -> Result<Verdict> {
     Ok(Verdict::Passed)
 }
 
-/// Checks the two for a target that has neither an operating system nor a standard library.
+/// Checks the `no_std` crates against a target with no operating system or standard library.
 fn no_std(environment: &Environment) -> Result<Verdict> {
     let check = [
         "check",
@@ -251,13 +251,13 @@ fn node_tests(environment: &Environment) -> Result<Command> {
     Ok(command)
 }
 
-/// The user's own cargo, also where the browser's is another one.
+/// Runs the user's own Cargo, even if wasm builds use a different one.
 fn cargo(environment: &Environment, words: &[&str]) -> Result<Verdict> {
     run(environment.own("cargo")?.args(words))?;
     Ok(Verdict::Passed)
 }
 
-/// Whether there is a subcommand that not every Rust brings along.
+/// Returns whether an optional Cargo subcommand is installed.
 fn cargo_has(subcommand: &str) -> bool {
     output_of(Command::new("cargo").args([subcommand, "--version"])).is_some()
 }

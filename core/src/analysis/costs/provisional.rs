@@ -7,7 +7,7 @@ use crate::{
     trace::Tick,
 };
 
-/// What stands, and how long what stands no more did.
+/// The effects that are still provisional, and the durations of earlier ones.
 #[derive(Default)]
 pub(super) struct Provisional {
     effects: Vec<Effect>,
@@ -21,7 +21,7 @@ struct Effect {
     step: u8,
     at: ProcessId,
     since: Tick,
-    /// Whether a semantic lock keeps others away from it.
+    /// Whether a semantic lock protects the effect.
     marked: bool,
 }
 
@@ -63,7 +63,7 @@ impl Provisional {
         self.spans.extend(ended.map(|it| (it.at, now.0.saturating_sub(it.since.0))));
     }
 
-    /// How long effects stood at which process until now.
+    /// Returns how long effects were provisional at each process, up to `now`.
     pub(super) fn close(mut self, now: Tick) -> Vec<(ProcessId, u32)> {
         self.end(now, |_| true);
         self.spans

@@ -4,7 +4,7 @@ use alloc::{format, string::String, vec::Vec};
 
 use crate::{fault::Nature, scenario::Intervention};
 
-/// How many interventions there are of each nature.
+/// The number of interventions of each kind.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Counted {
     faults: usize,
@@ -13,18 +13,18 @@ pub struct Counted {
 }
 
 impl Counted {
-    /// Without those that only order events: what a run is said to have.
+    /// Returns the counts without reorderings, as reported for a run.
     #[must_use]
     pub const fn without_orders(self) -> Self {
         Self { orders: 0, ..self }
     }
 
-    /// How many there are of every nature.
+    /// Returns the total number of interventions.
     pub const fn total(self) -> usize {
         self.faults + self.repairs + self.orders
     }
 
-    /// These as a part of all: `1 of 2 faults and 1 repair`; empty if there are none.
+    /// Formats the counts relative to `all`, as in `1 of 2 faults and 1 repair`. Empty if they are zero.
     pub fn among(self, all: Self) -> String {
         let parts = [
             (self.faults, all.faults, "fault", "faults"),
@@ -58,7 +58,7 @@ impl<'a> FromIterator<&'a Intervention> for Counted {
     }
 }
 
-/// All of them: `2 faults and 1 repair`.
+/// Formats the counts, as in `2 faults and 1 repair`.
 impl core::fmt::Display for Counted {
     fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
         f.write_str(&self.among(*self))

@@ -4,7 +4,7 @@ use alloc::{format, string::String};
 
 use crate::{protocol::Note, trace::Trace};
 
-/// A note as a sentence, if a reader wants one.
+/// Describes a note, or returns `None` if it is not worth reporting.
 pub(super) fn noted(trace: &Trace, note: Note) -> Option<String> {
     let several = trace.setup.leaders().len() > 1;
     let of = |saga: u8| if several { format!(" of saga {}", saga + 1) } else { String::new() };

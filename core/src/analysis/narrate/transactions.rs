@@ -7,7 +7,7 @@ use crate::{
     trace::Trace,
 };
 
-/// A note as a sentence, if a reader wants one.
+/// Describes a note, or returns `None` if it is not worth reporting.
 pub(super) fn noted(trace: &Trace, process: ProcessId, note: Note) -> Option<String> {
     let name = |id: u8| trace.setup.name(ProcessId(id));
     let key = |key: u8| {

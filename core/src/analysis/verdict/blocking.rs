@@ -1,4 +1,4 @@
-//! Why processes are blocked, or why none is.
+//! Explains why processes are blocked, or why none is.
 
 use alloc::{format, string::String};
 
@@ -8,27 +8,27 @@ use crate::{
     trace::Trace,
 };
 
-/// Who is blocked, and what keeps them so.
+/// The blocked processes and the cause of blocking.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Blocking {
-    /// Not worked out: with this number of interventions it would take too long.
+    /// Not computed, because the run has too many interventions.
     Unknown,
-    /// No process is.
+    /// No process is blocked.
     None,
     /// Impossible in this family: no process is ever in doubt.
     Impossible,
-    /// These processes are in doubt, and nothing that the run still does brings the outcome.
+    /// These processes are in doubt and do not learn the outcome as the run continues.
     Blocked {
         /// The blocked processes, at least one.
         processes: ProcessSet,
-        /// The failure that keeps the outcome from them, if one is there.
+        /// The failure that prevents them from learning the outcome, if any.
         fault: Option<Unrepaired>,
-        /// The bound of the run that keeps a process from going on, if one does.
+        /// The bound that stops a process, if any.
         bound: Option<Bound>,
     },
 }
 
-/// A bound that an option sets and the protocol does not: a process has used it up.
+/// A limit that a process has reached, imposed by an option rather than by the protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Bound {
     /// The process that may go no further.
@@ -38,7 +38,7 @@ pub struct Bound {
 }
 
 impl Bound {
-    /// The first bound that a process that is up has used up.
+    /// Returns the first bound that a running process has reached.
     pub(super) fn reached(trace: &Trace, cursor: u32) -> Option<Self> {
         let snapshot = trace.snapshot(cursor);
         let up = trace.setup.ids().zip(&snapshot.processes).filter(|(_, view)| view.up);
@@ -71,7 +71,7 @@ impl Blocking {
         Self::Blocked { processes, fault: faults.unrepaired(), bound }
     }
 
-    /// Who is blocked, as far as it is known.
+    /// Returns the processes known to be blocked.
     pub fn processes(self) -> ProcessSet {
         match self {
             Self::Unknown | Self::None | Self::Impossible => ProcessSet::EMPTY,
@@ -79,7 +79,7 @@ impl Blocking {
         }
     }
 
-    /// Why, as a sentence. `prepared` says what those who are blocked have done.
+    /// Returns the reason as a sentence. `prepared` describes what the blocked processes have done.
     pub(super) fn sentence(self, trace: &Trace, prepared: &str) -> String {
         let (processes, fault, bound) = match self {
             Self::Unknown => {

@@ -2,8 +2,8 @@
 
 use crate::protocol::Decision;
 
-/// The first commit and the first abort of a process, or of a transaction: at most one of the two, unless a
-/// decision was reversed. Both count: agreement is judged in its uniform reading.
+/// The first commit and first abort of a process or transaction. Both are set only if a decision was reversed, and both
+/// count towards uniform agreement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct DecisionTimes<At> {
     pub(super) commit: Option<At>,
@@ -13,7 +13,7 @@ pub(super) struct DecisionTimes<At> {
 impl<At: Copy + Ord> DecisionTimes<At> {
     pub(super) const NONE: Self = Self { commit: None, abort: None };
 
-    /// The decision that was made first.
+    /// Returns the decision that was made first.
     pub(super) fn first(self) -> Option<Decision> {
         match (self.commit, self.abort) {
             (None, None) => None,
@@ -23,7 +23,7 @@ impl<At: Copy + Ord> DecisionTimes<At> {
         }
     }
 
-    /// When this decision was made.
+    /// Returns when this decision was first made.
     pub(super) const fn of(self, decision: Decision) -> Option<At> {
         match decision {
             Decision::Commit => self.commit,
@@ -31,7 +31,7 @@ impl<At: Copy + Ord> DecisionTimes<At> {
         }
     }
 
-    /// Records a decision; whether it is the first of its kind.
+    /// Records a decision, and returns whether it is the first of its kind.
     pub(super) fn record(&mut self, decision: Decision, at: At) -> bool {
         let slot = match decision {
             Decision::Commit => &mut self.commit,

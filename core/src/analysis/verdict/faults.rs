@@ -5,7 +5,7 @@ use alloc::{format, string::String};
 use super::subject;
 use crate::{event::Event, protocol::ProcessSet, trace::Trace};
 
-/// What is down or cut off after the events so far.
+/// The crashes and cuts currently in effect.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Faults {
     pub(super) down: ProcessSet,
@@ -27,7 +27,7 @@ impl Faults {
         }
     }
 
-    /// The failure that explains why a run does not end: crashes before cuts.
+    /// Returns the failure that explains why a run does not end, preferring crashes to cuts.
     pub(super) fn unrepaired(&self) -> Option<Unrepaired> {
         match self {
             Self { down, .. } if !down.is_empty() => Some(Unrepaired::Down(*down)),
@@ -49,7 +49,7 @@ pub enum Unrepaired {
 }
 
 impl Unrepaired {
-    /// The failure as a clause: `C is down`.
+    /// Returns the failure as a clause: `C is down`.
     pub(super) fn clause(self, trace: &Trace) -> String {
         match self {
             Self::Down(down) => subject(trace, down, "is down", "are down"),

@@ -12,28 +12,28 @@ use crate::{
 pub(super) const RUNS: PropertyInfo =
     PropertyInfo { id: "RUNS", name: "the program runs without failing" };
 
-/// Why a program is taken to run without failing, or not. Steps are counted from 0.
+/// The reason for the ruling on a program's runtime errors. Steps are counted from 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum ProgramReason {
-    /// No process of it is broken.
+    /// No process has had a runtime error.
     Runs,
-    /// A process asked for what cannot be.
+    /// A process attempted an invalid operation.
     Broken {
-        /// The first process that did.
+        /// The first process that failed.
         process: ProcessId,
-        /// The step in which it did.
+        /// The step of the failure.
         step: u32,
         /// The line of the statement, counted from 1.
         line: u32,
-        /// Its column, counted from 1.
+        /// The column, counted from 1.
         column: u32,
-        /// What was impossible, as a sentence.
+        /// The error message.
         why: &'static str,
     },
 }
 
 impl ProgramReason {
-    /// What follows for the property.
+    /// Returns the ruling that this reason implies.
     pub const fn ruling(&self) -> Ruling {
         match self {
             Self::Runs => Ruling::Holds,
@@ -41,7 +41,7 @@ impl ProgramReason {
         }
     }
 
-    /// The reason as a sentence.
+    /// Returns the reason as a sentence.
     pub fn sentence(&self, trace: &Trace) -> String {
         match self {
             Self::Runs => "No process has had a runtime error.".into(),

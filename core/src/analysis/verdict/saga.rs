@@ -112,7 +112,7 @@ fn non_triviality(observed: &Observations, future: Future) -> SagaReason {
     })
 }
 
-/// The people who take over a parked saga take over its reservations and locks as well.
+/// Rules on RELEASE. An operator who takes over a parked saga also takes over its reservations and locks.
 fn release(observed: &Observations, future: Future) -> SagaReason {
     let sagas = || observed.sagas.iter().map(|(_, saga)| saga);
     let reserved = sagas().filter(|it| !it.is_parked()).find_map(steps::Saga::reserved);

@@ -1,39 +1,39 @@
-//! Whether everything ends once failures are repaired: AC5 of atomic commitment (BHG, section 7.3), and its
-//! like for transactions and sagas.
+//! Termination once failures are repaired: AC5 of atomic commitment (BHG, section 7.3) and its equivalents for
+//! transactions and sagas.
 
 use alloc::{format, string::String};
 
 use super::{Bound, Ruling, Unrepaired, faults::Faults, rule::Future, subject};
 use crate::{protocol::ProcessSet, trace::Trace};
 
-/// Why everything ends, or does not.
+/// The reason for a ruling on termination.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Termination {
     /// Everything has ended.
     Ended,
     /// The run goes on.
     Pending(Unfinished),
-    /// A failure is not repaired, which excuses what has not ended.
+    /// An unrepaired failure excuses the unfinished work.
     WaitsForRepair {
         /// The failure.
         fault: Unrepaired,
-        /// What has not ended.
+        /// The unfinished work.
         unfinished: Unfinished,
     },
-    /// An option's bound, which the protocol does not have, keeps a process from going on.
+    /// A process is stopped by a bound that comes from an option, not from the protocol.
     BoundReached {
         /// The bound.
         bound: Bound,
-        /// What has not ended.
+        /// The unfinished work.
         unfinished: Unfinished,
     },
-    /// Every failure is repaired, and nothing that can still happen ends it.
+    /// Every failure is repaired, but the work can never finish.
     Never(Unfinished),
-    /// The run was cut off before.
+    /// The run was cut off before the work finished.
     CutOff(Unfinished),
 }
 
-/// What has not ended.
+/// Work that has not finished.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Unfinished {
     /// These processes, or transactions, are undecided.
@@ -42,7 +42,7 @@ pub enum Unfinished {
     KeepsLocks(ProcessSet),
     /// This saga, counted from 0.
     Saga(u8),
-    /// These coordinators keep a decision until it is acknowledged, and tell it again and again.
+    /// These coordinators keep resending a decision until it is acknowledged.
     AwaitsAcknowledgements(ProcessSet),
     /// This step, counted from 0, holds a reservation or a semantic lock.
     Reserved(u8),
@@ -64,7 +64,7 @@ impl Termination {
         }
     }
 
-    /// What follows for the property.
+    /// Returns the ruling that this reason implies.
     pub const fn ruling(self) -> Ruling {
         match self {
             Self::Ended => Ruling::Holds,
@@ -74,7 +74,7 @@ impl Termination {
         }
     }
 
-    /// The reason as a sentence, which the ruling stands before. `ended` says that everything has.
+    /// Returns the sentence that follows the ruling. `ended` is the text to use if everything has ended.
     pub(super) fn sentence(self, trace: &Trace, ended: &str) -> String {
         match self {
             Self::Ended => ended.into(),

@@ -1,5 +1,5 @@
-//! Concurrent transactions: agreement on each, serialisability by the conflict graph, no dirty read,
-//! read-your-writes (Bernstein, Hadzilacos, Goodman, 1987, chapters 2 and 7), and that all end.
+//! The properties of concurrent transactions: agreement, conflict serialisability, no dirty reads, read-your-writes
+//! (Bernstein, Hadzilacos, Goodman, 1987, chapters 2 and 7) and termination.
 
 mod conflicts;
 mod observations;
@@ -70,7 +70,7 @@ fn read_your_writes(observed: &Observations) -> TransactionReason {
     }
 }
 
-/// The name of a key in the protocol's script.
+/// Returns the name of a key in the protocol's script.
 fn key(trace: &Trace, key: u8) -> &'static str {
     let objects = trace.scenario.info().script.map_or(&[][..], |script| script.objects);
     objects.get(usize::from(key)).copied().unwrap_or("?")

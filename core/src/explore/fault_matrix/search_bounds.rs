@@ -1,24 +1,23 @@
-//! What is left of the budgets of a class for a protocol with too many states for all of them.
+//! Reduced fault budgets for protocols whose state space is too large to search in full.
 
 use alloc::{vec, vec::Vec};
 
 use super::{Budget, FaultClass, Goal};
 
-/// How much of what its columns say is searched for a row. What is found stays true: less is searched,
-/// and nothing else.
+/// The restrictions on a row's searches. They only exclude runs, so any witness remains valid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SearchBounds {
-    /// All of it.
+    /// No restrictions.
     Whole,
-    /// Protocols with quorums of sites: the numbers of their elections multiply with what happens.
+    /// For quorum protocols, in which election numbers multiply the state space.
     Quorums,
-    /// Paxos Commit: as soon as two leaders have a ballot each, their messages to three acceptors pass
-    /// each other in more orders than can be searched.
+    /// For Paxos Commit, in which two leaders with a ballot each and three acceptors have too many interleavings to
+    /// search.
     Ballots,
 }
 
 impl SearchBounds {
-    /// How what is searched differs from what [`FaultClass::about`] says, as sentences.
+    /// Describes how the search differs from [`FaultClass::about`].
     pub const fn restriction(self) -> Option<&'static str> {
         match self {
             Self::Whole => None,
@@ -39,7 +38,7 @@ impl SearchBounds {
         }
     }
 
-    /// The options that differ from those of the variant, by id.
+    /// Returns the options that differ from those of the variant, by id.
     pub(super) const fn options(self) -> &'static [(&'static str, u8)] {
         match self {
             Self::Whole | Self::Quorums => &[],
@@ -47,7 +46,7 @@ impl SearchBounds {
         }
     }
 
-    /// Among how many participants is searched; the row has `of`.
+    /// Returns the number of participants to search, for a row with `of` participants.
     pub(super) const fn participants(self, of: u8, class: FaultClass, goal: &Goal) -> u8 {
         match (self, class, goal) {
             (
@@ -59,7 +58,7 @@ impl SearchBounds {
         }
     }
 
-    /// What is left of the budgets of a class.
+    /// Returns the reduced budgets of a class.
     pub(super) fn restrict(
         self,
         class: FaultClass,
@@ -98,8 +97,8 @@ fn safe_quorums(class: FaultClass, mut budgets: Vec<Budget>) -> Vec<Budget> {
     budgets
 }
 
-/// Who is blocked can be told only if timers fire as often as they may. Nothing is asked where both
-/// leaders then have a ballot, in every order, or where the bound on ballots would be what blocks.
+/// Restricts the budgets for blocking, which needs unlimited timeouts. Skips cases in which both leaders then start
+/// ballots in every order, or in which the ballot limit would cause the blocking.
 fn blocked_ballots(class: FaultClass, mut budgets: Vec<Budget>) -> Vec<Budget> {
     match class {
         FaultClass::None => {}
@@ -109,8 +108,8 @@ fn blocked_ballots(class: FaultClass, mut budgets: Vec<Budget>) -> Vec<Budget> {
     budgets
 }
 
-/// A timeout lets a leader begin a ballot against ballot 0, and so does a participant that comes back
-/// and asks.
+/// Restricts the budgets for safety. A timeout, or a request from a recovered participant, lets a leader start a ballot
+/// that competes with ballot 0.
 fn safe_ballots(class: FaultClass, budgets: Vec<Budget>) -> Vec<Budget> {
     let whole = |budget: Budget| vec![budget];
     let stays = |budget: Budget| vec![Budget { recoveries: 0, timeouts: Some(1), ..budget }];

@@ -1,4 +1,4 @@
-//! A state of the reference model, and what a goal sees of it.
+//! The state of the reference model, and its view for evaluating goals.
 
 use alloc::{collections::BTreeSet, vec, vec::Vec};
 use core::hash::{Hash, Hasher};
@@ -12,21 +12,21 @@ use crate::{
     world::{Node, unobserved},
 };
 
-/// A world without time, and what an adversary may still do to it.
+/// An untimed world and the remaining fault budget.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct State<P: Protocol> {
     /// Every process, in the order of the setup.
     pub nodes: Vec<Node<P>>,
-    /// What is in flight, in an order of its own.
+    /// The messages in flight, in canonical order.
     pub flights: Vec<Envelope<P::Message>>,
     pub(super) monitor: Monitor,
-    /// The faults that are left.
+    /// The remaining fault budget.
     pub(super) left: Budget,
     /// One side of the partition, if there is one.
     pub(super) cut: Option<ProcessSet>,
-    /// From whom to whom the last message was lost; empty where no timer asks.
+    /// The (sender, receiver) pairs whose last message was lost. Empty if no timer depends on losses.
     pub(super) lost: BTreeSet<(ProcessId, ProcessId)>,
-    /// Which processes have crashed at some time.
+    /// The processes that have ever crashed.
     pub(super) crashed: ProcessSet,
 }
 
@@ -36,8 +36,8 @@ impl<P: Protocol> State<P> {
         Self { nodes, flights, monitor, left, cut: None, lost, crashed: ProcessSet::EMPTY }
     }
 
-    /// The state without what observers were told of its processes: nothing that may happen depends on it, but states that
-    /// differ only there are two to the search.
+    /// Clears the statuses reported to observers. They affect no transition, but the search distinguishes states by
+    /// them.
     #[must_use]
     pub fn unobserved(mut self) -> Self {
         for node in &mut self.nodes {
@@ -47,30 +47,30 @@ impl<P: Protocol> State<P> {
         self
     }
 
-    /// A process.
+    /// Returns the state of a process.
     pub fn node(&self, id: ProcessId) -> &Node<P> {
         &self.nodes[id.index()]
     }
 
-    /// The first process that has effects to carry out.
+    /// Returns the first process that has effects to carry out.
     pub(super) fn busy(&self, setup: &Setup) -> Option<ProcessId> {
         setup.ids().find(|id| self.node(*id).next_effect().is_some())
     }
 
-    /// Each message in flight, and one of several that are alike.
+    /// Returns the distinct messages in flight.
     pub(super) fn messages(&self) -> impl Iterator<Item = Envelope<P::Message>> {
         let mut messages = self.flights.clone();
         messages.dedup();
         messages.into_iter()
     }
 
-    /// Whether a partition lies between two processes.
+    /// Returns whether a partition lies between two processes.
     pub(super) fn is_cut(&self, from: ProcessId, to: ProcessId) -> bool {
         self.cut.is_some_and(|side| side.contains(from) != side.contains(to))
     }
 }
 
-/// Messages in an order that hangs on nothing but what they say, so that equal networks are equal lists.
+/// Sorts messages by content alone, so that equal networks give equal lists.
 pub(super) fn in_order<M: Hash>(mut flights: Vec<Envelope<M>>) -> Vec<Envelope<M>> {
     flights.sort_by_cached_key(|it| {
         let mut hasher = Fnv(0xcbf2_9ce4_8422_2325);
@@ -80,7 +80,7 @@ pub(super) fn in_order<M: Hash>(mut flights: Vec<Envelope<M>>) -> Vec<Envelope<M
     flights
 }
 
-/// FNV-1a (Fowler, Noll, Vo): slow and short.
+/// The FNV-1a hash (Fowler, Noll, Vo), which is slow but simple.
 struct Fnv(u64);
 
 impl Hasher for Fnv {
@@ -103,7 +103,7 @@ pub(super) fn forget_attempts<P: Protocol>(node: &mut Node<P>, horizons: &Attemp
     }
 }
 
-/// A state, and who is blocked in it.
+/// A state and its blocked processes.
 pub(super) struct Seen<'a, P: Protocol> {
     pub(super) target: &'a Target,
     pub(super) setup: &'a Setup,

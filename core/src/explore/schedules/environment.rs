@@ -1,5 +1,4 @@
-//! What is neither in a process nor in flight: what was seen so far, which faults are left, and which
-//! links are cut.
+//! The search state outside processes and messages: the monitor, the remaining fault budget and the cuts.
 
 use alloc::{vec, vec::Vec};
 
@@ -16,26 +15,26 @@ use crate::{
     protocol::{Decision, Names, ProcessId, ProcessSet, Setup},
 };
 
-/// Everything that processes do not know.
+/// The state that processes cannot observe.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct EnvironmentState {
     pub(super) monitor: Monitor,
-    /// The faults that are left.
+    /// The remaining fault budget.
     pub(super) left: Budget,
     /// The cuts that have not healed.
     pub(super) cuts: Vec<Cut>,
-    /// From whom to whom the last message was lost, in order.
+    /// The (sender, receiver) pairs whose last message was lost, sorted.
     pub(super) lost: Vec<(ProcessId, ProcessId)>,
-    /// Which processes have crashed at some time.
+    /// The processes that have ever crashed.
     pub(super) crashed: ProcessSet,
 }
 
-/// What happens to the environment.
+/// A change to the environment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum EnvironmentStep {
     /// No change.
     None,
-    /// A fault or repair that processes notice, or that nothing else is to be said of.
+    /// A fault or repair that affects processes, or has no more specific variant.
     Fault(FaultKind),
     /// A machine stops, by a fault of this kind.
     Halt(FaultKind, ProcessSet),
@@ -45,20 +44,20 @@ pub(super) enum EnvironmentStep {
     Arrive(ProcessId, ProcessId),
     /// The network splits.
     Cut(Cut),
-    /// It is whole again.
+    /// The network heals.
     Heal,
     /// A timer fires; `is_idle` if nothing else could happen.
     Timeout { is_idle: bool },
 }
 
 impl EnvironmentStep {
-    /// What a fault of a kind at a process of a machine, or a repair, does to the environment.
+    /// Returns the environment step for a fault or repair at a machine.
     pub(super) fn of_a_process(kind: FaultKind, machine: ProcessSet) -> Self {
         if kind.info().halts { Self::Halt(kind, machine) } else { Self::Fault(kind) }
     }
 }
 
-/// What is known of an environment without looking at it again.
+/// Cached facts about an environment.
 #[derive(Clone, Copy)]
 pub(super) struct Facts {
     /// As [`Monitor::violated`].
@@ -67,9 +66,9 @@ pub(super) struct Facts {
     pub(super) unfulfilled: PropertySet,
     /// As [`Monitor::excused`].
     pub(super) excused: PropertySet,
-    /// Whether something has yet to end, although nothing is left to be repaired.
+    /// Whether something is unfinished although every failure is repaired.
     pub(super) waits: bool,
-    /// Who has ever decided to commit, and to abort.
+    /// The processes that have ever decided to commit, and likewise to abort.
     commit: ProcessSet,
     abort: ProcessSet,
 }
@@ -83,13 +82,13 @@ impl Facts {
     }
 }
 
-/// Every environment that was met, and what follows from each.
+/// The interned environments and their memoised transitions.
 pub(super) struct EnvironmentTable {
     known: Interner<EnvironmentState>,
     facts: Vec<Facts>,
     turns: Interner<EnvironmentStep>,
     memo: Memo,
-    /// Whether it matters which messages were lost: only timers that know would look.
+    /// Whether to track lost messages, which only matters if timers depend on them.
     keeps_losses: bool,
 }
 
@@ -101,7 +100,7 @@ impl EnvironmentTable {
         Self { known: Interner::new(), facts: Vec::new(), turns, memo: Memo::new(), keeps_losses }
     }
 
-    /// The environment in which everything begins.
+    /// Returns the initial environment.
     pub(super) fn begin(&mut self, setup: &Setup, query: &Query, events: &[Event]) -> u32 {
         let mut monitor = Monitor::new(query.scenario.info(), setup);
         for event in events {
@@ -118,7 +117,7 @@ impl EnvironmentTable {
         self.facts[number as usize]
     }
 
-    /// The environment after a turn, and after a monitor has seen what happened.
+    /// Returns the environment after a step, once the monitor has observed its events.
     pub(super) fn after(
         &mut self,
         setup: &Setup,
@@ -146,7 +145,7 @@ impl EnvironmentTable {
         self.memo.learn(number)
     }
 
-    /// The same environment with other names.
+    /// Returns an environment with its processes renamed.
     pub(super) fn renamed(&mut self, setup: &Setup, number: u32, names: &Names) -> u32 {
         let mut renamed = self.known.value(number).clone();
         renamed.monitor.rename(names);
@@ -177,7 +176,7 @@ impl EnvironmentTable {
         number
     }
 
-    /// About how many bytes are held.
+    /// Returns the approximate memory use in bytes.
     pub(super) fn bytes(&self) -> u64 {
         // What a monitor's memory points to is taken to be as much again.
         2 * self.known.bytes() + self.turns.bytes() + self.memo.bytes()
@@ -189,7 +188,7 @@ impl EnvironmentState {
         Self { monitor, left, cuts: vec![], lost: vec![], crashed: ProcessSet::EMPTY }
     }
 
-    /// Whether a message would get through.
+    /// Returns whether a message would get through.
     pub(super) fn connects(&self, from: ProcessId, to: ProcessId) -> bool {
         !self.cuts.iter().any(|cut| cut.separates(from, to))
     }

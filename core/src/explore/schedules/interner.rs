@@ -1,4 +1,4 @@
-//! Values numbered in the order in which they are met, so that a small number can stand for a big value.
+//! Interning: assigns consecutive ids to values, so that a small id can replace a large value.
 
 use alloc::vec::Vec;
 use core::hash::{Hash, Hasher};
@@ -9,7 +9,7 @@ use crate::num::{bounded, low_half};
 pub(super) struct Interner<T> {
     values: Vec<T>,
     hashes: Vec<u32>,
-    /// Open addressing: the number of a value and one, or nothing.
+    /// An open-addressing table. Each slot holds an id plus one, or 0 if it is empty.
     slots: Vec<u32>,
 }
 
@@ -18,7 +18,7 @@ impl<T: Eq + Hash> Interner<T> {
         Self { values: Vec::new(), hashes: Vec::new(), slots: alloc::vec![0; 16] }
     }
 
-    /// The number of a value, new or not.
+    /// Returns the id of a value, interning it if necessary.
     pub(super) fn number(&mut self, value: T) -> u32 {
         let hash = hash(&value);
         let hash = low_half(hash ^ (hash >> 32));
@@ -44,17 +44,17 @@ impl<T: Eq + Hash> Interner<T> {
         self.values.len()
     }
 
-    /// The value of a number that was given to one.
+    /// Returns the value of an id, which must have been assigned.
     pub(super) fn value(&self, number: u32) -> &T {
         &self.values[number as usize]
     }
 
-    /// The value of a number, if it was given to one.
+    /// Returns the value of an id, or `None` if it is unassigned.
     pub(super) fn get(&self, number: usize) -> Option<&T> {
         self.values.get(number)
     }
 
-    /// About how many bytes are held, without what the values point to.
+    /// Returns the approximate memory use in bytes, excluding the values' own allocations.
     pub(super) fn bytes(&self) -> u64 {
         let each = self.values.capacity() * size_of::<T>();
         (each + (self.hashes.capacity() + self.slots.capacity()) * size_of::<u32>()) as u64
@@ -73,7 +73,7 @@ impl<T: Eq + Hash> Interner<T> {
     }
 }
 
-/// What was worked out once for a few numbers, as another number.
+/// A memoisation table from tuples of ids to an id.
 pub(super) struct Memo {
     keys: Interner<[u32; 3]>,
     results: Vec<u32>,
@@ -84,13 +84,13 @@ impl Memo {
         Self { keys: Interner::new(), results: Vec::new() }
     }
 
-    /// The place of the result for a key, and whether it has yet to be [`Memo::learn`]ed.
+    /// Returns the result slot for a key, and whether it still has to be filled by [`Memo::learn`].
     pub(super) fn place(&mut self, key: [u32; 3]) -> (usize, bool) {
         let place = self.keys.number(key) as usize;
         (place, place >= self.results.len())
     }
 
-    /// The result at a place that was learned.
+    /// Returns the result in a filled slot.
     pub(super) fn result(&self, place: usize) -> u32 {
         self.results[place]
     }
@@ -106,14 +106,14 @@ impl Memo {
     }
 }
 
-/// A hash that is the same on every platform: lengths are widened, everything else has its own width.
+/// Computes a platform-independent hash. Lengths are widened; all other values have a fixed width.
 fn hash<T: Hash>(value: &T) -> u64 {
     let mut hasher = Mixer(0);
     value.hash(&mut hasher);
     hasher.finish()
 }
 
-/// A multiplicative hash, a word at a time (as rustc's own).
+/// A word-at-a-time multiplicative hash, like rustc's.
 struct Mixer(u64);
 
 impl Mixer {

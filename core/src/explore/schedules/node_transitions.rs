@@ -1,5 +1,4 @@
-//! What single processes do, worked out once: a process in a state that is given an input always answers
-//! the same, whatever the others do.
+//! Memoised transitions of single processes. A reaction depends only on the process's own state and input.
 
 use alloc::{boxed::Box, vec::Vec};
 
@@ -13,21 +12,21 @@ use crate::{
     protocol::{Names, ProcessId, ProcessSet, Setup, Work, WorkOutcome},
 };
 
-/// What became of a process, and what others may notice of it.
+/// A transition of one process and its visible effects.
 pub(super) struct Change {
-    /// Its state afterwards.
+    /// The id of the new state.
     pub(super) node: u32,
     /// The messages that it sent.
     pub(super) sent: Box<[u32]>,
-    /// What a monitor would have seen; 0 for nothing.
+    /// The id of the events for the monitor, or 0 if there are none.
     pub(super) happening: u32,
 }
 
-/// Every state of a process that was met, every message, and what follows from each.
+/// The interned process states and messages, and their memoised transitions.
 pub(super) struct NodeTransitions {
     processes: Box<dyn Processes>,
     nodes: Vec<NodeView>,
-    /// From whom and to whom each message is.
+    /// The sender and receiver of each message.
     ends: Vec<(ProcessId, ProcessId)>,
     happenings: Interner<Vec<Event>>,
     memo: Memo,
@@ -55,7 +54,7 @@ impl NodeTransitions {
         begun
     }
 
-    /// Takes in the states and messages that were numbered since.
+    /// Caches views of the states and messages interned since the last call.
     fn view_new(&mut self) {
         while let Some(node) = self.processes.node(self.nodes.len()) {
             self.nodes.push(node);
@@ -73,7 +72,7 @@ impl NodeTransitions {
         &self.nodes[number as usize]
     }
 
-    /// From whom and to whom a message is.
+    /// Returns the sender and receiver of a message.
     pub(super) fn ends(&self, envelope: u32) -> (ProcessId, ProcessId) {
         self.ends[envelope as usize]
     }
@@ -86,8 +85,8 @@ impl NodeTransitions {
         &self.changes[place as usize]
     }
 
-    /// What a process in this state does; the place of the [`Change`]. Absent if a fault at a disk
-    /// cannot happen in this state; all else is asked only where it can.
+    /// Returns the index of the [`Change`] that a stimulus causes, or `None` for a disk fault that is impossible in
+    /// this state. Any other stimulus must be enabled.
     pub(super) fn react(
         &mut self,
         setup: &Setup,
@@ -132,7 +131,7 @@ impl NodeTransitions {
         renamed
     }
 
-    /// About how many bytes are held.
+    /// Returns the approximate memory use in bytes.
     pub(super) fn bytes(&self) -> u64 {
         // What these two point to is taken to be as much again.
         let nodes = self.nodes.capacity() * size_of::<NodeView>();
@@ -144,10 +143,10 @@ impl NodeTransitions {
     }
 }
 
-/// Stands in the memo for what cannot happen.
+/// The memo entry for an impossible transition.
 const IMPOSSIBLE: u32 = u32::MAX;
 
-/// A number of its own for each stimulus: three bits say which kind, and all eight values are taken.
+/// Encodes a stimulus as a unique number. Three bits hold the kind, and all eight values are in use.
 fn code(stimulus: Stimulus) -> u32 {
     let (kind, more) = match stimulus {
         Stimulus::Advance => (0, 0),

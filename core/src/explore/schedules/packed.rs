@@ -1,4 +1,4 @@
-//! Schedules as a search stores their states: in rows no wider than the run needs.
+//! Packs search states into rows that are no wider than the run needs.
 
 use alloc::{format, string::String, vec::Vec};
 use core::fmt;
@@ -26,15 +26,15 @@ impl fmt::Display for Move {
     }
 }
 
-/// Every schedule of a run of at most [`PROCESSES`](Self::PROCESSES). Only what a search does with rows is compiled for
-/// each width; the rules of the schedules are not.
+/// The model for at most [`PROCESSES`](Self::PROCESSES) processes. Only the handling of rows is compiled for each
+/// width, not the transition rules.
 pub(in crate::explore) struct Packed<const W: usize>(pub(in crate::explore) Schedules);
 
 impl<const W: usize> Packed<W> {
-    /// The most processes that fit.
+    /// The maximum number of processes.
     pub(in crate::explore) const PROCESSES: usize = W - FIRST;
 
-    /// Leaves out a fault wherever its process is in the state that it has here, log and all.
+    /// Excludes a fault wherever its process has the same state and log as here.
     pub(in crate::explore) fn leave_out(&mut self, fault: ScheduleStep, state: &[u32; W]) {
         let place = self.0.place(&fault, &unpacked(state));
         self.0.left_out.push((without_flush(fault), place));
@@ -99,7 +99,7 @@ impl Schedules {
     }
 }
 
-/// A crash is the same whether lazy records had reached the disk or not.
+/// Normalises a crash by ignoring whether lazy records reached the disk.
 fn without_flush(step: ScheduleStep) -> ScheduleStep {
     match step {
         ScheduleStep::FlushAndCrash(id) => ScheduleStep::Fault(Fault::Crash(id)),

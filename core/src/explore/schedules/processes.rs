@@ -1,5 +1,5 @@
-//! The processes of a protocol as a search sees them: by the numbers of their states and messages. Of a search only this and
-//! the way back to a scenario ([`replay`]) are compiled for each protocol.
+//! Exposes a protocol's processes to the search through interned states and messages. This module and [`replay`] are
+//! the only parts of the search that are compiled for each protocol.
 
 use alloc::vec::Vec;
 
@@ -17,61 +17,61 @@ use crate::{
     world::{Action, Node, World},
 };
 
-/// A message without its identity: two that say the same from the same to the same are one.
+/// A message without an identity: envelopes with the same sender, receiver and content are equal.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Envelope<M> {
-    /// From whom.
+    /// The sender.
     pub from: ProcessId,
-    /// To whom.
+    /// The receiver.
     pub to: ProcessId,
-    /// What it says.
+    /// The content.
     pub message: M,
 }
 
-/// What may happen to a single process.
+/// An event applied to a single process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Stimulus {
-    /// It carries out its next effect.
+    /// The process executes its next effect.
     Advance,
-    /// A message arrives, by its number.
+    /// The message with this id arrives.
     Receive(u32),
     /// Local work ends.
     Finish(Work, WorkOutcome),
     /// A timer fires.
     Fire(u8),
-    /// It stops, with or without what it wrote lazily.
+    /// The process crashes, keeping or losing its lazy records.
     Stop {
         /// Whether the lazy records had reached the disk.
         kept: bool,
     },
-    /// It starts again.
+    /// The process restarts.
     Restart,
     /// Another transaction asks for its rows.
     Rival,
-    /// Something happens to its disk; perhaps it stops.
+    /// A disk fault occurs, which may stop the process.
     Disk(DiskFault),
-    /// Its lazy records reach the disk.
+    /// The lazy records reach the disk.
     Flush,
     /// The system is idle, so that its armed timers become overdue.
     Wait,
 }
 
-/// What a process does when something happens to it.
+/// The response of a process to a stimulus.
 pub(super) struct Reaction {
-    /// The number of its state afterwards.
+    /// The id of the new state.
     pub(super) node: u32,
-    /// The numbers of the messages that it sent, in their order.
+    /// The ids of the messages sent, in order.
     pub(super) sent: Vec<u32>,
-    /// What was to be seen.
+    /// The observable events.
     pub(super) events: Vec<Event>,
 }
 
-/// The state of a process, without what only its protocol understands.
+/// The protocol-independent part of a process's state.
 pub(super) struct NodeView {
     pub(super) activity: Activity,
     pub(super) in_doubt: bool,
     pub(super) status: Status,
-    /// Local work that is going on.
+    /// The local work in progress.
     pub(super) work: Vec<Work>,
     /// The kinds of the armed timers.
     pub(super) timers: Vec<u8>,
@@ -83,32 +83,32 @@ pub(super) struct NodeView {
     pub(super) steady: Vec<u8>,
     /// `None` unless its next effect is a write.
     pub(super) next_write_is_forced: Option<bool>,
-    /// How many records its log has.
+    /// The number of records in the log.
     pub(super) records: usize,
-    /// Whether a crash would lose some of them.
+    /// Whether a crash would lose any records.
     pub(super) lazy: bool,
     pub(super) rival: Rival,
 }
 
-/// Whether a process can take anything in.
+/// The readiness of a process for input.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Activity {
-    /// It has stopped.
+    /// The process has crashed.
     Down,
-    /// It can.
+    /// The process can accept input.
     Idle,
-    /// It has effects to carry out first.
+    /// The process has pending effects.
     Busy,
-    /// It has effects to carry out first, and others may act meanwhile.
+    /// The process has pending effects, but others may act first.
     Paused,
 }
 
-/// The processes of a run, whatever their protocol. States and messages are numbered from zero as they are met.
+/// The type-erased processes of a run. States and messages are numbered from zero in order of discovery.
 pub(super) trait Processes {
-    /// The transaction begins: the number of each process's state, and what was to be seen.
+    /// Begins the transaction, and returns the state id of each process and the resulting events.
     fn begin(&mut self, setup: &Setup) -> (Vec<u32>, Vec<Event>);
-    /// What a process in this state does. Absent if a fault at a disk cannot happen in this state; all else is asked only
-    /// where it can.
+    /// Returns the reaction to a stimulus, or `None` for a disk fault that is impossible in this state. Any other
+    /// stimulus must be enabled.
     fn react(
         &mut self,
         setup: &Setup,
@@ -116,21 +116,21 @@ pub(super) trait Processes {
         node: u32,
         stimulus: Stimulus,
     ) -> Option<Reaction>;
-    /// Whose answer a process in this state misses when a timer of this kind fires.
+    /// Returns the processes whose replies a timer of this kind awaits in this state.
     fn awaits(&self, setup: &Setup, id: ProcessId, node: u32, kind: u8) -> ProcessSet;
-    /// The state with this number; absent if none has it yet.
+    /// Returns the state with this id, or `None` if the id is unassigned.
     fn node(&self, number: usize) -> Option<NodeView>;
-    /// From whom and to whom the message with this number is; absent if none has it yet.
+    /// Returns the sender and receiver of a message, or `None` if its id is unassigned.
     fn ends(&self, number: usize) -> Option<(ProcessId, ProcessId)>;
-    /// The number of a state in which processes have other names.
+    /// Returns the id of a state after renaming processes.
     fn renamed_node(&mut self, node: u32, names: &Names) -> u32;
-    /// The number of a message in which processes have other names.
+    /// Returns the id of a message after renaming processes.
     fn renamed_envelope(&mut self, envelope: u32, names: &Names) -> u32;
-    /// The scenario that plays these steps first and then goes on by itself.
+    /// Returns a scenario that replays these steps and then continues normally.
     fn scenario(&self, query: &Query, steps: &[ScheduleStep]) -> Result<Scenario, Invalid>;
-    /// What was reached of a program, in all that was asked so far.
+    /// Returns the coverage of the Lab program so far.
     fn reached(&self) -> &Reached;
-    /// About how many bytes are held.
+    /// Returns the approximate memory use in bytes.
     fn bytes(&self) -> u64;
 }
 
@@ -181,7 +181,7 @@ pub(super) struct ProcessesOf<P: Protocol> {
     removes_repeats: bool,
     envelopes: Interner<Envelope<P::Message>>,
     reached: Reached,
-    /// A world to try things out in.
+    /// A scratch world for computing transitions.
     bench: World<P>,
 }
 
@@ -198,7 +198,7 @@ impl<P: Protocol> ProcessesOf<P> {
         }
     }
 
-    /// The number of a state of a process.
+    /// Interns the state of a process and returns its id.
     fn node_number(&mut self, mut local: Local<P>) -> u32 {
         if let Some(running) = &mut local.node.running {
             running.cap_attempts(&self.horizons);
@@ -215,7 +215,7 @@ impl<P: Protocol> ProcessesOf<P> {
         number
     }
 
-    /// What a process of a program runs when something happens to it.
+    /// Returns the parts of a Lab program that a stimulus executes.
     fn reached_by(&self, cx: Context<'_, P>, node: u32, stimulus: Stimulus) -> Reached {
         let node = &self.nodes.value(node).node;
         let input = match (stimulus, &node.running) {
@@ -390,7 +390,7 @@ impl<P: Protocol> Processes for ProcessesOf<P> {
     }
 }
 
-/// Takes down every other process that could stop with a process.
+/// Marks as down all other processes that could crash together with this one.
 fn alone<P: Protocol>(world: &mut World<P>, setup: &Setup, id: ProcessId) {
     for other in setup.ids().filter(|other| *other != id) {
         world.take_down(other);

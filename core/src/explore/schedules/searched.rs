@@ -1,4 +1,4 @@
-//! A state of the search as goals look at it.
+//! The view of a search state on which goals are evaluated.
 
 use super::{REST, Row, Schedules, processes::Activity};
 use crate::{
@@ -6,7 +6,7 @@ use crate::{
     protocol::{Decision, ProcessId, ProcessSet, Setup, Status},
 };
 
-/// A state, and who is blocked in it.
+/// A state and its blocked processes.
 pub(super) struct Searched<'a> {
     pub(super) schedules: &'a Schedules,
     pub(super) state: &'a Row,

@@ -1,4 +1,4 @@
-//! What may happen in a state, and where it leads.
+//! Enumerates the successors of a state.
 
 use alloc::vec::Vec;
 
@@ -17,12 +17,12 @@ use crate::{
     snapshot::Rival,
 };
 
-/// Takes in a step and the state after it. Called through a pointer: the search has three callers of these rules, one for
-/// each width, and the rules would be compiled for each of them.
+/// A callback for a step and its resulting state. Dynamic dispatch avoids compiling the transition rules for each of
+/// the three row widths.
 pub(super) type Found<'a> = &'a mut dyn FnMut(ScheduleStep, Row);
 
 impl Schedules {
-    /// Every step that may come next, and the state after each.
+    /// Calls `found` with every enabled step and its resulting state.
     pub(super) fn every_successor(&mut self, state: Row, found: Found<'_>) {
         if self.setup.program.is_some()
             && self.setup.ids().any(|id| self.node(&state, id).records > MAX_RECORDS)
@@ -203,8 +203,7 @@ impl Schedules {
         }
     }
 
-    /// What befalls the disk of a process. While the process is `busy` nothing but what stops it can make
-    /// a difference.
+    /// Enumerates the disk faults of a process. While it is `busy`, only faults that stop it matter.
     fn disk(&mut self, state: Row, id: ProcessId, busy: bool, found: Found<'_>) {
         let left = self.rest(&state).left;
         for info in FAULTS.iter().filter(|info| left.count(info.kind) > 0) {
@@ -246,7 +245,7 @@ impl Schedules {
         }
     }
 
-    /// Whether a process is left that never crashed, where that is asked for.
+    /// Returns whether some process would never have crashed, if the budget requires one.
     fn is_survived(&self, state: &Row, machine: ProcessSet) -> bool {
         let crashed = self.rest(state).crashed.union(machine);
         let everybody: ProcessSet = self.setup.ids().collect();
@@ -267,7 +266,7 @@ impl Schedules {
         found(ScheduleStep::Fault(Fault::Recover(id)), self.settled(after));
     }
 
-    /// What befalls the network.
+    /// Enumerates network faults.
     fn disturb(&mut self, state: Row, flights: &[u32], found: Found<'_>) {
         let left = self.rest(&state).left;
         for (place, envelope) in flights.iter().enumerate() {

@@ -1,4 +1,4 @@
-//! Participants that behave alike: of all states that differ only in their names one is kept.
+//! Symmetry reduction: keeps one of all states that differ only in the names of equivalent participants.
 
 use alloc::{boxed::Box, vec, vec::Vec};
 
@@ -9,7 +9,7 @@ use crate::{
     scenario::WorkOutcomes,
 };
 
-/// Every way to exchange the names of participants that behave alike.
+/// All permutations of equivalent participants.
 pub(super) struct Symmetry {
     renamings: Vec<Names>,
     nodes: Memo,
@@ -18,7 +18,7 @@ pub(super) struct Symmetry {
 }
 
 impl Symmetry {
-    /// None but the names as they are.
+    /// Returns the trivial symmetry, which renames nothing.
     pub(super) fn none() -> Self {
         let (nodes, networks, rests) = (Memo::new(), Memo::new(), Memo::new());
         Self { renamings: vec![], nodes, networks, rests }
@@ -28,7 +28,7 @@ impl Symmetry {
         self.renamings.is_empty()
     }
 
-    /// Participants that vote alike behave alike.
+    /// Returns the symmetry in which participants with the same votes are equivalent.
     pub(super) fn of(setup: &Setup, outcomes: &WorkOutcomes) -> Self {
         let workers: Vec<ProcessId> = setup.workers().into_iter().collect();
         let mut renamings = vec![Names::same(setup)];
@@ -45,7 +45,7 @@ impl Symmetry {
         Self { renamings, ..Self::none() }
     }
 
-    /// Must be called when environments are numbered anew.
+    /// Clears the cached environments. Must be called when they are renumbered.
     pub(super) fn forget_environments(&mut self) {
         self.rests = Memo::new();
     }
@@ -56,7 +56,7 @@ impl Symmetry {
 }
 
 impl Schedules {
-    /// The least of all states that differ from this one only in the names of participants alike.
+    /// Returns the smallest state that differs from `state` only in the names of equivalent participants.
     pub(super) fn least(&mut self, state: Row) -> Row {
         let mut least = state;
         for place in 1..self.symmetry.renamings.len() {

@@ -53,7 +53,7 @@ impl Schedules {
         (!awaited.is_empty() && awaited.into_iter().all(missing)) || self.is_quiet(state, flights)
     }
 
-    /// Whether nothing but timers, faults and repairs can happen.
+    /// Returns whether nothing but timers, faults and repairs can happen.
     fn is_quiet(&self, state: &Row, flights: &[u32]) -> bool {
         let rest = self.rest(state);
         let arrives = |envelope: &u32| {

@@ -7,17 +7,17 @@ use core::fmt::{self, Display, Formatter};
 use super::{Drawing, Escaped, MARGIN, START, TEXT_LINE, column, texts::wrapped};
 use crate::{analysis::narrate, num::bounded};
 
-/// How long a step takes, in milliseconds, and all of them at most.
+/// The duration of one step, and the limit for all steps together, in milliseconds.
 const STEP_MS: u32 = 600;
 const MOST_MS: u32 = 90_000;
-/// How long the whole picture stands before all begins anew.
+/// The pause on the complete diagram before the animation restarts.
 const PAUSE_MS: u32 = 5_000;
-/// How wide the edge is in which what comes next appears.
+/// The width of the edge in which new content fades in.
 const EDGE: u32 = 24;
-/// Where all is covered: before the end of the edge, which would let a hairline through.
+/// The offset at which the cover is opaque. It precedes the end of the edge, to avoid a hairline gap.
 const SOLID: u32 = EDGE - 2;
 
-/// When the drawing reaches a place, of the time until it begins anew: in hundredths of a per cent.
+/// A position in the animation cycle, in hundredths of a per cent.
 struct Moment(u64);
 
 impl Display for Moment {

@@ -5,11 +5,11 @@ use alloc::vec;
 use super::{Drawing, GAP, STEP, column, width};
 use crate::protocol::ProcessId;
 
-/// How far apart the words of a long span are.
+/// The distance between repeated labels on a long span.
 const AGAIN: u32 = 12 * STEP;
 
 impl Drawing<'_> {
-    /// A bar on the lane of a process while it is in doubt or blocked, with the word.
+    /// Draws a labelled bar on a lane while its process is in doubt or blocked.
     pub(super) fn spans(&mut self) {
         let trace = self.trace;
         let mut since = vec![(0, None); trace.setup.processes.len()];

@@ -61,7 +61,7 @@ impl Drawing<'_> {
         y
     }
 
-    /// What a screen reader says of the picture, and the way back to its run: behind the address of any playground.
+    /// Writes the text for screen readers, and a link to the run that can be appended to any playground URL.
     pub(super) fn head(&mut self, cursor: Option<u32>) {
         let trace = self.trace;
         let scenario = &trace.scenario;
@@ -75,7 +75,7 @@ impl Drawing<'_> {
     }
 }
 
-/// A text between two tags.
+/// Text that is escaped as XML element content.
 pub(super) struct Escaped<'a>(pub(super) &'a str);
 
 impl Display for Escaped<'_> {
@@ -89,7 +89,7 @@ impl Display for Escaped<'_> {
     }
 }
 
-/// As wide as words are drawn, and the gap behind them.
+/// Returns the drawn width of a text, including the gap after it.
 pub(super) fn width(words: &str) -> u32 {
     words.chars().map(eighths).sum::<u32>().div_ceil(8) + GAP
 }
@@ -99,7 +99,8 @@ pub(super) fn widest(text: &str) -> u32 {
     width(text) * 5 / 4
 }
 
-/// About as wide as a character of a label is in the usual fonts, in eighths of a pixel, so that none looks stretched.
+/// Returns a character's approximate width in common fonts, in eighths of a pixel, so that labels do not look
+/// stretched.
 const fn eighths(char: char) -> u32 {
     match char {
         'i' | 'j' | 'l' | 'I' | '.' | ',' | ':' | ';' | '\'' | '|' | ' ' => 27,

@@ -14,11 +14,11 @@ use crate::protocol::{
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     state: State,
-    /// How many operations are done.
+    /// The number of completed operations.
     done: u8,
-    /// In which life each shard did its part of them.
+    /// The incarnation in which each shard executed its operations.
     lives: Vec<(ProcessId, u8)>,
-    /// What was read last from each key, and who wrote it.
+    /// The writer of the value last read from each key.
     saw: Vec<(u8, Option<ProcessId>)>,
     yes: ProcessSet,
     /// The shards whose acknowledgement of the commit is missing.
@@ -107,7 +107,7 @@ impl RoleMachine<KeyValue> for Client {
         Status { state: state.into(), outcome_status, locks: false, facts }
     }
 
-    /// Whose answer a timer waits for.
+    /// Returns the processes whose replies a timer waits for.
     fn awaits(&self, cx: Cx<'_>, timer: Wait) -> ProcessSet {
         match timer {
             Wait::Answer => self.request(cx).map(|(shard, _)| shard).into_iter().collect(),
@@ -146,7 +146,7 @@ impl Client {
         }
     }
 
-    /// An operation is done. A shard that has begun a new life has forgotten those of an earlier one.
+    /// Handles a completed operation. A shard in a new incarnation has forgotten earlier operations.
     fn done(
         &mut self,
         cx: Cx<'_>,
@@ -227,21 +227,21 @@ impl Client {
         self.lives.iter().find(|(known, _)| *known == shard).map(|(_, life)| *life)
     }
 
-    /// The operation that is not done yet, and the shard that has to do it.
+    /// Returns the pending operation and its shard.
     fn request(&self, cx: Cx<'_>) -> Option<(ProcessId, Request)> {
         let operation = *operations(cx).get(usize::from(self.done))?;
         let shard = shard_of(cx.setup, operation.object);
         Some((shard, Request { place: self.done, operation, life: self.life(shard) }))
     }
 
-    /// Every shard that was asked for an operation so far.
+    /// Returns every shard that was asked for an operation so far.
     fn asked(&self, cx: Cx<'_>) -> ProcessSet {
         let operations = operations(cx).iter().take(usize::from(self.done) + 1);
         operations.map(|it| shard_of(cx.setup, it.object)).collect()
     }
 }
 
-/// What this client's transaction does.
+/// Returns the operations of this client's transaction.
 fn operations(cx: Cx<'_>) -> &[Operation] {
     cx.setup.script.transactions.get(cx.me.index()).map_or(&[], Vec::as_slice)
 }

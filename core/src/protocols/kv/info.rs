@@ -1,4 +1,4 @@
-//! What is to be known about the key-value store: keys, options, variants, mistakes, assumptions.
+//! Metadata of the key-value store: keys, options, variants, mistakes and assumptions.
 
 use super::{
     TRANSACTIONS, Wait,

@@ -2,7 +2,7 @@
 
 use crate::protocol::Operation;
 
-/// A key, and the names of what there is to say about it.
+/// A key and the labels that mention it.
 pub(super) struct Key {
     pub(super) name: &'static str,
     pub(super) seen: &'static str,
@@ -12,14 +12,14 @@ pub(super) struct Key {
 
 macro_rules! keys {
     ($($name:literal),* $(,)?) => {
-        /// Every key. The order is part of every link: append only.
+        /// All keys. Links encode their order, so only append.
         pub(super) const KEYS: [Key; NAMES.len()] = [$(Key {
             name: $name,
             seen: concat!("saw ", $name),
             locked: concat!($name, " locked by"),
             awaited: concat!($name, " awaited by"),
         }),*];
-        /// What scripts call them.
+        /// The names of the keys in scripts.
         pub(super) const NAMES: &[&str] = &[$($name),*];
     };
 }
@@ -27,7 +27,7 @@ macro_rules! keys {
 keys!("x", "y", "z", "stock", "balance", "shipment", "a", "b");
 
 impl Operation {
-    /// Whether it is a write; else it is a read.
+    /// Returns whether the operation is a write rather than a read.
     pub(super) const fn writes(self) -> bool {
         self.verb == 1
     }

@@ -1,5 +1,5 @@
-//! Locks on keys, and the queue of requests that wait for them (BHG 3.5, strict two-phase locking). A transaction
-//! is named by its client, and the lower its number the older it is.
+//! Key locks and their wait queue (BHG 3.5, strict two-phase locking). A transaction is identified by its client, and
+//! lower numbers are older.
 
 use alloc::{vec, vec::Vec};
 
@@ -9,9 +9,9 @@ use crate::protocol::{ProcessId, ProcessSet};
 /// The locks of a shard.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Locks {
-    /// By key. Correctly a lock is either shared or has one holder.
+    /// The locks, by key. In a correct store, a lock is either shared or has one holder.
     held: Vec<Held>,
-    /// In the order in which they asked.
+    /// The waiting requests, in arrival order.
     queue: Vec<Wish>,
 }
 
@@ -37,7 +37,7 @@ impl Wish {
         self.request.operation.writes()
     }
 
-    /// Whether the two may not be granted together.
+    /// Returns whether two requests conflict.
     fn conflicts(self, other: Self) -> bool {
         self.client != other.client
             && self.key() == other.key()
@@ -50,9 +50,8 @@ impl Locks {
         Self { held: vec![Held::default(); KEYS.len()], queue: vec![] }
     }
 
-    /// The transactions that a wish has to wait for: those that hold the lock in a way that conflicts, and those
-    /// that have asked before. One that holds the lock already and upgrades it goes ahead of the queue:
-    /// all there wait for it anyhow.
+    /// Returns the transactions that a request must wait for: conflicting holders and earlier requesters. An upgrade
+    /// bypasses the queue, because all queued requests already wait for its holder.
     pub(super) fn in_the_way(&self, wish: Wish) -> ProcessSet {
         let held = self.held[wish.key()];
         let holders =
@@ -75,7 +74,7 @@ impl Locks {
         }
     }
 
-    /// Takes again the locks of a transaction that a restart finds in doubt.
+    /// Reacquires the locks of a transaction that is in doubt after a restart.
     pub(super) fn take_again(&mut self, client: ProcessId, keys: &[u8]) {
         for key in keys {
             self.held[usize::from(*key)].exclusive.insert(client);
@@ -86,7 +85,7 @@ impl Locks {
         self.queue.push(wish);
     }
 
-    /// Gives up every lock and every wish of a transaction.
+    /// Releases all locks of a transaction and cancels its requests.
     pub(super) fn release(&mut self, client: ProcessId) {
         self.queue.retain(|wish| wish.client != client);
         for held in &mut self.held {
@@ -95,7 +94,7 @@ impl Locks {
         }
     }
 
-    /// The first wish that need not wait any more; it leaves the queue with its lock.
+    /// Dequeues the first request that no longer has to wait, and grants its lock.
     pub(super) fn next(&mut self) -> Option<Wish> {
         let place = self.queue.iter().position(|wish| self.in_the_way(*wish).is_empty())?;
         let wish = self.queue.remove(place);
@@ -103,19 +102,19 @@ impl Locks {
         Some(wish)
     }
 
-    /// The transactions that hold a lock on a key.
+    /// Returns the transactions that hold a lock on a key.
     pub(super) fn holders(&self, key: u8) -> ProcessSet {
         let held = self.held[usize::from(key)];
         held.shared.union(held.exclusive)
     }
 
-    /// The transactions that wait for a lock on a key.
+    /// Returns the transactions that wait for a lock on a key.
     pub(super) fn waiters(&self, key: u8) -> ProcessSet {
         let of_key = self.queue.iter().filter(|wish| wish.key() == usize::from(key));
         of_key.map(|wish| wish.client).collect()
     }
 
-    /// Whether anything is locked.
+    /// Returns whether anything is locked.
     pub(super) fn any(&self) -> bool {
         self.held.iter().any(|held| *held != Held::default())
     }

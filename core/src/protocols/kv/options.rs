@@ -5,7 +5,7 @@ use crate::protocol::{OptionInfo, choices, mistakes, options};
 options! {
     /// The options of the key-value store.
     pub struct Config {
-        /// How transactions are kept from waiting for each other without end.
+        /// The deadlock policy.
         deadlock: Deadlock = OptionInfo {
             id: "deadlock",
             name: "Deadlock",
@@ -13,13 +13,13 @@ options! {
             kind: Deadlock::CHOICES,
             default: 0,
         };
-        /// The mistake that is made, if one is.
+        /// The enabled mistake, if any.
         mistake: Option<Mistake> = Mistake::OPTION;
     }
 }
 
 choices! {
-    /// How transactions are kept from waiting for each other without end.
+    /// A policy for handling deadlock.
     pub enum Deadlock {
         /// Only older transactions wait for younger ones.
         WaitDie: "wait-die", "wait-die: the younger transaction aborts";

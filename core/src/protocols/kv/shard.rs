@@ -17,15 +17,15 @@ use crate::protocol::{
 /// The volatile state of a shard.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Shard {
-    /// How often it has begun a new life, by its log.
+    /// The incarnation number, according to the log.
     life: u8,
     /// Whether it has started from its log and taken no request since.
     restarted: bool,
-    /// Its part in each transaction, by the number of the client.
+    /// The shard's branch of each transaction, indexed by client.
     branches: Vec<Branch>,
     locks: Locks,
     store: Store,
-    /// Those that are being made ready, one after the other.
+    /// The transactions being prepared, in order.
     preparing: Vec<ProcessId>,
 }
 
@@ -37,16 +37,16 @@ enum Branch {
     Waiting,
     /// Has done operations up to this one.
     Active(u8),
-    /// Is being made ready.
+    /// Is being prepared.
     Preparing,
-    /// Is in the log, and may not be decided alone.
+    /// Is logged, and may not be decided unilaterally.
     Ready,
     Ended(Decision),
 }
 
 impl RoleMachine<KeyValue> for Shard {
-    /// R* 2.2, restart: the log says which transactions have committed and which are in doubt. The latter have their
-    /// locks again before anything else is done.
+    /// R* 2.2, restart: finds committed and in-doubt transactions in the log, and first reacquires the locks of the
+    /// latter.
     fn boot(cx: Cx<'_>, log: &[Record], out: &mut Out) -> Self {
         let mut this = Self {
             life: 0,
@@ -150,7 +150,7 @@ impl Shard {
         branches.filter(|(_, branch)| **branch == wanted).map(|(client, _)| client).collect()
     }
 
-    /// The number of this life, whether it is in the log yet or not.
+    /// Returns the current incarnation number, even if it is not logged yet.
     fn life(&self) -> u8 {
         self.life.saturating_add(u8::from(self.restarted))
     }
@@ -177,8 +177,8 @@ impl Shard {
         }
     }
 
-    /// Before the first request after a restart: what was not ready is forgotten, and the log says so,
-    /// so that no answer of this life is taken for one of an earlier.
+    /// Logs a new incarnation before the first request after a restart. Unprepared work is forgotten, so new replies
+    /// must be distinguishable from earlier ones.
     fn live_again(&mut self, out: &mut Out) {
         if !self.restarted {
             return;
@@ -191,7 +191,8 @@ impl Shard {
         }
     }
 
-    /// BHG 3.5: an operation waits for its lock. RSL78, wait-die: or dies, if an older transaction is in its way.
+    /// BHG 3.5: an operation waits for its lock. Under wait-die (RSL78), it dies rather than wait for an older
+    /// transaction.
     fn lock(&mut self, cx: Cx<'_>, wish: Wish, out: &mut Out) {
         let client = wish.client;
         if cx.config.makes(Mistake::NoLocks) {
@@ -307,8 +308,8 @@ impl Shard {
         self.give_up(client, Message::No, out);
     }
 
-    /// Undoes its part alone, and says so. Before the vote that is no decision yet: no YES has been given, and if a
-    /// crash loses it the client may ask again.
+    /// Undoes a branch unilaterally and notifies the client. Before the vote this is not a decision: no YES was sent,
+    /// and the client may ask again if a crash loses the abort.
     fn give_up(&mut self, client: ProcessId, word: Message, out: &mut Out) {
         match self.branch(client) {
             Branch::Ready | Branch::Ended(Decision::Commit) => return,
@@ -350,7 +351,7 @@ impl Shard {
         out.note(Note::Ended { transaction: client.0, decision });
     }
 
-    /// The end of a branch: its locks are free.
+    /// Ends a branch and releases its locks.
     fn close(&mut self, client: ProcessId, decision: Decision) {
         let committed = self.those(Branch::Ended(Decision::Commit));
         self.set(client, Branch::Ended(decision));
@@ -382,13 +383,13 @@ impl Shard {
     }
 }
 
-/// The client asks again after ever longer timeouts, and must not be given up between two of them.
+/// Returns a timer long enough that the shard does not abandon a client between retries, which back off.
 fn heard_again(client: ProcessId) -> Timer<Wait> {
     Timer::from(Wait::Word(client)).again().again()
 }
 
 impl Context<'_, KeyValue> {
-    /// Whether the script has to do with a key.
+    /// Returns whether the script accesses a key.
     fn uses(self, key: u8) -> bool {
         self.setup.script.transactions.iter().flatten().any(|it| it.object == key)
     }

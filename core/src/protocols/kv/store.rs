@@ -1,13 +1,11 @@
-//! The values of a shard's keys. A value is nothing but who wrote it: that is all that reading from one
-//! another is about.
+//! The values of a shard's keys. A value is just its writer, which is all that the reads-from relation needs.
 
 use alloc::{vec, vec::Vec};
 
 use super::keys::KEYS;
 use crate::protocol::{FactValue, ProcessId, ProcessSet};
 
-/// For each key, the writers whose values stand there, the newest last: one that has committed, and
-/// above it those that may yet be undone.
+/// A stack of writers for each key, newest last: a committed writer, followed by those that may still be undone.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Store(Vec<Vec<ProcessId>>);
 
@@ -16,7 +14,7 @@ impl Store {
         Self(vec![vec![]; KEYS.len()])
     }
 
-    /// Who wrote what a reader sees now; absent: it is the value of the beginning.
+    /// Returns the writer of the current value, or `None` for the initial value.
     pub(super) fn read(&self, key: u8) -> Option<ProcessId> {
         self.0[usize::from(key)].last().copied()
     }
@@ -27,18 +25,18 @@ impl Store {
         values.push(writer);
     }
 
-    /// The keys that a transaction has written here.
+    /// Returns the keys that a transaction has written here.
     pub(super) fn written(&self, writer: ProcessId) -> Vec<u8> {
         let keys = (0..).zip(&self.0).filter(|(_, values)| values.contains(&writer));
         keys.map(|(key, _)| key).collect()
     }
 
-    /// Takes back what a transaction wrote.
+    /// Undoes the writes of a transaction.
     pub(super) fn undo(&mut self, writer: ProcessId) {
         self.0.iter_mut().for_each(|values| values.retain(|other| *other != writer));
     }
 
-    /// A transaction has committed: of its keys, no older committed value is needed any more.
+    /// Discards the older committed values of the keys that a newly committed transaction wrote.
     pub(super) fn settle(&mut self, writer: ProcessId, committed: ProcessSet) {
         for values in &mut self.0 {
             if let Some(place) = values.iter().position(|other| *other == writer) {
@@ -50,7 +48,7 @@ impl Store {
     }
 }
 
-/// A value, for a reader.
+/// Formats a value for display.
 pub(super) fn written_by(writer: Option<ProcessId>) -> FactValue {
     writer.map_or_else(
         || FactValue::Word("the initial value".into()),

@@ -12,17 +12,17 @@ use crate::protocol::{
 /// The volatile state of an acceptor.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Acceptor {
-    /// The highest ballot that it has heard of, in every instance.
+    /// The highest ballot seen, shared by all instances.
     pub mbal: u8,
-    /// What it accepted last: `bal` and `val` of the instances.
+    /// The last accepted ballot and values (`bal` and `val`).
     pub accepted: Accepted,
-    /// Values of ballot 0 that it has received and not yet accepted: it waits for the rest of the
-    /// bundle. To the paper these messages are still on their way.
+    /// Ballot 0 values that were received but await the rest of their batch. In the paper's terms, they are still in
+    /// flight.
     pub waiting: Values,
 }
 
 impl RoleMachine<PaxosCommit> for Acceptor {
-    /// GL06 4.1: what it has promised and accepted is in its log.
+    /// GL06 4.1: restores the promises and accepted values from the log.
     fn boot(_cx: Cx<'_>, log: &[Record], _out: &mut Out) -> Self {
         let mut this = Self { mbal: 0, accepted: Accepted::default(), waiting: Values::default() };
         for record in log {
@@ -85,8 +85,8 @@ impl RoleMachine<PaxosCommit> for Acceptor {
 }
 
 impl Acceptor {
-    /// `Phase2b`, of ballot 0, from an RM. GL06 4.2: the acceptor answers once for all instances: when it has every
-    /// vote, or one that settles the outcome.
+    /// `Phase2b` for an RM's ballot 0. GL06 4.2: the acceptor answers once for all instances, as soon as it has every
+    /// vote or one that determines the outcome.
     fn vote(&mut self, cx: Cx<'_>, values: Values, out: &mut Out) {
         let late = self.mbal > 0 && !cx.config.makes(Mistake::IgnoresMbal);
         let known = self.accepted.values.and(self.waiting);
@@ -121,7 +121,7 @@ impl Acceptor {
         out.send(from, Message::Phase1b { ballot, accepted: self.accepted });
     }
 
-    /// `Phase2b`, of a leader's ballot, with a value for every instance.
+    /// `Phase2b` for a leader's ballot, which has a value for every instance.
     fn accept_of_leader(&mut self, cx: Cx<'_>, proposed: Accepted, out: &mut Out) {
         if proposed.ballot < self.mbal && !cx.config.makes(Mistake::IgnoresMbal) {
             out.send(owner(cx.setup, proposed.ballot), Message::Rejected { mbal: self.mbal });
@@ -133,7 +133,7 @@ impl Acceptor {
         }
     }
 
-    /// `Phase2b`: accepts, writes, answers, in this order.
+    /// `Phase2b`: accepts the values, logs them, and then replies.
     fn phase_2b(&mut self, cx: Cx<'_>, accepted: Accepted, out: &mut Out) {
         self.mbal = accepted.ballot;
         self.accepted = accepted;

@@ -5,7 +5,7 @@ use alloc::format;
 use super::options::{Config, Learners, Machines};
 use crate::protocol::{Case, Configuration, Convention, Costs, Formula, Initiator};
 
-/// The published formulas that fit a case; none for a run that no publication counts.
+/// Returns the published formulas that apply to a case, if any.
 pub(super) fn costs(case: &Case) -> Costs {
     let config = Config::of(&case.options);
     if config.mistake.is_some() {
@@ -57,9 +57,9 @@ fn messages(case: &Case, config: Config) -> Formula {
     }
 }
 
-/// Five, or four on shared machines, and one less for the faster variant. The small cases have less
-/// to wait for: with F = 0 the one acceptor is on the leader's machine; one participant has no other to
-/// ask; of two on shared machines with F = 1 each has the acceptor beside it that hears it last.
+/// Returns five delays, or four with co-location, and one fewer for the faster variant. Small cases need fewer: with F
+/// = 0 the only acceptor is on the leader's machine; a sole participant has no others to ask; and with two co-located
+/// participants and F = 1, each shares a machine with the acceptor that hears from it last.
 fn delays(case: &Case, config: Config) -> Formula {
     let colocated = config.machines == Machines::Colocated;
     let begin = u32::from(!colocated);

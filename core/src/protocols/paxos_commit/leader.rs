@@ -1,5 +1,5 @@
-//! A leader: in ballot 0 it begins and listens; in a ballot of its own it finds out what may have
-//! been chosen and has the acceptors choose it.
+//! A leader, which starts the commit and observes ballot 0. In its own ballots, it finds the values that may have been
+//! chosen and proposes them to the acceptors.
 
 use alloc::{vec, vec::Vec};
 
@@ -17,18 +17,18 @@ use crate::protocol::{
 /// The volatile state of a leader.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Leader {
-    /// What it is doing.
+    /// The current state.
     pub state: Leading,
-    /// The highest ballot that it has used or heard of; in a phase, the ballot that it leads.
+    /// The highest ballot used or seen. In phase 1 or 2, this is the ballot being led.
     pub ballot: u8,
-    /// What the acceptors have answered in this ballot and phase.
+    /// The acceptors' replies in this ballot and phase.
     pub answers: Answers,
 }
 
-/// What a leader is doing.
+/// The states of a leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Leading {
-    /// Nothing, until it gets an inquiry: as the standby, or after a crash.
+    /// Is idle until an inquiry arrives, as the standby or after a crash.
     Standby,
     /// Waits for the initiator.
     Initial,
@@ -38,14 +38,14 @@ pub enum Leading {
     Phase1,
     /// Asks the acceptors to accept these values.
     Phase2(Values),
-    /// Has heard of a higher ballot than its own, and leaves it to that leader.
+    /// Has seen a higher ballot, and yields to its leader.
     Superseded,
     /// Knows the outcome.
     Decided(Decision),
 }
 
 impl RoleMachine<PaxosCommit> for Leader {
-    /// GL06 4.2: of its ballots only the highest has to be known, since no ballot may be led twice.
+    /// GL06 4.2: restores only the highest ballot used, which is enough to avoid leading a ballot twice.
     fn boot(_cx: Cx<'_>, log: &[Record], _out: &mut Out) -> Self {
         let ballot = log.iter().rev().find_map(|record| match record {
             Record::Ballot(ballot) => Some(*ballot),
@@ -99,7 +99,7 @@ impl RoleMachine<PaxosCommit> for Leader {
         Status { state: state.into(), outcome_status, locks: false, facts: self.facts(cx) }
     }
 
-    /// Whose answer a timer waits for.
+    /// Returns the processes whose replies a timer waits for.
     fn awaits(&self, cx: Cx<'_>, _timer: Wait) -> ProcessSet {
         match self.state {
             Leading::Initial => ProcessSet::one(INITIATOR),
@@ -176,8 +176,8 @@ impl Leader {
         }
     }
 
-    /// `Phase1a`: begins the lowest ballot of its own above all that it knows of, in every instance: on disk
-    /// first, because no ballot is led twice. When none is left, it leads no more.
+    /// `Phase1a`: starts this leader's lowest ballot above all known ones, in every instance. The ballot is logged
+    /// first, so that it is never led twice. A leader with no ballots left stops leading.
     fn phase_1a(&mut self, cx: Cx<'_>, out: &mut Out) {
         let Some(ballot) = self.next_ballot(cx) else {
             return;
@@ -195,8 +195,8 @@ impl Leader {
         above.find(|ballot| owner(cx.setup, *ballot) == cx.me)
     }
 
-    /// `Phase2a`, once a majority has promised: what may have been chosen has to be chosen again; an instance
-    /// in which nothing can have been is free, and `aborted` is the only safe value for it.
+    /// `Phase2a`, once a majority has promised: proposes every value that may have been chosen. Any other instance is
+    /// free, and `aborted` is the only safe value for it.
     fn phase_2a(&mut self, cx: Cx<'_>, out: &mut Out) {
         if self.answers.len() < cx.majority() {
             return;
@@ -214,7 +214,7 @@ impl Leader {
         out.arm(Wait::Majority);
     }
 
-    /// `Decide`: tells every participant that does not know, and after a ballot of its own the other leader.
+    /// `Decide`: notifies the participants that lack the outcome and, after this leader's own ballot, the other leader.
     fn decide(&mut self, cx: Cx<'_>, decision: Decision, knows: ProcessSet, out: &mut Out) {
         self.leave(Leading::Decided(decision), out);
         let message = Message::announcing(decision);
@@ -225,7 +225,7 @@ impl Leader {
         }
     }
 
-    /// Goes on to another state, with no answers and no timer.
+    /// Enters another state, clearing the replies and the timer.
     fn leave(&mut self, state: Leading, out: &mut Out) {
         self.state = state;
         self.answers.clear();
@@ -233,7 +233,7 @@ impl Leader {
         out.disarm(Wait::Majority);
     }
 
-    /// The acceptors that have not answered in this phase.
+    /// Returns the acceptors that have not answered in this phase.
     fn silent(&self, cx: Cx<'_>) -> ProcessSet {
         cx.acceptors().without(self.answers.from())
     }

@@ -5,56 +5,56 @@ use alloc::{borrow::Cow, format};
 use super::{Accepted, Values};
 use crate::protocol::{Decision, MessageInfo, Phase, Purpose, RecordInfo, WorkOutcome};
 
-/// What the processes say to each other.
+/// The messages of the protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Message {
     /// The initiator has prepared, and asks the leader to go on with the others.
     BeginCommit,
-    /// The same, merged with the initiator's 2a to the acceptor on the leader's machine.
+    /// `BeginCommit`, combined with the initiator's 2a to the acceptor on the leader's machine.
     BeginCommitAnd2a,
-    /// Can you commit?
+    /// A request to prepare and vote.
     Prepare,
-    /// A participant has aborted by itself (the abort short cut).
+    /// A participant has aborted unilaterally (the abort shortcut).
     Aborted,
     /// The leader of a ballot begins it in every instance.
     Phase1a {
         /// The ballot, above 0.
         ballot: u8,
     },
-    /// An acceptor takes part in no lower ballot any more.
+    /// An acceptor promises to take part in no lower ballot.
     Phase1b {
         /// The ballot.
         ballot: u8,
-        /// What it accepted last.
+        /// The last accepted ballot and values.
         accepted: Accepted,
     },
-    /// The leader of a ballot proposes values: in ballot 0 an RM its own.
+    /// The leader of a ballot proposes values. In ballot 0, an RM proposes its own vote.
     Phase2a(Accepted),
     /// An acceptor has accepted.
     Phase2b(Accepted),
     /// An acceptor takes part in no ballot below this one.
     Rejected {
-        /// The highest ballot that it has heard of.
+        /// The highest ballot that the acceptor has seen.
         mbal: u8,
     },
     /// Every instance has chosen `prepared`.
     Commit,
     /// Some instance has chosen `aborted`, or can choose nothing else.
     Abort,
-    /// What was the outcome?
+    /// A request for the outcome.
     Inquiry,
 }
 
-/// What the logs hold.
+/// The log records of the protocol.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Record {
-    /// Participant: can commit and can abort, whatever happens.
+    /// Participant: is able to commit or abort, even after a crash.
     Prepared,
     /// Participant: the outcome.
     Outcome(Decision),
-    /// Acceptor: it has accepted; `mbal` is at least that ballot.
+    /// Acceptor: has accepted these values, so `mbal` is at least their ballot.
     Accepted(Accepted),
-    /// Acceptor: it takes part in no lower ballot any more (`mbal`).
+    /// Acceptor: has promised to take part in no lower ballot (`mbal`).
     Promised(u8),
     /// Leader: it has used this ballot, and may not lead it again.
     Ballot(u8),
@@ -106,7 +106,7 @@ impl MessageInfo for Message {
         }
     }
 
-    /// Only an RM votes, and it does so in ballot 0.
+    /// Returns the vote, if any. Only an RM votes, in ballot 0.
     fn vote(&self) -> Option<WorkOutcome> {
         match self {
             Self::BeginCommitAnd2a => Some(WorkOutcome::Done),

@@ -8,7 +8,7 @@ use crate::protocol::{
 options! {
     /// The options of Paxos Commit.
     pub struct Config {
-        /// To whom acceptors send their 2b in ballot 0.
+        /// The recipients of the acceptors' 2b messages in ballot 0.
         learners: Learners = OptionInfo {
             id: "learners",
             name: "Acceptors tell",
@@ -18,7 +18,7 @@ options! {
             kind: Learners::CHOICES,
             default: 0,
         };
-        /// F, of which there are 2F+1 acceptors.
+        /// The number of tolerated failures, F. There are 2F+1 acceptors.
         faults: u8 = OptionInfo {
             id: "faults",
             name: "Faulty acceptors, F",
@@ -27,7 +27,7 @@ options! {
             kind: OptionKind::Number { least: 0, greatest: 4 },
             default: 1,
         };
-        /// The process that begins.
+        /// The process that initiates the commit.
         initiator: Initiator = OptionInfo {
             id: "initiator",
             name: "Who initiates",
@@ -40,7 +40,7 @@ options! {
             ]),
             default: Initiator::Participant as u8,
         };
-        /// Which processes share a machine.
+        /// The placement of processes on machines.
         machines: Machines = OptionInfo {
             id: "machines",
             name: "Machines",
@@ -49,9 +49,9 @@ options! {
             kind: Machines::CHOICES,
             default: Machines::Shared as u8,
         };
-        /// How many ballots each leader may begin.
+        /// The maximum number of ballots per leader.
         rounds: u8 = ROUNDS;
-        /// Whom a participant tells that aborts by itself.
+        /// The processes that a participant notifies of a unilateral abort.
         aborting: Aborting = OptionInfo {
             id: "abort",
             name: "Send NO votes to",
@@ -60,12 +60,12 @@ options! {
             kind: Aborting::CHOICES,
             default: Aborting::ShortCut as u8,
         };
-        /// The mistake that is made, if one is.
+        /// The enabled mistake, if any.
         mistake: Option<Mistake> = Mistake::OPTION;
     }
 }
 
-/// The bound that the paper does not have.
+/// The limit on ballots. The paper has no such limit.
 pub(super) const ROUNDS: OptionInfo = OptionInfo {
     id: "rounds",
     name: "Ballots per leader",
@@ -76,7 +76,7 @@ pub(super) const ROUNDS: OptionInfo = OptionInfo {
 };
 
 choices! {
-    /// To whom acceptors send their 2b in ballot 0.
+    /// The recipients of the acceptors' 2b messages in ballot 0.
     pub enum Learners {
         /// To the leader, which announces the outcome.
         Leader: "leader", "the leader";
@@ -86,7 +86,7 @@ choices! {
 }
 
 choices! {
-    /// Which processes share a machine.
+    /// The placement of processes on machines.
     pub enum Machines {
         /// The leader and the first acceptor.
         Shared: "shared", "the leader with acceptor a1";
@@ -99,7 +99,7 @@ choices! {
 }
 
 choices! {
-    /// Whom a participant tells that aborts by itself.
+    /// The processes that a participant notifies of a unilateral abort.
     pub enum Aborting {
         /// The leader, which announces it without the acceptors.
         ShortCut: "leader", "the leader (faster abort)";
@@ -136,17 +136,17 @@ mistakes! {
 }
 
 impl Config {
-    /// Whether the acceptors tell the participants, and not the leader.
+    /// Returns whether the acceptors notify the participants instead of the leader.
     pub(super) fn tells_participants(self) -> bool {
         self.learners == Learners::Participants
     }
 
-    /// Whether a process is the participant that begins.
+    /// Returns whether a process is the initiating participant.
     pub(super) fn initiates(self, process: ProcessId) -> bool {
         self.initiator == Initiator::Participant && process == INITIATOR
     }
 
-    /// Why a combination makes no sense, if it makes none.
+    /// Validates the combination of options.
     pub(super) fn check(self, participants: u8) -> Result<(), &'static str> {
         if self.machines == Machines::Colocated && participants <= self.faults {
             return Err(
@@ -157,7 +157,8 @@ impl Config {
         Ok(())
     }
 
-    /// Gray and Lamport count a run that a participant initiates; the others, a separate coordinator.
+    /// Sets the options for a convention. Gray and Lamport assume that a participant initiates; the others, a
+    /// coordinator.
     pub(super) fn describe(&mut self, described: Described) {
         self.initiator = Initiator::of_convention(described.convention);
         self.machines = if described.colocated { Machines::Colocated } else { Machines::Shared };

@@ -1,5 +1,5 @@
-//! A participant, the paper's resource manager (RM): proposes its own vote in ballot 0 of its
-//! instance, and waits for what all instances come to.
+//! A participant, called a resource manager (RM) in the paper. It proposes its vote in ballot 0 of its own instance,
+//! and waits for the outcome of all instances.
 
 use alloc::vec;
 
@@ -14,9 +14,9 @@ use crate::protocol::{
 /// The volatile state of a participant.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Participant {
-    /// How far it is.
+    /// The current state.
     pub state: RmState,
-    /// What the acceptors say to it in ballot 0 (Faster Paxos Commit).
+    /// The acceptors' replies in ballot 0 (Faster Paxos Commit).
     pub said: Answers,
 }
 
@@ -28,7 +28,7 @@ pub enum RmState {
     Unknown,
     /// Has done its part of the work; may still abort by itself.
     Working,
-    /// Makes ready to commit.
+    /// Is preparing to commit.
     Preparing,
     /// Has proposed `prepared`: may not decide alone.
     Prepared,
@@ -37,7 +37,7 @@ pub enum RmState {
 }
 
 impl RoleMachine<PaxosCommit> for Participant {
-    /// An RM that has prepared asks for the outcome; one that has not has aborted.
+    /// Restarts an RM, which asks for the outcome if it had prepared, and has aborted otherwise.
     fn boot(cx: Cx<'_>, log: &[Record], out: &mut Out) -> Self {
         let state = match log.last() {
             Some(Record::Prepared) => RmState::Prepared,
@@ -140,8 +140,8 @@ impl Participant {
         out.arm(Wait::Outcome);
     }
 
-    /// `RMChooseToAbort`, which an RM may until it has prepared. A crash may lose the record: without one it has
-    /// aborted too.
+    /// `RMChooseToAbort`, which is allowed until the RM has prepared. A crash may lose the record, because an empty log
+    /// also means abort.
     fn rm_choose_to_abort(&mut self, cx: Cx<'_>, out: &mut Out) {
         self.decide(Decision::Abort, out);
         if cx.config.aborting == Aborting::ShortCut {
@@ -161,7 +161,7 @@ impl Participant {
     }
 }
 
-/// Asks every leader for the outcome: one that knows it says so, one that does not finds out.
+/// Asks every leader for the outcome. A leader that does not know it yet determines it.
 fn inquire(cx: Cx<'_>, timer: Timer<Wait>, out: &mut Out) {
     let leaders = cx.setup.with_role(Role::Coordinator);
     if timer.attempt == 0 {

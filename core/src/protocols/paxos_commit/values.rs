@@ -14,16 +14,16 @@ pub struct Values {
     pub aborted: ProcessSet,
 }
 
-/// What an acceptor has accepted: values, and the ballot of every instance that has one (`bal`).
+/// The values that an acceptor has accepted, and their common ballot (`bal`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Accepted {
-    /// The ballot; 0 also while nothing is accepted.
+    /// The ballot, or 0 if nothing has been accepted.
     pub ballot: u8,
-    /// The values; all of them if the ballot is a leader's.
+    /// The values. A leader's ballot has one for every instance.
     pub values: Values,
 }
 
-/// What acceptors have said, each at last, in the order of their ids.
+/// The latest reply from each acceptor, ordered by id.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Answers(Vec<(ProcessId, Accepted)>);
 
@@ -40,7 +40,7 @@ impl Values {
         self == Self::default()
     }
 
-    /// These, and the later ones over them.
+    /// Merges two sets of values, with `later` taking precedence.
     pub(super) fn and(self, later: Self) -> Self {
         Self {
             prepared: self.prepared.without(later.aborted).union(later.prepared),
@@ -48,12 +48,12 @@ impl Values {
         }
     }
 
-    /// In a word: all that have a value are prepared, or one is aborted.
+    /// Summarises the values in a word: aborted if any is, and prepared otherwise.
     pub(super) fn word(self) -> &'static str {
         if self.aborted.is_empty() { "prepared" } else { "aborted" }
     }
 
-    /// The outcome, were these chosen: commit if every instance is prepared, abort if one is not.
+    /// Returns the outcome if these values are chosen: commit if all instances are prepared, abort if any is aborted.
     pub(super) fn outcome(self, participants: ProcessSet) -> Option<Decision> {
         if !self.aborted.is_empty() {
             Some(Decision::Abort)
@@ -81,7 +81,7 @@ impl Answers {
         self.0.len()
     }
 
-    /// Whose they are.
+    /// Returns the acceptors that have replied.
     pub(super) fn from(&self) -> ProcessSet {
         self.0.iter().map(|(id, _)| *id).collect()
     }
@@ -91,7 +91,7 @@ impl Answers {
     }
 }
 
-/// The values that a majority of the acceptors has accepted, by what they said in one ballot.
+/// Returns the values accepted by a majority, according to the replies in one ballot.
 pub(super) fn chosen(cx: Cx<'_>, answers: &Answers) -> Values {
     let by_majority = |has: &dyn Fn(&Values, ProcessId) -> bool| {
         let count = |rm| answers.said().filter(|accepted| has(&accepted.values, rm)).count();
@@ -103,8 +103,8 @@ pub(super) fn chosen(cx: Cx<'_>, answers: &Answers) -> Values {
     }
 }
 
-/// What may have been chosen, by what a majority of the acceptors reported: in every instance the
-/// value of the highest ballot.
+/// Returns the values that may have been chosen: for each instance, the one with the highest ballot among a majority's
+/// reports.
 pub(super) fn found(reported: &Answers) -> Values {
     let highest = reported.said().map(|accepted| accepted.ballot).max().unwrap_or(0);
     let of_highest = reported.said().filter(|accepted| accepted.ballot == highest);

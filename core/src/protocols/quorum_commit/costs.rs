@@ -1,10 +1,10 @@
-//! What the literature says that three-phase commit with quorums costs, failure-free.
+//! The published failure-free costs of three-phase commit with quorums.
 
 use alloc::format;
 
 use crate::protocol::{Case, Convention, Costs, Formula};
 
-/// The messages and delays of three-phase commit; none for a run that no publication counts.
+/// Returns the messages and delays of three-phase commit, if they are published for this case.
 pub(super) fn costs(case: &Case) -> Costs {
     let n = case.participants;
     if case.no_votes > 0 {

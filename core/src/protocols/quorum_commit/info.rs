@@ -1,4 +1,4 @@
-//! What is to be known about three-phase commit with quorums: options, variants, assumptions.
+//! Metadata of three-phase commit with quorums: options, variants and assumptions.
 
 use super::{
     Wait,

@@ -1,4 +1,4 @@
-//! The site that leads: polls the states of the others, brings a quorum to lean one way, and decides.
+//! The leader, which polls the other sites, moves a quorum to PC or PA, and decides.
 
 use super::{
     Cx, Lean, Message, Out, Stand, Wait, is_quorum, others,
@@ -8,8 +8,8 @@ use super::{
 use crate::protocol::{ProcessId, ProcessSet, Timer};
 
 impl Site {
-    /// Sk82 and KD98, termination: takes over, in the election that it has just called. If it has made its attempt in
-    /// it already, and crashed, it makes the same one again: there are never two in one election.
+    /// Sk82 and KD98, termination: leads the election just called. If the site made an attempt in this election before
+    /// a crash, it repeats that attempt, so that an election never has two.
     pub(super) fn lead(&mut self, cx: Cx<'_>, stand: Stand, out: &mut Out) {
         if let Stand { lean: Some(lean), attempt } = stand
             && attempt == self.election
@@ -24,7 +24,7 @@ impl Site {
         out.arm(Wait::Answers);
     }
 
-    /// An answer in this election. One in an earlier election is ignored. A quorum of acknowledgements decides.
+    /// Handles a reply, ignoring those to earlier elections. Decides once a quorum has acknowledged.
     pub(super) fn hear_as_leader(
         &mut self,
         cx: Cx<'_>,
@@ -58,7 +58,7 @@ impl Site {
         }
     }
 
-    /// Silent sites are not counted. If the others are not enough, it asks again.
+    /// Proceeds without the silent sites, or asks again if too few have replied.
     pub(super) fn lead_on(&mut self, cx: Cx<'_>, lead: Lead, timer: Timer<Wait>, out: &mut Out) {
         let again = match lead {
             Lead::Asking(poll) if poll.verdict(cx).is_some() => {
@@ -74,7 +74,7 @@ impl Site {
         out.arm(timer.again());
     }
 
-    /// The rules of termination, by the states that it was told.
+    /// Applies the termination rules to the reported states.
     fn conclude(&mut self, cx: Cx<'_>, stand: Stand, poll: Poll, out: &mut Out) {
         let Some(lean) = poll.verdict(cx) else {
             return;
@@ -93,7 +93,7 @@ impl Site {
         self.bring(cx, lean, with, to, out);
     }
 
-    /// PRE-COMMIT or PRE-ABORT to others, unless a quorum leans so already.
+    /// Sends PRE-COMMIT or PRE-ABORT, unless a quorum is already in that state.
     pub(super) fn bring(
         &mut self,
         cx: Cx<'_>,

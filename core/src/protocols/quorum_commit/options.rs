@@ -5,7 +5,7 @@ use crate::protocol::{OptionInfo, OptionKind, choices, options};
 options! {
     /// The options of three-phase commit with quorums.
     pub struct Config {
-        /// What an elected coordinator makes of the states that it hears of.
+        /// The termination rules that an elected coordinator applies.
         rules: Rules = OptionInfo {
             id: "rules",
             name: "Termination rule",
@@ -13,12 +13,12 @@ options! {
             kind: Rules::CHOICES,
             default: 0,
         };
-        /// How many elections there are beyond one less than the sites.
+        /// The number of extra elections, beyond the number of sites minus one.
         elections: u8 = ELECTIONS;
     }
 }
 
-/// The bound that the papers do not have.
+/// The limit on elections. The papers have no such limit.
 pub(super) const ELECTIONS: OptionInfo = OptionInfo {
     id: "elections",
     name: "Elections",
@@ -29,9 +29,9 @@ pub(super) const ELECTIONS: OptionInfo = OptionInfo {
 };
 
 choices! {
-    /// What an elected coordinator makes of the states that it hears of.
+    /// The termination rules that an elected coordinator applies.
     pub enum Rules {
-        /// Sk82: a site that leans one way stays so.
+        /// Sk82: a site never switches between PC and PA.
         Q3pc: "q3pc", "Q3PC: pre-commit and pre-abort are final (Skeen)";
         /// KD98: the latest attempt counts.
         E3pc: "e3pc", "E3PC: the latest attempt wins (Keidar, Dolev)";
@@ -39,7 +39,7 @@ choices! {
 }
 
 impl Config {
-    /// Whether the run is one of Keidar and Dolev's protocol.
+    /// Returns whether the run uses Keidar and Dolev's protocol.
     pub(super) fn is_e3pc(self) -> bool {
         self.rules == Rules::E3pc
     }

@@ -1,27 +1,26 @@
-//! What the site that leads knows of the others, and what the rules make of it.
+//! The leader's poll of the other sites, and the termination rules that evaluate it.
 
 use alloc::{vec, vec::Vec};
 
 use super::{Cx, Election, Lean, Stand, is_quorum, others};
 use crate::protocol::{Fact, FactValue, ProcessId, ProcessSet};
 
-/// What the site that leads knows of the others, and of itself.
+/// The leader's knowledge of all sites, including itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Lead {
-    /// Has asked where they stand.
+    /// Has requested their states.
     Asking(Poll),
-    /// Has told them how to lean, and counts those that do.
+    /// Has sent PRE-COMMIT or PRE-ABORT, and counts the sites in that state.
     Preparing { lean: Lean, with: ProcessSet },
 }
 
-/// Where the sites stand that have answered.
+/// The states of the sites that have replied.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Poll {
     pub(super) w: ProcessSet,
     pub(super) pc: ProcessSet,
     pub(super) pa: ProcessSet,
-    /// E3PC: the latest attempt of which one of them knows (`Max_Attempt`), and whether a site that knows of it
-    /// is in PA.
+    /// E3PC: the latest attempt reported (`Max_Attempt`), and whether any site that reported it is in PA.
     attempt: Election,
     disputed: bool,
 }
@@ -43,7 +42,7 @@ impl Poll {
         self.w.union(self.pc).union(self.pa)
     }
 
-    /// What to bring the sites to, if anything may be done.
+    /// Returns the state to move the sites to, if the rules allow one.
     pub(super) fn verdict(&self, cx: Cx<'_>) -> Option<Lean> {
         let lean = if cx.config.is_e3pc() { self.keidar_dolev(cx) } else { self.skeen(cx) };
         debug_assert!(lean.is_none() || is_quorum(cx, self.heard().len()), "by a quorum only");
@@ -70,7 +69,7 @@ impl Poll {
 }
 
 impl Lead {
-    /// Whose answers are missing.
+    /// Returns the processes that have not replied.
     pub(super) fn missing(&self, cx: Cx<'_>) -> ProcessSet {
         let heard = match self {
             Self::Asking(poll) => poll.heard(),
@@ -79,7 +78,7 @@ impl Lead {
         others(cx).without(heard)
     }
 
-    /// What a reader may know of it.
+    /// Returns the facts to display.
     pub(super) fn facts(&self, cx: Cx<'_>) -> Vec<Fact> {
         let name = match self {
             Self::Asking(_) => "states missing",

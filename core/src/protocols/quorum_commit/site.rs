@@ -16,9 +16,9 @@ use crate::protocol::{
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Site {
     pub(super) state: State,
-    /// The election that it follows, or is the coordinator of.
+    /// The election that the site follows or leads.
     pub(super) election: Election,
-    /// E3PC: the latest that its log knows of (`Last_Elected`); 0 in Q3PC, which logs none.
+    /// E3PC: the latest logged election (`Last_Elected`). Always 0 in Q3PC, which logs none.
     pub(super) last_elected: Election,
     pub(super) part: Part,
 }
@@ -31,13 +31,13 @@ pub(super) enum State {
     Initial,
     /// Prepares: its local work decides the vote.
     Preparing,
-    /// Has voted YES, and may lean one way. The coordinator, which has no vote to log, is here as soon as
-    /// it has asked.
+    /// Has voted YES, and may be in PC or PA. The coordinator logs no vote, and enters this state when it requests the
+    /// votes.
     Voted(Stand),
     Decided(Decision),
 }
 
-/// What a site does to bring the decision about.
+/// A site's role in reaching the decision.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Part {
     /// Waits for the elected site.
@@ -52,8 +52,8 @@ pub(super) enum Part {
 const W: Stand = Stand { lean: None, attempt: 0 };
 
 impl RoleMachine<QuorumCommit> for Site {
-    /// Restart: a site goes on where its log ends. The coordinator logs nothing before PC; without a record, it has
-    /// sent no PRE-COMMIT, and has aborted.
+    /// Restart: resumes from the log. The coordinator logs nothing before PC, so with an empty log it has sent no
+    /// PRE-COMMIT and has aborted.
     fn boot(cx: Cx<'_>, log: &[Record], out: &mut Out) -> Self {
         let (mut state, mut last_elected) = (State::Unknown, 0);
         for record in log {
@@ -127,7 +127,7 @@ impl RoleMachine<QuorumCommit> for Site {
         Status { state: state.into(), outcome_status, locks, facts }
     }
 
-    /// Whose answer a timer waits for.
+    /// Returns the processes whose replies a timer waits for.
     fn awaits(&self, cx: Cx<'_>, timer: Wait) -> ProcessSet {
         match (timer, self.part) {
             (Wait::Votes, Part::Collects { yes }) => others(cx).without(yes),
@@ -161,7 +161,7 @@ impl Site {
         }
     }
 
-    /// The elected site is silent: the next one takes over.
+    /// Moves to the next election, because the elected site is silent.
     fn elect(&mut self, cx: Cx<'_>, stand: Stand, timer: Timer<Wait>, out: &mut Out) {
         let next = next_election(cx, self.election);
         self.election = next.unwrap_or(self.election);
@@ -176,9 +176,9 @@ impl Site {
         }
     }
 
-    /// E3PC: a site that inquires has come to the last election, and heeds no earlier one, so the leader of an
-    /// earlier one is not followed. A follower gets to the last election without being told. In Q3PC no site remembers
-    /// across a crash which election it followed last, and so none gets past an election that is being led.
+    /// E3PC: an inquiring site has reached the last election and ignores earlier ones, so the leader of an earlier one
+    /// must catch up. A follower gets there by itself. In Q3PC, sites forget their election in a crash, so none
+    /// overtakes an election that is being led.
     fn catch_up(&mut self, cx: Cx<'_>, stand: Stand, out: &mut Out) {
         let last = last_election(cx);
         let leads_in_vain = matches!(self.part, Part::Leads(_)) && self.election < last;
@@ -241,7 +241,7 @@ impl Site {
         out.send(COORDINATOR, Message::No);
     }
 
-    /// The coordinator: phase 1 ends with the last YES, and phase 2 brings the sites to PC.
+    /// Counts a vote at the coordinator. The last YES ends phase 1, and phase 2 moves the sites to PC.
     fn count(&mut self, cx: Cx<'_>, stand: Stand, from: ProcessId, yes: bool, out: &mut Out) {
         let Part::Collects { yes: votes } = &mut self.part else {
             return;
@@ -257,8 +257,8 @@ impl Site {
         }
     }
 
-    /// PRE-COMMIT or PRE-ABORT: leans as the elected site says, and acknowledges; not as one that was elected before.
-    /// Sk82: not from PC to PA or back.
+    /// Adopts and acknowledges PRE-COMMIT or PRE-ABORT, unless it is from an earlier election. Sk82: a site never
+    /// switches between PC and PA.
     fn prepare(
         &mut self,
         cx: Cx<'_>,
@@ -279,7 +279,7 @@ impl Site {
         out.arm(Wait::Decision);
     }
 
-    /// Comes to lean, in the election that it follows. KD98: that is its `Last_Attempt`.
+    /// Enters PC or PA in the current election, which becomes `Last_Attempt` (KD98).
     pub(super) fn lean(&mut self, cx: Cx<'_>, stand: Stand, lean: Lean, out: &mut Out) {
         let attempt = if cx.config.is_e3pc() { self.election } else { 0 };
         let now = Stand { lean: Some(lean), attempt };
@@ -290,7 +290,7 @@ impl Site {
         }
     }
 
-    /// KD98, `Last_Elected`: from now on, also after a crash, no earlier election counts.
+    /// KD98, `Last_Elected`: durably promises to ignore earlier elections.
     pub(super) fn promise(&mut self, cx: Cx<'_>, out: &mut Out) {
         if cx.config.is_e3pc() && self.last_elected != self.election {
             self.last_elected = self.election;
@@ -305,7 +305,7 @@ impl Site {
         self.part = Part::Follows;
     }
 
-    /// Tells the elected site where it stands; not one that was elected before.
+    /// Reports this site's state, unless the request is from an earlier election.
     fn answer(
         &mut self,
         cx: Cx<'_>,
@@ -323,7 +323,7 @@ impl Site {
         out.arm(Wait::Decision);
     }
 
-    /// Answers a site that asks. If it has not voted, it aborts now, and so can tell.
+    /// Answers an inquiry. A site that has not voted aborts first, and so knows the outcome.
     fn help(&mut self, from: ProcessId, out: &mut Out) {
         match self.state {
             State::Initial => self.decide(Decision::Abort, out),
@@ -337,7 +337,7 @@ impl Site {
         }
     }
 
-    /// Is told the decision. If it leads, it has followers that wait for it, too.
+    /// Handles a received decision. A leader forwards it to its waiting followers.
     fn hear(&mut self, cx: Cx<'_>, from: ProcessId, told: Decision, out: &mut Out) {
         match (self.state, self.part) {
             (State::Voted(_), Part::Follows) => self.decide(told, out),

@@ -1,5 +1,5 @@
-//! The bus: passes on what is published, and keeps the event that ends the saga. It holds nothing back: the
-//! receipt comes from the process that has taken the event, which is the bus only for what it keeps.
+//! The bus, which forwards events without buffering and stores the one that ends the saga. Receipts come from the
+//! consumer, so the bus sends them only for events that it stores.
 
 use alloc::vec;
 
@@ -13,9 +13,9 @@ use crate::protocol::{Decision, Input, Note, OutcomeStatus, ProcessSet, RoleMach
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Bus {
     ended: Option<Decision>,
-    /// Of a failure that was fanned out, the step.
+    /// The step whose failure was fanned out.
     failed: Option<u8>,
-    /// Which services have undone their steps since.
+    /// The services that have compensated since the failure.
     undone: ProcessSet,
 }
 
@@ -74,8 +74,8 @@ impl Bus {
         receipt(event, out);
     }
 
-    /// The end is known by all of the events together. They are not written down, so they stay in the
-    /// outboxes of their services until there is nothing more to be lost.
+    /// Collects the events that together end the saga. The bus does not log them, so they stay in their outboxes until
+    /// the outcome is durable.
     fn gather(&mut self, event: Event, out: &mut Out) {
         if event.what == What::Failed {
             self.failed = Some(event.step);

@@ -1,4 +1,4 @@
-//! What a choreographed saga costs, failure-free: its events.
+//! The failure-free costs of a choreographed saga.
 
 use alloc::format;
 
@@ -14,7 +14,7 @@ const FAN_OUT: &str = "The published formula counts only the k events up to the 
 the k−1 earlier services and to the bus, and k−1 more events report the compensations to the bus. No convention \
 counts receipts, which belong to the transport layer.";
 
-/// The formulas that fit a case.
+/// Returns the formulas that apply to a case.
 pub(super) fn costs(case: &Case) -> Costs {
     let config = Config::of(&case.options);
     if config.mistake.is_some() {

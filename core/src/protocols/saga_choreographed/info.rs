@@ -1,4 +1,4 @@
-//! What is to be known about choreographed sagas: options, variants, mistakes, assumptions.
+//! Metadata of choreographed sagas: options, variants, mistakes and assumptions.
 
 use super::{
     Wait,

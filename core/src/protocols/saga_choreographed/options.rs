@@ -5,7 +5,7 @@ use crate::protocol::{OptionInfo, OptionKind, choices, mistakes, options};
 options! {
     /// The options of choreographed sagas.
     pub struct Config {
-        /// Which way events go.
+        /// The route that events take.
         delivery: Delivery = OptionInfo {
             id: "delivery",
             name: "Event routing",
@@ -14,7 +14,7 @@ options! {
             kind: Delivery::CHOICES,
             default: 0,
         };
-        /// How often a service tries a step again that failed.
+        /// The number of times that a service retries a failed step.
         retries: u8 = OptionInfo {
             id: "retries",
             name: "Retries per step",
@@ -23,7 +23,7 @@ options! {
             kind: OptionKind::Number { least: 0, greatest: 8 },
             default: 2,
         };
-        /// After how many attempts to reach the next service its step is cancelled; 0: never.
+        /// The number of attempts to reach the next service before its step is cancelled, or 0 for no limit.
         stuck: u8 = OptionInfo {
             id: "stuck",
             name: "Attempts before cancelling",
@@ -33,9 +33,9 @@ options! {
             kind: OptionKind::Number { least: 0, greatest: 8 },
             default: 0,
         };
-        /// The mistake that is made, if one is.
+        /// The enabled mistake, if any.
         mistake: Option<Mistake> = Mistake::OPTION;
-        /// To whom a failure goes.
+        /// The recipients of a failure event.
         failure: Failure = OptionInfo {
             id: "failure",
             name: "Report a failure to",
@@ -48,7 +48,7 @@ options! {
 }
 
 choices! {
-    /// Which way events go.
+    /// The route that events take.
     pub enum Delivery {
         /// Straight to the service that reacts to them.
         PointToPoint: "point-to-point", "from service to service";
@@ -58,11 +58,11 @@ choices! {
 }
 
 choices! {
-    /// To whom a failure goes.
+    /// The recipients of a failure event.
     pub enum Failure {
-        /// To the service before, which undoes its step and tells the one before it.
+        /// The previous service, which compensates and then notifies its own predecessor.
         Chained: "chained", "the previous service";
-        /// To all services before at once.
+        /// All earlier services at once.
         FannedOut: "fan-out", "all earlier services";
     }
 }

@@ -1,4 +1,4 @@
-//! A service: takes an event, carries out or undoes its step, and owes the next event.
+//! A service, which consumes an event, executes or compensates its step, and publishes the next event.
 
 use alloc::vec;
 
@@ -13,19 +13,19 @@ use crate::protocol::{
 /// The volatile state of a service.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Service {
-    /// Which step it carries out.
+    /// The step that this service executes.
     step: u8,
     row: Row,
     now: Option<Job>,
-    /// The event that it owes (Ri18 3.3.7), until every subscriber has given a receipt.
+    /// The outgoing event (Ri18 3.3.7), retained until every subscriber has sent a receipt.
     outbox: Option<Event>,
     /// The subscribers whose receipt is missing.
     owed: ProcessSet,
-    /// How often it has sent the event again, where that is limited.
+    /// The number of retransmissions, if they are limited.
     tries: u8,
 }
 
-/// What became of the step: the inbox too, since it says which events were taken.
+/// The state of the step. It also serves as the inbox, because it implies which events were consumed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Row {
     Empty,
@@ -35,18 +35,18 @@ enum Row {
     Tombstone,
 }
 
-/// A local transaction that is going on, or is going to be tried again.
+/// A local transaction that is running or waiting for a retry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct Job {
     work: Work,
-    /// The event that asked for it; absent: the beginning.
+    /// The triggering event, or `None` at the start of the saga.
     because: Option<Event>,
-    /// How often it has failed, up to one more than it may.
+    /// The number of failures, capped at one more than the limit.
     failures: u8,
 }
 
 impl RoleMachine<SagaChoreographed> for Service {
-    /// Ri18 3.3.7: what the outbox holds is sent again.
+    /// Ri18 3.3.7: resends the event in the outbox.
     fn boot(cx: Cx<'_>, log: &[Record], out: &mut Out) -> Self {
         let step = cx.me.0.saturating_sub(1);
         let (row, owed) = (Row::Empty, ProcessSet::EMPTY);
@@ -124,7 +124,7 @@ impl RoleMachine<SagaChoreographed> for Service {
 }
 
 impl Service {
-    /// Ri18 4.2.1 and 3.3.6: reacts to an event, once. Of one that was taken already only the receipt is missing.
+    /// Ri18 4.2.1 and 3.3.6: handles an event once. A duplicate only gets another receipt.
     fn take(&mut self, cx: Cx<'_>, event: Event, out: &mut Out) {
         if self.now.is_some() {
             // It will come again.
@@ -189,7 +189,7 @@ impl Service {
         self.answer(cx, job, event, out);
     }
 
-    /// GS87 5, backward recovery: the step has no effect, and its event has those before it undone.
+    /// GS87 5, backward recovery: refuses the step, and publishes the event that triggers earlier compensations.
     fn refuse(&mut self, cx: Cx<'_>, job: Job, out: &mut Out) {
         let event = Event::new(self.step, What::Failed);
         self.row = Row::Failed;
@@ -213,8 +213,8 @@ impl Service {
         out.arm(Wait::Receipt);
     }
 
-    /// Sends what it owes again, or cancels the next step if its service is gone for too long. The saga
-    /// turns round when that service has taken the cancellation: it may have done its step.
+    /// Resends the outgoing event, or cancels the next step if its service stays silent. The rollback starts only after
+    /// that service has handled the cancellation, because it may have executed its step.
     fn relay(&mut self, cx: Cx<'_>, timer: Timer<Wait>, out: &mut Out) {
         let Some(event) = self.outbox else {
             return;

@@ -1,12 +1,11 @@
-//! What an orchestrated saga costs, failure-free: a command and a reply for every step, and for every
-//! compensation.
+//! The failure-free costs of an orchestrated saga: a command and a reply for each step and compensation.
 
 use alloc::format;
 
 use super::options::{Business, Config, Mistake};
 use crate::protocol::{Case, Configuration, Costs, Formula};
 
-/// The formulas that fit a case.
+/// Returns the formulas that apply to a case.
 pub(super) fn costs(case: &Case) -> Costs {
     let config = Config::of(&case.options);
     let checkout = config.business == Business::Checkout;

@@ -2,13 +2,13 @@
 
 use crate::protocol::{OptionInfo, OptionKind, choices, mistakes, options};
 
-/// How many steps a checkout has.
+/// The number of steps in a checkout.
 const CHECKOUT_STEPS: u8 = 3;
 
 options! {
     /// The options of orchestrated sagas. Steps are counted from 1; 0 is none.
     pub struct Config {
-        /// What the services do.
+        /// The business domain of the services.
         business: Business = OptionInfo {
             id: "business",
             name: "Steps",
@@ -17,7 +17,7 @@ options! {
             kind: Business::CHOICES,
             default: 0,
         };
-        /// How many sagas run over the same services.
+        /// The number of sagas that share the services.
         sagas: u8 = OptionInfo {
             id: "sagas",
             name: "Concurrent sagas",
@@ -26,7 +26,7 @@ options! {
             kind: OptionKind::Number { least: 1, greatest: 2 },
             default: 1,
         };
-        /// How often a step is asked for again before the saga turns round.
+        /// The number of retries of a step before the saga rolls back.
         retries: u8 = OptionInfo {
             id: "retries",
             name: "Retries per step",
@@ -35,7 +35,7 @@ options! {
             kind: OptionKind::Number { least: 0, greatest: 8 },
             default: 2,
         };
-        /// After how many attempts a compensation is parked; 0: never.
+        /// The number of attempts before a compensation is parked, or 0 for no limit.
         dead_letter: u8 = OptionInfo {
             id: "dead-letter",
             name: "Dead letter after",
@@ -53,7 +53,7 @@ options! {
             kind: OptionKind::Number { least: 0, greatest: 64 },
             default: 0,
         };
-        /// From this step on every step succeeds in the end.
+        /// The first of the steps that always succeed eventually.
         retriable_from: u8 = OptionInfo {
             id: "retriable-from",
             name: "Retriable from",
@@ -62,7 +62,7 @@ options! {
             kind: OptionKind::Number { least: 0, greatest: 64 },
             default: 0,
         };
-        /// How many items a checkout finds in stock.
+        /// The initial stock in a checkout.
         stock: u8 = OptionInfo {
             id: "stock",
             name: "Items in stock",
@@ -70,7 +70,7 @@ options! {
             kind: OptionKind::Number { least: 0, greatest: 9 },
             default: 2,
         };
-        /// Which customer of a checkout cannot pay.
+        /// The customer whose payment is declined in a checkout.
         declined: u8 = OptionInfo {
             id: "declined",
             name: "Payment declined",
@@ -78,17 +78,17 @@ options! {
             kind: OptionKind::Number { least: 0, greatest: 2 },
             default: 0,
         };
-        /// The mistake that is made, if one is.
+        /// The enabled mistake, if any.
         mistake: Option<Mistake> = Mistake::OPTION;
     }
 }
 
 choices! {
-    /// What the services do, and whose words name it.
+    /// The business domain, which determines the behaviour and names of the steps.
     pub enum Business {
-        /// The papers' steps: T1, C1.
+        /// Abstract steps, named as in the papers: T1, C1.
         Steps: "steps", "T1, T2, …";
-        /// Those of a shop.
+        /// The steps of a shop's checkout.
         Checkout: "checkout", "checkout: inventory, payment, shipping";
     }
 }
@@ -202,23 +202,23 @@ mistakes! {
 }
 
 impl Config {
-    /// Whether a step, counted from 0, is sure to succeed in the end, so that it is tried until it does.
+    /// Returns whether a step, counted from 0, always succeeds eventually, and so is retried until it does.
     pub(super) fn is_retriable(self, step: u8) -> bool {
         let from = self.retriable_from;
         from != 0 && step + 1 >= from && !self.makes(Mistake::NoRetryAfterPivot)
     }
 
-    /// Whether a step, counted from 0, is the pivot: once it is done the saga only goes forward.
+    /// Returns whether a step, counted from 0, is the pivot: once it is done the saga only goes forward.
     pub(super) fn is_pivot(self, step: u8) -> bool {
         step + 1 == self.pivot
     }
 
-    /// Whether a service of the shop keeps others away from what a saga has not ended with.
+    /// Returns whether the shop protects the data of an unfinished saga with a semantic lock.
     pub(super) fn has_lock(self) -> bool {
         self.business == Business::Checkout && !self.makes(Mistake::NoSemanticLock)
     }
 
-    /// Why a combination makes no sense, if it makes none.
+    /// Validates the combination of options.
     pub(super) fn check(self, participants: u8) -> Result<(), &'static str> {
         let Self { pivot, retriable_from: retriable, .. } = self;
         let checkout = self.business == Business::Checkout;

@@ -14,7 +14,7 @@ use crate::protocol::{
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Orchestrator {
     at: At,
-    /// How often it has asked again, where that is limited.
+    /// The number of retries, if they are limited.
     tries: u8,
 }
 
@@ -30,12 +30,12 @@ enum At {
     Completed { lock_released: bool },
     /// Every step that may have taken effect is undone.
     Compensated,
-    /// People have to undo this step.
+    /// An operator has to undo this step.
     Parked(u8),
 }
 
 impl RoleMachine<SagaOrchestrated> for Orchestrator {
-    /// Restart, by the last record of the saga log (GS87 5): what it asked for is asked for again.
+    /// Restart (GS87 5): resends the command in the last record of the saga log.
     fn boot(cx: Cx<'_>, log: &[Record], out: &mut Out) -> Self {
         let at = match log.last() {
             Some(Record::Step(step)) => At::Step(*step),
@@ -93,7 +93,7 @@ impl RoleMachine<SagaOrchestrated> for Orchestrator {
 }
 
 impl Orchestrator {
-    /// The reply to the last command.
+    /// Handles the reply to the last command.
     fn hear(&mut self, cx: Cx<'_>, body: Body, out: &mut Out) {
         match (self.at, body) {
             (At::Step(step), Body::Done) => self.go_to(cx, step + 1, out),
@@ -116,9 +116,9 @@ impl Orchestrator {
         }
     }
 
-    /// No reply: asks again. GS87 6, forward recovery: for a pivot or retriable step, until it is answered. Any other
-    /// step turns the saga round in the end, and is undone too, since it may have taken effect. GS87 7: a
-    /// compensation that is not done is handed to people.
+    /// Retries after a timeout. GS87 6, forward recovery: a pivot or retriable step is retried until it is answered.
+    /// Any other step eventually causes a rollback, which includes that step because it may have taken effect. GS87 7:
+    /// a compensation that does not succeed is handed to an operator.
     fn lose_patience(&mut self, cx: Cx<'_>, timer: Timer<Wait>, out: &mut Out) {
         let retries = cx.config.retries;
         match self.at {
@@ -169,7 +169,7 @@ impl Orchestrator {
         self.ask(cx, out);
     }
 
-    /// GS87 5, backward recovery: undoes the steps below one, the last first.
+    /// GS87 5, backward recovery: compensates the steps before `below`, in reverse order.
     fn turn_round(&mut self, cx: Cx<'_>, below: u8, out: &mut Out) {
         let last = below.saturating_sub(1);
         let first = if cx.config.makes(Mistake::ForwardOrder) {
@@ -210,7 +210,7 @@ impl Orchestrator {
         }
     }
 
-    /// What a service has been asked for and has not answered, and the timer that waits for it.
+    /// Returns the outstanding call and its timer.
     fn asked(&self, cx: Cx<'_>) -> Option<(Call, Wait)> {
         let (step, direction, timer) = match self.at {
             At::Step(step) => (step, Direction::Forward, Wait::Reply),
@@ -223,7 +223,7 @@ impl Orchestrator {
     }
 }
 
-/// The step to be undone after this one: the next lower one that can be.
+/// Returns the next lower step that can be compensated.
 fn next_to_undo(cx: Cx<'_>, step: u8, last: u8) -> Option<u8> {
     let can_be = |step: &u8| !cx.config.is_pivot(*step);
     if cx.config.makes(Mistake::ForwardOrder) {

@@ -15,11 +15,11 @@ use crate::protocol::{
 /// The volatile state of a service.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Service {
-    /// What became of its step in each saga.
+    /// The state of this service's step in each saga.
     rows: Vec<Row>,
-    /// The local transaction that is going on: one at a time.
+    /// The running local transaction. Only one runs at a time.
     now: Option<Call>,
-    /// Commands that wait for it to end, each at most once.
+    /// The queued commands, without duplicates.
     waiting: Vec<Call>,
     shop: Shop,
 }
@@ -106,7 +106,7 @@ impl RoleMachine<SagaOrchestrated> for Service {
 }
 
 impl Service {
-    /// Whether a compensation is not made to wait for its step, which is still at work.
+    /// Returns whether a compensation runs without waiting for its step to finish.
     fn overtakes(&self, cx: Cx<'_>, call: Call) -> bool {
         let at_work = call.direction == Direction::Backward && self.now == Some(call.forward());
         at_work && cx.config.makes(Mistake::UndoOvertakesWork)
@@ -143,7 +143,7 @@ impl Service {
         }
     }
 
-    /// Begins a step, if the business admits it.
+    /// Begins a step if the business rules allow it.
     fn begin(&mut self, cx: Cx<'_>, call: Call, out: &mut Out) {
         let answer = self.shop.asked(cx, call);
         if let Answer::Busy = answer {
@@ -178,7 +178,7 @@ impl Service {
         }
     }
 
-    /// The effect and its key are one local transaction (Ri18 3.3.6).
+    /// Writes the effect and its key in one local transaction (Ri18 3.3.6).
     fn commit(&mut self, cx: Cx<'_>, call: Call, out: &mut Out) {
         let key_apart = cx.config.makes(Mistake::KeyAfterEffect);
         out.force(if key_apart { Record::Effect(call) } else { Record::Did(call) });
@@ -209,7 +209,7 @@ impl Service {
         reply(call, Body::Refused, out);
     }
 
-    /// Empty rollback (Seata): there is nothing to undo, and a tombstone keeps it so if the step comes late.
+    /// Empty rollback (Seata): with nothing to undo, writes a tombstone so that a late step has no effect.
     fn bury(&mut self, cx: Cx<'_>, call: Call, out: &mut Out) {
         if !cx.config.makes(Mistake::NoTombstone) {
             out.force(Record::Tombstone(call.forward()));

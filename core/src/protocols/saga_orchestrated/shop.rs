@@ -1,45 +1,44 @@
-//! The business of a checkout: stock at the first service, balances at the second, shipments at the
-//! third. With plain steps there is none.
+//! The business logic of a checkout: stock at the first service, balances at the second and shipments at the third.
+//! Abstract steps have no business logic.
 //!
-//! A reservation is undone by writing back what it found. That is right as long as no other saga has
-//! written in between, which the semantic lock (Ri18 4.3.2) sees to: a saga that finds the item pending is
-//! told to try again. (Adding one again would not lose an update, but others would still have seen a stock
-//! that was only reserved.)
+//! A reservation is undone by restoring the value that it read. This is correct only if no other saga has written in
+//! between, which the semantic lock (Ri18 4.3.2) ensures: a saga that finds the item pending is told to retry.
+//! Incrementing the stock instead would avoid lost updates, but others would still have seen a provisional value.
 
 use alloc::{vec, vec::Vec};
 
 use super::{Call, Cx, Direction, options::Business};
 use crate::protocol::{Fact, FactValue};
 
-/// What every item costs.
+/// The price of an item.
 const PRICE: u8 = 30;
-/// What a customer has.
+/// A customer's initial balance.
 const FUNDS: u8 = 100;
-/// What a customer has whose payment is declined.
+/// The initial balance of a customer whose payment is declined.
 const TOO_LITTLE: u8 = 10;
 
-/// What a service of the shop keeps.
+/// The data of one service in the shop.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Shop {
-    /// The steps have no business.
+    /// No data, for abstract steps.
     Plain,
     /// The first service.
     Inventory {
         stock: u8,
-        /// Which saga wrote the stock last, if any did.
+        /// The saga that last wrote the stock, if any.
         writer: Option<u8>,
-        /// What each saga found when it reserved.
+        /// The stock and writer that each saga read when it reserved.
         found: [Option<(u8, Option<u8>)>; 2],
-        /// Which saga has not ended with the item.
+        /// The unfinished saga that holds the item.
         pending: Option<u8>,
     },
-    /// The second service: of each customer.
+    /// The second service, with the balance of each customer.
     Payment { balances: [u8; 2] },
     /// The third service.
     Shipping { shipments: u8 },
 }
 
-/// What the business says to a step.
+/// The result of checking a step against the business rules.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Answer {
     Admitted,
@@ -48,7 +47,7 @@ pub(super) enum Answer {
 }
 
 impl Shop {
-    /// The part of the shop that a process keeps, at the beginning.
+    /// Returns the initial data of a service.
     pub(super) fn of(cx: Cx<'_>) -> Self {
         let step = cx.me.0.saturating_sub(cx.config.sagas);
         let declined = cx.config.declined;
@@ -79,12 +78,12 @@ impl Shop {
         }
     }
 
-    /// Whether sagas meet in what is kept here.
+    /// Returns whether several sagas access this data.
     pub(super) fn is_shared(&self) -> bool {
         matches!(self, Self::Inventory { .. })
     }
 
-    /// The saga whose write a read of the stock sees now.
+    /// Returns the saga that wrote the current stock.
     pub(super) fn writer(&self) -> Option<u8> {
         match self {
             Self::Inventory { writer, .. } => *writer,
@@ -96,7 +95,7 @@ impl Shop {
         matches!(self, Self::Inventory { pending, .. } if *pending == Some(saga))
     }
 
-    /// Lets a command take effect.
+    /// Applies a command.
     pub(super) fn change(&mut self, call: Call) {
         let forward = call.direction == Direction::Forward;
         match self {
@@ -155,7 +154,7 @@ impl Shop {
     }
 }
 
-/// Each customer has a saga.
+/// Returns the customer of a call. Each customer has one saga.
 fn customer(call: Call) -> usize {
     usize::from(call.saga).min(1)
 }

@@ -39,7 +39,7 @@ enum State {
 }
 
 impl RoleMachine<ThreePhase> for Coordinator {
-    /// Restart: goes on from the last record.
+    /// Restart: resumes from the last record.
     fn boot(cx: Cx<'_>, log: &[Record], out: &mut Out) -> Self {
         let nobody = ProcessSet::EMPTY;
         let mut this = Self { state: State::Unknown, yes: nobody, no: nobody, silent: nobody };
@@ -110,7 +110,7 @@ impl RoleMachine<ThreePhase> for Coordinator {
         Status { state: state.into(), outcome_status, locks: false, facts }
     }
 
-    /// Whose answer a timer waits for.
+    /// Returns the processes whose replies a timer waits for.
     fn awaits(&self, cx: Cx<'_>, timer: Wait) -> ProcessSet {
         match (timer, self.state) {
             (Wait::Votes, State::Initial) => ProcessSet::one(INITIATOR),
@@ -151,7 +151,8 @@ impl Coordinator {
         }
     }
 
-    /// BHG 7.5, phases 2 and 3: the last acknowledgement of PRE-COMMIT commits, that of the decision ends it.
+    /// BHG 7.5, phases 2 and 3: commits once all have acknowledged PRE-COMMIT, and ends once all have acknowledged the
+    /// decision.
     fn acknowledge(&mut self, cx: Cx<'_>, from: ProcessId, out: &mut Out) {
         if !self.silent.remove(from) || !self.silent.is_empty() {
             return;
@@ -173,7 +174,7 @@ impl Coordinator {
         out.arm(Wait::Votes);
     }
 
-    /// The participants that have not voted.
+    /// Returns the participants that have not voted.
     fn missing(&self, cx: Cx<'_>) -> ProcessSet {
         cx.setup.with_role(Role::Participant).without(self.yes.union(self.no))
     }
@@ -196,8 +197,8 @@ impl Coordinator {
         out.arm(Wait::Acks);
     }
 
-    /// BHG 7.5, phase 3, or an abort: the decision is on disk before it is told to every participant that has not
-    /// aborted by itself.
+    /// BHG 7.5, phase 3, or an abort: forces the decision, then sends it to every participant that has not aborted
+    /// unilaterally.
     fn decide(&mut self, cx: Cx<'_>, decision: Decision, out: &mut Out) {
         out.disarm(Wait::Votes);
         out.disarm(Wait::Acks);

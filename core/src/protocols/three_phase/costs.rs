@@ -1,11 +1,11 @@
-//! What the literature says that three-phase commit costs, failure-free.
+//! The published failure-free costs of three-phase commit.
 
 use alloc::format;
 
 use super::options::Config;
 use crate::protocol::{Case, Configuration, Convention, Costs, Formula, Initiator};
 
-/// The published formulas that fit a case; none for a run that no publication counts.
+/// Returns the published formulas that apply to a case, if any.
 pub(super) fn costs(case: &Case) -> Costs {
     let config = Config::of(&case.options);
     let by_participant = config.initiator == Initiator::Participant;
@@ -45,8 +45,8 @@ pub(super) fn costs(case: &Case) -> Costs {
     }
 }
 
-/// Three rounds of requests and answers, and every forced write: prepare, pre-commit and outcome of
-/// each participant, and the decision.
+/// Counts three rounds of requests and replies, and every forced write: the decision, and each participant's prepare,
+/// pre-commit and outcome.
 fn r_star(case: &Case, config: Config) -> Costs {
     let n = case.participants;
     let forced_writes = if config.pre_commit_unforced {
@@ -72,8 +72,8 @@ fn bernstein(case: &Case) -> Costs {
     }
 }
 
-/// GL06 does not treat three phases; its way of counting does: the initiator's first message counts,
-/// and what has to be on disk until the outcome is known.
+/// Applies GL06's convention, although the paper does not cover three phases. It counts the initiator's first message
+/// and the writes needed before the outcome is known.
 fn gray_lamport(case: &Case, config: Config) -> Costs {
     let n = case.participants;
     let messages = if config.colocated {

@@ -1,12 +1,12 @@
-//! BHG 7.5, election and total failure: which process coordinates, what it knows of the others, and the roll of
-//! processes that have crashed.
+//! BHG 7.5, election and total failure: the choice of coordinator, its knowledge of the others, and the roll call of
+//! recovered processes.
 
 use alloc::{vec, vec::Vec};
 
 use super::{COORDINATOR, Cx, View, others};
 use crate::protocol::{Decision, Fact, FactValue, ProcessId, ProcessSet, Role};
 
-/// What an elected coordinator knows.
+/// The state of an elected coordinator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Lead {
     pub(super) view: View,
@@ -17,16 +17,16 @@ pub(super) struct Lead {
 pub(super) enum Stage {
     /// Has asked for states.
     Asking { uncertain: ProcessSet, committable: ProcessSet },
-    /// TR4: waits until the uncertain participants are so no more.
+    /// TR4: waits for the uncertain participants to acknowledge PRE-COMMIT.
     Preparing { silent: ProcessSet },
 }
 
-/// Every participant but this one.
+/// Returns every participant but this one.
 pub(super) fn other_participants(cx: Cx<'_>) -> ProcessSet {
     cx.setup.with_role(Role::Participant).without(ProcessSet::one(cx.me))
 }
 
-/// The coordinator of this number.
+/// Returns the coordinator of a view.
 pub(super) fn owner(cx: Cx<'_>, view: View) -> ProcessId {
     match view {
         0 => COORDINATOR,
@@ -34,15 +34,14 @@ pub(super) fn owner(cx: Cx<'_>, view: View) -> ProcessId {
     }
 }
 
-/// The number of the coordinator that takes over from this one. The last takes over for the second time
-/// from all others: nothing but false suspicion brings it so far, and a bound keeps the number of states
-/// finite.
+/// Returns the next view, or `None` after 2N views. The bound keeps the state space finite, and only false suspicion
+/// can reach it.
 pub(super) fn next_view(cx: Cx<'_>, view: View) -> Option<View> {
     (view + 1 < 2 * cx.setup.participants).then_some(view + 1)
 }
 
 impl Lead {
-    /// Whose answers are missing.
+    /// Returns the processes that have not replied.
     pub(super) fn missing(&self, cx: Cx<'_>) -> ProcessSet {
         match self.stage {
             Stage::Asking { uncertain, committable } => {
@@ -52,7 +51,7 @@ impl Lead {
         }
     }
 
-    /// What a reader may know of it.
+    /// Returns the facts to display.
     pub(super) fn facts(&self, cx: Cx<'_>) -> Vec<Fact> {
         let leads = Fact::new("leads", FactValue::Number(u32::from(self.view)));
         let missing = self.missing(cx);
@@ -67,10 +66,10 @@ impl Lead {
     }
 }
 
-/// What a process that has crashed and takes no part has been told by others like it.
+/// The replies that a passively recovered process has received from other recovered processes.
 ///
-/// BHG 7.5, total failure: no process may decide until the last one to fail is back. None knows which that was,
-/// but when every process has come back undecided, it is among them: the logs of all decide.
+/// BHG 7.5, total failure: no process may decide until the last one to fail has recovered. Its identity is unknown, but
+/// once every process has recovered undecided it must be among them, and their logs determine the outcome.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Roll {
     undecided: ProcessSet,
@@ -78,7 +77,7 @@ pub(super) struct Roll {
 }
 
 impl Roll {
-    /// Takes note of one answer; the decision, if every process has come back without one.
+    /// Records a reply, and returns the decision once every process has recovered undecided.
     pub(super) fn call(
         &mut self,
         cx: Cx<'_>,

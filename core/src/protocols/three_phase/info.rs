@@ -1,4 +1,4 @@
-//! What is to be known about three-phase commit: options, variants, mistakes, assumptions.
+//! Metadata of three-phase commit: options, variants, mistakes and assumptions.
 
 use super::{
     Wait,

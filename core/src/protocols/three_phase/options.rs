@@ -7,7 +7,7 @@ use crate::protocol::{
 options! {
     /// The options of three-phase commit.
     pub struct Config {
-        /// What a process does when it times out.
+        /// The action that a process takes on a timeout.
         rule: Rule = OptionInfo {
             id: "rule",
             name: "After a timeout",
@@ -24,7 +24,7 @@ options! {
             kind: Recovered::CHOICES,
             default: 0,
         };
-        /// What becomes of a PRE-COMMIT from an earlier coordinator.
+        /// The handling of a PRE-COMMIT from an earlier coordinator.
         outdated: Outdated = OptionInfo {
             id: "view-rule",
             name: "PRE-COMMIT from an earlier coordinator",
@@ -44,41 +44,41 @@ options! {
             ]),
             default: 0,
         };
-        /// The process that begins.
+        /// The process that initiates the commit.
         initiator: Initiator = OptionInfo::INITIATOR;
         /// Whether the coordinator shares a machine with the first participant.
         colocated: bool = OptionInfo::COLOCATED;
-        /// The mistake that is made, if one is.
+        /// The enabled mistake, if any.
         mistake: Option<Mistake> = Mistake::OPTION;
     }
 }
 
 choices! {
-    /// What a process does when it times out.
+    /// The action that a process takes on a timeout.
     pub enum Rule {
         /// Participants elect the next coordinator (Skeen; Bernstein, Hadzilacos, Goodman).
         Elected: "elected", "elect a new coordinator (as published)";
-        /// READY aborts, PRECOMMITTED commits, each alone.
+        /// READY aborts and PRECOMMITTED commits, both unilaterally.
         Naive: "naive", "READY aborts, PRECOMMITTED commits (naive)";
         /// PRECOMMITTED commits and tells the others, READY waits.
         Course: "course", "PRECOMMITTED commits and notifies, READY waits";
-        /// The same, and a coordinator that finds no decision in its log aborts, whatever it had sent.
+        /// Like `Course`, but a coordinator that recovers without a logged decision aborts, whatever it had sent.
         CourseAbort: "course-abort", "as above, but an undecided coordinator aborts on recovery";
     }
 }
 
 choices! {
-    /// What a participant does that restarts in READY or PRECOMMITTED.
+    /// The behaviour of a participant that restarts in READY or PRECOMMITTED.
     pub enum Recovered {
-        /// Passive recovery: it only asks.
+        /// Passive recovery: the participant only asks for the decision.
         Asks: "asks", "only asks for the decision";
-        /// It answers an elected coordinator, and may be one.
+        /// The participant answers an elected coordinator, and may become one.
         TakesPart: "takes-part", "takes part in termination";
     }
 }
 
 choices! {
-    /// What a participant that has answered a later coordinator does with a PRE-COMMIT of an earlier one.
+    /// The handling of a PRE-COMMIT by a participant that has already answered a later coordinator.
     pub enum Outdated {
         /// The view rule.
         Ignored: "ignored", "is ignored (the view rule)";
@@ -123,31 +123,31 @@ mistakes! {
 }
 
 impl Rule {
-    /// Whether a PRE-COMMIT is as good as a decision.
+    /// Returns whether a PRE-COMMIT is treated as a decision.
     pub(super) fn is_the_courses(self) -> bool {
         matches!(self, Self::Course | Self::CourseAbort)
     }
 }
 
 impl Config {
-    /// What a process does when it times out, mistaken or not.
+    /// Returns the effective timeout rule, taking any mistake into account.
     pub(super) fn on_timeout(self) -> Rule {
         if self.makes(Mistake::TimeoutsAreTruth) { Rule::Naive } else { self.rule }
     }
 
-    /// Whether a participant that has answered a coordinator takes nothing from an earlier one.
+    /// Returns whether a participant that has answered a coordinator ignores earlier ones.
     pub(super) fn keeps_to_views(self) -> bool {
         self.outdated == Outdated::Ignored && !self.makes(Mistake::HeedsOldCoordinator)
     }
 
-    /// Whether a participant that has crashed takes part as the others do.
+    /// Returns whether a participant that has crashed takes part as the others do.
     pub(super) fn lets_recovered_vote(self) -> bool {
         self.recovered == Recovered::TakesPart
             || self.makes(Mistake::FreshVoter)
             || self.on_timeout().is_the_courses()
     }
 
-    /// Why a combination makes no sense, if it makes none.
+    /// Validates the combination of options.
     pub(super) fn check(self) -> Result<(), &'static str> {
         use Mistake::{AbortsWithoutAcks, FreshVoter, HeedsOldCoordinator, TimeoutsAreTruth};
         if self.rule == Rule::Elected {
@@ -169,7 +169,8 @@ impl Config {
         }
     }
 
-    /// Gray and Lamport count a run that a participant initiates; the others, a separate coordinator.
+    /// Sets the options for a convention. Gray and Lamport assume that a participant initiates; the others, a
+    /// coordinator.
     pub(super) fn describe(&mut self, described: Described) {
         self.initiator = Initiator::of_convention(described.convention);
         self.colocated = described.colocated;

@@ -36,19 +36,19 @@ pub(super) enum State {
     Decided(Decision),
 }
 
-/// What a participant does to bring the decision about.
+/// A participant's role in reaching the decision.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Part {
-    /// Waits for the coordinator of this number.
+    /// Waits for the coordinator of this view.
     Follows(View),
     /// Is the coordinator.
     Leads(Lead),
-    /// Has crashed, and only asks.
+    /// Has recovered from a crash, and only asks for the decision.
     Asks(Roll),
 }
 
 impl RoleMachine<ThreePhase> for Participant {
-    /// Restart: goes on from the last record.
+    /// Restart: resumes from the last record.
     fn boot(cx: Cx<'_>, log: &[Record], out: &mut Out) -> Self {
         let state = match log.last() {
             None => State::Unknown,
@@ -107,7 +107,7 @@ impl RoleMachine<ThreePhase> for Participant {
         Status { state: state.into(), outcome_status, locks, facts }
     }
 
-    /// Whose answer a timer waits for.
+    /// Returns the processes whose replies a timer waits for.
     fn awaits(&self, cx: Cx<'_>, timer: Wait) -> ProcessSet {
         match (timer, self.part) {
             (Wait::Decision, Part::Follows(view)) => ProcessSet::one(owner(cx, view)),
@@ -129,7 +129,7 @@ impl Participant {
         }
     }
 
-    /// Follows the rule of the run about a timeout after a YES: BHG's, or another.
+    /// Applies the configured rule, BHG's or another, to a timeout after voting YES.
     fn time_out(&mut self, cx: Cx<'_>, timer: Timer<Wait>, out: &mut Out) {
         match (self.part, cx.config.on_timeout(), self.state) {
             (Part::Asks(_), ..) => inquire(cx, timer, out),
@@ -195,8 +195,8 @@ impl Participant {
         out.send(COORDINATOR, Message::No);
     }
 
-    /// BHG 7.5, phase 2: it is not uncertain any more, and says so. View rule: not to an earlier coordinator.
-    /// Passive recovery: not after a crash.
+    /// BHG 7.5, phase 2: pre-commits and acknowledges, except for an earlier coordinator (view rule) or after a crash
+    /// (passive recovery).
     fn pre_commit(&mut self, cx: Cx<'_>, from: ProcessId, view: View, out: &mut Out) {
         let outdated = cx.config.keeps_to_views() && self.view().is_some_and(|newer| view < newer);
         if outdated || matches!(self.part, Part::Asks(_)) {
@@ -220,7 +220,7 @@ impl Participant {
         }
     }
 
-    /// The number of the coordinator that this participant follows, or is.
+    /// Returns the view that this participant follows or leads.
     pub(super) fn view(&self) -> Option<View> {
         match self.part {
             Part::Follows(view) => Some(view),
@@ -249,7 +249,7 @@ impl Participant {
         out.send(from, state);
     }
 
-    /// Answers a process that asks for the decision. If it has not voted, it aborts now, and so can tell.
+    /// Answers an inquiry. A participant that has not voted aborts first, and so knows the outcome.
     fn help(&mut self, from: ProcessId, out: &mut Out) {
         match self.state {
             State::Initial => self.decide(Decision::Abort, out),
@@ -266,7 +266,7 @@ impl Participant {
         }
     }
 
-    /// Is told the decision. If it leads, it has followers that wait for it, too.
+    /// Handles a received decision. A leader forwards it to its waiting followers.
     fn hear(&mut self, cx: Cx<'_>, from: ProcessId, message: &Message, out: &mut Out) {
         let Some(told) = decision_of(message) else {
             return;
@@ -291,7 +291,7 @@ impl Participant {
         }
     }
 
-    /// Another process has come back without a decision.
+    /// Records that another process has recovered without a decision.
     fn call_roll(&mut self, cx: Cx<'_>, from: ProcessId, committable: bool, out: &mut Out) {
         let Part::Asks(roll) = &mut self.part else {
             return;

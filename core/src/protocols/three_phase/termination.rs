@@ -22,7 +22,7 @@ impl Participant {
         out.arm(Wait::Answers);
     }
 
-    /// An answer to this coordinator; one to an earlier one is nothing to it.
+    /// Handles a reply to this coordinator, ignoring replies to earlier ones.
     pub(super) fn hear_as_leader(
         &mut self,
         cx: Cx<'_>,
@@ -52,8 +52,8 @@ impl Participant {
         }
     }
 
-    /// Every participant has answered, or is taken to have failed. TR1 and TR2 come before this: a participant that
-    /// has decided answers with its decision.
+    /// Applies TR3 or TR4 once every participant has replied or is presumed to have failed. TR1 and TR2 apply earlier,
+    /// because a participant that has decided replies with its decision.
     pub(super) fn conclude(&mut self, cx: Cx<'_>, out: &mut Out) {
         let Part::Leads(lead) = &mut self.part else {
             return;

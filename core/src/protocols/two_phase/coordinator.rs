@@ -1,5 +1,5 @@
-//! The coordinator: asks for votes, decides once, and tells its decision until every acknowledgement that
-//! it waits for is in.
+//! The coordinator, which collects votes, decides once, and resends its decision until it has every required
+//! acknowledgement.
 
 use alloc::vec;
 
@@ -43,7 +43,7 @@ pub(super) enum State {
 }
 
 impl Coordinator {
-    /// The rules, an arm each: what the coordinator does with an input in a state.
+    /// Applies the coordinator's rules to an input. Each match arm is one rule.
     pub(super) fn rule(&mut self, cx: Cx<'_>, input: Input<Message, Wait>, out: &mut Out) {
         match (self.state, input) {
             (State::Unknown, Input::Start) => self.start(cx, out),
@@ -93,7 +93,7 @@ impl Coordinator {
         }
     }
 
-    /// R* 2.2, restart: goes on from the last record.
+    /// R* 2.2, restart: resumes from the last record.
     fn restart(cx: Cx<'_>, log: &[Record], out: &mut Out) -> Self {
         let mut this = Self {
             state: State::Unknown,
@@ -132,8 +132,8 @@ impl Coordinator {
         }
     }
 
-    /// R* 2.1, phase 1: asks every participant that has not voted. R* 4: under presumed commit the list of
-    /// participants is on disk first. Without it a crash now would have an inquiry answered with "commit".
+    /// R* 2.1, phase 1: asks every participant that has not voted. R* 4: presumed commit first forces the participant
+    /// list, because otherwise an inquiry after a crash would be answered with "commit".
     fn ask(&mut self, cx: Cx<'_>, out: &mut Out) {
         if cx.config.presumption == Presumption::Commit {
             out.force(Record::Collecting);
@@ -150,7 +150,7 @@ impl Coordinator {
         out.arm(Wait::Votes);
     }
 
-    /// `TMRcvPrepared` of GL06's module, and its like for the other votes.
+    /// `TMRcvPrepared` of GL06's module, and its equivalent for other votes.
     fn count(&mut self, from: ProcessId, vote: &Message) {
         match vote {
             Yes => self.yes.insert(from),
@@ -167,13 +167,13 @@ impl Coordinator {
         self.asked.without(self.voted())
     }
 
-    /// The participants that are told the decision: one that voted NO has aborted already, and one that voted READ
-    /// has left the transaction (R* 3).
+    /// Returns the participants that are told the decision: one that voted NO has aborted already, and one that voted
+    /// READ has left the transaction (R* 3).
     fn told(&self) -> ProcessSet {
         self.asked.without(self.no).without(self.read)
     }
 
-    /// All votes are in, or the wait for them is over: commits if and only if every vote is YES or READ.
+    /// Decides after the last vote or a timeout. Commits if and only if every vote is YES or READ.
     fn decide(&mut self, cx: Cx<'_>, out: &mut Out) {
         if self.asked.without(self.yes.union(self.read)).is_empty() {
             self.commit(cx, out);
@@ -212,7 +212,7 @@ impl Coordinator {
         self.announce(cx, Decision::Abort, to, out);
     }
 
-    /// Tells the decision for the first time. One that is not acknowledged is forgotten at once (R* 3 and 4).
+    /// Sends the decision for the first time, and forgets it at once if it needs no acknowledgement (R* 3 and 4).
     fn announce(&mut self, cx: Cx<'_>, decision: Decision, to: ProcessSet, out: &mut Out) {
         out.broadcast(to, &Message::telling(decision));
         if cx.config.presumption.acknowledges(decision) {
@@ -262,7 +262,7 @@ impl Coordinator {
     }
 }
 
-/// What the world and observers ask of it.
+/// The interface to the world and its observers.
 impl RoleMachine<TwoPhase> for Coordinator {
     fn boot(cx: Cx<'_>, log: &[Record], out: &mut Out) -> Self {
         Self::restart(cx, log, out)

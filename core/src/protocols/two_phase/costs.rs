@@ -1,4 +1,4 @@
-//! What the literature says that two-phase commit costs, failure-free.
+//! The published failure-free costs of two-phase commit.
 
 use alloc::format;
 
@@ -8,7 +8,7 @@ use super::options::{
 };
 use crate::protocol::{Case, Configuration, Convention, Costs, Formula, Initiator};
 
-/// The published formulas that fit a case; none for a run that no publication counts.
+/// Returns the published formulas that apply to a case, if any.
 pub(super) fn costs(case: &Case) -> Costs {
     let Config { presumption, initiator, colocated, mistake, .. } = Config::of(&case.options);
     let by_participant = initiator == Initiator::Participant;

@@ -1,4 +1,4 @@
-//! What is to be known about two-phase commit: options, variants, mistakes, assumptions.
+//! Metadata of two-phase commit: options, variants, mistakes and assumptions.
 
 use super::{
     Wait,

@@ -1,4 +1,4 @@
-//! Known implementation mistakes of two-phase commit: their catalogue, and what each does instead of the rules.
+//! The known implementation mistakes of two-phase commit, and the rules that each overrides.
 
 use super::{
     Cx,
@@ -102,7 +102,7 @@ mistakes! {
 }
 
 impl Coordinator {
-    /// The rules of a coordinator that makes a mistake.
+    /// Applies the coordinator's rules with a mistake enabled.
     pub(super) fn rule_with(
         &mut self,
         mistake: Mistake,
@@ -162,13 +162,13 @@ impl Coordinator {
 }
 
 impl Participant {
-    /// The participant after a restart, with the mistake of the run if it has one.
+    /// Applies the enabled mistake, if any, to a restarted participant.
     pub(super) fn restarted(mut self, cx: Cx<'_>) -> Self {
         self.locks &= !cx.config.makes(Mistake::LocksLost);
         self
     }
 
-    /// The rules of a participant that makes a mistake.
+    /// Applies the participant's rules with a mistake enabled.
     pub(super) fn rule_with(
         &mut self,
         mistake: Mistake,

@@ -8,7 +8,7 @@ use crate::protocol::{
 options! {
     /// The options of two-phase commit.
     pub struct Config {
-        /// The answer about a transaction of which the log says nothing.
+        /// The outcome assumed for a transaction that is not in the log.
         presumption: Presumption = OptionInfo {
             id: "presumption",
             name: "Presumption",
@@ -17,7 +17,7 @@ options! {
             kind: Presumption::CHOICES,
             default: 0,
         };
-        /// Which processes a participant in doubt asks for the decision.
+        /// The processes that a participant in doubt asks for the decision.
         termination: Termination = OptionInfo {
             id: "termination",
             name: "When in doubt, ask",
@@ -25,11 +25,11 @@ options! {
             kind: Termination::CHOICES,
             default: 0,
         };
-        /// The process that begins.
+        /// The process that initiates the commit.
         initiator: Initiator = OptionInfo::INITIATOR;
         /// Whether the coordinator shares a machine with the first participant.
         colocated: bool = OptionInfo::COLOCATED;
-        /// Whether the coordinator writes lazily that it asked.
+        /// Whether the coordinator writes a lazy record when it requests votes.
         start_record: bool = OptionInfo {
             id: "start-record",
             name: "Start record",
@@ -41,9 +41,9 @@ options! {
             ]),
             default: 0,
         };
-        /// The mistake that is made, if one is.
+        /// The enabled mistake, if any.
         mistake: Option<Mistake> = Mistake::OPTION;
-        /// What a participant does when it restarts in doubt.
+        /// The behaviour of a participant that restarts in doubt.
         recovery: Recovery = OptionInfo {
             id: "recovery",
             name: "After restarting in doubt",
@@ -56,7 +56,7 @@ options! {
 }
 
 choices! {
-    /// What the coordinator answers about a transaction of which its log says nothing (R*).
+    /// The outcome that the coordinator assumes for a transaction that is not in its log (R*).
     pub enum Presumption {
         /// R* 2, 2P: every decision is recorded and acknowledged; an unknown transaction was aborted.
         Nothing: "nothing", "presumed nothing";
@@ -68,7 +68,7 @@ choices! {
 }
 
 choices! {
-    /// Which processes a participant in doubt asks for the decision.
+    /// The processes that a participant in doubt asks for the decision.
     pub enum Termination {
         /// R* 2.2: the coordinator only.
         Coordinator: "coordinator", "the coordinator only";
@@ -80,19 +80,18 @@ choices! {
 }
 
 choices! {
-    /// What a participant does when it restarts in doubt.
+    /// The behaviour of a participant that restarts in doubt.
     pub enum Recovery {
-        /// R* 2.2: recovery comes before messages.
+        /// R* 2.2: the participant recovers before it handles messages.
         First: "first", "recover before accepting messages";
-        /// Messages come before recovery: until it has read its log it knows of no transaction.
+        /// The participant handles messages during recovery, and knows of no transaction until it has read its log.
         Serving: "serving", "accept messages while recovering";
     }
 }
 
 impl Presumption {
-    /// The answer about a transaction of which the log says nothing. Presumed nothing answers as presumed
-    /// abort does: it keeps every decision until all have acknowledged it, so only what was not decided
-    /// is unknown.
+    /// Returns the outcome assumed for a transaction that is not in the log. Presumed nothing also answers abort: it
+    /// retains each decision until all have acknowledged it, so only undecided transactions are unknown.
     pub(super) const fn answer(self) -> Decision {
         match self {
             Self::Nothing | Self::Abort => Decision::Abort,
@@ -100,8 +99,8 @@ impl Presumption {
         }
     }
 
-    /// Whether participants acknowledge this decision, and the coordinator keeps it until they have: what
-    /// is presumed need not be told twice.
+    /// Returns whether participants acknowledge this decision, and the coordinator retains it until they have. A
+    /// presumed decision never needs resending.
     pub(super) fn acknowledges(self, decision: Decision) -> bool {
         match self {
             Self::Nothing => true,
@@ -111,12 +110,12 @@ impl Presumption {
 }
 
 impl Config {
-    /// Whether a process tells the coordinator to begin.
+    /// Returns whether a process is the initiating participant.
     pub(super) fn initiates(self, process: ProcessId) -> bool {
         self.initiator == Initiator::Participant && process == INITIATOR
     }
 
-    /// Why a combination makes no sense, if it makes none.
+    /// Validates the combination of options.
     pub(super) fn check(self) -> Result<(), &'static str> {
         match (self.mistake, self.presumption) {
             (Some(Mistake::NoCollectingRecord), Presumption::Nothing | Presumption::Abort) => {
@@ -137,7 +136,8 @@ impl Config {
         }
     }
 
-    /// Gray and Lamport count a run that a participant initiates; the others, a separate coordinator.
+    /// Sets the options for a convention. Gray and Lamport assume that a participant initiates; the others, a
+    /// coordinator.
     pub(super) fn describe(&mut self, described: Described) {
         self.initiator = Initiator::of_convention(described.convention);
         self.colocated = described.colocated;

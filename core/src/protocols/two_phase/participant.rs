@@ -19,9 +19,9 @@ pub struct Participant {
     pub(super) state: State,
     /// Whether the rows of the transaction are locked.
     pub(super) locks: bool,
-    /// Whether the coordinator has been given a vote.
+    /// Whether a vote has been sent to the coordinator.
     voted: bool,
-    /// Whether the coordinator has been given an ACK.
+    /// Whether an ACK has been sent to the coordinator.
     acknowledged: bool,
 }
 
@@ -39,12 +39,12 @@ pub(super) enum State {
     Decided(Decision),
     /// Has voted READ, and has left the transaction.
     Done,
-    /// Has restarted in doubt, and has not yet read so in its log.
+    /// Has restarted in doubt, but has not read its log yet.
     Restarting,
 }
 
 impl Participant {
-    /// The rules, an arm each: what a participant does with an input in a state.
+    /// Applies the participant's rules to an input. Each match arm is one rule.
     pub(super) fn rule(&mut self, cx: Cx<'_>, input: Input<Message, Wait>, out: &mut Out) {
         match (self.state, input) {
             (State::Unknown, Input::Start) => self.start(cx, out),
@@ -91,7 +91,7 @@ impl Participant {
         }
     }
 
-    /// R* 2.2, restart: goes on from the last record.
+    /// R* 2.2, restart: resumes from the last record.
     fn restart(cx: Cx<'_>, log: &[Record], out: &mut Out) -> Self {
         let (state, locks) = match log.last() {
             Some(Record::Prepared) => (State::Ready, true),
@@ -132,7 +132,7 @@ impl Participant {
         out.perform(Work::Prepare);
     }
 
-    /// R* 2.1, phase 1: votes by how its local work ended.
+    /// R* 2.1, phase 1: votes according to the result of the local work.
     fn vote(&mut self, cx: Cx<'_>, outcome: WorkOutcome, out: &mut Out) {
         match outcome {
             WorkOutcome::Done => self.vote_yes(cx, out),
@@ -173,7 +173,7 @@ impl Participant {
         out.send(COORDINATOR, Read);
     }
 
-    /// Asked again, because its vote was lost: votes as before. Without a vote, it has aborted.
+    /// Repeats a lost vote on request. A participant without a vote has aborted.
     fn vote_again(&mut self, out: &mut Out) {
         let vote = match self.state {
             State::Ready => Yes,
@@ -199,8 +199,7 @@ impl Participant {
         Self::record(cx, Decision::Commit, out);
     }
 
-    /// `RMRcvAbortMsg` of GL06's module, or a decision of its own, which a participant may make unless it is in
-    /// doubt.
+    /// `RMRcvAbortMsg` of GL06's module, or a unilateral abort, which is allowed unless the participant is in doubt.
     pub(super) fn abort(&mut self, cx: Cx<'_>, out: &mut Out) {
         out.disarm(Wait::Request);
         out.disarm(Wait::Decision);
@@ -227,7 +226,7 @@ impl Participant {
         }
     }
 
-    /// Acknowledges a decision, if the coordinator told it and waits for acknowledgements of it.
+    /// Acknowledges a decision if it came from the coordinator and requires an acknowledgement.
     pub(super) fn acknowledge(
         &mut self,
         cx: Cx<'_>,
@@ -263,9 +262,9 @@ impl Participant {
         out.arm(timer.again());
     }
 
-    /// BHG 7.4, cooperative termination: answers a participant in doubt. One that has not voted aborts now, and so
-    /// can tell the outcome. One that has no record after a crash does not answer: it may have voted READ, which
-    /// leaves none, and the others may have committed.
+    /// BHG 7.4, cooperative termination: answers a participant in doubt. A participant that has not voted aborts first,
+    /// and so knows the outcome. One with no record after a crash stays silent: it may have voted READ, which is not
+    /// logged, and the others may have committed.
     fn help(&mut self, cx: Cx<'_>, from: ProcessId, out: &mut Out) {
         match self.state {
             State::Initial => self.abort(cx, out),
@@ -279,7 +278,7 @@ impl Participant {
     }
 }
 
-/// What the world and observers ask of it.
+/// The interface to the world and its observers.
 impl RoleMachine<TwoPhase> for Participant {
     fn boot(cx: Cx<'_>, log: &[Record], out: &mut Out) -> Self {
         Self::restart(cx, log, out).restarted(cx)

@@ -7,78 +7,78 @@ use thiserror::Error;
 use super::{super::Invalid, VERSION};
 use crate::protocol::ScriptError;
 
-/// Why a text is no scenario file.
+/// An error from reading a scenario file.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum FileError {
-    /// It is not JSON, or a value in it is not of the kind that belongs there.
+    /// The text is not JSON, or a value has the wrong type.
     #[error("{}{why}", at(path))]
     Shape {
-        /// The place of the value, as `interventions[0].what.fire`; empty for the whole file.
+        /// The path of the value, such as `interventions[0].what.fire`. Empty for the whole file.
         path: String,
-        /// What is wrong, with line and column.
+        /// The error message, with line and column.
         why: String,
     },
-    /// It is of another version.
+    /// The format version is not supported.
     #[error("this file uses format version {0}, but only version {VERSION} is supported")]
     Version(u32),
-    /// Its protocol is not known.
+    /// The protocol is unknown.
     #[error("`protocol`: there is no protocol `{found}`; expected one of {known}")]
     Protocol {
-        /// What stands there.
+        /// The invalid text.
         found: String,
-        /// What may stand there.
+        /// The valid alternatives.
         known: String,
     },
-    /// It sets an option that the protocol does not have.
+    /// The protocol has no such option.
     #[error("`options.{found}`: {protocol} has no such option; it has {known}")]
     Option {
         /// The protocol's name.
         protocol: &'static str,
-        /// What stands there.
+        /// The invalid text.
         found: String,
-        /// What may stand there.
+        /// The valid alternatives.
         known: String,
     },
-    /// It sets an option to a value that it does not have.
+    /// An option has an invalid value.
     #[error("`options.{option}` cannot be `{found}`; it can be {known}")]
     Value {
         /// The id of the option.
         option: &'static str,
-        /// What stands there.
+        /// The invalid text.
         found: String,
-        /// What may stand there.
+        /// The valid alternatives.
         known: String,
     },
-    /// An intervention names a process that is not there.
+    /// An intervention names an unknown process.
     #[error("`{path}`: there is no process `{found}`; expected one of {known}")]
     Process {
-        /// The place of the name, as `interventions[0].what.crash`.
+        /// The path of the name, such as `interventions[0].what.crash`.
         path: String,
-        /// What stands there.
+        /// The invalid text.
         found: String,
-        /// What may stand there.
+        /// The valid alternatives.
         known: String,
     },
-    /// An intervention makes no sense in any run.
+    /// An intervention is impossible in any run.
     #[error("`interventions[{index}]`: {why}")]
     Intervention {
-        /// Its place in the list, counted from 0.
+        /// The index in the list, counted from 0.
         index: usize,
-        /// Why, as a sentence without its stop.
+        /// The reason, as a sentence without a full stop.
         why: String,
     },
-    /// Its number of participants and its list of votes differ.
+    /// The number of participants does not match the number of votes.
     #[error("`participants` is {participants}, but `votes` has {votes}")]
     Votes {
-        /// The number.
+        /// The number of participants.
         participants: u32,
-        /// The list's length.
+        /// The number of votes.
         votes: usize,
     },
-    /// Its script cannot be read.
+    /// The script is invalid.
     #[error("`script`: {0}")]
     Script(#[from] ScriptError),
-    /// A value in it is out of range.
+    /// A value is out of range.
     #[error(transparent)]
     Invalid(#[from] Invalid),
 }

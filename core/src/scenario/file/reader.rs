@@ -1,9 +1,8 @@
-//! A [`Deserializer`] over that of `serde_json` that words its errors for the author of the file, and knows where in the file
-//! they are.
+//! A [`Deserializer`] that wraps `serde_json` to give errors with paths, worded for the author of the file.
 //!
-//! Derived code speaks of Rust: `expected struct variant Fault::Fire`, `expected u16`. What it asks of a deserializer
-//! has all that a better sentence needs (the keys of an object, the words of a choice, the range of a number), so the
-//! sentences are made here, once, for whatever the types of the file are.
+//! Derived code reports Rust types: `expected struct variant Fault::Fire`, `expected u16`. Its calls to the
+//! deserializer contain everything that a better message needs (object keys, variant names, numeric ranges), so
+//! messages are generated here for all types.
 
 mod choice;
 
@@ -27,7 +26,7 @@ use choice::Choice;
 
 use super::FileError;
 
-/// Reads a JSON text as a `T`. An error says where: by path, and by line and column.
+/// Parses JSON as a `T`. Errors include the path, line and column.
 pub(super) fn read<'de, T: Deserialize<'de>>(text: &'de str) -> Result<T, FileError> {
     let path = Path::default();
     let mut json = serde_json::Deserializer::from_str(text);
@@ -36,7 +35,7 @@ pub(super) fn read<'de, T: Deserialize<'de>>(text: &'de str) -> Result<T, FileEr
         .map_err(|error| FileError::Shape { path: path.to_string(), why: error.to_string() })
 }
 
-/// The place in the file that is being read. A value that cannot be read stays on it.
+/// The path of the value being read. After an error, it points to the invalid value.
 #[derive(Default)]
 struct Path(RefCell<Vec<Segment>>);
 
@@ -46,7 +45,7 @@ enum Segment {
 }
 
 impl Path {
-    /// Reads what lies at a segment below.
+    /// Calls `read` with `segment` appended to the path.
     fn below<T, E>(&self, segment: Segment, read: impl FnOnce() -> Result<T, E>) -> Result<T, E> {
         self.0.borrow_mut().push(segment);
         let value = read()?;
@@ -68,7 +67,7 @@ impl Display for Path {
     }
 }
 
-/// `` `a`, `b` and `c` ``.
+/// A list that displays as `` `a`, `b` and `c` ``.
 struct Listed<'a>(&'a [&'a str], &'static str);
 
 impl Display for Listed<'_> {
@@ -289,7 +288,7 @@ impl<'de, A: SeqAccess<'de>> SeqAccess<'de> for Items<'_, A> {
 
 struct Object<'p, V> {
     visitor: V,
-    /// Empty if it may have any.
+    /// The allowed keys, or empty if any key is allowed.
     keys: &'static [&'static str],
     path: &'p Path,
 }

@@ -1,7 +1,7 @@
-//! The JSON Schema of scenario files, made from the types that read them.
+//! Generates the JSON Schema of scenario files from their Rust types.
 //!
-//! Only the tests contain it, so that the page does not carry it. `docs/scenario.schema.json` is what they hold it
-//! against; `UPDATE_SCHEMA=1 cargo test -p coordinator-core schema` writes that file anew.
+//! This module is compiled only for tests, to keep it out of the web app. They compare its output with
+//! `docs/scenario.schema.json`, which `UPDATE_SCHEMA=1 cargo test -p coordinator-core schema` regenerates.
 
 use alloc::{borrow::Cow, collections::BTreeMap, string::String, vec::Vec};
 
@@ -18,7 +18,7 @@ pub(super) fn version(_: &mut SchemaGenerator) -> Schema {
     json_schema!({ "const": VERSION })
 }
 
-/// The ids of protocols and variants, each with its name.
+/// Returns the ids of protocols and variants, each with its name.
 pub(super) fn protocols(_: &mut SchemaGenerator) -> Schema {
     // Whether this build plays programs makes no difference to what a file may be.
     let mut names = BTreeMap::from([("lab", "Protocol from the Lab")]);
@@ -31,8 +31,8 @@ pub(super) fn protocols(_: &mut SchemaGenerator) -> Schema {
     json_schema!({ "oneOf": each })
 }
 
-/// The options of all protocols. One id may have other values in another protocol: the schema allows all of them, the
-/// reader only those of the file's protocol.
+/// Returns the schema for the options of all protocols. An id may have different values in different protocols. The
+/// schema allows all of them, but the reader accepts only those of the file's protocol.
 pub(super) fn options(_: &mut SchemaGenerator) -> Schema {
     let mut values: BTreeMap<&str, Vec<Json>> = BTreeMap::new();
     for option in ProtocolId::all().flat_map(|protocol| protocol.info().options) {

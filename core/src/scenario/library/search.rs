@@ -9,7 +9,7 @@ use crate::{
 };
 
 impl Entry {
-    /// What there is to find it by.
+    /// Returns the searchable text of the entry.
     pub fn parts(&self) -> Vec<(Part, &'static str)> {
         let mistakes = ProtocolId::all()
             .flat_map(|protocol| protocol.info().mistakes)
@@ -26,8 +26,8 @@ impl Entry {
     }
 }
 
-/// The runs that answer to the words of a query, best first, as a [`TextIndex`] finds them. Without words, every run in
-/// its order.
+/// Returns the runs that match a query, best first, as ranked by a [`TextIndex`]. A query without words returns all
+/// runs in library order.
 ///
 /// ```
 /// use coordinator_core::scenario::find;

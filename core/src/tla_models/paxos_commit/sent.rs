@@ -1,11 +1,11 @@
-//! States put together from parts, for whoever maps something else to the module.
+//! Builds model states from their parts, for refinement mappings.
 
 use super::{super::packed::ones, PaxosCommit, RmState, Value};
 
-/// A message in msgs.
+/// A message in `msgs`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sent {
-    /// Of an instance: `ins` is the resource manager of this number, counted from 0.
+    /// A message of the instance whose `ins` is this resource manager, counted from 0.
     Of(u32, OfInstance),
     /// Every instance has chosen `prepared`.
     Commit,
@@ -13,27 +13,27 @@ pub enum Sent {
     Abort,
 }
 
-/// What the messages of an instance say. Acceptors are counted from 0.
+/// A message of one instance. Acceptors are counted from 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum OfInstance {
     /// Begins this ballot, above 0.
     Phase1a(u32),
-    /// An acceptor's answer to it.
+    /// An acceptor's reply to phase 1a.
     Phase1b {
         /// The acceptor that answers.
         acceptor: u32,
         /// `mbal`: the ballot.
         ballot: u32,
-        /// `bal` and `val`: what it took last, if anything.
+        /// `bal` and `val`: the last accepted ballot and value, if any.
         accepted: Option<(u32, Value)>,
     },
     /// Proposes a value in this ballot.
     Phase2a(u32, Value),
-    /// An acceptor has taken it.
+    /// An acceptor has accepted a proposal.
     Phase2b {
-        /// The acceptor that has taken it.
+        /// The acceptor.
         acceptor: u32,
-        /// In which ballot.
+        /// The ballot.
         ballot: u32,
         /// The value.
         value: Value,
@@ -52,9 +52,9 @@ impl PaxosCommit {
         state & !(ones(RmState::BITS) << place) | to.bits() << place
     }
 
-    /// `msgs \cup {sent}`, whether or not an action leads there. None if no state of the module has that
-    /// message beside the others: a ballot has one value, what an acceptor takes was proposed, what it
-    /// reports it has taken last, and all of that has to be within the instance.
+    /// Returns `msgs \cup {sent}`, whether or not an action leads there, or `None` if no state of the module has these
+    /// messages. A ballot must have one value, accepted values must have been proposed, reports must match the last
+    /// accepted value, and everything must be within the instance's bounds.
     pub fn with_sent(&self, state: u64, sent: Sent) -> Option<u64> {
         let (rm, said) = match sent {
             Sent::Of(rm, said) => (rm, said),
@@ -77,7 +77,7 @@ impl PaxosCommit {
         self.part(state >> place, said).map(|part| state | part << place)
     }
 
-    /// The bits of the message in a row, if the row can have it.
+    /// Returns the bits of the message in a row, if the row can have it.
     fn part(&self, row: u64, said: OfInstance) -> Option<u64> {
         let (fits, part) = match said {
             OfInstance::Phase1a(ballot) => (true, 1 << Self::phase1a_bit(ballot)),

@@ -1,4 +1,4 @@
-//! Functions call each other, but not themselves, and not too deep.
+//! Rejects recursion and limits call depth.
 
 use alloc::{format, vec::Vec};
 
@@ -9,7 +9,7 @@ use crate::{
     syntax::RoleDeclaration,
 };
 
-/// Complains of functions that call themselves, and of those that call others too deep.
+/// Reports recursive functions and call chains that are too deep.
 pub(in crate::check) fn check_calls(
     checker: &mut Checker<'_>,
     role: &RoleDeclaration<'_>,
@@ -43,7 +43,7 @@ pub(in crate::check) fn check_calls(
     }
 }
 
-/// The functions that a block calls itself: bit `n` stands for function `n`.
+/// Returns the functions that a block calls directly, as a bit set.
 fn called(block: &Block) -> u64 {
     let of = |statement: &code::Statement| match &statement.kind {
         Code::Call { function, .. } => 1_u64.wrapping_shl(u32::from(*function)),

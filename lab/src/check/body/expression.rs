@@ -1,4 +1,4 @@
-//! Expressions: each value has a kind.
+//! Type-checks expressions.
 
 use alloc::{borrow::ToOwned, boxed::Box, format, string::String, vec::Vec};
 
@@ -24,7 +24,7 @@ impl Body<'_, '_, '_, '_> {
         Err(self.complain(expression.span, message))
     }
 
-    /// One process or several.
+    /// Checks an expression that must be a process or a set of processes.
     pub(super) fn receivers(&mut self, expression: &syntax::Expression<'_>) -> Found<Expression> {
         let (kind, code) = self.expression(expression)?;
         if matches!(kind, Kind::Process | Kind::Processes) {
@@ -212,7 +212,7 @@ impl Body<'_, '_, '_, '_> {
         Ok((gives, Expression::Call { function, arguments: self.arguments(call, &parameters)? }))
     }
 
-    /// What an operator makes of two kinds.
+    /// Type-checks a binary operation.
     pub(super) fn operation(
         &mut self,
         span: Span,

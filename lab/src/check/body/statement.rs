@@ -1,4 +1,4 @@
-//! Statements: what they name is looked up, what they are given has the right kind.
+//! Resolves names and checks types in statements.
 
 use alloc::{boxed::Box, format, vec::Vec};
 
@@ -10,7 +10,7 @@ use crate::{
 };
 
 impl Body<'_, '_, '_, '_> {
-    /// Names that are given in a block end with it.
+    /// Checks a block in a new scope.
     pub(super) fn block(&mut self, statements: &[Statement<'_>]) -> Block {
         let outside = self.locals.len();
         let code = statements.iter().filter_map(|statement| {
@@ -77,7 +77,7 @@ impl Body<'_, '_, '_, '_> {
         })
     }
 
-    /// `prepare` is about the whole transaction, the others about a step.
+    /// Checks `perform`. `prepare` applies to the whole transaction; other work takes a step number.
     fn perform(
         &mut self,
         span: Span,

@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use crate::run::model::labels::grouped;
 
-/// The figures, each with its name.
+/// Renders the labelled statistics.
 pub(crate) fn figures(figures: &Figures) -> Html {
     let Figures { states, transitions, depth, frontier, bytes, per_second, .. } = *figures;
     let each = bytes.checked_div(states.into()).unwrap_or(0);
@@ -36,7 +36,7 @@ fn tenths(number: u64) -> String {
     format!("{}.{}", grouped(number / 10), number % 10)
 }
 
-/// A number to its first digit, so that the live region changes seldom.
+/// Rounds to one significant digit, so that the live region rarely changes.
 pub(crate) fn rounded(number: u32) -> u32 {
     let unit = 10_u32.pow(number.checked_ilog10().unwrap_or(0));
     number / unit * unit

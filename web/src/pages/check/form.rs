@@ -30,7 +30,7 @@ use crate::{
     },
 };
 
-/// Another protocol as it is known by name, with no option of the one before.
+/// Switches to the first variant of `protocol`, discarding the previous options.
 fn in_first_variant(draft: &Draft, protocol: ProtocolId) -> Draft {
     let carried = draft.carried_to(protocol);
     let first = protocol.info().variants.first();
@@ -41,19 +41,19 @@ fn in_first_variant(draft: &Draft, protocol: ProtocolId) -> Draft {
 /// The properties of a [`CheckForm`].
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct CheckFormProps {
-    /// The run whose protocol, options and votes count.
+    /// The run that supplies the protocol, options and votes.
     pub run: Rc<Run>,
     /// The settings.
     pub settings: SearchSettings,
-    /// The run as a code, without what intervenes in it.
+    /// The run's link code, without interventions.
     pub code: Rc<String>,
     /// Parses goals that are expressions.
     pub worker: WorkerHandle,
-    /// How to act.
+    /// The action dispatcher.
     pub dispatch: Dispatch,
 }
 
-/// The form.
+/// Renders the search form.
 #[component]
 pub(crate) fn CheckForm(props: &CheckFormProps) -> Html {
     let CheckFormProps { run, settings, code, worker, dispatch } = props;
@@ -84,7 +84,7 @@ pub(crate) fn CheckForm(props: &CheckFormProps) -> Html {
 
 struct Asking {
     settings: SearchSettings,
-    /// The goals with a name that runs of the protocol can reach.
+    /// The named goals that apply to the protocol.
     goals: Vec<Goal>,
     dispatch: Dispatch,
     wrong: Option<Wrong>,
@@ -92,7 +92,7 @@ struct Asking {
 }
 
 impl Asking {
-    /// A callback that takes a control's value into the settings.
+    /// Returns a callback that applies a control's value to the settings.
     fn edit<T: 'static>(&self, change: impl Fn(&mut SearchSettings, T) + 'static) -> Callback<T> {
         let (settings, dispatch) = (self.settings.clone(), self.dispatch.clone());
         Callback::from(move |value| {
@@ -102,7 +102,7 @@ impl Asking {
         })
     }
 
-    /// A number, with a label and a sentence about it.
+    /// Renders a number field with a label and description.
     fn number(
         &self,
         (id, name, about): (&'static str, impl Into<AttrValue>, &'static str),
@@ -123,7 +123,7 @@ impl Asking {
         field((id, name), about, error, number_field(id, value, bounds, onchange))
     }
 
-    /// A choice between the values of `all`.
+    /// Renders a choice between the values in `all`.
     fn choice<T: Copy + PartialEq + 'static, const N: usize>(
         &self,
         id: &'static str,
@@ -138,7 +138,7 @@ impl Asking {
         html! { <SelectField {id} {choices} {chosen} {onchange} /> }
     }
 
-    /// Something that is so or not, and the term behind it: words that tick a box lead nowhere else.
+    /// Renders a checkbox. Its glossary link is separate, so that clicking the label only toggles it.
     fn tick(
         &self,
         (id, words): (&'static str, &'static str),
@@ -177,10 +177,10 @@ fn searched_votes(ask: &Asking, choices: &Choices) -> Html {
     }
 }
 
-/// What an expression is at first: one that makes sense of every protocol.
+/// The initial goal expression, which is valid for every protocol.
 const FIRST_EXPRESSION: &str = "decided(commit) and down";
 
-/// What is looked for: a goal with a name, or, behind them, an expression.
+/// Renders the goal selector: the named goals, followed by a custom expression.
 fn goals(ask: &Asking) -> Html {
     let goals = ask.goals.clone();
     let place = goals.iter().position(|goal| *goal == ask.settings.goal);
@@ -194,7 +194,7 @@ fn goals(ask: &Asking) -> Html {
     html! { <SelectField id="goal" {choices} {chosen} {onchange} /> }
 }
 
-/// The expression that is looked for, and what it says, or why it cannot be looked for.
+/// Renders the expression field with its description or error.
 fn expression(ask: &Asking, words: Option<GoalWords>) -> Html {
     let Goal::Expression(text) = &ask.settings.goal else {
         return html! {};
@@ -231,7 +231,7 @@ fn sought(ask: &Asking, words: Option<GoalWords>) -> Html {
     }
 }
 
-/// How many kinds of faults stand in sight: crashes, lost and repeated messages, partitions, and their repairs.
+/// The number of fault kinds shown by default: crashes, lost and duplicated messages, partitions and their repairs.
 const USUAL: usize = 6;
 
 fn faults(ask: &Asking) -> Html {

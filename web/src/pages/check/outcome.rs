@@ -25,8 +25,8 @@ use crate::{
     },
 };
 
-/// What came of a search, or how far it has come. `is_current` tells whether the form still asks the
-/// same; `smaller` is what to search instead, if it takes too long.
+/// Renders the progress or result of a search. `is_current` is whether the form still matches it, and `smaller` is the
+/// alternative to offer if it takes too long.
 pub(crate) fn outcome(
     search: &SearchHandle,
     is_current: bool,
@@ -73,7 +73,7 @@ pub(crate) fn outcome(
     }
 }
 
-/// The same for the live region.
+/// Returns the progress or result as text for the live region.
 pub(crate) fn said(search: &SearchState) -> String {
     match &search.stage {
         Stage::Idle => String::new(),
@@ -146,7 +146,7 @@ fn done(
     }
 }
 
-/// By what the case differs that is searched, where it is a smaller one than what was asked about.
+/// Renders the differences between the smaller case, if any, and the original query.
 fn scope(search: &SearchState) -> Html {
     if search.changes.is_empty() {
         return html! {};
@@ -159,7 +159,7 @@ fn scope(search: &SearchState) -> Html {
     html! { <p class="scope">{ format!("{words}, with {}.", search.differences()) }</p> }
 }
 
-/// The way to an answer where there is none yet.
+/// Renders the offer to search a smaller case.
 fn offer(search: &SearchHandle, case: &SmallerCase) -> Html {
     let onclick = {
         let (search, case) = (search.clone(), case.clone());

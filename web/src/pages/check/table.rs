@@ -30,11 +30,11 @@ use crate::{
 pub(crate) struct TruthTableProps {
     /// The table.
     pub matrix: FaultMatrixHandle,
-    /// How to act.
+    /// The action dispatcher.
     pub dispatch: Dispatch,
 }
 
-/// The table, what was covered by the chosen cell, and how to read it.
+/// Renders the fault matrix, the bounds of the selected cell and the legend.
 #[component]
 pub(crate) fn TruthTable(props: &TruthTableProps) -> Html {
     let TruthTableProps { matrix, dispatch } = props;
@@ -98,7 +98,7 @@ pub(crate) fn TruthTable(props: &TruthTableProps) -> Html {
     }
 }
 
-/// The cell that a link to the table is about, as `cell=2pc.F1` names it in the address.
+/// Returns the cell that the URL selects, as in `cell=2pc.F1`.
 fn of_address() -> Option<usize> {
     place_of(routes::table_cell(&page::fragment())?)
 }
@@ -110,7 +110,7 @@ fn place_of(cell: &str) -> Option<usize> {
     Some(row * FaultClass::ALL.len() + column)
 }
 
-/// What the variant of a row is called.
+/// Returns the name of a row's variant.
 fn name(row: usize) -> &'static str {
     ProtocolId::variant(ROWS[row].variant).map_or("", |(_, variant)| variant.name)
 }
@@ -203,7 +203,7 @@ fn cell(
     }
 }
 
-/// The way to check a single cell, or to do so again after it has failed.
+/// Renders the button that checks one cell, or retries it after a failure.
 fn unchecked(
     matrix: &FaultMatrixHandle,
     place: usize,
@@ -233,7 +233,7 @@ fn unchecked(
 struct Sign {
     class: &'static str,
     shape: Icon,
-    /// The word in the cell: that it is safe goes without saying where blocking is known.
+    /// The cell's label. It omits "safe" when the blocking result is known.
     short: String,
     words: &'static str,
 }
@@ -253,7 +253,7 @@ fn sign(cell: &CellReport) -> Sign {
     Sign { class, shape, short: format!("{short}{limited}"), words }
 }
 
-/// What was searched for a cell.
+/// Describes the bounds of the selected cell.
 fn detail(table: &FaultMatrix, chosen: Option<usize>) -> String {
     let Some(place) = chosen else {
         return "Select a cell to check it. Select it again to see its bounds or an example run."

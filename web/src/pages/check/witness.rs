@@ -24,8 +24,8 @@ use crate::{
     },
 };
 
-/// The run that was found: what it shows, its faults, and its events. The verdict `table` precedes the events,
-/// which would otherwise push it off a small screen.
+/// Renders the run found, with its explanation, faults and events. The verdict `table` precedes the events, which would
+/// otherwise push it off a small screen.
 pub(super) fn witness(
     search: &SearchHandle,
     checked: &Checked,
@@ -84,7 +84,7 @@ struct FoundEventsProps {
     dispatch: Dispatch,
 }
 
-/// The events of the run of a link. A click on one opens the run there, and so does Enter.
+/// Lists a run's events. A click or Enter opens the run at that event.
 #[component]
 fn FoundEvents(props: &FoundEventsProps) -> Html {
     let found = use_memo(props.link.clone(), |link| {
@@ -129,7 +129,7 @@ fn FoundEvents(props: &FoundEventsProps) -> Html {
     }
 }
 
-/// Where a run is worth reading first: after its last fault, else at its end.
+/// Returns the cursor after the last fault, or the end of a failure-free run.
 fn after_last_fault(run: &Run) -> u32 {
     let is_fault = |place: u16| {
         let kind = run.scenario().interventions[usize::from(place)].fault.kind();
@@ -145,7 +145,7 @@ fn open_at(scenario: &Scenario, cursor: u32, dispatch: &Dispatch) {
     dispatch.dispatch(Action::Open { link: Box::new(link), play: false });
 }
 
-/// Puts the link to a run that was found on the clipboard, and says so.
+/// Returns a callback that copies a run's link and shows a notice.
 fn copy_link(link: &str, dispatch: &Dispatch) -> Callback<MouseEvent> {
     let (address, dispatch) = (use_address::of_link(link), dispatch.clone());
     Callback::from(move |_| {

@@ -4,30 +4,29 @@ use coordinator_core::compare::Lock;
 
 use crate::{routes::compare::settings::Settings, run::store::Action as RunAction};
 
-/// What can be done.
+/// An action on the Compare page.
 #[derive(Clone, Debug)]
 pub enum Action {
-    /// Does something in one of the runs; what changes it is done in all.
+    /// Applies an action to one run. Edits propagate to all runs.
     In(usize, RunAction),
-    /// Goes through all runs, plays them, or takes back what was done, as the same action does in one. To seek is to show
-    /// a row of cursors.
+    /// Applies a navigation, playback or undo action to all runs. Seeking selects a row of cursors.
     All(RunAction),
-    /// Opens an address.
+    /// Opens a URL.
     Open(String),
-    /// Plays another variant at a place.
+    /// Changes the variant of the run at an index.
     Choose(usize, &'static str),
     /// Adds a run.
     Add,
-    /// Leaves a run out.
+    /// Removes a run.
     Remove(usize),
-    /// Locks the cursors by something else.
+    /// Changes how the cursors are synchronised.
     Lock(Lock),
-    /// Shows the diagrams, or the stages.
+    /// Switches between sequence diagrams and network views.
     Diagram(bool),
-    /// Asks for many runs of each.
+    /// Requests a batch of runs for each protocol.
     Batch(Settings),
     /// Brings a run to the front.
     Front(usize),
-    /// Calls the comparison so.
+    /// Sets the title.
     Title(String),
 }

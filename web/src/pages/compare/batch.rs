@@ -24,14 +24,14 @@ use state::Counts;
 pub(super) struct ManyRunsProps {
     /// The runs that are compared.
     pub(super) like: Vec<Rc<Under>>,
-    /// What the many have in common.
+    /// The batch settings.
     pub(super) settings: Settings,
-    /// Whether the address asks for them.
+    /// Whether the URL requests a batch.
     pub(super) asked: bool,
     pub(super) dispatch: UseReducerDispatcher<State>,
 }
 
-/// What is to be played, and what came of it.
+/// Renders the batch form and its results.
 #[component]
 pub(super) fn ManyRuns(props: &ManyRunsProps) -> Html {
     let ManyRunsProps { like, settings, asked, dispatch } = props.clone();
@@ -100,7 +100,7 @@ fn progress(counts: &Counts) -> Html {
     }
 }
 
-/// For screen readers, once there is no more to come.
+/// Returns the screen reader announcement for a finished batch.
 fn said(counts: &Counts) -> String {
     match counts.settings {
         Some(_) if !counts.running => {

@@ -23,7 +23,7 @@ use crate::{
     },
 };
 
-/// The bar at the top.
+/// Renders the header.
 pub(super) fn top_bar(
     state: &UseReducerHandle<State>,
     theme: Theme,
@@ -68,7 +68,7 @@ pub(super) fn top_bar(
     header(screens(("Compare", &state.address().url()), &code), tools, theme, on_theme)
 }
 
-/// The bar at the bottom: one for all runs. `more` stands at its end.
+/// Renders the shared playback bar, with `more` at its end.
 pub(super) fn transport(state: &State, in_all: &Dispatch, more: Html) -> Html {
     let act = |action: RunAction| {
         let in_all = in_all.clone();
@@ -99,7 +99,7 @@ pub(super) fn transport(state: &State, in_all: &Dispatch, more: Html) -> Html {
     }
 }
 
-/// The position in all runs, and where they part.
+/// Renders the shared slider and marks the first difference.
 fn slider(state: &State, in_all: &Dispatch) -> Html {
     let in_all = in_all.clone();
     let oninput = Callback::from(move |event: InputEvent| {
@@ -128,7 +128,7 @@ fn slider(state: &State, in_all: &Dispatch) -> Html {
     }
 }
 
-/// What the cursors have in common, and what is drawn.
+/// Renders the selectors for cursor synchronisation and the drawing.
 pub(super) fn choices(state: &UseReducerHandle<State>) -> Html {
     let locks = ["same time", "same phase", "same fault"].map(AttrValue::from).to_vec();
     let chosen = Lock::ALL.iter().position(|it| *it == state.lock).unwrap_or(0);
@@ -156,7 +156,7 @@ pub(super) fn choices(state: &UseReducerHandle<State>) -> Html {
     }
 }
 
-/// Comparisons to begin with.
+/// Renders links to example comparisons.
 pub(super) fn presets() -> Html {
     let all: [(&str, &str); 4] = [
         (

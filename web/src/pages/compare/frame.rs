@@ -18,12 +18,12 @@ use crate::{
     widgets::presentation,
 };
 
-/// The runs, which can be gone through and not be changed.
+/// A comparison that allows playback but no edits.
 #[derive(Clone, PartialEq)]
 struct Played(State);
 
 impl Played {
-    /// What an address holds. That of a presentation is shown like any other.
+    /// Builds the state from a URL, ignoring presentation mode.
     fn of(address: &str) -> Self {
         let mut state = State::of(address);
         state.walk(&RunAction::Go(Screen::Play));
@@ -58,11 +58,11 @@ impl Reducible for Played {
 /// The properties of a [`Frame`].
 #[derive(Clone, PartialEq, Properties)]
 pub struct FrameProps {
-    /// That of the comparison.
+    /// The URL of the comparison.
     pub address: String,
 }
 
-/// The comparison.
+/// Renders an embedded comparison.
 #[component]
 pub fn Frame(props: &FrameProps) -> Html {
     let played = use_reducer(|| Played::of(&props.address));

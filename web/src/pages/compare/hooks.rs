@@ -17,22 +17,22 @@ use crate::{
     run::store::{Action as RunAction, Dispatch},
 };
 
-/// How long the address rests, so that a scrubbed run does not flood the browser's history.
+/// The delay between URL updates, so that scrubbing does not flood the browser's history.
 const REST_MS: u32 = 250;
 /// Rows that would be shown faster than this are shown together.
 const FRAME_MS: u32 = 16;
 
-/// What the address holds.
+/// Builds the initial state from the URL.
 pub(super) fn first_state() -> State {
     State::of(&page::fragment())
 }
 
-/// The comparison behind the address of this page, whole.
+/// Returns the absolute URL of the comparison.
 pub(super) fn whole_address(state: &State) -> String {
     of_link(&state.address().to_string())
 }
 
-/// Keeps address and title, and opens what is put into the address bar.
+/// Updates the URL and title, and opens URLs entered in the address bar.
 #[hook]
 pub(super) fn use_address(state: &UseReducerHandle<State>) {
     let dispatcher = state.dispatcher();
@@ -76,7 +76,7 @@ fn redirect_to_lab(fragment: &str) -> bool {
     lab::url_of(fragment).inspect(|url| page::go_on_to(url)).is_some()
 }
 
-/// Makes a presentation a place of its own: the browser's way back leads out of it, to the page where it began.
+/// Adds a history entry for a presentation, so that Back leaves it.
 #[hook]
 fn use_way_back(state: &UseReducerHandle<State>) {
     let shown = state.clone();
@@ -90,14 +90,14 @@ fn use_way_back(state: &UseReducerHandle<State>) {
     });
 }
 
-/// Writes an address, as a new place or instead of the last one.
+/// Pushes or replaces a history entry, depending on `how`.
 fn write(how: fn(&History, &JsValue, &str, Option<&str>) -> Result<(), JsValue>, address: &str) {
     let history = web_sys::window().and_then(|window| window.history().ok());
     // A browser that refuses keeps its old address; nothing else depends on it.
     let _ = history.map(|history| how(&history, &JsValue::NULL, "", Some(address)));
 }
 
-/// Takes the next row when its time has come.
+/// Advances to the next row on a timer.
 #[hook]
 pub(super) fn use_playback(state: &State, in_all: &Dispatch) {
     let in_all = in_all.clone();

@@ -5,13 +5,13 @@ use yew::prelude::*;
 
 use super::{name_of, state::State};
 
-/// The polite live line.
+/// Renders the polite live region.
 pub(super) fn live_line(state: &State) -> Html {
     html! { <p class="visually-hidden" role="status" aria-live="polite">{ spoken(state) }</p> }
 }
 
-/// What the last step was in each run that took one, what its author says of it, and what each run does where they
-/// part. Nothing while they play: a step would be cut short by the next.
+/// Describes each run's latest step, the author's note and the first difference. Returns nothing during playback, when
+/// announcements would interrupt each other.
 fn spoken(state: &State) -> String {
     if state.playing {
         return String::new();

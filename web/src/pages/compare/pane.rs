@@ -34,29 +34,29 @@ use crate::{
     },
 };
 
-/// How many faults are told of a run.
+/// The maximum number of faults listed per run.
 const MOST_FAULTS: usize = 12;
 
 /// The properties of a [`PaneView`].
 #[derive(Clone, PartialEq, Properties)]
 #[expect(clippy::struct_excessive_bools, reason = "none of them follows from another")]
 pub(super) struct PaneProps {
-    /// Its place among the runs.
+    /// The index of the run.
     pub(super) place: usize,
     pub(super) pane: Pane,
-    /// What it does where the runs part.
+    /// The run's behaviour at the first difference.
     pub(super) parting: Option<Parting>,
-    /// Whether its diagram is shown, not its stage.
+    /// Whether to show the sequence diagram instead of the network view.
     pub(super) diagram: bool,
-    /// Whether it is shown where there is room for one.
+    /// Whether this is the visible pane on narrow screens.
     pub(super) in_front: bool,
     pub(super) removable: bool,
-    /// Whether it is the run whose faults all have, which its author's title and notes are about.
+    /// Whether this run supplies the shared fault list, and therefore the title and notes.
     pub(super) leads: bool,
     pub(super) dispatch: UseReducerDispatcher<State>,
 }
 
-/// A run.
+/// Renders one run of the comparison.
 #[component]
 pub(super) fn PaneView(props: &PaneProps) -> Html {
     let PaneProps { place, pane, dispatch, .. } = props.clone();
@@ -106,7 +106,7 @@ pub(super) fn PaneView(props: &PaneProps) -> Html {
     }
 }
 
-/// Which protocol it is, and the ways out.
+/// Renders the pane's header, with its protocol and actions.
 fn head(props: &PaneProps) -> Html {
     let PaneProps { place, pane, dispatch, .. } = props.clone();
     let scenario = pane.state.run.scenario();
@@ -138,7 +138,7 @@ fn head(props: &PaneProps) -> Html {
     }
 }
 
-/// What happens here where the runs part, and the way there.
+/// Renders the first difference as a button that jumps to it.
 fn parted(props: &PaneProps) -> Html {
     let Some(Parting { cursor, sentence }) = props.parting.clone() else { return html! {} };
     let seen = props.pane.state.cursor >= cursor;
@@ -152,7 +152,7 @@ fn parted(props: &PaneProps) -> Html {
     parting::button(html! { what }, " First difference".into(), seen, onclick)
 }
 
-/// What the author of the run says of it, and at this step.
+/// Renders the author's title and the note for this step.
 fn said(props: &PaneProps) -> Html {
     let PaneProps { pane, leads, .. } = props;
     let run = &pane.state.run;
@@ -164,7 +164,7 @@ fn said(props: &PaneProps) -> Html {
     }
 }
 
-/// When each fault happens here, and the way there; or why it does not.
+/// Lists each fault with a link to its step, or the reason that it does not occur in this run.
 fn faults(props: &PaneProps) -> Html {
     let PaneProps { place, pane, dispatch, .. } = props;
     let trace = &pane.state.run.trace;

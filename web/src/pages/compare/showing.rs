@@ -24,9 +24,9 @@ use crate::{
     },
 };
 
-/// What the files are called, without their ends.
+/// The name of exported files, without the extension.
 const FILE: &str = "comparison";
-/// The longest link, in characters, that a slide shows: two lines. A longer one is only in the file.
+/// The maximum link length shown on a slide, in characters (two lines). Longer links are only stored in the file.
 const LONGEST: usize = 340;
 
 /// The properties of [`Showing`].
@@ -37,10 +37,10 @@ pub(super) struct ShowingProps {
     pub(super) dispatch: Dispatch,
 }
 
-/// Where a picture goes.
+/// A callback that receives the rendered image or an error.
 type Drawn = Callback<Result<String, String>>;
 
-/// The menu.
+/// Renders the menu.
 #[component]
 pub(super) fn Showing(props: &ShowingProps) -> Html {
     let ShowingProps { state, dispatch } = props;
@@ -106,7 +106,7 @@ struct EmbeddingProps {
     onclose: Callback<Event>,
 }
 
-/// The dialog that puts the comparison into a page of one's own. It opens itself.
+/// Renders the Embed dialog, which opens when mounted.
 #[component]
 fn Embedding(props: &EmbeddingProps) -> Html {
     let EmbeddingProps { state, dispatch, onclose } = props;
@@ -135,7 +135,7 @@ struct SheetProps {
     done: Callback<()>,
 }
 
-/// The comparison as a slide, out of sight: it is drawn once, made into a picture, and goes.
+/// Renders the comparison once as an off-screen slide, to be captured as an image.
 #[component]
 fn Sheet(props: &SheetProps) -> Html {
     let SheetProps { state, drawn, done } = props;

@@ -21,14 +21,14 @@ use crate::{
     },
 };
 
-/// They come with this page, and a picture needs them as well.
+/// The layout's styles, which exported images also need.
 pub(super) const STYLE: &str = include_str!("shown.css");
-/// A caption with more characters has smaller ones.
+/// The caption length above which a smaller font is used.
 const LONG_CAPTION: usize = 70;
-/// With more processes the stage has small cards.
+/// The number of processes above which the network view uses small cards.
 const FEW: usize = 5;
 
-/// The screen for an audience.
+/// Renders the presentation screen.
 pub(super) fn presentation(state: &State, dispatch: &Dispatch) -> Html {
     let progress = Progress {
         cursor: bounded(state.row),
@@ -46,7 +46,7 @@ pub(super) fn presentation(state: &State, dispatch: &Dispatch) -> Html {
     }
 }
 
-/// What is to be told, such as what could not be read of the address.
+/// Renders the current notice, such as an error in the URL.
 pub(super) fn told(state: &State) -> Html {
     html! {
         if let Some(notice) = &state.notice {
@@ -55,10 +55,10 @@ pub(super) fn told(state: &State) -> Html {
     }
 }
 
-/// Acts on the run at a place.
+/// A callback that applies an action to the run at an index.
 pub(super) type OnRun = Callback<(usize, RunAction)>;
 
-/// The runs beside each other. Without `on_run` nothing can be picked out in them.
+/// Renders the runs side by side. Selection is disabled without `on_run`.
 pub(super) fn runs(state: &State, on_run: Option<&OnRun>) -> Html {
     let run = |(place, pane): (usize, &super::state::Pane)| {
         let parting = state.parted.as_ref().and_then(|parted| parted.get(place).cloned());
@@ -75,14 +75,14 @@ pub(super) fn runs(state: &State, on_run: Option<&OnRun>) -> Html {
 struct ShownRunProps {
     place: usize,
     run: Rc<RunState>,
-    /// What an author says of it here; else the last step is told.
+    /// The author's note for this step. If it is empty, the last step is described instead.
     note: String,
-    /// What it does where the runs part.
+    /// The run's behaviour at the first difference.
     parting: Option<Parting>,
     on_run: Option<OnRun>,
 }
 
-/// A run: from the first difference on, that stays in sight.
+/// Renders one run. Once reached, the first difference remains visible.
 #[component]
 fn ShownRun(props: &ShownRunProps) -> Html {
     let ShownRunProps { run: state, note, parting, .. } = props;

@@ -25,32 +25,32 @@ use crate::{
     },
 };
 
-/// Everything that the page shows.
+/// The state of the Compare page.
 #[derive(Clone, Debug, PartialEq)]
 pub struct State {
-    /// What is compared.
+    /// The compared scenarios.
     pub lineup: Rc<Lineup>,
     /// The runs, in order.
     pub panes: Vec<Pane>,
-    /// What they came to and what they cost.
+    /// The outcomes and costs of the runs.
     pub measures: Rc<Vec<Measure>>,
-    /// What each does where they part.
+    /// Each run's behaviour at the first difference.
     pub parted: Option<Rc<Vec<Parting>>>,
-    /// The cursors that belong together, from the beginning to the end.
+    /// The rows of corresponding cursors, in order.
     pub rows: Rc<Vec<Cursors>>,
-    /// Which of them are shown.
+    /// The index of the current row.
     pub row: usize,
-    /// What they have in common.
+    /// The rule by which cursors are synchronised.
     pub lock: Lock,
     /// Whether the runs play.
     pub playing: bool,
-    /// Whether the space-time diagrams are shown, not the stages.
+    /// Whether sequence diagrams are shown instead of network views.
     pub diagram: bool,
-    /// What many runs of each have in common, if they were asked for.
+    /// The batch settings, if a batch was requested.
     pub batch: Option<Settings>,
-    /// The run that was last acted on: the one in front, where there is room for one.
+    /// The index of the run last acted on, which is the visible one on narrow screens.
     pub front: usize,
-    /// What is to be told.
+    /// The current notice.
     pub notice: Option<Notice>,
     past: Vec<Rc<Lineup>>,
     future: Vec<Rc<Lineup>>,
@@ -59,19 +59,19 @@ pub struct State {
 /// A run of the comparison.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Pane {
-    /// The run, its cursor, and what is picked out in it.
+    /// The run with its cursor and selection.
     pub state: Rc<RunState>,
     /// The run with its faults from the list.
     pub under: Rc<Under>,
-    /// What becomes of each fault here.
+    /// The effect of each shared fault in this run.
     pub fates: Rc<[FaultFate]>,
 }
 
-/// How many actions can be undone.
+/// The maximum undo depth.
 const MOST_UNDONE: usize = 100;
 
 impl State {
-    /// What an address holds, and what is wrong with it.
+    /// Builds the state from a URL, reporting any errors in a notice.
     pub fn of(address: &str) -> Self {
         let (address, complaints) = Address::parse(address);
         let Address { lineup, row, lock, diagram, presented, batch } = address;
@@ -99,19 +99,19 @@ impl State {
         state
     }
 
-    /// All of it as an address.
+    /// Converts the state to a URL.
     pub fn address(&self) -> Address {
         let lineup = (*self.lineup).clone();
         let Self { row, lock, diagram, batch, .. } = *self;
         Address { lineup, row, lock, diagram, presented: self.is_presented(), batch }
     }
 
-    /// The names of the protocols.
+    /// Returns the names of the protocols.
     pub fn names(&self) -> String {
         self.panes.iter().map(name_of).collect::<Vec<_>>().join(" · ")
     }
 
-    /// What it is called: by its author, else by the fault that all runs have in common, if it is one and happens.
+    /// Returns the author's title, or else describes the shared fault if there is exactly one and it occurs.
     pub fn title(&self) -> String {
         let title = self.lineup.title();
         if !title.is_empty() {
@@ -124,27 +124,27 @@ impl State {
         }
     }
 
-    /// Whether it is shown to an audience: every run is.
+    /// Returns whether the comparison is in presentation mode.
     pub fn is_presented(&self) -> bool {
         self.panes.iter().all(|pane| pane.state.screen == Screen::Present)
     }
 
-    /// The last row.
+    /// Returns the index of the last row.
     pub fn end(&self) -> usize {
         self.rows.len().saturating_sub(1)
     }
 
-    /// Whether something can be undone.
+    /// Returns whether something can be undone.
     pub const fn can_undo(&self) -> bool {
         !self.past.is_empty()
     }
 
-    /// The time that has passed in the run that is furthest.
+    /// Returns the greatest simulated time among the runs.
     pub fn at(&self) -> Tick {
         self.time_of(self.row)
     }
 
-    /// How long the next row is waited for, in milliseconds.
+    /// Returns the delay before the next row, in milliseconds.
     pub fn next_ms(&self) -> u32 {
         let (Some(now), Some(next)) = (self.rows.get(self.row), self.rows.get(self.row + 1)) else {
             return 0;
@@ -157,14 +157,14 @@ impl State {
         waits.max().unwrap_or(0)
     }
 
-    /// The first row at which the runs have parted.
+    /// Returns the first row at which the runs differ.
     pub fn parting_row(&self) -> Option<usize> {
         let parted = self.parted.as_ref()?;
         let rows = parted.iter().enumerate().map(|(run, it)| self.row_of(run, it.cursor));
         rows.min()
     }
 
-    /// The first row at which a run stands at a cursor.
+    /// Returns the first row at which `run` reaches `cursor`.
     pub fn row_of(&self, run: usize, cursor: u32) -> usize {
         self.rows.partition_point(|cursors| cursors[run] < cursor).min(self.end())
     }
@@ -176,7 +176,7 @@ impl State {
         times.max().unwrap_or_default()
     }
 
-    /// Plays what is compared. A run that stays the same is kept.
+    /// Simulates the lineup, reusing unchanged runs.
     fn play_lineup(&mut self) {
         let runs = (0..self.lineup.runs().len()).map(|place| {
             let under = self.lineup.under(place);
@@ -207,7 +207,7 @@ impl State {
         self.rows = Rc::new(aligned(&sides, self.lock));
     }
 
-    /// Shows a row, or the last one.
+    /// Moves to `row`, clamped to the last row.
     pub(super) fn stand(&mut self, row: usize) {
         self.row = row.min(self.end());
         let cursors = self.rows.get(self.row).copied().unwrap_or_default();
@@ -222,20 +222,20 @@ impl State {
         }
     }
 
-    /// Stops at a row.
+    /// Moves to `row` and pauses.
     pub(super) fn go(&mut self, row: usize) {
         self.playing = false;
         self.notice = None;
         self.stand(row);
     }
 
-    /// Shows the last row up to a time.
+    /// Moves to the last row at or before `time`.
     fn stand_at(&mut self, time: Tick) {
         let after = (0..=self.end()).find(|row| self.time_of(*row) > time);
         self.go(after.map_or_else(|| self.end(), |after| after.saturating_sub(1)));
     }
 
-    /// Compares something else, so that it can be undone.
+    /// Edits the lineup and records the change for undo.
     fn change(&mut self, change: impl FnOnce(&mut Lineup) -> Vec<String>) {
         let mut next = (*self.lineup).clone();
         let lost = change(&mut next);
@@ -258,7 +258,7 @@ impl State {
         }
     }
 
-    /// Plays what is compared instead of what was before.
+    /// Updates the runs after the lineup changed from `before`.
     fn replay(&mut self, before: &Lineup) {
         if self.lineup.plays_as(before) {
             return;
@@ -268,7 +268,7 @@ impl State {
         if at_end { self.go(self.end()) } else { self.stand_at(time) }
     }
 
-    /// Does something in one run.
+    /// Applies an action to one run.
     pub(super) fn act(&mut self, place: usize, action: RunAction) {
         let Some(pane) = self.panes.get(place) else { return };
         if let RunAction::ShowPast(process) = action {
@@ -305,7 +305,7 @@ impl State {
         self.notice = notice.or_else(|| self.notice.take());
     }
 
-    /// Compares again what was compared before the last change, or after it.
+    /// Undoes or redoes a change to the lineup.
     pub(super) fn turn_back(&mut self, undo: bool) {
         let from = if undo { &mut self.past } else { &mut self.future };
         let Some(lineup) = from.pop() else { return };

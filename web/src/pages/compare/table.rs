@@ -13,7 +13,7 @@ use super::{
 };
 use crate::routes;
 
-/// The table, and the list of what is the same.
+/// Renders the table and the list of values shared by all runs.
 pub(super) fn table(state: &State) -> Html {
     let (differ, same): (Vec<_>, Vec<_>) = state.measures.iter().partition(|it| it.differs);
     let alone = state.panes.len() == 1;
@@ -57,7 +57,7 @@ fn counting(state: &State) -> Html {
     }
 }
 
-/// Which run it is. The figures of one that went without a fault of the others are not to be held against theirs.
+/// Renders a column header. A run that missed a shared fault is not directly comparable with the others.
 fn head(pane: &Pane) -> Html {
     let faults = pane.under.faults.iter().zip(&*pane.fates);
     let faults: Vec<_> = faults.filter(|(it, _)| it.nature == Nature::Fault).collect();

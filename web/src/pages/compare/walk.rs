@@ -11,11 +11,11 @@ use crate::run::{
     store::{Action as RunAction, Notice},
 };
 
-/// A process, and the run that it is of.
+/// A process and its run.
 type ProcessOfRun = (Rc<Run>, ProcessId);
 
 impl State {
-    /// Does in all runs what an action does in one.
+    /// Applies an action to all runs.
     pub(super) fn walk(&mut self, action: &RunAction) {
         match action {
             RunAction::Follow => self.act(self.front, RunAction::Follow),
@@ -32,7 +32,7 @@ impl State {
         }
     }
 
-    /// Carries out an action that goes through the runs or changes how they play; others do nothing.
+    /// Applies a navigation or playback action. Other actions are ignored.
     pub(super) fn play(&mut self, action: &RunAction) {
         match action {
             RunAction::Seek(row) => self.go(bounded(*row)),
@@ -69,21 +69,21 @@ impl State {
         }
     }
 
-    /// The rows at which the author of the run whose faults all have says something.
+    /// Returns the rows at which the source run has a note.
     pub(super) fn notes(&self) -> impl Iterator<Item = usize> {
         let leads = self.lineup.source();
         let notes = &self.panes[leads].state.run.notes;
         notes.iter().map(move |(cursor, _)| self.row_of(leads, *cursor))
     }
 
-    /// What that author says at this row under a run: under the others nothing, for it is not about them.
+    /// Returns a run's note at the current row. Only the source run has notes.
     pub(super) fn note_of(&self, place: usize) -> String {
         let run = &self.panes[place].state;
         let leads = place == self.lineup.source();
         if leads { run.run.note_at(run.cursor) } else { String::new() }
     }
 
-    /// The first of them after this one.
+    /// Returns the next row with a note.
     fn next_note(&self) -> Option<usize> {
         self.notes().filter(|row| *row > self.row).min()
     }
@@ -94,12 +94,12 @@ impl State {
         }
     }
 
-    /// The first row after this one at which a run has taken one of its steps, else the last row.
+    /// Returns the next row at which any run takes one of `steps`, or else the last row.
     fn next(&self, steps: fn(&Run) -> Vec<u32>) -> usize {
         self.rows_of(steps).filter(|row| *row > self.row).min().unwrap_or_else(|| self.end())
     }
 
-    /// The last row before this one at which a run has taken one of its steps, else the first row.
+    /// Returns the previous row at which any run takes one of `steps`, or else the first row.
     fn previous(&self, steps: fn(&Run) -> Vec<u32>) -> usize {
         self.rows_of(steps).filter(|row| *row < self.row).max().unwrap_or(0)
     }
@@ -110,7 +110,7 @@ impl State {
         })
     }
 
-    /// Closes one thing: the one on top.
+    /// Dismisses the topmost item.
     fn dismiss(&mut self) {
         if let Some(pane) = self.panes.iter_mut().find(|pane| pane.state.menu.is_some()) {
             pane.state = pane.state.clone().reduce(RunAction::Dismiss);
@@ -122,13 +122,13 @@ impl State {
         }
     }
 
-    /// The process whose causal past is shown, in the first run that has it.
+    /// Returns the process whose causal past is shown, in the first run that has one.
     pub(super) fn past(&self) -> Option<ProcessOfRun> {
         let mut shown = self.panes.iter().map(|pane| &pane.state);
         shown.find_map(|it| Some((it.run.clone(), it.past_of?)))
     }
 
-    /// Shows the causal past of a process, and in the other runs of the one that corresponds to it; or no more.
+    /// Shows the causal past of a process and of its counterparts in the other runs. `None` hides it.
     pub(super) fn show_past(&mut self, of: Option<&ProcessOfRun>) {
         for pane in &mut self.panes {
             let here = &pane.state.run.trace.setup;
@@ -139,7 +139,7 @@ impl State {
         }
     }
 
-    /// The same for the process that is selected in the run that was last acted on, else for who acted last there.
+    /// Toggles the causal past of the active run's selected process, or else of the process that acted last.
     fn toggle_past(&mut self) {
         let of = self.past().is_none().then(|| {
             let there = self.panes[self.front].state.clone().reduce(RunAction::TogglePast);

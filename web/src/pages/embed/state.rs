@@ -9,7 +9,7 @@ use crate::{
     run::store::{Action, State},
 };
 
-/// The run, and the cursors that can be gone to.
+/// A run with a restricted cursor range.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ReadOnly {
     /// The run and the cursor.
@@ -19,7 +19,7 @@ pub struct ReadOnly {
 }
 
 impl ReadOnly {
-    /// As an address wants it. A step beyond the end of the run is its end.
+    /// Builds the state for an embed URL, clamping steps to the end of the run.
     pub fn of(embedding: &Embedding) -> Self {
         let mut state = State::new(&embedding.link);
         let end = state.run.end();
@@ -29,7 +29,7 @@ impl ReadOnly {
         Self { state: state.into(), track: (first, last) }
     }
 
-    /// What an action does here: one that would change the run does nothing.
+    /// Translates an action for the read-only player, dropping any that would edit the run.
     fn allowed(&self, action: Action) -> Vec<Action> {
         let (first, last) = self.track;
         let plays_again = self.state.cursor >= last && !self.state.playing;

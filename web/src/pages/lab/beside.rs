@@ -21,8 +21,8 @@ use crate::{
     },
 };
 
-/// What the control is called that draws the model's run; absent if there is none to draw. A run that goes well without any
-/// fault has nothing to be compared for.
+/// Returns the label of the control that shows the model answer's run. Returns `None` if there is no model, or if the
+/// run succeeds without faults and needs no comparison.
 pub(super) fn control_name(state: &State) -> Option<String> {
     let run = &state.run.run;
     let has_faults =
@@ -35,7 +35,7 @@ pub(super) fn control_name(state: &State) -> Option<String> {
     Some(format!("Same {same} on {name}"))
 }
 
-/// The space-time diagram of a run, with what belongs above it and what lies over it.
+/// Renders a sequence diagram with its header and overlay.
 pub(super) fn diagram(
     state: &RunState,
     extra: Option<(Html, Callback<Sheet, Html>)>,
@@ -55,7 +55,7 @@ pub(super) fn diagram(
     }
 }
 
-/// The run of the text.
+/// Renders the user's run.
 pub(super) fn own(
     state: &UseReducerHandle<Autosaved>,
     both: &ModelRun,
@@ -64,7 +64,7 @@ pub(super) fn own(
     diagram(&state.run, Some((parted(state, "yours", both, 0), over(both, 0))), dispatch)
 }
 
-/// The run of the model. Nothing can be done in it but look.
+/// Renders the model answer's run, which is read-only.
 pub(super) fn model(state: &UseReducerHandle<Autosaved>) -> Html {
     let Drawing::WithModel(both) = &state.drawing else { return html! {} };
     let dispatch = {
@@ -91,7 +91,7 @@ pub(super) fn model(state: &UseReducerHandle<Autosaved>) -> Html {
     }
 }
 
-/// What one of the two does where they part, and what comes of it.
+/// Renders one run's behaviour at the first difference, and its consequence.
 fn parted(state: &UseReducerHandle<Autosaved>, name: &str, both: &ModelRun, place: usize) -> Html {
     let name = html! { <strong>{ labels::capitalized(name) }{ ": " }</strong> };
     let Some(parted) = &both.parted else {

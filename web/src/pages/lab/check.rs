@@ -20,15 +20,15 @@ use crate::{
     widgets::controls::field::SelectField,
 };
 
-/// How many kinds of faults are seen at first: those that every protocol has to survive.
+/// The number of fault kinds shown by default: those that every protocol must tolerate.
 const FIRST: usize = 4;
-/// The most of each.
+/// The maximum number of faults of each kind.
 const MOST: u8 = 3;
 /// The timing models and their labels.
 const TIMINGS: [(Timing, &str); 2] =
     [(Timing::Synchronous, "synchronous"), (Timing::Asynchronous, "asynchronous")];
 
-/// What is asked, and what came of it.
+/// Renders the check form and its result.
 pub(super) fn check(
     state: &UseReducerHandle<Autosaved>,
     requests: &Requests,
@@ -53,7 +53,7 @@ pub(super) fn check(
     }
 }
 
-/// Begins what a form asks for, or stops it.
+/// Returns a submit handler that starts or stops the job.
 pub(super) fn on_submit(request: Option<&Request>, job: &JobHandle) -> Callback<SubmitEvent> {
     let (request, job) = (request.cloned(), job.clone());
     Callback::from(move |event: SubmitEvent| {
@@ -66,7 +66,7 @@ pub(super) fn on_submit(request: Option<&Request>, job: &JobHandle) -> Callback<
     })
 }
 
-/// The button of such a form.
+/// Renders the button that starts or stops the job.
 pub(super) fn start_button(request: Option<&Request>, job: &JobHandle) -> Html {
     let is_running = job.job.is_running();
     html! {
@@ -76,7 +76,7 @@ pub(super) fn start_button(request: Option<&Request>, job: &JobHandle) -> Html {
     }
 }
 
-/// What is looked for.
+/// Renders the goal selector.
 fn goal(state: &UseReducerHandle<Autosaved>) -> Html {
     let has_name = |goal: &Goal| !matches!(goal, Goal::Reached(Condition::State(_)));
     let goals: Vec<Goal> = Goal::of(state.run.run.scenario().info()).filter(has_name).collect();
@@ -138,7 +138,7 @@ fn switch(state: &UseReducerHandle<Autosaved>, (id, label, title, field): Switch
     }
 }
 
-/// How many faults of a kind there may be.
+/// Renders the budget field for one kind of fault.
 fn faults(state: &UseReducerHandle<Autosaved>, info: &'static BudgetInfo) -> Html {
     let id = AttrValue::from(format!("lab-{}", info.id));
     let choices: Vec<AttrValue> = (0..=MOST).map(|count| count.to_string().into()).collect();
@@ -168,7 +168,7 @@ fn ask<T: 'static>(
     })
 }
 
-/// What is said while there is no answer about the text as it stands, though one was asked for.
+/// Renders the status of a check that has no result for the current source.
 pub(super) fn unanswered(
     state: &State,
     request: Option<&Request>,
@@ -190,7 +190,7 @@ pub(super) fn unanswered(
     })
 }
 
-/// Plays a run that was found, once more.
+/// Renders a button that shows the run found again.
 pub(super) fn show(state: &UseReducerHandle<Autosaved>, link: Option<&String>) -> Option<Html> {
     link.cloned().map(|link| {
         let dispatch = state.dispatcher();

@@ -2,28 +2,28 @@
 
 use coordinator_core::lab::completions;
 
-/// How many are offered.
+/// The maximum number of suggestions.
 const MOST_OFFERED: usize = 6;
-/// From how many letters on.
+/// The minimum prefix length that triggers suggestions.
 const FEWEST_LETTERS: usize = 2;
 
-/// What can be written in the place of the word before the cursor.
+/// The suggestions for the word before the caret.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Completion {
-    /// Where the word begins, in bytes.
+    /// The byte offset of the word.
     pub start: usize,
-    /// Where the cursor is, in bytes.
+    /// The byte offset of the caret.
     pub end: usize,
     /// The line of the word, counted from 0.
     pub line: usize,
-    /// How many characters stand before it in the line.
+    /// The zero-based column of the word, in characters.
     pub column: usize,
-    /// The words, at least one.
+    /// The suggestions. Never empty.
     pub words: Vec<String>,
 }
 
 impl Completion {
-    /// What completes the word that ends at a place, in bytes; nothing within a word or a comment.
+    /// Returns suggestions for the word ending at byte `end`, or `None` inside a word or comment.
     pub fn at(text: &str, end: usize) -> Option<Self> {
         let is_letter =
             |character: char| character.is_alphanumeric() || matches!(character, '-' | '_');
@@ -46,20 +46,20 @@ impl Completion {
     }
 }
 
-/// What a key does while words are offered.
+/// The effect of a key while suggestions are shown.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Answer {
-    /// Writes a word.
+    /// Inserts a suggestion.
     Write(String),
-    /// Goes to another one, by its place.
+    /// Selects the suggestion at an index.
     Choose(usize),
-    /// Offers nothing any more.
+    /// Closes the list.
     Close,
 }
 
 impl Completion {
-    /// What a key does, where one of the words may be chosen; nothing if it is for the text. Enter writes a word only if
-    /// one was chosen, so that a line can always be ended.
+    /// Returns the effect of a key, or `None` if the editor should handle it. Enter inserts a suggestion only if one is
+    /// selected, so that it can still end a line.
     pub fn on_key(&self, key: &str, chosen: Option<usize>) -> Option<Answer> {
         let count = self.words.len();
         let word = |place: usize| self.words.get(place).cloned().map(Answer::Write);

@@ -19,10 +19,10 @@ use crate::{
     widgets::controls::icon::{Icon, icon},
 };
 
-/// The id of the menu of texts.
+/// The id of the Files menu.
 const TEXTS: &str = "texts";
 
-/// The line above the text: which it is, and the ways to another one.
+/// Renders the toolbar above the editor.
 pub(super) fn text_bar(state: &UseReducerHandle<Autosaved>, is_kept: bool) -> Html {
     let document = &state.document;
     let kept = match (document.is_read_only(), is_kept) {
@@ -54,7 +54,7 @@ pub(super) fn text_bar(state: &UseReducerHandle<Autosaved>, is_kept: bool) -> Ht
     }
 }
 
-/// The menu of texts.
+/// Renders the Files menu.
 fn texts(state: &UseReducerHandle<Autosaved>) -> Html {
     let Document { text, versions, .. } = &state.document;
     let item = |name: String, about: String, source: Rc<str>, is_template: bool| {
@@ -121,7 +121,7 @@ fn on_file(state: &UseReducerHandle<Autosaved>) -> Callback<Event> {
     })
 }
 
-/// When something was, as the reader's own place and language have it.
+/// Formats a timestamp in the user's locale.
 fn when(at: f64) -> String {
     let date = js_sys::Date::new(&at.into());
     date.to_locale_string("default", &wasm_bindgen::JsValue::UNDEFINED).into()
@@ -141,7 +141,7 @@ fn open(input: &HtmlInputElement, text: &Rc<str>, dispatch: &UseReducerDispatche
     input.set_value("");
 }
 
-/// Puts another text into the editor. The one that was there stays as a version.
+/// Replaces the source, saving the previous one as a version.
 pub(super) fn replace(dispatch: &UseReducerDispatcher<Autosaved>, text: &Rc<str>, with: &str) {
     dispatch.dispatch(Action::Keep(text.clone(), js_sys::Date::now()));
     write_whole(text, with);
@@ -152,7 +152,7 @@ fn write_whole(text: &str, with: &str) {
     editor::show(with, 0..0, 1);
 }
 
-/// What is said of a text that came by a link, and what can be done with it.
+/// Renders the banner and actions for a program opened from a link.
 pub(super) fn from_link(state: &UseReducerHandle<Autosaved>) -> Html {
     let adopt = {
         let dispatch = state.dispatcher();

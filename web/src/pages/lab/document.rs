@@ -12,27 +12,27 @@ use super::versions::Versions;
 /// The text in the editor.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Document {
-    /// The text, with the line ends of Unix.
+    /// The source, with Unix line endings.
     pub text: Rc<str>,
-    /// Its errors, or, if it has none, its warnings; in the order of the text.
+    /// The errors or, if there are none, the warnings, in source order.
     pub problems: Rc<[Diagnostic]>,
-    /// The protocol that it describes; absent if it has errors.
+    /// The parsed program, or `None` if the source has errors.
     pub program: Option<Program>,
-    /// The visitor's own text, where the one in the editor came by a link: that one can only be read.
+    /// The user's own source, set aside while the editor shows a read-only program from a link.
     pub own: Option<Rc<str>>,
-    /// What it was before.
+    /// The earlier versions.
     pub versions: Rc<Versions>,
-    /// The longest that the text was since a version of it was kept.
+    /// The longest source since the last saved version.
     longest: Rc<str>,
-    /// Whether something was added since then. Who deletes bit by bit makes one version, not many.
+    /// Whether text was added since the last saved version, so that gradual deletion saves only one.
     has_grown: bool,
 }
 
-/// How many characters may go before what they were taken from is kept as a version.
+/// The amount of text, in bytes, that can be deleted before a version is saved.
 const MOST_LOST: usize = 200;
 
 impl Document {
-    /// A text; the first template without one.
+    /// Creates a document from `text`, or from the first template if it is `None`.
     pub fn new(text: Option<&str>, versions: Versions) -> Self {
         let text: Rc<str> = unix(text.unwrap_or(TEMPLATES[0].source)).into();
         let mut document = Self {
@@ -48,12 +48,12 @@ impl Document {
         document
     }
 
-    /// Whether it can only be read.
+    /// Returns whether the document is read-only.
     pub const fn is_read_only(&self) -> bool {
         self.own.is_some()
     }
 
-    /// Takes what was typed at a time, in milliseconds. What loses much of the text keeps it as a version first.
+    /// Applies an edit made at `now`, in milliseconds. A large deletion saves a version first.
     pub fn type_in(&mut self, text: &str, now: f64) {
         let text: Rc<str> = unix(text).into();
         let has_grown = self.has_grown;
@@ -70,13 +70,13 @@ impl Document {
         self.show(text);
     }
 
-    /// Shows a text that came by a link. The visitor's own is set aside.
+    /// Shows a program from a link, setting the user's own source aside.
     pub fn read(&mut self, text: &str) {
         self.own.get_or_insert_with(|| self.text.clone());
         self.show(unix(text).into());
     }
 
-    /// Makes the text that came by a link the visitor's own, whose last one is kept as a version.
+    /// Makes the linked program editable, saving the user's previous source as a version.
     pub fn adopt(&mut self, now: f64) {
         if let Some(own) = self.own.take() {
             self.keep(&own, now);
@@ -84,21 +84,21 @@ impl Document {
         }
     }
 
-    /// Goes back from a text that came by a link to the visitor's own.
+    /// Closes the linked program and restores the user's own source.
     pub fn put_away(&mut self) {
         if let Some(own) = self.own.take() {
             self.show(own);
         }
     }
 
-    /// Keeps a text as a version. A template is there anyway.
+    /// Saves `text` as a version, unless it is a template.
     pub fn keep(&mut self, text: &str, now: f64) {
         if !TEMPLATES.iter().any(|template| template.source == text) {
             Rc::make_mut(&mut self.versions).keep(text, now);
         }
     }
 
-    /// The visitor's own text, wherever it is: what is to be there at the next visit.
+    /// Returns the user's own source, which is restored on the next visit.
     pub fn to_save(&self) -> &Rc<str> {
         self.own.as_ref().unwrap_or(&self.text)
     }
@@ -117,7 +117,7 @@ fn unix(text: &str) -> String {
     text.replace("\r\n", "\n")
 }
 
-/// How many bytes of a text are gone in another: all but what both begin and end with.
+/// Returns the number of bytes of `before` outside the prefix and suffix that it shares with `after`.
 fn lost(before: &str, after: &str) -> usize {
     let same =
         |pairs: &mut dyn Iterator<Item = (u8, u8)>| pairs.take_while(|(a, b)| a == b).count();

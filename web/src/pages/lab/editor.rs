@@ -25,28 +25,28 @@ use crate::{
 
 /// The id of the field.
 pub(super) const FIELD: &str = "program";
-/// The id of what says how to leave it.
+/// The id of the hint that explains how to leave the editor.
 const HINT: &str = "program-keys";
-/// The id of the list of words that are offered.
+/// The id of the suggestion list.
 const OFFER: &str = "program-words";
 
 /// The properties of an [`Editor`].
 #[derive(Clone, PartialEq, Properties)]
 pub(super) struct EditorProps {
     pub(super) document: Document,
-    /// The line that acted last in the run, counted from 1.
+    /// The one-based line that the run executed last.
     pub(super) acting: Option<u32>,
     /// The digest of that run.
     pub(super) run: u32,
     /// The one-based line that the open stage asks the learner to edit.
     pub(super) to_edit: Option<u32>,
-    /// What searches say of places in the text.
+    /// The source annotations from searches.
     pub(super) remarks: Rc<[Remark]>,
-    /// Takes the text at every change.
+    /// Called with the source after every edit.
     pub(super) on_type: Callback<String>,
 }
 
-/// The editor.
+/// Renders the source editor.
 #[component]
 pub(super) fn Editor(props: &EditorProps) -> Html {
     let Document { text, problems, .. } = &props.document;
@@ -136,7 +136,7 @@ pub(super) fn Editor(props: &EditorProps) -> Html {
     }
 }
 
-/// What Tab does now.
+/// Describes the current effect of Tab.
 fn hint(read_only: bool, leaves: bool, offer: Option<&(Completion, Option<usize>)>) -> String {
     match offer {
         _ if read_only => "This program is read-only.".into(),
@@ -148,12 +148,12 @@ fn hint(read_only: bool, leaves: bool, offer: Option<&(Completion, Option<usize>
     }
 }
 
-/// The id of a word that is offered.
+/// Returns the element id of a suggestion.
 fn option_id(place: usize) -> String {
     format!("{OFFER}-{place}")
 }
 
-/// The words that are offered, under the one that has begun.
+/// Renders the suggestions below the current word.
 fn offered(completion: &Completion, chosen: Option<usize>) -> Html {
     let word = |(place, word): (usize, &String)| {
         let onpointerdown = {
@@ -175,7 +175,7 @@ fn offered(completion: &Completion, chosen: Option<usize>) -> Html {
     }
 }
 
-/// Writes a word in the place of the one that has begun.
+/// Replaces the current word with a suggestion.
 fn complete(completion: &Completion, word: &str) {
     if let Some(field) = field() {
         let text = field.value();
@@ -188,14 +188,14 @@ fn complete(completion: &Completion, word: &str) {
 struct LayerLineProps {
     number: u32,
     pieces: Rc<[Piece]>,
-    /// Whether it acted last in the run.
+    /// Whether the run executed this line last.
     acts: bool,
     to_edit: bool,
-    /// Whether a search says something of it.
+    /// Whether a search annotated this line.
     has_remark: bool,
 }
 
-/// A line in colours. One that is the same as before is not drawn again.
+/// Renders a highlighted line. Unchanged lines are not rendered again.
 #[component]
 fn LayerLine(props: &LayerLineProps) -> Html {
     let worst = props.pieces.iter().filter_map(|piece| piece.mark).min_by_key(|mark| match mark {
@@ -230,7 +230,7 @@ const fn class_of(class: Class) -> &'static str {
     }
 }
 
-/// The class of what has an error or a warning.
+/// Returns the CSS class for an error or warning.
 pub(super) const fn mark_class(severity: Severity) -> &'static str {
     match severity {
         Severity::Error => "has-error",
@@ -238,8 +238,8 @@ pub(super) const fn mark_class(severity: Severity) -> &'static str {
     }
 }
 
-/// Shows the line that acts when one goes on in a run. A run that has just come, as from a check, leaves the text where it
-/// is: who has checked an edit wants to see that.
+/// Scrolls to the executing line as the user steps through a run. Loading a new run does not scroll, so that an edit
+/// stays visible after it is checked.
 #[hook]
 fn use_acting_line_in_sight(run: u32, acting: Option<u32>) {
     let seen = use_mut_ref(|| run);
@@ -252,8 +252,7 @@ fn use_acting_line_in_sight(run: u32, acting: Option<u32>) {
     });
 }
 
-/// Shows the whole line that one writes in, and the words that are offered under it: a browser is content with a part of the
-/// line.
+/// Scrolls the caret's line and the suggestions fully into view. Browsers reveal only part of the line.
 #[hook]
 fn use_cursor_in_sight(text: &Rc<str>, offered: Option<usize>) {
     use_effect_with((text.clone(), offered), |(text, offered)| {
@@ -270,7 +269,7 @@ fn use_cursor_in_sight(text: &Rc<str>, offered: Option<usize>) {
     });
 }
 
-/// Does what a key does in an editor, where the browser's field would do something else.
+/// Handles the keys that behave differently in an editor than in a plain text area.
 fn on_key(event: &KeyboardEvent) {
     let field = event.target().and_then(|it| it.dyn_into::<HtmlTextAreaElement>().ok());
     let Some(field) = field.filter(|_| !use_keys::is_command(event) && !event.is_composing())
@@ -291,14 +290,14 @@ fn on_key(event: &KeyboardEvent) {
     }
 }
 
-/// Writes over a part of the text, in bytes, so that the browser can undo it.
+/// Replaces a byte range in a way that the browser can undo.
 pub(super) fn write_over(text: &str, part: Range<usize>, with: &str) {
     if let Some(field) = field() {
         text_area::write(&field, in_units(text, part.start)..in_units(text, part.end), with);
     }
 }
 
-/// Selects a part of the text, in bytes, and shows its line, counted from 1.
+/// Selects a byte range and scrolls to its one-based line.
 pub(super) fn show(text: &str, part: Range<usize>, line: u32) {
     if let Some(field) = field() {
         text_area::select(&field, in_units(text, part.start)..in_units(text, part.end));

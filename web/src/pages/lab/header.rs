@@ -125,7 +125,7 @@ fn start_check() {
     }
 }
 
-/// Puts a link to the text and its run on the clipboard, or says why there is none.
+/// Copies a link to the program and its run, or reports why it cannot.
 fn share(state: &UseReducerHandle<Autosaved>) {
     let dispatch = state.dispatcher();
     match state.address() {

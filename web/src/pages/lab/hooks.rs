@@ -27,10 +27,10 @@ use crate::{
     },
 };
 
-/// How long nobody types before the run follows the text.
+/// The idle time after typing before the run is updated.
 const REST_MS: u32 = 250;
 
-/// Opens what is put into the address bar, and clears it once the text is the visitor's own.
+/// Opens URLs entered in the address bar, and clears the fragment once the user owns the source.
 #[hook]
 pub(super) fn use_address(state: &UseReducerHandle<Autosaved>) {
     let dispatcher = state.dispatcher();
@@ -69,7 +69,7 @@ pub(super) fn use_address(state: &UseReducerHandle<Autosaved>) {
     });
 }
 
-/// Plays the text once nobody has typed for a while.
+/// Simulates the program after a pause in typing.
 #[hook]
 pub(super) fn use_replay(state: &UseReducerHandle<Autosaved>) {
     let dispatcher = state.dispatcher();
@@ -79,7 +79,7 @@ pub(super) fn use_replay(state: &UseReducerHandle<Autosaved>) {
     });
 }
 
-/// Fetches what a stage of Learn brings.
+/// Fetches the definition of the open stage.
 #[hook]
 pub(super) fn use_stage(state: &UseReducerHandle<Autosaved>) {
     let name = state.stage.as_ref().map(|open| open.name.clone());

@@ -7,15 +7,15 @@ use coordinator_core::lab::{Class, Diagnostic, Severity, classes};
 /// A piece of a line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Piece {
-    /// As it is written.
+    /// The source text.
     pub text: String,
-    /// What it is; absent for blanks.
+    /// The highlighting class, or `None` for whitespace.
     pub class: Option<Class>,
-    /// Whether something is wrong with it.
+    /// The severity of the diagnostic on this piece, if any.
     pub mark: Option<Severity>,
 }
 
-/// The lines of a text; a text that ends with a line end has an empty one after it, as in an editor.
+/// Splits the source into highlighted lines. A trailing newline produces a final empty line.
 pub fn lines(text: &str, problems: &[Diagnostic]) -> Vec<Rc<[Piece]>> {
     let mut lines = vec![vec![]];
     let mut at = 0;
@@ -29,7 +29,7 @@ pub fn lines(text: &str, problems: &[Diagnostic]) -> Vec<Rc<[Piece]>> {
     lines.into_iter().map(Into::into).collect()
 }
 
-/// Adds a text that may reach over several lines.
+/// Appends text that may span several lines.
 fn add(lines: &mut Vec<Vec<Piece>>, text: &str, class: Option<Class>, mark: Option<Severity>) {
     for (nth, part) in text.split('\n').enumerate() {
         if nth > 0 {
@@ -41,7 +41,7 @@ fn add(lines: &mut Vec<Vec<Piece>>, text: &str, class: Option<Class>, mark: Opti
     }
 }
 
-/// What is wrong with a piece. A problem that is about a place, and not about a text, marks what stands there.
+/// Returns the severity for a piece. A diagnostic with an empty span marks the piece at its position.
 fn mark(problems: &[Diagnostic], start: usize, end: usize) -> Option<Severity> {
     let covers = |it: &&Diagnostic| {
         let (from, to) = (it.span.start as usize, it.span.end as usize);

@@ -13,38 +13,38 @@ use coordinator_core::{
 use super::state::with_votes_of;
 use crate::run::model::run::Run;
 
-/// A text that does what the visitor's is meant to do.
+/// A reference solution for the user's program.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Model<'a> {
-    /// What it is.
+    /// The display name.
     pub name: &'static str,
-    /// The text, which is not shown.
+    /// The source, which is not shown.
     pub text: &'a str,
 }
 
-/// Its run.
+/// The run of a model answer.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ModelRun {
-    /// What it is a run of.
+    /// The name of the model.
     pub name: &'static str,
     /// The run.
     pub run: Rc<Run>,
-    /// The cursors that are shown together: that of the visitor's run, and the one in this.
+    /// The cursors of the user's run and of this run.
     pub cursors: [u32; 2],
-    /// The faults and repairs that do not happen in it, as phrases, each with the reason as a clause.
+    /// The faults and repairs that do not occur in this run, each with the reason as a clause.
     pub absent: Vec<(String, String)>,
-    /// The first thing that a process does in one of the two runs only, as it shows in each.
+    /// The first difference in behaviour, as seen in each run.
     pub parted: Option<[Parting; 2]>,
-    /// What becomes of processes in one of the two only, as it shows in each.
+    /// The difference in outcome, as seen in each run.
     pub came_to: Option<[Parting; 2]>,
     /// The visitor's run.
     own: Rc<Run>,
-    /// The cursors that belong together.
+    /// The rows of corresponding cursors.
     rows: Rc<Vec<Cursors>>,
 }
 
 impl ModelRun {
-    /// The run of a model that belongs to a run of the visitor's text. Absent if the text of the model makes none.
+    /// Runs `model` under the conditions of `own`. Returns `None` if the model cannot be run.
     pub fn new(own: &Rc<Run>, model: Model<'_>) -> Option<Self> {
         let program = Program::parse(model.text).ok()?;
         let mut choices = own.scenario().draft();
@@ -75,18 +75,18 @@ impl ModelRun {
         })
     }
 
-    /// Whether it belongs to a run of the visitor's text.
+    /// Returns whether this run was derived from `own`.
     pub fn is_beside(&self, own: &Rc<Run>) -> bool {
         self.own == *own
     }
 
-    /// Shows where the two part, or their ends.
+    /// Moves to the first difference, or to the end if there is none.
     pub fn go_to_parting(&mut self) {
         let ends = [self.own.end(), self.run.end()];
         self.cursors = self.parted.as_ref().map_or(ends, |it| it.each_ref().map(|it| it.cursor));
     }
 
-    /// Goes along with one of the two runs, by its place, to a cursor: to what has happened in the other by then.
+    /// Moves run `place` to `cursor`, and the other run to the corresponding cursor.
     pub fn follow(&mut self, place: usize, cursor: u32) {
         if self.cursors[place] != cursor {
             let end = self.rows.partition_point(|row| row[place] <= cursor);

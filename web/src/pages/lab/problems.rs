@@ -19,7 +19,7 @@ use crate::{
     },
 };
 
-/// The errors or the warnings of a text, or that it has none; and what searches say of places in it.
+/// Renders the diagnostics, or a message that there are none, and the remarks from searches.
 pub(super) fn problems(document: &Document, hidden: usize, remarks: &[Remark]) -> Html {
     let problems = &document.problems;
     let is_wrong = document.program.is_none();
@@ -56,7 +56,7 @@ pub(super) fn problems(document: &Document, hidden: usize, remarks: &[Remark]) -
     }
 }
 
-/// What a search says of a place.
+/// Renders a remark from a search.
 fn remark(document: &Document, Remark { line, start, end, words }: &Remark) -> Html {
     let part = *start as usize..*end as usize;
     let code = document.text.get(part.clone()).and_then(|code| code.lines().next());
@@ -68,7 +68,7 @@ fn remark(document: &Document, Remark { line, start, end, words }: &Remark) -> H
     }
 }
 
-/// Leads to a place of the text, and says what is to be said of it.
+/// Renders a message that links to its source location.
 fn place(document: &Document, kind: &str, (line, part): (u32, Range<usize>), words: &str) -> Html {
     let text = document.text.clone();
     let onclick = Callback::from(move |_: MouseEvent| editor::show(&text, part.clone(), line));

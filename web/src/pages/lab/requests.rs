@@ -11,21 +11,21 @@ use coordinator_worker::messages::{Remark, Reply, Request};
 use super::state::State;
 use crate::run::model::{job::Job, search_state::is_same_search};
 
-/// One request for each thing that can be asked. A text with errors has none.
+/// The available worker requests. There are none if the source has errors.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Requests {
-    /// A search of every schedule, as the visitor has set it up.
+    /// The model check configured by the user.
     pub check: Option<Request>,
     /// The last check, if the text, size and settings are unchanged. The run may have other faults and votes by now.
     pub checked: Option<Request>,
-    /// Whether the text passes the stage that is open.
+    /// The check against the open stage.
     pub stage: Option<Request>,
-    /// Which log writes are needed.
+    /// The analysis of unnecessary log writes.
     pub writes: Option<Request>,
 }
 
 impl Requests {
-    /// What can be asked of a state.
+    /// Builds the requests for the current state.
     pub fn new(state: &State, last_check: Option<&Request>) -> Self {
         let Some(program) = state.document.program.as_ref().filter(|_| state.is_followed()) else {
             return Self::default();
@@ -44,7 +44,7 @@ impl Requests {
         }
     }
 
-    /// What the last answers say of places in the text, if they are about this text.
+    /// Returns the remarks from the latest replies that match the current source.
     pub fn remarks(&self, check: &Job, stage: &Job, writes: &Job) -> Vec<Remark> {
         let answers = [
             check.answer(self.checked.as_ref()),

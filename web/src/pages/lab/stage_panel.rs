@@ -33,12 +33,12 @@ use crate::{
 pub(super) struct StagePanelProps {
     pub(super) state: UseReducerHandle<Autosaved>,
     pub(super) open: OpenStage,
-    /// Asks whether the text passes.
+    /// The request that checks the program against the stage.
     pub(super) request: Option<Request>,
     pub(super) job: JobHandle,
 }
 
-/// The stage.
+/// Renders the open stage.
 #[component]
 pub(super) fn StagePanel(props: &StagePanelProps) -> Html {
     let StagePanelProps { state, open, request, job } = props;
@@ -112,16 +112,16 @@ pub(super) fn StagePanel(props: &StagePanelProps) -> Html {
     }
 }
 
-/// What fails, and whose crash shows it.
+/// The cause of a failure, and the role whose crash exposes it.
 type Topic = (String, Option<String>);
-/// The hints that were asked for: about what, and how many.
+/// The topic and number of the revealed hints.
 type Seen = UseStateHandle<(Option<Topic>, usize)>;
 
 fn topic(failure: &Failure) -> Topic {
     (failure.because.clone(), failure.crashed.clone())
 }
 
-/// Offers the text whose place that of the stage took.
+/// Offers to restore the source that the stage's starter code replaced.
 fn resume(state: &UseReducerHandle<Autosaved>, text: &str) -> Html {
     let dispatch = state.dispatcher();
     let onclick =
@@ -143,7 +143,7 @@ fn sizes(stage: &Stage) -> &'static str {
     }
 }
 
-/// A check, and whether it holds.
+/// Renders a requirement and its status.
 fn item(place: usize, say: &str, judged: Option<&Judged>) -> Html {
     let failing = judged.map(|judged| judged.failure.as_ref().map(|failure| failure.check));
     let (class, shape, word) = match failing {
@@ -159,7 +159,7 @@ fn item(place: usize, say: &str, judged: Option<&Judged>) -> Html {
     }
 }
 
-/// What came of the last check.
+/// Renders the result of the last check.
 fn answer(state: &UseReducerHandle<Autosaved>, stage: &Stage, judged: &Judged) -> Html {
     let Some(failure) = &judged.failure else { return passed(state, stage) };
     let mistake = judged.mistake.and_then(|place| stage.mistakes.get(place));
@@ -177,7 +177,7 @@ fn answer(state: &UseReducerHandle<Autosaved>, stage: &Stage, judged: &Judged) -
     }
 }
 
-/// The stage is solved.
+/// Renders the message for a solved stage.
 fn passed(state: &UseReducerHandle<Autosaved>, stage: &Stage) -> Html {
     let go_on = {
         let dispatch = state.dispatcher();
@@ -204,7 +204,7 @@ fn passed(state: &UseReducerHandle<Autosaved>, stage: &Stage) -> Html {
     }
 }
 
-/// What the run in sight violates although the stage is solved: more than its checks ask for.
+/// Describes violations in the displayed run that the solved stage does not check for.
 fn still_violated(state: &State) -> Option<String> {
     let trace = &state.run.run.trace;
     let verdict = Verdict::at(trace, trace.len());
@@ -215,18 +215,18 @@ fn still_violated(state: &State) -> Option<String> {
     ))
 }
 
-/// The hints for what fails, the vaguest first.
+/// Returns the hints for a failure, least specific first.
 fn hints<'a>(stage: &'a Stage, failure: &'a Failure) -> impl Iterator<Item = &'a str> {
     let fitting = stage.hints.iter().filter(|hint| failure.fits(hint));
     fitting.flat_map(Hint::rungs)
 }
 
-/// How many hints were asked for since this fails.
+/// Returns the number of hints revealed for this failure.
 fn seen_of(seen: &Seen, failure: &Failure) -> usize {
     if seen.0.as_ref() == Some(&topic(failure)) { seen.1 } else { 0 }
 }
 
-/// Asks for a hint, or for one more.
+/// Renders the button that reveals the next hint.
 fn next_hint(stage: &Stage, failure: &Failure, seen: &Seen) -> Option<Html> {
     let count = seen_of(seen, failure);
     (count < hints(stage, failure).count()).then(|| {
@@ -238,7 +238,7 @@ fn next_hint(stage: &Stage, failure: &Failure, seen: &Seen) -> Option<Html> {
     })
 }
 
-/// The texts of the stage. To see one takes two clicks, so that nobody does by accident.
+/// Renders the controls that load the stage's programs. They take two clicks, to prevent accidental spoilers.
 fn texts(state: &UseReducerHandle<Autosaved>, stage: &Rc<Stage>) -> Html {
     let write = |source: fn(&Stage) -> &str| {
         let (stage, text, dispatch) =

@@ -23,20 +23,20 @@ use crate::{
     },
 };
 
-/// Everything that the page shows.
+/// The state of the Lab.
 #[derive(Clone, Debug, PartialEq)]
 pub struct State {
-    /// The text, and what it was before.
+    /// The source and its earlier versions.
     pub document: Document,
-    /// The run of the last text without errors, and a cursor in it.
+    /// The run of the last valid source, with its cursor.
     pub run: Rc<RunState>,
-    /// What is asked of every schedule.
+    /// The model check settings.
     pub settings: SearchSettings,
-    /// The stage of Learn that the visitor's own text is written for.
+    /// The stage that the user is working on.
     pub stage: Option<OpenStage>,
-    /// The part in front, where there is room for one.
+    /// The visible pane on narrow screens.
     pub front: Part,
-    /// What is drawn of the run.
+    /// The selected diagram.
     pub drawing: Drawing,
     /// A sentence about the last action.
     pub notice: Option<Rc<str>>,
@@ -47,15 +47,15 @@ pub struct State {
 pub struct OpenStage {
     /// The file name of its page.
     pub name: Rc<str>,
-    /// What it brings, once that has come.
+    /// The stage's definition, once loaded.
     pub stage: Option<Rc<Stage>>,
-    /// Whether its text is still to take the place of the visitor's.
+    /// Whether the starter code has yet to replace the user's source.
     pub begins: bool,
-    /// The visitor's text whose place it took.
+    /// The source that the starter code replaced.
     pub before: Option<Rc<str>>,
 }
 
-/// What is drawn of the run.
+/// A diagram of the run.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub enum Drawing {
     /// The messages between processes.
@@ -63,14 +63,14 @@ pub enum Drawing {
     Messages,
     /// The states of each role.
     States,
-    /// The messages, and those of the same run of a model answer.
+    /// The sequence diagrams of both the user's run and the model answer's.
     WithModel(Box<ModelRun>),
 }
 
 /// A part of the page.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Part {
-    /// The text.
+    /// The source editor.
     #[default]
     Editor,
     /// The run.
@@ -80,10 +80,10 @@ pub enum Part {
 }
 
 impl Part {
-    /// All, in their order.
+    /// All panes, in display order.
     pub const ALL: [Self; 3] = [Self::Editor, Self::Run, Self::Check];
 
-    /// Its name.
+    /// Returns the pane's label.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Editor => "Editor",
@@ -93,56 +93,56 @@ impl Part {
     }
 }
 
-/// What can be done. A time is in milliseconds since 1970.
+/// An action in the Lab. Timestamps are milliseconds since the Unix epoch.
 #[derive(Clone, Debug)]
 pub enum Action {
-    /// Takes the text as it was typed at a time.
+    /// Updates the source after an edit.
     Type(String, f64),
-    /// Keeps a text as a version at a time: what is to be replaced, or what another window wrote.
+    /// Saves a version, such as source about to be replaced or written by another tab.
     Keep(Rc<str>, f64),
-    /// Opens what an address holds.
+    /// Opens the content of a URL.
     Open(Opened),
-    /// Makes the text that came by a link the visitor's own, at a time.
+    /// Makes the linked program the user's own.
     Adopt(f64),
-    /// Goes back from it to the visitor's own.
+    /// Closes the linked program and restores the user's own.
     PutAway,
-    /// Takes what the stage of this name brings, or why it does not come, at a time.
+    /// Delivers the named stage's definition, or the error from loading it.
     Begin(Rc<str>, Result<Rc<Stage>, String>, f64),
-    /// Goes on with the text whose place the stage's took, at a time.
+    /// Restores the source that the starter code replaced.
     Resume(f64),
-    /// Goes on to the next stage.
+    /// Opens the next stage.
     GoOn,
-    /// Goes on without the stage. The text stays.
+    /// Closes the stage, keeping the source.
     LeaveStage,
-    /// Plays the text, if it has no errors.
+    /// Simulates the program, if it has no errors.
     Replay,
-    /// Does something in the run.
+    /// Applies an action to the run.
     Run(RunAction),
-    /// Asks something else of every schedule.
+    /// Changes the model check settings.
     Ask(SearchSettings),
     /// Shows the run that a search has found, by its link.
     ShowFound(String),
     /// Brings a part to the front.
     Front(Part),
-    /// Draws something else of the run.
+    /// Selects a diagram.
     Draw(Drawing),
-    /// Draws the same run of the model beside it.
+    /// Shows the model answer's run alongside the user's.
     DrawModel,
-    /// Shows where the two part.
+    /// Moves to the first difference between the two runs.
     ShowParting,
     /// Goes to a cursor of the model's run.
     SeekModel(u32),
-    /// Says a sentence.
+    /// Shows a notice.
     Say(Rc<str>),
-    /// Stops saying it.
+    /// Dismisses the notice.
     Hush,
 }
 
-/// How many take part in a run at first: enough that two can disagree about a third.
+/// The initial number of participants: enough for two to disagree about a third.
 const PARTICIPANTS: u8 = 3;
 
 impl State {
-    /// The page with a text. While that has errors, what is played is a version without, or the first template.
+    /// Creates the state. If the source has errors, the run uses a valid earlier version or the first template.
     pub fn new(document: Document) -> Self {
         let mut versions = document.versions.all().iter();
         let program = document
@@ -165,28 +165,28 @@ impl State {
         }
     }
 
-    /// Whether the run is that of the text as it stands.
+    /// Returns whether the run matches the current source.
     pub fn is_followed(&self) -> bool {
         let played = &self.run.run.scenario().program;
         self.document.program.is_some() && *played == self.document.program
     }
 
-    /// What the stage brings that the text in the editor is written for.
+    /// Returns the definition of the stage that the current source belongs to.
     pub fn open_stage(&self) -> Option<&Rc<Stage>> {
         let open = self.stage.as_ref().filter(|_| !self.document.is_read_only());
         open.and_then(|open| open.stage.as_ref())
     }
 
-    /// The line of the text that acted last before the cursor, counted from 1.
+    /// Returns the one-based line last executed before the cursor.
     pub fn acting_line(&self) -> Option<u32> {
         let steps = self.run.run.trace.steps.iter().take(self.run.cursor as usize);
         steps.rev().find_map(|step| step.line).filter(|_| self.is_followed())
     }
 
-    /// The address of the text and its run, from the folder of the playground; or why there is none.
+    /// Returns the URL of the program and its run, relative to the site root.
     ///
     /// # Errors
-    /// If the text has errors, or is too long.
+    /// If the source has errors or is too long.
     pub fn address(&self) -> Result<String, &'static str> {
         if self.document.program.is_none() {
             return Err("Fix the errors to share a link, or save the program as a file.");
@@ -197,7 +197,7 @@ impl State {
             .ok_or("This program is too long for a link. Save it as a file instead.")
     }
 
-    /// Plays the text as it stands, if it has no errors. Votes, faults and the cursor stay as far as they can.
+    /// Simulates the current source if it is valid, preserving votes, faults and the cursor where possible.
     fn replay(&mut self) {
         let Some(program) = self.document.program.clone().filter(|_| !self.is_followed()) else {
             return;
@@ -240,7 +240,7 @@ impl State {
         self.replay();
     }
 
-    /// Shows a run that was found where it shows what was looked for.
+    /// Opens a witness at the step that shows the search's goal.
     fn show_found(&mut self, link: &str) {
         let Ok(link) = Link::parse(link) else { return };
         if self.document.program.is_none() || link.scenario.program != self.document.program {
@@ -256,7 +256,7 @@ impl State {
     }
 }
 
-/// The cursor at which a run shows what is wrong with it: where a property is first violated, or at its end.
+/// Returns the cursor of the first violation, or else the end of the run.
 fn shown_at(run: &Run) -> u32 {
     let violated = run.markers.iter().find(|marker| marker.kind == MarkerKind::Violated);
     violated.map_or_else(|| run.end(), |marker| marker.step + 1)
@@ -272,13 +272,13 @@ fn first_program() -> Program {
     Program::parse(TEMPLATES[0].source).expect("a template has no errors")
 }
 
-/// A run of a program without faults.
+/// Returns the failure-free run of a program.
 fn first_run(program: &Program) -> Scenario {
     let run = Draft::of_program(program, PARTICIPANTS).build();
     run.expect("every program takes three participants that vote YES")
 }
 
-/// The same run of another program, and what was left out of it in a sentence.
+/// Returns the scenario with a different program, and a message about anything that was dropped.
 fn with_program(run: &Scenario, program: &Program) -> Result<(Scenario, Option<String>), Invalid> {
     let Edited { draft, left_out } = edited(run, |draft| with_votes_of(draft, program));
     let after = draft.build()?;
@@ -286,7 +286,7 @@ fn with_program(run: &Scenario, program: &Program) -> Result<(Scenario, Option<S
     Ok((after, lost))
 }
 
-/// Gives a run another program. A vote that this does not know becomes its first one.
+/// Replaces the draft's program. Unsupported votes become the program's first vote.
 pub(super) fn with_votes_of(draft: &mut Draft, program: &Program) {
     let outcomes = program.info().outcomes;
     draft.program = Some(program.clone());

@@ -12,39 +12,39 @@ use crate::run::model::at_cursor::AtCursor;
 /// The state diagram of a role at a cursor.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StateDiagram {
-    /// What the role is called.
+    /// The name of the role.
     pub role: &'static str,
-    /// Its states, the first one first.
+    /// The states, starting with the initial one.
     pub states: Vec<StateColumn>,
-    /// The transitions between them, in the order of the text.
+    /// The transitions, in source order.
     pub transitions: Vec<Arrow>,
 }
 
 /// A state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StateColumn {
-    /// The name in the text.
+    /// The declared name.
     pub name: String,
-    /// The names of the processes that are in it; those that are down are in none.
+    /// The names of the processes in this state, excluding crashed ones.
     pub processes: Vec<String>,
 }
 
 /// A transition, from one state to another.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Arrow {
-    /// The place of the state that is left; absent for a restart.
+    /// The index of the source state, or `None` for a restart.
     pub from: Option<usize>,
-    /// The place of the state that is entered.
+    /// The index of the target state.
     pub to: usize,
-    /// The inputs that lead there.
+    /// The triggering inputs.
     pub inputs: Vec<String>,
     /// The line of the first handler, counted from 1.
     pub line: u32,
-    /// Whether a process has taken it in the last step.
+    /// Whether a process took this transition in the last step.
     pub is_taken: bool,
 }
 
-/// The state diagrams of the program that a run carries, in the order of the text; none for a protocol of the registry.
+/// Returns the state diagrams of the run's program, in source order. Built-in protocols have none.
 pub fn state_diagrams(at: &AtCursor) -> Vec<StateDiagram> {
     let Some(program) = &at.run.scenario().program else { return vec![] };
     let program = program.checked();
@@ -103,7 +103,7 @@ const fn role_of(role: lab::Role) -> Role {
     }
 }
 
-/// The diagrams. An arrow leads to its handler: `on_line` takes the line, if the run is that of the text.
+/// Renders the diagrams. Clicking an arrow calls `on_line`, if given, with the line of its handler.
 pub(super) fn view(at: &AtCursor, on_line: Option<&Callback<u32>>) -> Html {
     html! {
         <div class="state-diagrams">

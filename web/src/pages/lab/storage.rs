@@ -17,7 +17,7 @@ use crate::{
 
 const TEXT: &str = "coordinator-lab";
 const VERSIONS: &str = "coordinator-lab-versions";
-/// The stage of Learn that the text is written for; empty if there is none.
+/// The storage key of the open stage. The value is empty if there is none.
 const STAGE: &str = "coordinator-lab-stage";
 
 /// Each solution has its own key, so that tabs on different stages never overwrite each other.

@@ -2,19 +2,19 @@
 
 use core::ops::Range;
 
-/// How far a block stands in.
+/// One level of indentation.
 const INDENT: &str = "  ";
 
-/// A change of a text: what is replaced, in bytes, and by what.
+/// A text edit.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Change {
-    /// The part that goes.
+    /// The byte range to replace.
     pub range: Range<usize>,
-    /// What comes instead.
+    /// The replacement text.
     pub text: String,
 }
 
-/// What a key does where a part of the text is selected; nothing if the browser does the right thing.
+/// Returns the edit for a key and selection, or `None` to use the browser's default behaviour.
 pub fn of_key(key: &str, shift: bool, text: &str, selected: Range<usize>) -> Option<Change> {
     let before = &text[..selected.start];
     let line = before.rfind('\n').map_or(0, |end| end + 1);
@@ -37,7 +37,7 @@ pub fn of_key(key: &str, shift: bool, text: &str, selected: Range<usize>) -> Opt
     }
 }
 
-/// Moves whole lines in, or out.
+/// Indents or outdents whole lines.
 fn moved(text: &str, lines: Range<usize>, out: bool) -> Change {
     let line = |line: &str| match (out, line) {
         (true, line) => {
@@ -51,7 +51,7 @@ fn moved(text: &str, lines: Range<usize>, out: bool) -> Change {
     Change { range: lines, text: moved.join("\n") }
 }
 
-/// The place in bytes of one that a browser counts in units of UTF-16.
+/// Converts a UTF-16 offset to a byte offset.
 pub fn in_bytes(text: &str, units: usize) -> usize {
     let mut passed = 0;
     let place = text.char_indices().find(|(_, character)| {
@@ -62,7 +62,7 @@ pub fn in_bytes(text: &str, units: usize) -> usize {
     place.map_or(text.len(), |(place, _)| place)
 }
 
-/// The place in units of UTF-16 of one in bytes, or of the character that it lies in.
+/// Converts a byte offset to the UTF-16 offset of the character that contains it.
 pub fn in_units(text: &str, bytes: usize) -> usize {
     text.char_indices()
         .take_while(|(place, character)| place + character.len_utf8() <= bytes)

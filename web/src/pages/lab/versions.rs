@@ -2,36 +2,36 @@
 
 use serde::{Deserialize, Serialize};
 
-/// How many versions are kept.
+/// The maximum number of versions.
 const MOST_KEPT: usize = 10;
 
-/// What a text was at some time.
+/// An earlier version of the source.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Version {
     /// The text.
     pub text: String,
-    /// When it was replaced, in milliseconds since 1970.
+    /// The time of replacement, in milliseconds since the Unix epoch.
     pub at: f64,
 }
 
-/// The last versions of a text, each another one.
+/// The most recent distinct versions of the source.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Versions(Vec<Version>);
 
 impl Versions {
-    /// All of them, the newest first.
+    /// Returns all versions, newest first.
     pub fn all(&self) -> &[Version] {
         &self.0
     }
 
-    /// Adds a text that was replaced at a time. A blank one is none, and of two that are equal the newer one stays.
+    /// Adds a version replaced at time `at`. Blank text is ignored, and only the newer of two duplicates is kept.
     pub fn keep(&mut self, text: &str, at: f64) {
         if !text.trim().is_empty() {
             self.add(Version { text: text.into(), at });
         }
     }
 
-    /// Adds those of another list, such as that of another window.
+    /// Merges another list, such as one from another tab.
     pub fn merge(&mut self, other: Self) {
         other.0.into_iter().for_each(|version| self.add(version));
     }
@@ -46,7 +46,7 @@ impl Versions {
         self.0.truncate(MOST_KEPT);
     }
 
-    /// Reads what [`Self::to_json`] wrote; nothing if it is something else.
+    /// Parses the output of [`Self::to_json`]. Returns `None` if it is invalid.
     pub fn from_json(text: &str) -> Option<Self> {
         let read: Vec<Version> = serde_json::from_str(text).ok()?;
         let mut versions = Self::default();
@@ -54,23 +54,23 @@ impl Versions {
         Some(versions)
     }
 
-    /// The list as a text for the browser's storage.
+    /// Serialises the list for browser storage.
     ///
     /// # Panics
-    /// Never: texts and numbers serialise.
+    /// Never, because strings and numbers always serialise.
     pub fn to_json(&self) -> String {
         serde_json::to_string(&self.0).expect("texts and numbers serialise")
     }
 }
 
-/// What a text calls its protocol, whether or not it has errors.
+/// Returns the declared protocol name, even if the source has errors.
 fn name_of(text: &str) -> Option<&str> {
     let mut lines = text.lines();
     let name = lines.find_map(|line| line.trim().strip_prefix("protocol")?.split('"').nth(1));
     name.map(str::trim).filter(|name| !name.is_empty())
 }
 
-/// The file in which a text is saved: `two-phase-commit.lab`.
+/// Returns the file name for a download, such as `two-phase-commit.lab`.
 pub fn file_name(text: &str) -> String {
     let letters = name_of(text).unwrap_or("protocol").chars();
     let plain = letters.map(|it| if it.is_alphanumeric() { it.to_ascii_lowercase() } else { '-' });
@@ -79,7 +79,7 @@ pub fn file_name(text: &str) -> String {
     format!("{}.lab", if words.is_empty() { "protocol".into() } else { words.join("-") })
 }
 
-/// The name of a text's protocol, and how many lines it has: enough to tell versions apart.
+/// Returns the protocol name and line count, to distinguish versions.
 pub fn summary(text: &str) -> String {
     let name = name_of(text).unwrap_or("Untitled");
     match text.lines().count() {

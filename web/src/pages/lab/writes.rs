@@ -8,7 +8,7 @@ use crate::{
     run::model::{job::Progress, labels},
 };
 
-/// The button that leaves out each log write in turn, and what came of it.
+/// Renders the button that tests each log write, and the result.
 pub(super) fn writes(request: Option<&Request>, job: &JobHandle) -> Html {
     let is_running = job.job.is_running();
     let onclick = {

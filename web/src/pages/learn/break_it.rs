@@ -36,15 +36,15 @@ const ATTEMPT_KEY: &str = "coordinator-task-attempt";
 pub(super) struct BreakItProps {
     pub(super) task: Break,
     pub(super) id: AttrValue,
-    /// A run that is shown at first, at its end: what somebody made of the one to begin with.
+    /// A submitted solution to show initially, at its last step.
     #[prop_or_default]
     pub(super) answer: Option<Scenario>,
-    /// The address of the task, if it came by a link. An answer's code stands behind it.
+    /// The URL of a custom task, to which a solution's code is appended.
     #[prop_or_default]
     pub(super) address: Option<AttrValue>,
 }
 
-/// A goal to reach.
+/// Renders a `break` exercise.
 #[component]
 pub(super) fn BreakIt(props: &BreakItProps) -> Html {
     let BreakItProps { task, id, answer, address } = props;
@@ -146,7 +146,7 @@ fn unmet(task: &Break, place: &Place, judged: &Judged) -> Html {
     html! { <p class="unmet"><strong>{ "Goal not reached. " }</strong>{ why.join(" ") }</p> }
 }
 
-/// The hints that were asked for, and the way to the next.
+/// Renders the revealed hints and a button for the next one.
 fn hints(task: &Break, place: Option<&Place>, seen: &UseStateHandle<Vec<String>>) -> Html {
     let hint = match place {
         Some(Place { run, cursor }) => task.hint(&run.trace, *cursor).ok().flatten(),
@@ -177,7 +177,7 @@ fn hints(task: &Break, place: Option<&Place>, seen: &UseStateHandle<Vec<String>>
     }
 }
 
-/// What the learner's run took, beside the solution that is known.
+/// Compares the cost of the learner's run with that of the known solution.
 fn scores(task: &Break, place: Option<&Place>) -> Html {
     let solution = task.solution.as_deref().and_then(|reference| run::read(reference).ok());
     let (Some(place), Some(solution)) = (place, solution) else { return html! {} };
@@ -207,7 +207,7 @@ fn scores(task: &Break, place: Option<&Place>) -> Html {
     }
 }
 
-/// The learner's run as a link, to be sent to whoever set the task.
+/// Renders a link to the learner's run, to send to the task's author.
 fn own(place: Option<&Place>, task: Option<&AttrValue>) -> Html {
     let Some(Place { run: solved, .. }) = place else { return html! {} };
     if let Some(task) = task {

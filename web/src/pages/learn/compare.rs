@@ -14,7 +14,7 @@ pub(super) struct CompareRowsProps {
     pub(super) compare: Compare,
 }
 
-/// A comparison of what the visitor chooses.
+/// Renders a comparison of the selected rows.
 #[component]
 pub(super) fn CompareRows(props: &CompareRowsProps) -> Html {
     let compare = &props.compare;

@@ -17,7 +17,7 @@ pub(super) struct LiveFigureProps {
     pub(super) as_it_came: AttrValue,
 }
 
-/// A run, or two beside each other.
+/// Renders one run, or two side by side.
 #[component]
 pub(super) fn LiveFigure(props: &LiveFigureProps) -> Html {
     let live =

@@ -21,7 +21,7 @@ pub(super) struct FixItProps {
     pub(super) id: AttrValue,
 }
 
-/// Which choice does no harm under the same faults?
+/// Renders a `fix` exercise.
 #[component]
 pub(super) fn FixIt(props: &FixItProps) -> Html {
     let FixItProps { fix, id } = props;
@@ -51,7 +51,7 @@ pub(super) fn FixIt(props: &FixItProps) -> Html {
     }
 }
 
-/// What happens under a choice.
+/// Renders the run that results from a choice.
 fn under(fix: &Fix, place: usize, play: bool) -> Html {
     let choice = &fix.choices[place];
     let (edited, judged) = match (fix.under(choice), fix.judge(choice)) {

@@ -3,7 +3,7 @@
 use coordinator_learn::judge::Judged;
 use yew::prelude::*;
 
-/// The goal at the learner's cursor.
+/// Renders the status of the goal at the learner's cursor.
 pub(super) fn goal_card(judged: &Judged) -> Html {
     let open = judged.parts.iter().filter(|part| !part.holds).count();
     let state = if judged.is_solved() {

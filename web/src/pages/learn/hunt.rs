@@ -23,7 +23,7 @@ pub(super) struct HuntDownProps {
     pub(super) id: AttrValue,
 }
 
-/// Which of these is right? The others are unmasked by a schedule each.
+/// Renders a `hunt` exercise, in which each faulty implementation is exposed by a schedule.
 #[component]
 pub(super) fn HuntDown(props: &HuntDownProps) -> Html {
     let HuntDownProps { hunt, id } = props;

@@ -53,27 +53,27 @@ pub(super) enum Extra {
 /// The properties of a [`Player`].
 #[derive(Clone, PartialEq, Properties)]
 pub(super) struct PlayerProps {
-    /// The run that it begins with. Another one starts it anew.
+    /// The initial run. Changing it resets the player.
     pub(super) scenario: Scenario,
     /// A saved attempt to show first. "Start again" still returns to `scenario`.
     #[prop_or_default]
     pub(super) resume: Option<Link>,
-    /// Where it stands at first; without it, it plays from the beginning.
+    /// The initial cursor. Defaults to the start.
     #[prop_or_default]
     pub(super) at: Option<u32>,
-    /// Whether it begins by playing.
+    /// Whether playback starts automatically.
     #[prop_or_default]
     pub(super) play: bool,
-    /// Whether it has a link that opens the run in Play.
+    /// Whether to show a link that opens the run in Play.
     #[prop_or(true)]
     pub(super) opens: bool,
-    /// The kinds of faults on offer, and votes, by their ids; without it, all.
+    /// The ids of the allowed fault kinds and of vote changes. `None` allows everything.
     #[prop_or_default]
     pub(super) may: Option<Vec<String>>,
     /// The extra row to show above the controls.
     #[prop_or_default]
     pub(super) extra: Option<Extra>,
-    /// Hears of every run and cursor.
+    /// Called whenever the run or the cursor changes.
     #[prop_or_default]
     pub(super) on_place: Callback<Place>,
 }
@@ -111,7 +111,7 @@ fn initial_state(props: &PlayerProps) -> State {
     state
 }
 
-/// The player.
+/// Renders the player.
 #[component]
 pub(super) fn Player(props: &PlayerProps) -> Html {
     let state: UseReducerHandle<State> = use_reducer(|| initial_state(props));
@@ -207,7 +207,7 @@ fn fault_buttons(may: Option<&[String]>, dispatch: &Dispatch) -> Html {
     }
 }
 
-/// What moves through the run, and the way out of it.
+/// Renders the playback controls and the link to Play.
 fn controls(
     state: &State,
     at: &AtCursor,

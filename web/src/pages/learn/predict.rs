@@ -34,7 +34,7 @@ enum Phase {
     Restored(i64),
 }
 
-/// A question about a run that the learner has not seen yet.
+/// Renders a question about a run that the learner has not seen yet.
 #[component]
 pub(super) fn Prediction(props: &PredictionProps) -> Html {
     let PredictionProps { predict, id } = props;

@@ -13,17 +13,17 @@ use crate::{
     run::model::labels::count,
 };
 
-/// The name of the file that it is saved as.
+/// The name of the exported file.
 const FILE: &str = "coordinator-progress.json";
 
 /// The properties of the [`ProgressBar`].
 #[derive(Clone, PartialEq, Properties)]
 pub(super) struct ProgressBarProps {
-    /// How many exercises there are.
+    /// The total number of exercises.
     pub(super) exercises: usize,
 }
 
-/// What was said last.
+/// The latest status message.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Said {
     words: String,
@@ -42,7 +42,7 @@ impl Said {
     }
 }
 
-/// How far the learner has come.
+/// Renders the learner's overall progress.
 #[component]
 pub(super) fn ProgressBar(props: &ProgressBarProps) -> Html {
     let said = use_state(Said::default);
@@ -155,7 +155,7 @@ fn copy(act: &Callback<Said>) {
     clipboard::copy(&link, Callback::from(done));
 }
 
-/// A link to this page with the record in it.
+/// Returns a link to this page that contains the progress record.
 fn link() -> Option<String> {
     let location = web_sys::window()?.location();
     let (origin, path) = (location.origin().ok()?, location.pathname().ok()?);
@@ -163,8 +163,7 @@ fn link() -> Option<String> {
     Some(format!("{origin}{path}{PROGRESS}{text}"))
 }
 
-/// What a link has brought: the text of a record. The address is then without it, so that to load the page again
-/// does not bring it again.
+/// Takes the progress record from the URL, removing it so that a reload does not import it again.
 fn of_address() -> Option<String> {
     let window = web_sys::window()?;
     let fragment = window.location().hash().ok()?;
@@ -190,7 +189,7 @@ fn import(input: &HtmlInputElement, act: &Callback<Said>) {
     input.set_value("");
 }
 
-/// Adds a record, from where it came, to the one that is here.
+/// Merges an imported record into the saved one. `from` names its origin.
 fn add(from: &str, text: &str) -> Said {
     let added = Record::parse(text).and_then(|other| {
         let before = progress::load()?;

@@ -11,14 +11,14 @@ use crate::{
     routes::learn::QUERY,
 };
 
-/// So many answers are shown at first.
+/// The number of results shown initially.
 const FIRST: usize = 8;
 
-/// What people ask, to begin with.
+/// Example queries.
 const EXAMPLES: [&str; 4] =
     ["why does 2PC block", "saga vs 2pc", "crash after commit before send", "in doubt"];
 
-/// A field, and what answers to it.
+/// Renders the search field and its results.
 #[component]
 pub(super) fn Search() -> Html {
     let query = use_state_eq(of_address);
@@ -98,7 +98,7 @@ fn item(entry: &Entry) -> Html {
     }
 }
 
-/// The query that the address brings.
+/// Returns the query in the URL.
 fn of_address() -> String {
     let fragment = page::fragment();
     let text = fragment.strip_prefix(QUERY);
@@ -106,7 +106,7 @@ fn of_address() -> String {
     decoded.map(String::from).unwrap_or_default()
 }
 
-/// Keeps the query in the address, so that whoever comes back finds the same answers.
+/// Stores the query in the URL, so that going back restores the results.
 fn into_address(query: &str) {
     let Some(window) = web_sys::window() else { return };
     let path = window.location().pathname().unwrap_or_default();

@@ -6,12 +6,12 @@ use yew::prelude::*;
 use super::break_it::BreakIt;
 use crate::{platform::page, routes, run::model::labels};
 
-/// What stands behind the `#` of this page's address.
+/// Returns the URL fragment.
 fn fragment() -> String {
     page::fragment().trim_start_matches('#').to_owned()
 }
 
-/// The task of this page's address, or why there is none.
+/// Renders the task in the URL, or an error.
 #[component]
 pub(super) fn TaskPage() -> Html {
     let fragment = fragment();

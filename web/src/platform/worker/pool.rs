@@ -12,41 +12,41 @@ use yew::Callback;
 
 use super::{Answer, WorkerHandle};
 
-/// How many workers there are at most.
+/// The maximum number of workers.
 const MOST_WORKERS: u8 = 4;
 
-/// A pool of workers, as its user holds it. It has workers only while there is something to do.
+/// A shared handle to a pool. Workers exist only while there is work.
 #[derive(Clone, Default)]
 pub struct PoolHandle(Rc<RefCell<Option<Rc<Pool>>>>);
 
-/// What a pool says. A request goes by the number that it was given with.
+/// An event from the pool. Requests are identified by their caller-supplied numbers.
 #[derive(Clone, Debug)]
 #[allow(
     clippy::large_enum_variant,
     reason = "heard once and kept nowhere; large with 64-bit pointers only"
 )]
 pub enum PoolNews {
-    /// A worker takes up a request.
+    /// A worker started a request.
     Taken(usize),
     /// A worker replies to a request.
     Heard(usize, Answer),
-    /// Every request has its last reply.
+    /// All requests have finished.
     Ended,
 }
 
-/// The workers; to drop them ends them.
+/// The workers, which are terminated on drop.
 struct Pool {
     workers: Vec<WorkerHandle>,
     waiting: RefCell<VecDeque<(usize, Request)>>,
-    /// How many workers have something to do.
+    /// The number of busy workers.
     busy: RefCell<usize>,
     heard: Callback<PoolNews>,
-    /// What holds the pool, to end it when it is through.
+    /// The pool's owner, used to drop the pool when it finishes.
     home: Weak<RefCell<Option<Rc<Self>>>>,
 }
 
 impl PoolHandle {
-    /// Has requests answered, in their order. Those that are still open are forgotten.
+    /// Starts the requests in order, discarding any that are still pending.
     pub fn start(&self, requests: VecDeque<(usize, Request)>, heard: Callback<PoolNews>) {
         let count = usize::from(cores()).min(requests.len());
         let pool = Rc::new(Pool {
@@ -62,19 +62,19 @@ impl PoolHandle {
         }
     }
 
-    /// Ends the workers at once; nothing more is heard of them.
+    /// Terminates the workers immediately. No further events are delivered.
     pub fn stop(&self) {
         drop(self.0.borrow_mut().take());
     }
 }
 
-/// How many workers can run at once, within reason.
+/// Returns the number of workers to run in parallel.
 fn cores() -> u8 {
     let cores = web_sys::window().map_or(1.0, |window| window.navigator().hardware_concurrency());
     (1..=MOST_WORKERS).rev().find(|count| f64::from(*count) <= cores).unwrap_or(1)
 }
 
-/// Gives the next request to a worker, or ends the pool if it was the last to have something to do.
+/// Assigns the next request to a worker, or ends the pool once all workers are idle.
 fn take(pool: &Rc<Pool>, worker: usize) {
     let next = pool.waiting.borrow_mut().pop_front();
     let Some((number, request)) = next else {
@@ -105,7 +105,7 @@ fn take(pool: &Rc<Pool>, worker: usize) {
     pool.workers[worker].ask(&request, heard);
 }
 
-/// Lets go of a pool that is through, unless another one has taken its place.
+/// Drops a finished pool, unless it has already been replaced.
 fn end(home: &Weak<RefCell<Option<Rc<Pool>>>>, ended: &Weak<Pool>) {
     let Some(home) = home.upgrade() else {
         return;

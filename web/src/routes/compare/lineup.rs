@@ -7,7 +7,7 @@ use coordinator_core::{
     simulate::simulate,
 };
 
-/// Up to four runs under the faults of one of them. There are two at least, unless [`Self::new`] was given one.
+/// Up to four runs that share the faults of one. There are at least two, unless [`Self::new`] received only one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lineup {
     title: String,
@@ -15,12 +15,12 @@ pub struct Lineup {
     source: usize,
 }
 
-/// How many runs there are at least where one is compared with others.
+/// The minimum number of runs in a comparison.
 const FEWEST_RUNS: usize = 2;
 
 impl Lineup {
-    /// Runs under the faults of the one at a place; those of the others do not count. No more than [`MOST_RUNS`]
-    /// are taken. Absent if there is no run at that place.
+    /// Creates a lineup of at most [`MOST_RUNS`] runs that uses only the faults of run `source`. Returns `None` if
+    /// `source` is out of range.
     pub fn new(mut runs: Vec<Scenario>, source: usize) -> Option<Self> {
         runs.truncate(MOST_RUNS);
         runs.get(source)?;
@@ -32,41 +32,41 @@ impl Lineup {
         Some(Self { title: String::new(), runs, source })
     }
 
-    /// What its author calls it; empty if it has no title.
+    /// Returns the title, which may be empty.
     pub fn title(&self) -> &str {
         &self.title
     }
 
-    /// Gives it a title, which is as long as that of a run at most.
+    /// Sets the title.
     ///
     /// # Errors
-    /// If it is longer.
+    /// If it exceeds the length limit for a run's title.
     pub fn set_title(&mut self, title: &str) -> Result<(), InvalidNotes> {
         self.title = scenario::title(title)?;
         Ok(())
     }
 
-    /// Whether the same is played in another one, whatever that is called.
+    /// Returns whether two lineups are equal apart from their titles.
     pub fn plays_as(&self, other: &Self) -> bool {
         (&self.runs, self.source) == (&other.runs, other.source)
     }
 
-    /// The runs; only [`Self::source`] has its faults.
+    /// Returns the runs. Only [`Self::source`] includes the faults.
     pub fn runs(&self) -> &[Scenario] {
         &self.runs
     }
 
-    /// The place of the run whose faults all have.
+    /// Returns the index of the run that supplies the shared faults.
     pub const fn source(&self) -> usize {
         self.source
     }
 
-    /// The run whose faults all have.
+    /// Returns the run that supplies the shared faults.
     pub fn faults_of(&self) -> &Scenario {
         &self.runs[self.source]
     }
 
-    /// A run with the faults that it has from the source.
+    /// Returns run `place` with the shared faults applied.
     pub fn under(&self, place: usize) -> Under {
         if place == self.source {
             return Under::its_own(self.runs[place].clone());
@@ -75,22 +75,22 @@ impl Lineup {
             .unwrap_or_else(|_| unreachable!("faults that do not fit valid choices are left out"))
     }
 
-    /// Whether there is only one run.
+    /// Returns whether there is only one run.
     pub const fn is_alone(&self) -> bool {
         self.runs.len() < FEWEST_RUNS
     }
 
-    /// Whether another run has room.
+    /// Returns whether a run can be added.
     pub const fn can_grow(&self) -> bool {
         self.runs.len() < MOST_RUNS
     }
 
-    /// Whether a run can be left out.
+    /// Returns whether a run can be removed.
     pub const fn can_shrink(&self) -> bool {
         self.runs.len() > FEWEST_RUNS
     }
 
-    /// Adds a protocol of the same family that is not there yet, else a variant.
+    /// Adds an unused protocol of the same family or, failing that, a variant.
     pub fn add(&mut self) {
         let first = self.faults_of().clone();
         let family = first.info().family;
@@ -109,10 +109,10 @@ impl Lineup {
         }
     }
 
-    /// Plays another variant at a place. Returns the faults that are lost by it, a phrase each.
+    /// Changes the variant of run `place`. Returns descriptions of the faults that were dropped.
     ///
     /// # Errors
-    /// If the variant does not go with the participants and votes.
+    /// If the variant does not support the participants and votes.
     pub fn choose(&mut self, place: usize, variant: &str) -> Result<Vec<String>, Invalid> {
         let Some(choices) = as_variant(self.faults_of(), variant) else { return Ok(vec![]) };
         let under = Under::new(self.faults_of(), &choices)?;
@@ -123,7 +123,7 @@ impl Lineup {
         Ok(vec![])
     }
 
-    /// Leaves a run out. Returns the faults that are lost by it, a phrase each.
+    /// Removes a run. Returns descriptions of the faults that were dropped.
     pub fn remove(&mut self, place: usize) -> Vec<String> {
         if !self.can_shrink() || place >= self.runs.len() {
             return vec![];
@@ -138,7 +138,7 @@ impl Lineup {
         lost
     }
 
-    /// Gives all runs what was done in one, which was `before` and is `after`. Returns the faults that are lost by it.
+    /// Propagates one run's edit, from `before` to `after`, to all runs. Returns the faults that were dropped.
     pub fn act(&mut self, place: usize, before: &Under, after: &Scenario) -> Vec<String> {
         if after.votes != before.scenario.votes {
             self.vote(after);
@@ -159,7 +159,7 @@ impl Lineup {
         self.lead(place, Under { scenario: after.clone(), faults })
     }
 
-    /// Gives every run the votes of one, where it knows such.
+    /// Copies the votes of one run to the others, where supported.
     fn vote(&mut self, of: &Scenario) {
         for run in &mut self.runs {
             let draft = Draft { votes: of.votes.clone(), ..run.draft() };
@@ -169,7 +169,7 @@ impl Lineup {
         }
     }
 
-    /// The source with the last fault of another run, if the other has no more than that one more than before.
+    /// Returns the source run with the last fault of `after` added, if that is the only new fault.
     fn with_last_of(&self, after: &Scenario, before: &Under) -> Option<Scenario> {
         let source = self.faults_of();
         if after.interventions == before.scenario.interventions {
@@ -186,7 +186,7 @@ impl Lineup {
         draft.build().ok()
     }
 
-    /// Makes a run the one whose faults all have.
+    /// Makes a run the source of the shared faults.
     fn lead(&mut self, place: usize, under: Under) -> Vec<String> {
         if place != self.source
             && let Some(run) = undisturbed(self.faults_of().draft())
@@ -199,7 +199,7 @@ impl Lineup {
     }
 }
 
-/// The choices without a fault.
+/// Builds the scenario without its faults.
 fn undisturbed(choices: Draft) -> Option<Scenario> {
     Draft { interventions: vec![], ..choices }.build().ok()
 }

@@ -8,28 +8,28 @@ use coordinator_core::{
     scenario::{Draft, Invalid, Latency, MAX_TICK, Scenario, Slow},
 };
 
-/// How many runs of each protocol one can choose, and the same in words.
+/// The available batch sizes and their labels.
 pub const RUNS: [(u32, &str); 3] = [(1_000, "1,000"), (10_000, "10,000"), (100_000, "100,000")];
-/// Of a thousand processes, how many crash if nothing says otherwise.
+/// The default crash rate, per thousand processes.
 const CRASHED: u16 = 50;
-/// The greatest rate: all of a thousand.
+/// The maximum rate, in thousandths.
 pub const ALL: u16 = 1_000;
 
-/// What many runs of each protocol have in common.
+/// The settings shared by all runs in a batch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Settings {
-    /// How many there are of each, a seed each from 0 on.
+    /// The number of runs per protocol, with seeds starting at 0.
     pub runs: u32,
-    /// How long messages take.
+    /// The message latency.
     pub latency: Latency,
     /// The participant that is slower than the others.
     pub slow: Option<Slow>,
-    /// What happens by chance.
+    /// The rates of random faults.
     pub rates: FaultRates,
 }
 
 impl Settings {
-    /// Runs like this one, whose messages take as long on average, but not always as long.
+    /// Returns the default settings for `run`, with random latency of the same mean.
     pub fn of(run: &Scenario) -> Self {
         let latency = match run.environment.latency {
             Latency::Constant(ticks) => Latency::Exponential(ticks),
@@ -43,8 +43,8 @@ impl Settings {
         }
     }
 
-    /// The settings that the query of an address holds, if it asks for many runs. What it does not say, or not within its
-    /// bounds, is as in [`Self::of`] or the nearest that there is.
+    /// Parses a URL query, or returns `None` if it requests no batch. Missing or out-of-range values use the defaults
+    /// of [`Self::of`] or the nearest valid value.
     pub fn of_query(query: &str, run: &Scenario) -> Option<Self> {
         let value = |key: &str| {
             query.split('&').find_map(|pair| Some(pair.split_once('=').filter(|it| it.0 == key)?.1))
@@ -73,7 +73,7 @@ impl Settings {
         Some(if is_possible { settings } else { Self { latency, slow, ..settings } })
     }
 
-    /// A run with the latency of these.
+    /// Returns `run` with the batch's latency.
     pub fn apply(&self, run: &Scenario) -> Result<Scenario, Invalid> {
         let mut draft: Draft = run.draft();
         draft.environment.latency = self.latency;

@@ -16,14 +16,14 @@ use super::{
     text_width,
 };
 
-/// What becomes of the message of an arrow.
+/// The fate of an arrow's message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ending {
-    /// It arrives.
+    /// The message is delivered.
     Arrow,
-    /// It is lost.
+    /// The message is lost.
     Cross(Loss),
-    /// It is in flight when the run ends.
+    /// The message is still in flight when the run ends.
     Open,
 }
 
@@ -41,31 +41,30 @@ impl Ending {
 /// A message from lane to lane.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Arrow {
-    /// Which message.
+    /// The message's id.
     pub message: MessageId,
-    /// Where it leaves.
+    /// The start point.
     pub from: Point,
-    /// Where it ends.
+    /// The end point.
     pub to: Point,
-    /// How it ends.
+    /// The fate of the message.
     pub ending: Ending,
-    /// What it says.
+    /// The label text.
     pub name: Cow<'static, str>,
-    /// Where its label stands, if there is room for one.
+    /// The position of the label, if it fits.
     pub label: Option<Point>,
-    /// Whether it repeats an earlier message.
+    /// Whether the message is a retransmission.
     pub again: bool,
-    /// Whether it is a copy that the network made.
+    /// Whether the message is a network duplicate.
     pub copy: bool,
-    /// Whether it stays within one machine.
+    /// Whether the message stays within one machine.
     pub local: bool,
 }
 
-/// The size of the letters along an arrow.
+/// The font size of arrow labels.
 pub const LABEL_FONT: i32 = 10;
 
-/// Draws every message of a run, in the order in which they were sent. Their labels make way for those
-/// of the marks and for the words of the spans.
+/// Lays out every message in send order. Arrow labels avoid the labels of marks and spans.
 pub fn arrows(
     trace: &Trace,
     columns: &Columns,
@@ -99,7 +98,7 @@ pub fn arrows(
     arrows
 }
 
-/// Middle and half the width of every word of the spans.
+/// Returns the centre and half-width of every span label.
 fn words(spans: &[Span], width: i32) -> Vec<(Point, i32)> {
     let words_of = |span: &Span| {
         let (y, half) = (span.y, text_width(span.kind.name(), LABEL_FONT) / 2);
@@ -148,27 +147,27 @@ fn arrow(
     }
 }
 
-/// The labels that stand already, so that no two cover each other.
+/// The labels placed so far, used to prevent overlaps.
 struct Labels<'a> {
-    /// How far they keep from each other.
+    /// The minimum distance between labels.
     room: i32,
     /// The width of the diagram.
     width: i32,
-    /// Middle and half the width of the latest labels.
+    /// The centre and half-width of the latest labels.
     taken: Vec<(Point, i32)>,
-    /// What stands on the lanes, from left to right.
+    /// The marks, from left to right.
     marks: &'a [Mark],
-    /// What the spans say, from left to right.
+    /// The span labels, from left to right.
     words: Vec<(Point, i32)>,
 }
 
-/// Below this distance of lanes, labels keep further apart.
+/// The lane spacing below which labels are placed further apart.
 const NARROW: i32 = 30;
-/// How many labels back a new one looks.
+/// The number of previous labels checked for overlap.
 const LOOK_BACK: usize = 80;
 
 impl Labels<'_> {
-    /// Finds room on the arrow, near its beginning first.
+    /// Finds a label position on the arrow, preferring its start.
     fn place(&mut self, arrow: &Arrow) -> Option<Point> {
         if arrow.local {
             return None;
@@ -194,7 +193,7 @@ impl Labels<'_> {
         Some(spot)
     }
 
-    /// Whether the label of a mark stands where one of this half width would.
+    /// Returns whether a label with half-width `half` would cover a mark's label.
     fn hides_a_mark(&self, spot: Point, half: i32) -> bool {
         const WIDEST: i32 = 300;
         let first = self.marks.partition_point(|mark| mark.at.x < spot.x - WIDEST);
@@ -206,7 +205,7 @@ impl Labels<'_> {
         })
     }
 
-    /// Whether a span says what it is where a label of this half width would stand.
+    /// Returns whether a label with half-width `half` would cover a span's label.
     fn hides_a_word(&self, spot: Point, half: i32) -> bool {
         const WIDEST: i32 = 120;
         let first = self.words.partition_point(|(at, _)| at.x < spot.x - half - WIDEST);

@@ -1,4 +1,4 @@
-//! What lies over the space-time diagram while the causal past of a process is shown.
+//! The geometry of the causal past overlay in the sequence diagram.
 
 use core::ops::Range;
 
@@ -9,21 +9,21 @@ use super::{arrows::Arrow, marks::Mark, space_time::Picture};
 /// The causal past of a process in a diagram.
 #[derive(Debug)]
 pub struct PastPicture<'a> {
-    /// Where the past ends on each lane. Joined, these are the cut that the textbooks draw.
+    /// The end of the past on each lane. Together these points form the textbook cut.
     pub ends: Vec<i32>,
-    /// The messages by which the process can know of others.
+    /// The messages through which the process can learn about others.
     pub received: Vec<&'a Arrow>,
-    /// The messages of whose sending it cannot know.
+    /// The messages that the process cannot know were sent.
     pub unknown: Vec<&'a Arrow>,
-    /// The last marks of each process that are in the past: their words reach beyond its end.
+    /// Each process's last marks within the past, whose labels extend beyond its boundary.
     pub last: Vec<&'a Mark>,
 }
 
-/// The room of a mark at the end of the past.
+/// The space reserved for a mark at the boundary.
 const MARK: i32 = 9;
 
 impl<'a> PastPicture<'a> {
-    /// Lays it out over some chunks of a diagram.
+    /// Lays out the overlay for a range of chunks.
     pub fn new(
         trace: &Trace,
         past: &CausalPast,

@@ -1,29 +1,29 @@
-//! A line chart: where points, ticks and the labels at the ends of lines stand.
+//! The geometry of a line chart: points, ticks and line labels.
 
 use super::{Point, Rect, Size};
 
 /// The size of the drawing.
 pub const SIZE: Size = Size { width: 720, height: 460 };
-/// Where the lines are: beside it there is room for the numbers and the labels.
+/// The plot area, excluding the margins for axis and line labels.
 pub const PLOT: Rect = Rect { x: 72, y: 20, size: Size { width: 412, height: 380 } };
-/// The room that a label at the end of a line needs.
+/// The height reserved for a line label.
 const LABEL: i32 = 24;
-/// The greatest number of steps of an axis.
+/// The maximum number of intervals on an axis.
 const MOST_TICKS: u32 = 5;
 
 /// Two axes that begin at zero.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Axes {
-    /// The greatest value to the right.
+    /// The maximum of the x axis.
     pub across: u32,
-    /// The greatest value upwards.
+    /// The maximum of the y axis.
     pub up: u32,
-    /// From one number beside the axis upwards to the next.
+    /// The tick interval of the y axis.
     step: u32,
 }
 
 impl Axes {
-    /// Axes on which all of these points stand, and which end with a tick above.
+    /// Creates axes that contain all `points`, with the y axis rounded up to a tick.
     pub fn holding(points: impl IntoIterator<Item = (u32, u32)>) -> Self {
         let (mut across, mut up) = (1, 1);
         for point in points {
@@ -34,7 +34,7 @@ impl Axes {
         Self { across, up: up.div_ceil(step).saturating_mul(step), step }
     }
 
-    /// Where a point stands.
+    /// Converts a data point to pixel coordinates.
     pub fn at(self, (x, y): (u32, u32)) -> Point {
         let part = |value: u32, greatest: u32, pixels: i32| {
             let pixels = i64::from(value) * i64::from(pixels) / i64::from(greatest.max(1));
@@ -47,12 +47,12 @@ impl Axes {
         }
     }
 
-    /// The values that are written beside the axis upwards.
+    /// Returns the tick values of the y axis.
     pub fn ticks(self) -> impl Iterator<Item = u32> {
         (0..=self.up).step_by(self.step as usize)
     }
 
-    /// A line through points, broken where one is missing, as the path of an SVG.
+    /// Returns an SVG path through `points`, with gaps for missing values.
     pub fn path(self, points: impl IntoIterator<Item = (u32, Option<u32>)>) -> String {
         let mut begins = true;
         let piece = |(x, y): (u32, Option<u32>)| {
@@ -65,7 +65,7 @@ impl Axes {
     }
 }
 
-/// The least of 1, 2, 5, 10, 20, … that needs few steps.
+/// Returns the smallest interval among 1, 2, 5, 10, 20, … that stays within the tick limit.
 fn tick(greatest: u32) -> u32 {
     let mut decade = 1_u32;
     loop {
@@ -78,7 +78,7 @@ fn tick(greatest: u32) -> u32 {
     }
 }
 
-/// Moves labels apart that stand at these heights, and keeps them beside the lines.
+/// Spreads labels vertically so that they do not overlap but stay next to the plot.
 pub fn spread(heights: &[i32]) -> Vec<i32> {
     let mut order: Vec<usize> = (0..heights.len()).collect();
     order.sort_by_key(|place| heights[*place]);

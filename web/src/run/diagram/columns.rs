@@ -6,20 +6,20 @@ use coordinator_core::num::bounded;
 
 use crate::run::model::timeline::Timeline;
 
-/// How many milliseconds of display time a pixel is at normal zoom.
+/// The milliseconds of display time per pixel at normal zoom.
 const MS_A_PIXEL: u32 = 8;
-/// The room between two cursors, least and most, at normal zoom.
+/// The minimum and maximum distance between cursors at normal zoom.
 const LEAST: u32 = 8;
 const MOST: u32 = 150;
-/// The room before the first and after the last.
+/// The margin before the first cursor and after the last.
 const ENDS: i32 = 28;
 
-/// The zooms that there are, in percent.
+/// The zoom levels, in percent.
 pub const ZOOMS: [u16; 7] = [50, 70, 100, 140, 200, 280, 400];
-/// The zoom that a run begins with, by its place.
+/// The index of the default zoom level.
 pub const NORMAL_ZOOM: usize = 2;
 
-/// The place of each cursor, from left to right.
+/// The x coordinate of each cursor.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Columns {
     xs: Vec<i32>,
@@ -41,18 +41,18 @@ impl Columns {
         Self { xs }
     }
 
-    /// Where a cursor stands; the last one for a cursor beyond the end.
+    /// Returns the x coordinate of a cursor, clamped to the end of the run.
     pub fn x(&self, cursor: u32) -> i32 {
         let last = self.xs.len() - 1;
         self.xs[(cursor as usize).min(last)]
     }
 
-    /// The width of the whole.
+    /// Returns the total width.
     pub fn width(&self) -> i32 {
         self.xs.last().map_or(0, |last| last.saturating_add(3 * ENDS))
     }
 
-    /// The cursor that stands nearest to a place.
+    /// Returns the cursor nearest to `x`.
     pub fn cursor_at(&self, x: i32) -> u32 {
         let next = self.xs.partition_point(|place| *place < x);
         let before = next.saturating_sub(1);
@@ -64,7 +64,7 @@ impl Columns {
         bounded(nearer.min(self.xs.len() - 1))
     }
 
-    /// The cursors that stand within a stretch.
+    /// Returns the cursors within a range of x coordinates.
     pub fn within(&self, stretch: Range<i32>) -> Range<u32> {
         let place = |x: i32| bounded(self.xs.partition_point(|place| *place < x));
         place(stretch.start)..place(stretch.end)

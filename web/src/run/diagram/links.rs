@@ -14,16 +14,16 @@ use super::{Point, Rect, nodes::StageLayout, round};
 pub struct Pair(pub ProcessId, pub ProcessId);
 
 impl Pair {
-    /// The link between two processes, whichever way round.
+    /// Returns the link between two processes, given in either order.
     pub fn of(a: ProcessId, b: ProcessId) -> Self {
         Self(a.min(b), a.max(b))
     }
 }
 
-/// Which ways a link lets nothing through.
+/// The directions in which a link is cut.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Severed {
-    /// It lets everything through.
+    /// The link is intact.
     No,
     /// Nothing gets from the first to the second.
     Forth,
@@ -34,7 +34,7 @@ pub enum Severed {
 }
 
 impl Severed {
-    /// How a link is cut at one moment.
+    /// Returns the state of a link in a snapshot.
     pub fn of(snapshot: &Snapshot, pair: Pair) -> Self {
         let forth = snapshot.connected(pair.0, pair.1);
         let back = snapshot.connected(pair.1, pair.0);
@@ -47,11 +47,11 @@ impl Severed {
     }
 }
 
-/// How many participants may talk among themselves before only their busy links are drawn.
+/// The number of participants above which only the active links between them are drawn.
 const MESH: usize = 12;
 
-/// The links of a run: between who leads and everybody, and between those who talk. Among many, a
-/// leader that only stands by has none of its own.
+/// Returns the links to draw: from leaders to all processes, and between processes that communicate. In large runs,
+/// standby leaders get no links of their own.
 pub fn links(trace: &Trace) -> Vec<Pair> {
     let setup = &trace.setup;
     let leaders = setup.leaders();
@@ -77,22 +77,22 @@ pub fn links(trace: &Trace) -> Vec<Pair> {
     pairs
 }
 
-/// A straight way.
+/// A line segment.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Way {
-    /// Where it begins.
+    /// The start point.
     pub from: Point,
-    /// Where it ends.
+    /// The end point.
     pub to: Point,
 }
 
 impl Way {
-    /// The way between the edges of two cards.
+    /// Returns the segment between the edges of two cards.
     pub fn between(from: Rect, to: Rect) -> Self {
         Self { from: from.edge_towards(to.center()), to: to.edge_towards(from.center()) }
     }
 
-    /// The same way, moved to its right-hand side as one goes along it.
+    /// Returns the segment shifted to the right of its direction of travel.
     #[must_use]
     pub fn aside(self, pixels: i32) -> Self {
         let (dx, dy) = (f64::from(self.to.x - self.from.x), f64::from(self.to.y - self.from.y));
@@ -102,12 +102,12 @@ impl Way {
         Self { from: by(self.from), to: by(self.to) }
     }
 
-    /// To where the way is drawn aside if a card stands in it, so that it is not taken for two links of that card: the
-    /// control point of a curve.
+    /// Returns the control point of a curve around `card` if the segment crosses it. A straight line would look like
+    /// two links to that card.
     pub fn around(self, card: Rect) -> Option<Point> {
-        /// How far the curve keeps from the card, in pixels.
+        /// The clearance between the curve and the card, in pixels.
         const MARGIN: f64 = 10.0;
-        /// A curve comes half as far as its control point, and less beside its middle.
+        /// A curve reaches only halfway to its control point, and less away from its midpoint.
         const DRAWN: f64 = 2.5;
         let apart = |a: Point, b: Point| (f64::from(b.x - a.x), f64::from(b.y - a.y));
         let ((dx, dy), (cx, cy)) = (apart(self.from, self.to), apart(self.from, card.center()));
@@ -124,13 +124,13 @@ impl Way {
         Some(Point { x: middle.x - round(dy * by), y: middle.y + round(dx * by) })
     }
 
-    /// The middle.
+    /// Returns the midpoint.
     pub const fn middle(self) -> Point {
         self.from.towards(self.to, 50)
     }
 }
 
-/// How far a message gets, in percent of its way.
+/// Returns the percentage of its path that a message travels.
 pub const fn reach(fate: Fate) -> i32 {
     match fate {
         Fate::Received(_) => 100,
@@ -141,7 +141,7 @@ pub const fn reach(fate: Fate) -> i32 {
     }
 }
 
-/// The way of a message: traffic keeps to its side, a copy keeps a little more to it.
+/// Returns a message's path, offset to one side of the link. Duplicates are offset slightly further.
 pub fn flight_way(layout: &StageLayout, from: ProcessId, to: ProcessId, copy: bool) -> Way {
     let way = Way::between(layout.card(from), layout.card(to));
     way.aside(if copy { 22 } else { 8 })

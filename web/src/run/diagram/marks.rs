@@ -39,7 +39,7 @@ pub enum MarkKind {
 }
 
 impl MarkKind {
-    /// The word that style sheets know it by.
+    /// Returns the CSS class.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Began => "began",
@@ -57,7 +57,7 @@ impl MarkKind {
         }
     }
 
-    /// Which mark stands where several would stand on one spot: the greater one.
+    /// Returns the priority among marks at the same position. The highest is shown.
     const fn weight(self) -> u8 {
         match self {
             Self::Crash => 10,
@@ -78,26 +78,26 @@ impl MarkKind {
 /// A mark on a lane.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Mark {
-    /// The step in which it happened.
+    /// The step of the event.
     pub step: u32,
-    /// At whom.
+    /// The process at which the event occurred.
     pub process: ProcessId,
-    /// Where it stands.
+    /// The position of the mark.
     pub at: Point,
-    /// What it is.
+    /// The kind of event.
     pub kind: MarkKind,
-    /// What happened, in words.
+    /// The label text.
     pub words: Cow<'static, str>,
-    /// Where its label stands, if there is room for one: its left end.
+    /// The left end of the label, if it fits.
     pub label: Option<Point>,
 }
 
-/// The size of the letters of a mark.
+/// The font size of mark labels.
 pub const MARK_FONT: i32 = 10;
-/// The lowest lane that has room for labels.
+/// The minimum lane height that fits labels.
 const ROOMY_LANE: i32 = 30;
 
-/// Draws what happened at the processes of a run, in order.
+/// Lays out the marks of a run, in order.
 pub fn marks(trace: &Trace, columns: &Columns, lanes: Lanes) -> Vec<Mark> {
     let mut drawn: Vec<Mark> = Vec::new();
     let mut decided: Vec<Option<Decision>> = vec![None; trace.setup.processes.len()];

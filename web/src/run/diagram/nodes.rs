@@ -1,8 +1,8 @@
 //! Positions the processes in the network view.
 //!
-//! Machines are placed, and the processes inside them: who leads in the middle, the acceptors in rows
-//! below, the participants around. Few of these stand on an arc at the bottom, more on one to three
-//! rings, and what fits nowhere on a grid that grows downwards. The largest cards that fit are taken.
+//! Machines are placed first, then their processes: leaders in the centre, acceptors in rows below, and participants
+//! around them. Depending on their number, participants form an arc at the bottom, one to three rings, or a grid that
+//! grows downwards. The largest card size that fits is used.
 
 mod by_role;
 mod plan;
@@ -12,7 +12,7 @@ use coordinator_core::protocol::{ProcessId, Setup};
 use super::{Rect, Size};
 use plan::{Plan, Shape};
 
-/// How much a process shows of itself.
+/// The level of detail of a process card.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Density {
     /// Everything, with its log in words.
@@ -28,7 +28,7 @@ pub enum Density {
 impl Density {
     const ALL: [Self; 4] = [Self::Full, Self::Compact, Self::Dense, Self::Micro];
 
-    /// The size of a process's card.
+    /// Returns the size of a card.
     pub const fn card(self) -> Size {
         let (width, height) = match self {
             Self::Full => (148, 108),
@@ -39,7 +39,7 @@ impl Density {
         Size { width, height }
     }
 
-    /// The word that style sheets know it by.
+    /// Returns the CSS class.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Full => "full",
@@ -49,7 +49,7 @@ impl Density {
         }
     }
 
-    /// The room between two machines, and between the ring and what is inside it.
+    /// Returns the gap between machines, and the gap between the ring and its interior.
     const fn gaps(self) -> (i32, i32) {
         match self {
             Self::Full => (20, 48),
@@ -60,12 +60,12 @@ impl Density {
     }
 }
 
-/// Where everything stands.
+/// The layout of the network view.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StageLayout {
-    /// The room that it takes: at least what was asked for.
+    /// The total size, which is at least the requested size.
     pub size: Size,
-    /// How much each process shows.
+    /// The level of detail of the cards.
     pub density: Density,
     /// The card of each process, in the order of the setup.
     pub cards: Vec<Rect>,
@@ -73,15 +73,15 @@ pub struct StageLayout {
     pub machines: Vec<Rect>,
 }
 
-/// The heights that a stage may ask for.
+/// The candidate heights of the network view.
 const LADDER: [i32; 8] = [220, 250, 280, 320, 360, 420, 500, 600];
-/// A frame that is lower than this does not grow with its stage: `narrow.css` gives one that does more from the beginning.
+/// Frames below this height do not grow with their content. `narrow.css` gives growing frames a larger initial height.
 const LOW: i32 = 270;
-/// The room around everything.
+/// The outer margin.
 const MARGIN: i32 = 14;
-/// The room between a machine's frame and its processes.
+/// The padding between a machine's frame and its processes.
 const PADDING: i32 = 8;
-/// The room for a machine's name.
+/// The height reserved for a machine's name.
 const CAPTION: i32 = 16;
 
 impl StageLayout {
@@ -117,7 +117,7 @@ impl StageLayout {
         plan.finish(setup, Density::Micro, &boxes, Size { width: room.width, height })
     }
 
-    /// The least height at which a stage of this width can be read.
+    /// Returns the minimum legible height at the given width.
     pub fn least_height(setup: &Setup, width: i32) -> i32 {
         let enough = match setup.processes.len() {
             0..=5 => Density::Compact,
@@ -134,9 +134,8 @@ impl StageLayout {
         fits.unwrap_or_else(|| Self::new(setup, Size { width, height: LADDER[0] }).size.height)
     }
 
-    /// The least height of a stage in this room: what it takes to be read well. A low frame does not grow with its
-    /// stage, so there it is the height of the frame, if smaller cards let every process stand in it. The same holds
-    /// where the stage has to be `whole`, since it cannot be scrolled.
+    /// Returns the minimum legible height within `room`. If the frame is too low to grow, or `whole` forbids scrolling,
+    /// returns the frame's height instead, provided that smaller cards fit in it.
     pub fn least_height_in(setup: &Setup, room: Size, whole: bool) -> i32 {
         let well = Self::least_height(setup, room.width);
         let is_low = room.height < well.min(LOW);
@@ -147,7 +146,7 @@ impl StageLayout {
         }
     }
 
-    /// The card of a process.
+    /// Returns the rectangle of a process's card.
     pub fn card(&self, process: ProcessId) -> Rect {
         self.cards.get(process.index()).copied().unwrap_or_default()
     }

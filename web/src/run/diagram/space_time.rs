@@ -1,7 +1,7 @@
 //! The geometry of the sequence diagram: one lane per process, with time running to the right.
 //!
-//! The whole is laid out once for a run and a zoom. What is seen of it is drawn in chunks, so that
-//! a run of many thousand steps costs no more than what stands in the window.
+//! The layout is computed once per run and zoom level. Only visible chunks are drawn, so rendering cost does not grow
+//! with the length of the run.
 
 use core::ops::Range;
 
@@ -15,31 +15,31 @@ use super::{
 };
 use crate::run::model::timeline::Timeline;
 
-/// Where the lanes run.
+/// The vertical layout of the lanes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Lanes {
-    /// From one lane to the next.
+    /// The distance between lanes.
     pub pitch: i32,
-    /// How many there are.
+    /// The number of lanes.
     pub count: i32,
 }
 
-/// The room above the first lane.
+/// The margin above the first lane.
 const TOP: i32 = 18;
 
 impl Lanes {
-    /// Lanes for this many processes that fill `height` as well as they can.
+    /// Creates one lane per process, filling `height` as closely as possible.
     pub fn new(processes: usize, height: i32) -> Self {
         let count = bounded::<i32>(processes).max(1);
         Self { pitch: ((height - 2 * TOP) / count).clamp(22, 84), count }
     }
 
-    /// The middle of a process's lane.
+    /// Returns the y coordinate of a lane's centre.
     pub fn y(self, process: ProcessId) -> i32 {
         TOP + self.pitch / 2 + i32::from(process.0) * self.pitch
     }
 
-    /// The height of the whole.
+    /// Returns the total height.
     pub const fn height(self) -> i32 {
         2 * TOP + self.pitch * self.count
     }
@@ -48,22 +48,22 @@ impl Lanes {
 /// The width of a chunk.
 pub const CHUNK: i32 = 320;
 
-/// A space-time diagram, laid out.
+/// The layout of a sequence diagram.
 #[derive(Debug)]
 pub struct Picture {
-    /// Where the cursors stand.
+    /// The positions of the cursors.
     pub columns: Columns,
-    /// Where the lanes run.
+    /// The positions of the lanes.
     pub lanes: Lanes,
     /// Every message.
     pub arrows: Vec<Arrow>,
     /// Every mark.
     pub marks: Vec<Mark>,
-    /// Everything that lasts at a process.
+    /// Every interval on a lane.
     pub spans: Vec<Span>,
     /// Every cut.
     pub cuts: Vec<CutBand>,
-    /// Where the simulated time is written, and what it is.
+    /// The x coordinate and value of each time label.
     pub ticks: Vec<(i32, u32)>,
 }
 
@@ -74,7 +74,7 @@ impl PartialEq for Picture {
     }
 }
 
-/// The room that the time needs.
+/// The width reserved for a time label.
 const TICK_ROOM: i32 = 44;
 
 impl Picture {
@@ -98,14 +98,14 @@ impl Picture {
         }
     }
 
-    /// The chunks that a stretch touches, with one more on each side.
+    /// Returns the chunks that overlap `seen`, plus one on each side.
     pub fn chunks(&self, seen: &Range<i32>) -> Range<i32> {
         let last = self.columns.width() / CHUNK + 1;
         let first = (seen.start / CHUNK - 1).clamp(0, last);
         first..(seen.end / CHUNK + 2).clamp(first, last)
     }
 
-    /// The arrows that begin in a chunk and end in it or the next.
+    /// Returns the arrows that start in `chunk` and end in it or the next.
     pub fn arrows_of(&self, chunk: i32) -> impl Iterator<Item = &Arrow> {
         let stretch = stretch(chunk);
         let first = self.arrows.partition_point(|arrow| arrow.from.x < stretch.start);
@@ -115,7 +115,7 @@ impl Picture {
             .filter(|arrow| !long(arrow.from.x, arrow.to.x))
     }
 
-    /// The marks that stand in a chunk.
+    /// Returns the marks in a chunk.
     pub fn marks_of(&self, chunk: i32) -> impl Iterator<Item = &Mark> {
         let stretch = stretch(chunk);
         // A decision stands a few pixels beside its step, so the order holds only nearly.
@@ -126,20 +126,20 @@ impl Picture {
             .filter(move |mark| stretch.contains(&mark.at.x))
     }
 
-    /// The marks of the step that leads to a cursor.
+    /// Returns the marks of the step before `cursor`.
     pub fn marks_at(&self, cursor: u32) -> &[Mark] {
         let place = |end: u32| self.marks.partition_point(|mark| mark.step < end);
         &self.marks[place(cursor.saturating_sub(1))..place(cursor)]
     }
 
-    /// The times that are written in a chunk.
+    /// Returns the time labels in a chunk.
     pub fn ticks_of(&self, chunk: i32) -> &[(i32, u32)] {
         let stretch = stretch(chunk);
         let place = |edge: i32| self.ticks.partition_point(|(x, _)| *x < edge);
         &self.ticks[place(stretch.start)..place(stretch.end)]
     }
 
-    /// The spans that begin in a chunk and end in it or the next.
+    /// Returns the spans that start in `chunk` and end in it or the next.
     pub fn spans_of(&self, chunk: i32) -> impl Iterator<Item = &Span> {
         let stretch = stretch(chunk);
         let first = self.spans.partition_point(|span| span.from < stretch.start);
@@ -149,7 +149,7 @@ impl Picture {
             .filter(|span| !long(span.from, span.to))
     }
 
-    /// The arrows that span several chunks and touch some of these.
+    /// Returns the long arrows that overlap `chunks`.
     pub fn long_arrows(&self, chunks: &Range<i32>) -> impl Iterator<Item = &Arrow> {
         let seen = chunks.start * CHUNK..chunks.end * CHUNK;
         let end = self.arrows.partition_point(|arrow| arrow.from.x < seen.end);
@@ -158,7 +158,7 @@ impl Picture {
             .filter(move |arrow| long(arrow.from.x, arrow.to.x) && arrow.to.x >= seen.start)
     }
 
-    /// The spans that reach over several chunks and touch some of these.
+    /// Returns the long spans that overlap `chunks`.
     pub fn long_spans(&self, chunks: &Range<i32>) -> impl Iterator<Item = &Span> {
         let seen = chunks.start * CHUNK..chunks.end * CHUNK;
         let end = self.spans.partition_point(|span| span.from < seen.end);
@@ -167,14 +167,14 @@ impl Picture {
             .filter(move |span| long(span.from, span.to) && span.to >= seen.start)
     }
 
-    /// The cuts that touch some of these chunks.
+    /// Returns the cuts that overlap `chunks`.
     pub fn cuts_in(&self, chunks: &Range<i32>) -> impl Iterator<Item = &CutBand> {
         let seen = chunks.start * CHUNK..chunks.end * CHUNK;
         self.cuts.iter().filter(move |cut| cut.from < seen.end && cut.to >= seen.start)
     }
 }
 
-/// The first step of each tick, where there is room.
+/// Places a time label at the first step of each tick, where it fits.
 fn ticks(trace: &Trace, columns: &Columns) -> Vec<(i32, u32)> {
     let mut written: Vec<(i32, u32)> = Vec::new();
     for (step, cursor) in trace.steps.iter().zip(1..) {
@@ -193,7 +193,7 @@ const fn stretch(chunk: i32) -> Range<i32> {
     chunk * CHUNK..(chunk + 1) * CHUNK
 }
 
-/// Whether something reaches beyond the chunk after the one in which it begins.
+/// Returns whether a range extends beyond its starting chunk and the next.
 const fn long(from: i32, to: i32) -> bool {
     to / CHUNK - from / CHUNK > 1
 }

@@ -1,4 +1,4 @@
-//! What lasts: stretches of a lane of the space-time diagram, and cuts between lanes.
+//! Lays out intervals in the sequence diagram: process conditions on lanes, and cuts between them.
 
 use core::ops::Range;
 
@@ -11,25 +11,25 @@ use coordinator_core::{
 
 use super::{columns::Columns, space_time::Lanes};
 
-/// What lasts at a process.
+/// A condition of a process that lasts for an interval.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum SpanKind {
-    /// It holds locks.
+    /// The process holds locks.
     Locks,
-    /// It has promised to commit and does not know the outcome.
+    /// The process has voted YES and does not know the outcome.
     InDoubt,
-    /// It is in doubt, and nothing that can still happen frees it.
+    /// The process is in doubt and cannot decide without a repair.
     Blocked,
-    /// It does local work.
+    /// The process is doing local work.
     Work,
-    /// It is down.
+    /// The process is down.
     Down,
 }
 
 impl SpanKind {
     const ALL: [Self; 5] = [Self::Locks, Self::InDoubt, Self::Blocked, Self::Work, Self::Down];
 
-    /// The word for it.
+    /// Returns the label.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Locks => "locks",
@@ -40,7 +40,7 @@ impl SpanKind {
         }
     }
 
-    /// The word that style sheets know it by.
+    /// Returns the CSS class.
     pub const fn class(self) -> &'static str {
         match self {
             Self::InDoubt => "in-doubt",
@@ -49,29 +49,29 @@ impl SpanKind {
     }
 }
 
-/// A stretch of a lane.
+/// An interval on a lane.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Span {
-    /// Whose lane.
+    /// The lane's process.
     pub process: ProcessId,
-    /// What lasts.
+    /// The condition that holds during the interval.
     pub kind: SpanKind,
-    /// Where it begins.
+    /// The x coordinate of the start.
     pub from: i32,
-    /// Where it ends.
+    /// The x coordinate of the end.
     pub to: i32,
     /// The middle of the lane.
     pub y: i32,
 }
 
-/// How far the words of a long span are apart.
+/// The distance between repeated labels on a long span.
 const WORDS_APART: i32 = 480;
-/// A span that is not longer has no room for its word.
+/// The width that a span must exceed to be labelled.
 const WORD_ROOM: i32 = 52;
 
 impl Span {
-    /// Where the middles of its words stand, as far as the span is drawn: a long one says what it is again and again,
-    /// a short one not at all, nor one that is known by its line.
+    /// Returns the label centres within `drawn`. Long spans repeat their label. Short spans, and those recognisable by
+    /// their line style, have none.
     pub fn words(&self, drawn: &Range<i32>) -> impl Iterator<Item = i32> + use<> {
         let room = self.to - self.from;
         let is_named = match self.kind {
@@ -87,20 +87,20 @@ impl Span {
     }
 }
 
-/// A stretch of time in which a cut lets nothing through between two groups.
+/// An interval during which two groups of processes are disconnected.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CutBand {
-    /// Where it begins.
+    /// The x coordinate of the start.
     pub from: i32,
-    /// Where it ends.
+    /// The x coordinate of the end.
     pub to: i32,
     /// Upper and lower edge of each strip between neighbouring lanes that are cut apart.
     pub strips: Vec<(i32, i32)>,
-    /// Who is cut from whom.
+    /// A description of the disconnected groups.
     pub words: String,
 }
 
-/// Draws everything that lasts at a process, in order of the beginnings.
+/// Lays out all spans, ordered by start.
 pub fn spans(trace: &Trace, columns: &Columns, lanes: Lanes) -> Vec<Span> {
     let mut spans: Vec<Span> = Vec::new();
     let mut state = vec![Lasting::default(); trace.setup.processes.len()];
@@ -139,7 +139,7 @@ pub fn spans(trace: &Trace, columns: &Columns, lanes: Lanes) -> Vec<Span> {
     spans
 }
 
-/// What lasts at a process, as far as events tell.
+/// The current conditions of a process, as derived from events.
 #[derive(Clone, Debug, Default)]
 struct Lasting {
     down: bool,
@@ -162,7 +162,7 @@ impl Lasting {
     }
 }
 
-/// Notes what the events of a step change; tells at whom.
+/// Applies a step's events to `state` and returns the affected processes.
 fn observe(events: &[Event], state: &mut [Lasting]) -> ProcessSet {
     let mut touched = ProcessSet::EMPTY;
     for event in events {
@@ -189,7 +189,7 @@ fn observe(events: &[Event], state: &mut [Lasting]) -> ProcessSet {
     touched
 }
 
-/// Draws every cut of a run, in order of the beginnings.
+/// Lays out all cuts, ordered by start.
 pub fn cuts(trace: &Trace, columns: &Columns, lanes: Lanes) -> Vec<CutBand> {
     let band = |cut: Cut| CutBand {
         from: columns.x(cut.since),
@@ -200,8 +200,8 @@ pub fn cuts(trace: &Trace, columns: &Columns, lanes: Lanes) -> Vec<CutBand> {
     trace.cuts().into_iter().map(band).collect()
 }
 
-/// The strips between neighbouring lanes that a cut keeps apart; if the cut keeps no neighbours
-/// apart, one strip between the nearest two that it does.
+/// Returns the strips between adjacent lanes that a cut separates. If none are adjacent, returns one strip between the
+/// nearest separated pair.
 fn strips(trace: &Trace, lanes: Lanes, from: ProcessSet, to: ProcessSet) -> Vec<(i32, i32)> {
     let apart = |a: ProcessId, b: ProcessId| {
         (from.contains(a) && to.contains(b)) || (from.contains(b) && to.contains(a))

@@ -1,14 +1,14 @@
-//! A space-time diagram so small that it is known by its shape.
+//! Thumbnails of sequence diagrams.
 
 use coordinator_core::{num::bounded, protocol::Decision, trace::Trace};
 
 use super::{Point, Size, arrows::Ending, marks::MarkKind, space_time::Picture, spans::SpanKind};
 use crate::run::model::timeline::Timeline;
 
-/// How many messages are drawn at most: of a longer run, some.
+/// The maximum number of messages drawn. Longer runs show a subset.
 const MOST_ARROWS: usize = 300;
 
-/// The strokes of the small picture: the word that style sheets know each kind by, and its path.
+/// Returns the CSS class and SVG path of each kind of stroke.
 pub fn thumbnail(trace: &Trace, size: Size) -> Vec<(&'static str, String)> {
     let picture = Picture::new(trace, &Timeline::of(trace), 100, 0);
     let whole = Size { width: picture.columns.width(), height: picture.lanes.height() };

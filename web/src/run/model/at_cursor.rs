@@ -20,13 +20,12 @@ use coordinator_core::{
 
 use super::{markers::MarkerKind, run::Run};
 
-/// A run after `cursor` of its steps. Hand it on as an `Rc`, so that what one panel asked for is there for
-/// the others.
+/// A run after `cursor` steps. Share it through an `Rc`, so that all panels reuse its cached results.
 #[derive(Debug)]
 pub struct AtCursor {
     /// The run.
     pub run: Rc<Run>,
-    /// After how many of its steps.
+    /// The number of steps shown.
     pub cursor: u32,
     /// Every process, message and link.
     pub snapshot: Snapshot,
@@ -35,11 +34,11 @@ pub struct AtCursor {
     consequences: OnceCell<Vec<Consequence>>,
     sagas: OnceCell<Vec<SagaProgress>>,
     repairs: OnceCell<Vec<Repair>>,
-    /// In the convention that was asked for last.
+    /// The costs in the most recently requested convention.
     costs: RefCell<Option<(Convention, Rc<MeasuredCosts>)>>,
 }
 
-/// The rest follows from these two.
+/// Compares the run and the cursor, which determine the other fields.
 impl PartialEq for AtCursor {
     fn eq(&self, other: &Self) -> bool {
         self.cursor == other.cursor && self.run == other.run
@@ -49,7 +48,7 @@ impl PartialEq for AtCursor {
 impl Eq for AtCursor {}
 
 impl AtCursor {
-    /// The run after `cursor` of its steps.
+    /// Computes the state of `run` after `cursor` steps.
     pub fn new(run: &Rc<Run>, cursor: u32) -> Self {
         Self {
             run: run.clone(),
@@ -64,7 +63,7 @@ impl AtCursor {
         }
     }
 
-    /// The last step before the cursor, in words.
+    /// Describes the last step before the cursor.
     pub fn sentence(&self) -> &str {
         self.sentence.get_or_init(|| match self.cursor.checked_sub(1) {
             None => "Nothing has happened yet.".into(),
@@ -72,13 +71,13 @@ impl AtCursor {
         })
     }
 
-    /// What an audience reads: what the author of the run says here, else what the last step was.
+    /// Returns the author's note for this step, or else a description of the step.
     pub fn caption(&self) -> String {
         let note = self.run.note_at(self.cursor);
         if note.is_empty() { self.sentence().to_owned() } else { note }
     }
 
-    /// What matters of a run that plays, for who listens: the last decision or fault, who is blocked, and the end.
+    /// Returns the playback announcement for screen readers: the last decision or fault, blocked processes and the end.
     pub fn headline(&self) -> String {
         let passed = self.run.markers.iter().take_while(|marker| marker.step < self.cursor);
         let is_made = |step: u32| self.run.trace.steps[step as usize].intervention.is_some();
@@ -99,7 +98,7 @@ impl AtCursor {
         said
     }
 
-    /// The properties, and whether each was kept so far.
+    /// Returns the ruling on each property at the cursor.
     pub fn verdict(&self) -> &Verdict {
         self.verdict.get_or_init(|| Verdict::at(&self.run.trace, self.cursor))
     }
@@ -116,12 +115,12 @@ impl AtCursor {
         self.consequences.get_or_init(|| consequences::at(&self.run.trace, self.cursor, verdict))
     }
 
-    /// How far each saga is; empty in a run without sagas.
+    /// Returns the progress of each saga, if the run has any.
     pub fn sagas(&self) -> &[SagaProgress] {
         self.sagas.get_or_init(|| saga_progress::at(&self.run.trace, self.cursor))
     }
 
-    /// What the run has cost so far.
+    /// Returns the costs up to the cursor.
     pub fn costs(&self, convention: Convention) -> Rc<MeasuredCosts> {
         let mut known = self.costs.borrow_mut();
         match &*known {
@@ -133,12 +132,12 @@ impl AtCursor {
         }
     }
 
-    /// What frees those who are blocked.
+    /// Returns the repairs that would unblock the blocked processes.
     pub fn repairs(&self) -> &[Repair] {
         self.repairs.get_or_init(|| repairs(&self.run.trace, self.cursor))
     }
 
-    /// The processes that are blocked.
+    /// Returns the blocked processes.
     pub fn blocked(&self) -> ProcessSet {
         self.run.trace.blocked_at(self.cursor)
     }

@@ -9,12 +9,12 @@ use coordinator_core::{
 
 use super::labels;
 
-/// The name of a run in a list of runs that were made of each other.
+/// The label of a run in the branch list.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BranchName {
-    /// Its protocol, and its title if it has one.
+    /// The protocol, and the title if there is one.
     pub title: String,
-    /// Its votes other than YES, and all of its faults; nothing for a run of the library, whose title says it.
+    /// The faults and the votes other than YES. Empty for a library run, whose title describes them.
     pub choices: Vec<String>,
 }
 

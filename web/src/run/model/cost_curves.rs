@@ -13,10 +13,10 @@ use coordinator_core::{
 pub const MOST: u8 = 64;
 /// The numbers of participants at which runs are simulated, whatever run is open.
 pub const SIMULATED: [u8; 9] = [1, 2, 3, 5, 8, 13, 21, 34, 64];
-/// The option of protocols that are made for a number of faults.
+/// The option that sets the number of tolerated faults.
 const FAULTS: &str = "faults";
 
-/// The same with the number of the run that is open.
+/// Returns the participant counts to simulate, including that of the open run.
 pub fn simulated_with(own: Option<u8>) -> Vec<u8> {
     let mut numbers = SIMULATED.to_vec();
     if let Some(own) = own.filter(|own| (1..=MOST).contains(own))
@@ -42,7 +42,7 @@ impl Quantity {
     /// Every quantity.
     pub const ALL: [Self; 3] = [Self::Messages, Self::Delays, Self::ForcedWrites];
 
-    /// What it is called.
+    /// Returns the display name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Messages => "messages",
@@ -52,22 +52,22 @@ impl Quantity {
     }
 }
 
-/// What the chart compares, in which convention.
+/// The settings of the cost chart.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Question {
     /// Commit protocols, or sagas.
     pub family: ProtocolFamily,
-    /// What is counted.
+    /// The quantity to plot.
     pub quantity: Quantity,
     /// The counting convention.
     pub convention: Convention,
     /// Whether processes share machines where the convention allows it.
     pub colocated: bool,
-    /// The faults that a protocol is made for, where it is made for a number of them.
+    /// The number of tolerated faults, for protocols with that option.
     pub faults: u8,
 }
 
-/// How a variant of a protocol grows.
+/// The cost curve of a protocol variant.
 #[derive(Clone, Debug)]
 pub struct Curve {
     /// The protocol.
@@ -80,15 +80,15 @@ pub struct Curve {
     pub expression: Option<&'static str>,
     /// The published values for 1, 2, … participants.
     pub published: Vec<Option<u32>>,
-    /// The place of its line among those that differ: whoever costs the same shares one.
+    /// The index of the curve's line. Variants of equal cost share a line.
     pub line: usize,
 }
 
-/// How long the name at the end of a line may be.
+/// The maximum length of a line label.
 const LONGEST_NAME: usize = 20;
 
-/// What each line is called at its end, in a word or two: by its first variant. "2PC, presumed commit" is the second line
-/// of 2PC, and "Saga" would be two protocols. A name that is too long is empty.
+/// Returns a short label for each line, based on its first variant. The protocol's name alone can be ambiguous: 2PC has
+/// several lines, and two protocols are called "Saga". Labels that would be too long are empty.
 pub fn line_names(curves: &[Curve]) -> Vec<&'static str> {
     let begins = |curve: &Curve| curve.variant.name.split(", ").next().unwrap_or_default();
     let mut names = vec![];
@@ -107,7 +107,7 @@ pub fn line_names(curves: &[Curve]) -> Vec<&'static str> {
 }
 
 impl Question {
-    /// Every variant of the registry that has a published formula.
+    /// Returns a curve for each built-in variant with a published formula.
     pub fn curves(self) -> Vec<Curve> {
         let mut curves: Vec<Curve> = Vec::new();
         let protocols = ProtocolId::all().filter(|it| it.info().family == self.family);
@@ -131,14 +131,14 @@ impl Question {
         curves
     }
 
-    /// The same number for the same question.
+    /// Returns a numeric key that is equal for equal settings.
     pub fn number(self) -> u64 {
         let Self { family, quantity, convention, colocated, faults } = self;
         let [family, quantity, convention] = [family as u8, quantity as u8, convention as u8];
         u64::from_be_bytes([0, 0, 0, family, quantity, convention, colocated.into(), faults])
     }
 
-    /// Whether some protocol is made for a number of faults.
+    /// Returns whether any protocol has an option for the number of tolerated faults.
     pub fn asks_for_faults(self) -> bool {
         ProtocolId::all()
             .any(|it| it.info().family == self.family && it.info().option(FAULTS).is_some())
@@ -187,7 +187,7 @@ impl Question {
         }
     }
 
-    /// What a whole run comes to.
+    /// Measures the quantity over a complete run.
     pub fn measured(self, trace: &Trace) -> u32 {
         let total = MeasuredCosts::of(trace, trace.len(), self.convention).total;
         match self.quantity {

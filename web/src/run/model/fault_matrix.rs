@@ -1,4 +1,4 @@
-//! The fault matrix: its cells, and what is known of each.
+//! The state of each cell of the fault matrix.
 
 use std::rc::Rc;
 
@@ -14,23 +14,23 @@ use crate::platform::worker::Answer;
 /// The state of a cell.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Filled {
-    /// It was not searched.
+    /// The cell has not been searched.
     #[default]
     Not,
-    /// It is being searched; the number of states so far.
+    /// The search is running and has found this many states.
     Searching(u32),
-    /// It was searched.
+    /// The search has finished.
     Done(Box<CellReport>),
-    /// It could not be searched: why, as a sentence.
+    /// The search failed with this message.
     Failed(String),
 }
 
-/// The fault matrix, as far as it is checked.
+/// The fault matrix results so far.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FaultMatrix {
     /// The cells, row by row.
     pub cells: Vec<Filled>,
-    /// Whether workers are at it.
+    /// Whether the workers are running.
     pub running: bool,
 }
 
@@ -41,7 +41,7 @@ impl Default for FaultMatrix {
 }
 
 impl FaultMatrix {
-    /// The row and the class of a cell.
+    /// Returns the row and fault class of a cell.
     pub fn place(number: usize) -> (&'static Row, FaultClass) {
         let classes = FaultClass::ALL.len();
         (&ROWS[number / classes], FaultClass::ALL[number % classes])
@@ -56,12 +56,12 @@ impl FaultMatrix {
         [main, variants].concat()
     }
 
-    /// How many cells are searched.
+    /// Returns the number of finished cells.
     pub fn done(&self) -> usize {
         self.cells.iter().filter(|cell| matches!(cell, Filled::Done(_))).count()
     }
 
-    /// What came of the cells that are searched, each with its place.
+    /// Returns the index and report of each finished cell.
     pub fn reports(&self) -> Vec<(usize, &CellReport)> {
         let cells = self.cells.iter().enumerate();
         cells
@@ -73,18 +73,18 @@ impl FaultMatrix {
     }
 }
 
-/// What happens to the [`FaultMatrix`].
+/// An update to the [`FaultMatrix`].
 #[derive(Clone, Debug)]
 #[allow(
     clippy::large_enum_variant,
     reason = "heard once and kept nowhere; large with 64-bit pointers only"
 )]
 pub enum News {
-    /// Workers begin.
+    /// The workers started.
     Begun,
-    /// A cell is taken up.
+    /// A worker started a cell.
     Taken(usize),
-    /// A worker says something about a cell.
+    /// A worker replied about a cell.
     Heard(usize, Answer),
     /// All workers have ended.
     Ended,

@@ -7,12 +7,12 @@ use serde::{Deserialize, Serialize};
 
 pub use kept::Visit;
 
-/// How many actions can be undone.
+/// The maximum undo depth.
 const MOST_ENTRIES: usize = 100;
-/// How many branches are kept, beside those that undoing comes back to.
+/// The maximum number of branches, excluding those that undo can return to.
 const MOST_BRANCHES: usize = 40;
 
-/// A run with a cursor, to come back to.
+/// A saved run and cursor.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HistoryEntry {
     /// The run.
@@ -20,21 +20,21 @@ pub struct HistoryEntry {
     pub scenario: Scenario,
     /// The cursor.
     pub cursor: u32,
-    /// The branch that was being written.
+    /// The branch that was current.
     pub branch: u32,
 }
 
-/// A line of runs, each made of the one before by an action.
+/// A sequence of runs, each an edit of the previous one.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Branch {
-    /// Its name in this visit.
+    /// The branch's id within the session.
     pub id: u32,
-    /// The branch that it left, and after how many steps; absent for one that was opened.
+    /// The parent branch and the step of the fork, or `None` for a run that was opened directly.
     pub left: Option<(u32, u32)>,
-    /// Its last run.
+    /// The latest run.
     #[serde(with = "kept::as_code")]
     pub scenario: Scenario,
-    /// The cursor when it was left.
+    /// The cursor when the user left the branch.
     pub cursor: u32,
 }
 
@@ -49,7 +49,7 @@ pub struct History {
 }
 
 impl History {
-    /// The history of a page that has just opened a run.
+    /// Creates the history for a newly opened run.
     pub fn new(scenario: Scenario, cursor: u32) -> Self {
         Self {
             past: vec![],
@@ -60,27 +60,27 @@ impl History {
         }
     }
 
-    /// The branches, oldest first.
+    /// Returns the branches, oldest first.
     pub fn branches(&self) -> &[Branch] {
         &self.branches
     }
 
-    /// The branch that is being written.
+    /// Returns the id of the current branch.
     pub const fn current(&self) -> u32 {
         self.current
     }
 
-    /// Whether there is something to undo.
+    /// Returns whether there is something to undo.
     pub fn can_undo(&self) -> bool {
         !self.past.is_empty()
     }
 
-    /// Whether there is something to redo.
+    /// Returns whether there is something to redo.
     pub fn can_redo(&self) -> bool {
         !self.future.is_empty()
     }
 
-    /// How many branches away from the one that was opened each branch is, for a menu that indents.
+    /// Returns the depth of a branch in the tree, for indentation.
     pub fn depth(&self, branch: &Branch) -> usize {
         let mut depth = 0;
         let mut left = branch.left;
@@ -93,7 +93,7 @@ impl History {
         depth
     }
 
-    /// Remembers the run and the cursor before something changes.
+    /// Records the run and cursor before an edit.
     pub fn remember(&mut self, scenario: &Scenario, cursor: u32) {
         self.leave(scenario, cursor);
         if self.past.len() == MOST_ENTRIES {
@@ -104,7 +104,7 @@ impl History {
         self.future.clear();
     }
 
-    /// Steps back; what is left can be redone.
+    /// Undoes the last edit, saving the current state for redo.
     pub fn undo(&mut self, scenario: &Scenario, cursor: u32) -> Option<HistoryEntry> {
         let entry = self.past.pop()?;
         self.leave(scenario, cursor);
@@ -113,7 +113,7 @@ impl History {
         Some(entry)
     }
 
-    /// Steps on again.
+    /// Redoes the last undone edit.
     pub fn redo(&mut self, scenario: &Scenario, cursor: u32) -> Option<HistoryEntry> {
         let entry = self.future.pop()?;
         self.leave(scenario, cursor);
@@ -122,8 +122,7 @@ impl History {
         Some(entry)
     }
 
-    /// Starts a branch. `left_at` is the cursor at which it leaves the current one; absent if it does not
-    /// come from it.
+    /// Starts a branch that forks from the current one at cursor `left_at`, or a root branch if that is `None`.
     pub fn branch(&mut self, left_at: Option<u32>, scenario: Scenario, cursor: u32) {
         if self.branches.len() >= MOST_BRANCHES {
             let idle = self.branches.iter().position(|branch| !self.is_in_use(branch.id));
@@ -141,7 +140,7 @@ impl History {
         self.next_id += 1;
     }
 
-    /// Goes to the branch that holds a run, or starts one that comes from no other.
+    /// Switches to the branch that holds `scenario`, or starts a root branch.
     pub fn open(&mut self, scenario: &Scenario, cursor: u32) {
         match self.branches.iter().find(|branch| branch.scenario == *scenario) {
             Some(branch) => self.current = branch.id,
@@ -149,7 +148,7 @@ impl History {
         }
     }
 
-    /// Goes to a branch that was left.
+    /// Switches to an existing branch.
     pub fn switch(&mut self, id: u32) -> Option<(Scenario, u32)> {
         let branch = self.find(id)?;
         let found = (branch.scenario.clone(), branch.cursor);
@@ -157,7 +156,7 @@ impl History {
         Some(found)
     }
 
-    /// Notes the last state of the current branch.
+    /// Records the latest state of the current branch.
     pub fn leave(&mut self, scenario: &Scenario, cursor: u32) {
         let current = self.current;
         if let Some(branch) = self.branches.iter_mut().find(|branch| branch.id == current) {
@@ -168,7 +167,7 @@ impl History {
         }
     }
 
-    /// Whether a branch is the current one, or undoing or redoing leads to it.
+    /// Returns whether a branch is current or reachable by undo or redo.
     fn is_in_use(&self, id: u32) -> bool {
         id == self.current || self.past.iter().chain(&self.future).any(|entry| entry.branch == id)
     }

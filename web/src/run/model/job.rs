@@ -1,4 +1,4 @@
-//! Something that a worker does for the page, as far as the page knows of it.
+//! The page's view of a job running in a worker.
 
 use std::rc::Rc;
 
@@ -7,39 +7,39 @@ use yew::Reducible;
 
 use crate::platform::worker::Answer;
 
-/// How far it is.
+/// The status of a job.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[allow(clippy::large_enum_variant, reason = "the page has some; large with 64-bit pointers only")]
 pub enum Progress {
-    /// Nothing was asked for.
+    /// No job was requested.
     #[default]
     Idle,
-    /// It goes on.
+    /// The job is running.
     Running(Figures),
-    /// It ended.
+    /// The job has finished.
     Done(Reply),
-    /// It cannot be had: why, as the rest of a sentence.
+    /// The job failed. The reason is a sentence fragment.
     Failed(String),
 }
 
-/// What was asked for last, and what came of it.
+/// The latest request and its status.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Job {
-    /// What was asked for.
+    /// The latest request.
     pub asked: Option<Request>,
-    /// What came of it.
+    /// The status of that request.
     pub progress: Progress,
 }
 
-/// What happens to a [`Job`].
+/// An update to a [`Job`].
 #[derive(Clone, Debug)]
 #[allow(clippy::large_enum_variant, reason = "large with 64-bit pointers only")]
 pub enum News {
-    /// It begins.
+    /// The job started.
     Asked(Request),
-    /// The worker says something about it.
+    /// The worker replied.
     Heard(Answer),
-    /// It was stopped before it began, or nobody wants to know any more.
+    /// The job was stopped before it started, or its result was discarded.
     Withdrawn,
 }
 
@@ -66,12 +66,12 @@ impl Reducible for Job {
 }
 
 impl Job {
-    /// Whether it goes on.
+    /// Returns whether the job is running.
     pub const fn is_running(&self) -> bool {
         matches!(self.progress, Progress::Running(_))
     }
 
-    /// The link of a run that was found.
+    /// Returns the link of the run that the job found, if any.
     pub fn found(&self) -> Option<String> {
         match &self.progress {
             Progress::Done(Reply::Checked(checked)) => checked.report.link.clone(),
@@ -80,7 +80,7 @@ impl Job {
         }
     }
 
-    /// What came of a request, if that is what was asked for last.
+    /// Returns the reply, if `request` is the latest request.
     pub fn answer(&self, request: Option<&Request>) -> Option<&Reply> {
         match &self.progress {
             Progress::Done(reply) if self.asked.as_ref() == request => Some(reply),

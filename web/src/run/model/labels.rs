@@ -12,7 +12,7 @@ use coordinator_core::{
     },
 };
 
-/// The names of some processes, or `none`.
+/// Returns the names of the processes in `set`, or `none`.
 pub fn names(setup: &Setup, set: ProcessSet) -> String {
     if set.is_empty() {
         return "none".into();
@@ -20,7 +20,7 @@ pub fn names(setup: &Setup, set: ProcessSet) -> String {
     set.into_iter().map(|id| setup.display_name(id)).collect::<Vec<_>>().join(", ")
 }
 
-/// The value of a fact.
+/// Formats the value of a fact.
 pub fn fact(setup: &Setup, value: &FactValue) -> String {
     match value {
         FactValue::Processes(set) => names(setup, *set),
@@ -30,8 +30,7 @@ pub fn fact(setup: &Setup, value: &FactValue) -> String {
     }
 }
 
-/// What a process knows of the outcome; nothing for a service of a saga, which executes steps and decides
-/// nothing.
+/// Describes a process's knowledge of the outcome. Saga services have no such label, since they do not decide.
 pub fn outcome_status(
     setup: &Setup,
     id: ProcessId,
@@ -49,7 +48,7 @@ pub fn outcome_status(
     })
 }
 
-/// The class that colours an outcome status.
+/// Returns the CSS class for an outcome status.
 pub const fn outcome_status_class(outcome_status: OutcomeStatus) -> &'static str {
     match outcome_status {
         OutcomeStatus::Undecided => "undecided",
@@ -60,7 +59,7 @@ pub const fn outcome_status_class(outcome_status: OutcomeStatus) -> &'static str
     }
 }
 
-/// An effect that is about to be carried out.
+/// Describes a pending effect.
 pub fn planned(setup: &Setup, effect: &Planned) -> String {
     match effect {
         Planned::Send { to, name } => format!("send {name} to {}", setup.display_name(*to)),
@@ -74,7 +73,7 @@ pub fn planned(setup: &Setup, effect: &Planned) -> String {
     }
 }
 
-/// Effects that are about to be carried out, in their order; sends of the same to several are one.
+/// Describes pending effects in order, merging sends of the same message.
 pub fn plan<'a>(setup: &Setup, effects: impl Iterator<Item = &'a Planned>) -> String {
     let mut words = String::new();
     let mut last: Option<&str> = None;
@@ -100,7 +99,7 @@ pub fn plan<'a>(setup: &Setup, effects: impl Iterator<Item = &'a Planned>) -> St
     words
 }
 
-/// Local work.
+/// Describes local work.
 pub fn work(work: Work) -> String {
     match work {
         Work::Prepare => "prepare".into(),
@@ -109,7 +108,7 @@ pub fn work(work: Work) -> String {
     }
 }
 
-/// How local work ended, as the label of a mark: a vote, or the result of a step.
+/// Returns the mark label for finished work: a vote or the result of a step.
 pub fn outcome(work: Work, outcome: WorkOutcome) -> Cow<'static, str> {
     let (letter, step) = match work {
         Work::Prepare => return Cow::Borrowed(outcome.vote()),
@@ -124,7 +123,7 @@ pub fn outcome(work: Work, outcome: WorkOutcome) -> Cow<'static, str> {
     Cow::Owned(format!("{letter}{step}{suffix}"))
 }
 
-/// An armed timer.
+/// Describes an armed timer.
 pub fn timer(info: &ProtocolInfo, timer: Timer) -> String {
     let awaits = info.timers.get(usize::from(timer.kind)).map_or("an answer", |info| &info.awaits);
     match timer.attempt {
@@ -133,7 +132,7 @@ pub fn timer(info: &ProtocolInfo, timer: Timer) -> String {
     }
 }
 
-/// The name of what holds the rarer kinds of faults, with how many of them a search allows.
+/// Returns the heading for the less common faults, including how many the budget allows.
 pub fn more_faults(budget: &Budget, more: &[BudgetInfo]) -> String {
     let kinds = more.iter().filter(|info| budget.count(info.kind) > 0).count();
     match kinds + usize::from(budget.partial_cuts) {
@@ -142,18 +141,18 @@ pub fn more_faults(budget: &Budget, more: &[BudgetInfo]) -> String {
     }
 }
 
-/// A number of things, in the singular if it is one.
+/// Formats a count with the singular or plural noun.
 pub fn count(number: usize, one: &str, many: &str) -> String {
     if number == 1 { format!("1 {one}") } else { format!("{number} {many}") }
 }
 
-/// A sentence with a capital and a full stop.
+/// Capitalises `words` and adds a full stop.
 pub fn sentence(words: &str) -> String {
     let stop = if words.ends_with(['.', '!', '?']) { "" } else { "." };
     capitalized(words) + stop
 }
 
-/// Words with a capital at the beginning.
+/// Capitalises the first letter.
 pub fn capitalized(words: &str) -> String {
     let mut chars = words.chars();
     let first =

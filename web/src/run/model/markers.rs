@@ -21,26 +21,26 @@ pub struct Marker {
 pub enum MarkerKind {
     /// A process knows the outcome.
     Decided(ProcessId, Decision),
-    /// A process stopped.
+    /// A process crashed.
     Crashed(ProcessId),
-    /// A process is back.
+    /// A process recovered.
     Recovered(ProcessId),
     /// A timer fired.
     TimedOut(ProcessId),
     /// Links were cut.
     Cut,
-    /// The cuts were mended.
+    /// The network was healed.
     Healed,
     /// A message was lost.
     Lost,
     /// A property was violated, for the first time.
     Violated,
-    /// The author of the run says something.
+    /// The step has an author's note.
     Noted,
 }
 
 impl MarkerKind {
-    /// The word of a legend, and the class of the painted mark.
+    /// Returns the legend label, which is also the marker's CSS class.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Decided(_, Decision::Commit) => "commit",
@@ -56,12 +56,12 @@ impl MarkerKind {
         }
     }
 
-    /// Whether it is a decision, a fault or its repair: not what processes do again and again while they wait.
+    /// Returns whether this is a decision, fault or repair, rather than an event that repeats while processes wait.
     pub const fn changes_the_outcome(self) -> bool {
         !matches!(self, Self::TimedOut(_) | Self::Lost)
     }
 
-    /// Its shape, 14 high, around its place.
+    /// Returns the marker's SVG path, 14 units high and centred on its position.
     pub const fn path(self) -> &'static str {
         match self {
             Self::Decided(..) => "M0 2l5 5-5 5-5-5z",
@@ -77,7 +77,7 @@ impl MarkerKind {
     }
 }
 
-/// Every key event, in order. A note before the first step is seen without going to it.
+/// Returns the key events in order. A note before the first step needs no marker.
 pub fn markers(trace: &Trace) -> Vec<Marker> {
     let mut decided = ProcessSet::EMPTY;
     let mut found: Vec<Marker> = Vec::new();
@@ -99,7 +99,7 @@ pub fn markers(trace: &Trace) -> Vec<Marker> {
     found
 }
 
-/// The steps that send a message of another phase than the one before.
+/// Returns the steps that send a message of a different phase than the previous message.
 pub fn phases(trace: &Trace) -> Vec<u32> {
     let mut last = None;
     let begins = |message: &&MessageView| last.replace(message.phase) != Some(message.phase);
@@ -109,7 +109,7 @@ pub fn phases(trace: &Trace) -> Vec<u32> {
     steps
 }
 
-/// The first step after which a property is violated. A violation is permanent.
+/// Returns the first step that violates a property. Violations are permanent.
 fn first_violation(trace: &Trace) -> Option<u32> {
     let broken = |cursor: u32| Verdict::at(trace, cursor).violated().is_some();
     if !broken(trace.len()) {
@@ -127,7 +127,7 @@ fn first_violation(trace: &Trace) -> Option<u32> {
     broke.checked_sub(1)
 }
 
-/// A decision is a key event once a life of a process, not in each state that follows from it.
+/// Classifies an event. A decision counts only once between restarts of a process.
 fn kind(event: &Event, decided: &mut ProcessSet) -> Option<MarkerKind> {
     Some(match event {
         Event::Changed { process, status, .. } => match status.outcome_status {
@@ -149,7 +149,7 @@ fn kind(event: &Event, decided: &mut ProcessSet) -> Option<MarkerKind> {
     })
 }
 
-/// The ranges of cursors at which a process is blocked, both ends included.
+/// Returns the inclusive cursor ranges in which a process is blocked.
 pub fn blocked_stretches(trace: &Trace) -> Vec<(u32, u32)> {
     let mut stretches: Vec<(u32, u32)> = Vec::new();
     let mut since: Option<u32> = None;

@@ -4,9 +4,9 @@ use coordinator_core::scenario::{Note, Notes};
 
 use super::run::Run;
 
-/// The notes of a run with this text at a cursor, in place of what stands there. An empty text takes that away.
+/// Returns the run's notes with the note at `cursor` set to `text`, or removed if `text` is empty.
 ///
-/// A new note stands at the event that has just happened, so that it stays there when the run is changed.
+/// A new note is anchored to the latest event, so that it follows that event when the run is edited.
 pub fn with_text_at(run: &Run, cursor: u32, text: &str) -> Notes {
     let mut notes = run.scenario().notes.clone();
     let stands_here = |note: &Note| run.trace.cursor_of(&note.trigger) == Some(cursor);
@@ -22,8 +22,7 @@ pub fn with_text_at(run: &Run, cursor: u32, text: &str) -> Notes {
     notes
 }
 
-/// Every note, by its place in the scenario, with the cursor at which it is shown; first those that are not, since their
-/// event does not happen.
+/// Returns each note's index and the cursor at which it appears. Notes whose event never occurs come first.
 pub fn in_order(run: &Run) -> Vec<(usize, Option<u32>)> {
     let list = run.scenario().notes.list.iter().enumerate();
     let mut notes: Vec<_> =

@@ -2,17 +2,17 @@
 
 use serde::{Serialize, de::DeserializeOwned};
 
-/// Packs something.
+/// Serialises a value.
 ///
 /// # Panics
 ///
-/// Never: plain data serialises.
+/// Never, because plain data always serialises.
 pub fn pack<T: Serialize>(value: &T) -> String {
     let bytes = postcard::to_allocvec(value).expect("plain data serialises");
     bytes.into_iter().map(char::from).collect()
 }
 
-/// What [`pack`] packed; nothing if it was something else.
+/// Parses the output of [`pack`]. Returns `None` if it is invalid.
 pub fn unpack<T: DeserializeOwned>(text: &str) -> Option<T> {
     let bytes = text.chars().map(|it| u8::try_from(it).ok()).collect::<Option<Vec<u8>>>()?;
     postcard::from_bytes(&bytes).ok()

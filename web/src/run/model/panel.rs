@@ -5,9 +5,9 @@ use coordinator_core::protocol::ProtocolFamily;
 /// A panel. The numbers are part of every link: append only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Panel {
-    /// The run in words.
+    /// The event list.
     Events,
-    /// A card a process.
+    /// One card per process.
     Processes,
     /// The properties, and whether each holds.
     Verdict,
@@ -15,13 +15,13 @@ pub enum Panel {
     Costs,
     /// Protocol, votes, times, faults.
     Setup,
-    /// The space-time diagram, where there is no room to show it always.
+    /// The sequence diagram, on screens too small to show it permanently.
     Diagram,
-    /// How costs grow with the participants, protocol beside protocol.
+    /// Each protocol's cost by number of participants.
     CostChart,
     /// The steps of a saga beside their compensations.
     Saga,
-    /// The title of the run, and what is said at its steps.
+    /// The run's title and step notes.
     Notes,
 }
 
@@ -39,19 +39,19 @@ impl Panel {
         Self::Notes,
     ];
 
-    /// The panels of a run of a family, in the order of the tabs.
+    /// Returns the panels for a protocol family, in tab order.
     pub fn of(family: ProtocolFamily) -> impl Iterator<Item = Self> {
         let fits = move |panel: &Self| *panel != Self::Saga || family.info().has_steps;
         Self::ALL.into_iter().filter(fits)
     }
 
-    /// The panel with a number; one that is unknown, or that the run does not have, is the first.
+    /// Returns the panel with `number`, or the first panel if it is unknown or unavailable for the family.
     pub fn numbered(number: u8, family: ProtocolFamily) -> Self {
         let found = Self::of(family).find(|panel| panel.number() == number);
         found.unwrap_or(Self::Events)
     }
 
-    /// The number in links.
+    /// Returns the number used in links.
     pub const fn number(self) -> u8 {
         match self {
             Self::Events => 0,
@@ -91,7 +91,7 @@ impl Panel {
         }
     }
 
-    /// The word in element ids and style sheets.
+    /// Returns the name used in element ids and CSS.
     pub const fn id(self) -> &'static str {
         match self {
             Self::Events => "events",

@@ -1,14 +1,14 @@
 //! The user's recent runs, newest first.
 
-/// How many are kept.
+/// The maximum number of recent runs.
 const MOST: usize = 12;
 
-/// A run to come back to.
+/// A saved run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RecentRun {
-    /// Its link.
+    /// The link code.
     pub code: String,
-    /// Its protocol and title.
+    /// The protocol and title.
     pub title: String,
 }
 
@@ -17,7 +17,7 @@ pub struct RecentRun {
 pub struct RecentRuns(pub Vec<RecentRun>);
 
 impl RecentRuns {
-    /// Reads a line a run: its link, a space, its title. Leaves out what is no such line.
+    /// Parses one run per line: a link code, a space and a title. Invalid lines are skipped.
     pub fn from_text(text: &str) -> Self {
         let run = |line: &str| {
             let (code, title) = line.split_once(' ')?;
@@ -26,20 +26,20 @@ impl RecentRuns {
         Self(text.lines().filter_map(run).take(MOST).collect())
     }
 
-    /// The text that [`RecentRuns::from_text`] reads.
+    /// Serialises the list for [`RecentRuns::from_text`].
     pub fn to_text(&self) -> String {
         let line = |run: &RecentRun| [&run.code, " ", &run.title.replace('\n', " "), "\n"].concat();
         self.0.iter().map(line).collect()
     }
 
-    /// Puts a run first. `replaced` is the one that it was made of, if that need not be kept.
+    /// Adds a run at the front and removes `replaced`, the run that it supersedes.
     pub fn add(&mut self, run: RecentRun, replaced: Option<&str>) {
         self.0.retain(|other| other.code != run.code && Some(&*other.code) != replaced);
         self.0.insert(0, run);
         self.0.truncate(MOST);
     }
 
-    /// Takes a run out.
+    /// Removes a run.
     pub fn remove(&mut self, code: &str) {
         self.0.retain(|run| run.code != code);
     }

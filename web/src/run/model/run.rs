@@ -16,22 +16,22 @@ use super::{
     timeline::Timeline,
 };
 
-/// A run, derived from a scenario by replay. Hand it on as an `Rc`: equal pointers are equal runs.
+/// A simulated scenario. Share it through an `Rc`, so that equal runs can be recognised by pointer.
 #[derive(Clone, Debug)]
 pub struct Run {
     /// Everything that happened; the scenario is `trace.scenario`.
     pub trace: Trace,
-    /// When each step is shown.
+    /// The display time of each step.
     pub timeline: Timeline,
     /// The key events.
     pub markers: Vec<Marker>,
     /// The steps with which a phase begins: the first message of voting, of the decision, and so on.
     pub phases: Vec<u32>,
-    /// A check value of everything that happened.
+    /// A hash of the run's events.
     pub digest: u32,
-    /// What its author says, each with the cursor at which it is shown, in their order.
+    /// The author's notes in order, each with the cursor at which it appears.
     pub notes: Vec<(u32, String)>,
-    /// Its entry in the library, if it has one.
+    /// The run's library entry, if any.
     pub entry: Option<&'static Entry>,
 }
 
@@ -50,7 +50,7 @@ impl Run {
         Self::named(scenario, entry_of(scenario))
     }
 
-    /// The first run, which needs no other protocol and no other run of the library.
+    /// Returns the first run, without linking in other protocols or the library.
     pub fn first() -> Self {
         Self::named(&first_run(), Some(&FIRST))
     }
@@ -68,18 +68,18 @@ impl Run {
         }
     }
 
-    /// The scenario that this is the run of.
+    /// Returns the run's scenario.
     pub const fn scenario(&self) -> &Scenario {
         &self.trace.scenario
     }
 
-    /// The protocol and variant that is played.
+    /// Returns the name of the protocol and variant.
     pub fn protocol(&self) -> &'static str {
         let scenario = self.scenario();
         scenario.info().variant_of(&scenario.options).name
     }
 
-    /// What the run is called: by its author, in the library, or else by its size and its faults.
+    /// Returns the author's title, the library title, or else a summary of the size and faults.
     pub fn title(&self) -> String {
         let title = &self.scenario().notes.title;
         if !title.is_empty() {
@@ -104,40 +104,40 @@ impl Run {
         format!("{participants}{votes}, {faults}")
     }
 
-    /// What its author says at a cursor; empty if that is nothing.
+    /// Returns the note at `cursor`, or an empty string.
     pub fn note_at(&self, cursor: u32) -> String {
         let notes = self.notes.iter().filter(|(at, _)| *at == cursor);
         notes.map(|(_, text)| text.as_str()).collect::<Vec<_>>().join(" ")
     }
 
-    /// The first cursor after this one at which its author says something.
+    /// Returns the next cursor with a note.
     pub fn next_note(&self, cursor: u32) -> Option<u32> {
         self.notes.iter().map(|(at, _)| *at).find(|at| *at > cursor)
     }
 
-    /// The last cursor before this one at which its author says something.
+    /// Returns the previous cursor with a note.
     pub fn note_before(&self, cursor: u32) -> Option<u32> {
         self.notes.iter().map(|(at, _)| *at).rfind(|at| *at < cursor)
     }
 
-    /// What a file of the run is called, without its ending.
+    /// Returns the name for exported files, without an extension.
     pub fn file_name(&self) -> &'static str {
         let scenario = self.scenario();
         self.entry.map_or_else(|| scenario.info().variant_of(&scenario.options).id, |it| it.id)
     }
 
-    /// Whether it violates a property, or leaves a process blocked.
+    /// Returns whether the run violates a property or leaves a process blocked.
     pub fn goes_wrong(&self) -> bool {
         self.markers.iter().any(|marker| marker.kind == MarkerKind::Violated)
             || !self.trace.blocked_at(self.end()).is_empty()
     }
 
-    /// The last cursor.
+    /// Returns the last cursor.
     pub fn end(&self) -> u32 {
         self.trace.len()
     }
 
-    /// The step in which an intervention, by its place in the scenario, took effect.
+    /// Returns the step at which the intervention with this index took effect.
     pub fn step_of(&self, intervention: usize) -> Option<u32> {
         let caused =
             |step: &Option<u16>| step.is_some_and(|place| usize::from(place) == intervention);
@@ -145,8 +145,8 @@ impl Run {
         Some(bounded(step))
     }
 
-    /// How many log writes a process has carried out by a cursor, as
-    /// [`coordinator_core::scenario::Trigger::AfterWrite`] counts them.
+    /// Returns the number of log writes by `process` up to `cursor`, as counted by
+    /// [`coordinator_core::scenario::Trigger::AfterWrite`].
     pub fn writes(&self, process: ProcessId, cursor: u32) -> u16 {
         self.count(
             cursor,
@@ -154,20 +154,20 @@ impl Run {
         )
     }
 
-    /// How many messages a process has sent by a cursor, as
-    /// [`coordinator_core::scenario::Trigger::AfterSend`] counts them.
+    /// Returns the number of messages sent by `process` up to `cursor`, as counted by
+    /// [`coordinator_core::scenario::Trigger::AfterSend`].
     pub fn sends(&self, process: ProcessId, cursor: u32) -> u16 {
         self.count(cursor, |event| matches!(event, Event::Sent { from, .. } if *from == process))
     }
 
-    /// Whether a process has a vote that it has not cast by a cursor.
+    /// Returns whether `process` has yet to cast its vote at `cursor`.
     pub fn may_change_vote(&self, process: ProcessId, cursor: u32) -> bool {
         let voted =
             |event: &Event| matches!(event, Event::WorkEnded { process: by, .. } if *by == process);
         self.vote_place(process).is_some() && !self.trace.events_until(cursor).iter().any(voted)
     }
 
-    /// The place of a process among the votes of the scenario, if it votes.
+    /// Returns the index of a process's vote in the scenario, if it votes.
     pub fn vote_place(&self, process: ProcessId) -> Option<usize> {
         self.trace.setup.workers().into_iter().position(|other| other == process)
     }

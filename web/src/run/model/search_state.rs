@@ -12,39 +12,39 @@ use yew::Reducible;
 
 use crate::platform::worker::Answer;
 
-/// The stage of a search.
+/// The status of a search.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[allow(clippy::large_enum_variant, reason = "the page has one; large with 64-bit pointers only")]
 pub enum Stage {
-    /// None was started.
+    /// No search has started.
     #[default]
     Idle,
-    /// It is running; absent until the first figures come.
+    /// The search is running. The statistics are `None` until the first progress reply.
     Running(Option<Figures>),
-    /// It ended.
+    /// The search has finished.
     Done(Checked),
-    /// It could not be started, or the worker is gone: why, as a sentence.
+    /// The search could not start or the worker stopped, with an error message.
     Failed(String),
 }
 
-/// A search, as far as the page knows of it.
+/// The page's view of a search.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SearchState {
-    /// Its stage.
+    /// The status.
     pub stage: Stage,
-    /// The code of the run that was asked about, and the settings.
+    /// The link code and settings that the user requested.
     pub asked: Option<(String, SearchSettings)>,
-    /// The same of what is searched: a smaller case, if that was too large.
+    /// The link code and settings actually searched, which may be a smaller case.
     pub searched: Option<(String, SearchSettings)>,
-    /// What the smaller case differs by; empty if none is searched.
+    /// The differences in the smaller case. Empty if there is none.
     pub changes: Vec<Change>,
 }
 
-/// From how many states on a search is long: a minute on a slow phone.
+/// The state count at which a search is considered long: about a minute on a slow phone.
 const LONG: u32 = 300_000;
 
 impl SearchState {
-    /// Whether its reader is better off with a smaller case: it takes long, was stopped, or ran out of space.
+    /// Returns whether to offer a smaller case, because the search is long, was stopped or ran out of space.
     pub fn is_too_large(&self) -> bool {
         match &self.stage {
             Stage::Running(Some(figures)) => figures.states >= LONG,
@@ -56,7 +56,7 @@ impl SearchState {
         }
     }
 
-    /// The result, and whether it is that of a smaller case only, in words; absent before the end.
+    /// Describes the result, noting if it holds only for a smaller case. Returns `None` until the search ends.
     pub fn result(&self) -> Option<String> {
         let Stage::Done(Checked { report, .. }) = &self.stage else {
             return None;
@@ -66,8 +66,8 @@ impl SearchState {
         Some(format!("{}{scope}", report.sentence))
     }
 
-    /// Whether the answer is one for the smaller case only. A run that is found with crashes between inputs is one of
-    /// what was asked about, too.
+    /// Returns whether the result applies only to the smaller case. A run found with crashes between inputs is also
+    /// valid for the original query.
     pub fn holds_for_less(&self) -> bool {
         match &self.stage {
             Stage::Done(Checked { report, .. }) => match report.result {
@@ -79,13 +79,13 @@ impl SearchState {
         }
     }
 
-    /// What the smaller case differs by, as the end of a sentence.
+    /// Describes how the smaller case differs, as a sentence fragment.
     pub fn differences(&self) -> String {
         differences(&self.changes)
     }
 }
 
-/// What a smaller case differs by, as the end of a sentence.
+/// Describes `changes` as a sentence fragment.
 pub fn differences(changes: &[Change]) -> String {
     changes.iter().map(Change::to_string).collect::<Vec<_>>().join(", ")
 }
@@ -99,17 +99,17 @@ pub fn is_same_search(a: &Scenario, b: &Scenario, settings: &SearchSettings) -> 
             == (b.protocol, &b.options, &b.script, &b.program)
 }
 
-/// What happens to a [`SearchState`].
+/// An update to a [`SearchState`].
 #[derive(Clone, Debug)]
 #[allow(clippy::large_enum_variant, reason = "consumed at once, never stored")]
 pub enum News {
     /// A search begins.
     Asked(String, SearchSettings),
-    /// A smaller case is searched instead, which differs from what was searched by this.
+    /// The search was replaced by a smaller case with these changes.
     Reduced(String, SearchSettings, Vec<Change>),
-    /// The worker says something about it.
+    /// The worker replied.
     Heard(Answer),
-    /// It was stopped before it began.
+    /// The search was stopped before it started.
     Withdrawn,
 }
 

@@ -5,18 +5,18 @@
 
 use coordinator_core::{num::bounded, trace::Trace};
 
-/// How long a step is shown at least, with few processes.
+/// The minimum display time of a step in a run with few processes.
 const GAP_MS: u32 = 140;
-/// How long it is shown at least, however many processes there are.
+/// The minimum display time of a step in any run.
 const LEAST_GAP_MS: u32 = 24;
-/// The number of processes up to which the gap is whole.
+/// The number of processes up to which the full gap is used.
 const FEW_PROCESSES: u32 = 4;
-/// How long one tick lasts.
+/// The display time of one tick.
 const TICK_MS: u32 = 60;
-/// How long the longest wait lasts.
+/// The maximum display time of a wait.
 const LONGEST_MS: u32 = 2_400;
 
-/// When each step of a run is shown.
+/// The display time of each step of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Timeline {
     /// The display time at each cursor; the first is 0.
@@ -24,7 +24,7 @@ pub struct Timeline {
 }
 
 impl Timeline {
-    /// The display times of a run at normal speed.
+    /// Computes the display times at normal speed.
     pub fn of(trace: &Trace) -> Self {
         let processes = bounded::<u32>(trace.setup.processes.len());
         let gap = (GAP_MS * FEW_PROCESSES / processes.max(1)).clamp(LEAST_GAP_MS, GAP_MS);
@@ -40,12 +40,12 @@ impl Timeline {
         Self { at_ms }
     }
 
-    /// The display time at a cursor: when the last step before it has just been shown.
+    /// Returns the display time at which `cursor` is reached.
     pub fn at_ms(&self, cursor: u32) -> u32 {
         self.at_ms[(cursor as usize).min(self.at_ms.len() - 1)]
     }
 
-    /// How long it takes from a cursor to the next one, at a speed in per cent.
+    /// Returns the time from `cursor` to the next one at the given speed.
     pub fn step_ms(&self, cursor: u32, speed_percent: u32) -> u32 {
         let whole = self.at_ms(cursor + 1) - self.at_ms(cursor);
         whole.saturating_mul(100) / speed_percent.max(1)

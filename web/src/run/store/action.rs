@@ -14,27 +14,27 @@ use super::{
 };
 use crate::routes::Screen;
 
-/// What may be done on the page.
+/// An action on the playground's state.
 #[derive(Clone, Debug)]
 pub enum Action {
-    /// Brings a screen to the front.
+    /// Switches to a screen.
     Go(Screen),
-    /// Enables the acts that make a new run.
+    /// Enables the actions that create a new run.
     Enable(&'static Acts),
-    /// Asks something else of every schedule.
+    /// Changes the model check settings.
     Ask(SearchSettings),
     /// Opens a run.
     Open {
-        /// Which, and where in it.
+        /// The run and its cursor.
         link: Box<Link>,
-        /// Whether it plays at once.
+        /// Whether playback starts immediately.
         play: bool,
     },
-    /// Something could not be opened; the run stays.
+    /// Reports a failure to open a link or file, keeping the current run.
     CannotOpen(Problem),
-    /// Plays the same with other choices, in which some interventions have no place.
+    /// Replaces the scenario with an edited one, listing the interventions that no longer apply.
     Edit(Box<Scenario>, Rc<[LeftOut]>),
-    /// Lets something happen now, at the cursor. What was done by hand from here on is dropped.
+    /// Injects a fault at the cursor, discarding manual interventions from that point on.
     Intervene(Fault),
     /// Moves to a step and injects a fault there.
     InjectAt {
@@ -45,34 +45,34 @@ pub enum Action {
         /// Whether playback resumes afterwards.
         play: bool,
     },
-    /// Lets something happen when its trigger comes, such as before the next write.
+    /// Schedules a fault for a trigger, such as before the next write.
     Plan(Trigger, Fault),
     /// Changes the vote of a participant that has not cast it yet.
     SetVote(ProcessId, WorkOutcome),
-    /// Plays the same with fewer interventions, if it is still the run that they were left out of.
+    /// Replaces the run with its minimised version, unless the run has changed in the meantime.
     Shrunk {
-        /// That run.
+        /// The original run.
         of: Box<Scenario>,
-        /// The smaller one.
+        /// The minimised run.
         to: Box<Scenario>,
-        /// A sentence about it.
+        /// The notice to show.
         words: Rc<str>,
     },
-    /// Takes out an intervention, by its place in the scenario.
+    /// Removes the intervention at an index.
     Remove(usize),
     /// Goes to a cursor.
     Seek(u32),
-    /// Goes one event back.
+    /// Goes to the previous event.
     StepBack,
-    /// Goes one event on.
+    /// Goes to the next event.
     StepOn,
     /// Goes to the next key event.
     NextMarker,
     /// Goes to the previous key event.
     PrevMarker,
-    /// Goes to the step with which the next phase begins, else to the end.
+    /// Goes to the start of the next phase, or to the end if there is none.
     NextPhase,
-    /// Goes to the step with which this phase began, or the one before it.
+    /// Goes to the start of the current or previous phase.
     PrevPhase,
     /// Goes to the next note of the run's author, else to the end.
     NextNote,
@@ -86,41 +86,41 @@ pub enum Action {
     Play,
     /// Stops playing.
     Pause,
-    /// Plays or stops.
+    /// Toggles playback.
     TogglePlay,
-    /// The playing run advances by a number of steps.
+    /// Advances playback by a number of steps.
     Tick(u32),
     /// Plays faster.
     Faster,
     /// Plays slower.
     Slower,
-    /// Plays at one of [`Speed::PERCENT`](super::Speed::PERCENT), by its place.
+    /// Selects a speed by its index in [`Speed::PERCENT`](super::Speed::PERCENT).
     SetSpeed(u8),
-    /// Goes to the beginning, so that it can be undone.
+    /// Goes to the beginning, as an action that can be undone.
     Restart,
-    /// Takes the last act back.
+    /// Undoes the last action.
     Undo,
-    /// Does it again.
+    /// Redoes the last undone action.
     Redo,
-    /// Goes on with what this tab had before it was loaded again, as [`State::visit`](super::State::visit) wrote it.
+    /// Restores the session saved by [`State::visit`](super::State::visit) before a reload.
     Resume(Rc<str>),
-    /// Goes to a branch that was left.
+    /// Switches to a branch.
     Switch(u32),
-    /// Selects something.
+    /// Changes the selection.
     Select(Selection),
-    /// Shows the causal past of a process, or no more.
+    /// Shows the causal past of a process, or hides it if `None`.
     ShowPast(Option<ProcessId>),
-    /// The same for the selected process, else for the one that acted last.
+    /// Toggles the causal past of the selected process, or else of the one that acted last.
     TogglePast,
-    /// Goes from one end of a message to the other: of the selected one, else of the one that the last step is about.
+    /// Jumps to the other end of the selected message, or else of the last step's message.
     Follow,
-    /// Opens a menu of acts.
+    /// Opens an action menu.
     OpenMenu(MenuRequest),
     /// Opens the menu of a fault button.
     OpenFaultMenu(FaultButton, MenuRequest),
     /// Closes the menu.
     CloseMenu,
-    /// Closes what is open, else deselects.
+    /// Closes the topmost item, or else clears the selection.
     Dismiss,
     /// Counts costs in another convention.
     Count(Convention),
@@ -128,10 +128,10 @@ pub enum Action {
     ShowDialog(Option<Dialog>),
     /// Brings a panel to the front.
     ShowPanel(u8),
-    /// Says a sentence about an act that happened outside of the store.
+    /// Shows a notice about an operation outside the store.
     Say(Rc<str>),
-    /// Says why such an act failed.
+    /// Shows an error from an operation outside the store.
     Complain(Rc<str>),
-    /// Stops saying it, if it is still said and was said in passing.
+    /// Dismisses this temporary notice, if it is still shown.
     Forget(Rc<str>),
 }

@@ -9,9 +9,9 @@ use coordinator_core::scenario::Link;
 use super::{Action, State};
 use crate::routes::Route;
 
-/// These functions: a state that does not hold them does not name them.
+/// The function table. A state without it does not link in these functions.
 pub struct Acts {
-    /// Carries out an action that makes a new run.
+    /// Applies an action that creates a new run.
     pub(super) apply: fn(&mut State, Action),
     /// See [`State::address`].
     pub(super) address: fn(&State) -> String,
@@ -20,7 +20,7 @@ pub struct Acts {
 }
 
 impl Acts {
-    /// All of them.
+    /// The only instance.
     pub const ALL: &'static Self = &Self { apply: State::act, address, code };
 }
 

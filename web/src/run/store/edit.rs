@@ -13,7 +13,7 @@ use super::{Action, Invitation, Notice, Selection, State, notice::without_effect
 use crate::run::model::run::Run;
 
 impl State {
-    /// Carries out an action that makes a new run.
+    /// Applies an action that creates a new run.
     pub(super) fn act(&mut self, action: Action) {
         match action {
             Action::Open { link, play } => self.open(&link, play),
@@ -59,7 +59,7 @@ impl State {
         }
     }
 
-    /// The same run with other choices; whoever stood at its end stands at the new end.
+    /// Replaces the scenario. A cursor at the end moves to the new end.
     fn edit(&mut self, scenario: &Scenario, left_out: &[LeftOut]) {
         if scenario == self.run.scenario() {
             return;
@@ -151,7 +151,7 @@ impl State {
         }
     }
 
-    /// Takes out an intervention. Those after it that name a step move up if it took one.
+    /// Removes an intervention. If it occupied a step, later step triggers are shifted back.
     fn remove(&mut self, place: usize) {
         let mut draft = self.run.scenario().draft();
         if place >= draft.interventions.len() {
@@ -204,8 +204,8 @@ impl State {
         Rc::make_mut(&mut self.history).remember(run.scenario(), cursor);
     }
 
-    /// Goes on with a run that was the same up to here. If more of the old one was seen already, the
-    /// old one stays as a branch.
+    /// Switches to a run that is identical up to the cursor. The old run becomes a branch if the user has viewed its
+    /// later steps.
     fn fork(&mut self, run: Run, cursor: u32) {
         if run.scenario() == self.run.scenario() {
             self.menu = None;
@@ -222,8 +222,8 @@ impl State {
         self.furthest = self.cursor;
     }
 
-    /// The choices of this run without what was done by hand from here on. What was planned for an event,
-    /// such as a write, stays.
+    /// Returns a draft without the manual interventions from the cursor on. Those triggered by an event, such as a
+    /// write, are kept.
     fn draft_up_to_here(&self) -> Draft {
         let mut draft = self.run.scenario().draft();
         let mut place = 0;

@@ -10,34 +10,34 @@ use coordinator_core::{
 use super::State;
 use crate::run::model::run::Run;
 
-/// A sentence about the last act.
+/// A message about the last action.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Notice {
     /// The sentence.
     pub words: Rc<str>,
-    /// Whether it stays until it is closed or something else is done.
+    /// Whether the notice persists until it is closed or another action occurs.
     pub stays: bool,
 }
 
 impl Notice {
-    /// One that stays.
+    /// Creates a persistent notice.
     pub fn that_stays(words: impl Into<Rc<str>>) -> Self {
         Self { words: words.into(), stays: true }
     }
 
-    /// Whether it goes by itself once this sentence was read.
+    /// Returns whether this is a temporary notice with the given text.
     pub fn goes_with(&self, sentence: &str) -> bool {
         !self.stays && *self.words == *sentence
     }
 
-    /// One that goes by itself.
+    /// Creates a temporary notice.
     pub fn that_goes(words: impl Into<Rc<str>>) -> Self {
         Self { words: words.into(), stays: false }
     }
 }
 
 impl State {
-    /// Says so if a run was not the same where its link was made, or has no such step.
+    /// Returns a notice if the run differs from when its link was created, or lacks the linked step.
     pub(super) fn mismatch(&self, link: &Link) -> Option<Notice> {
         let end = self.run.end();
         if let Some(step) = link.cursor.filter(|step| *step > end) {
@@ -55,19 +55,19 @@ impl State {
         })
     }
 
-    /// Says why something cannot be done.
+    /// Reports why an action was rejected.
     pub(super) fn refuse(&mut self, why: &str) {
         self.menu = None;
         self.notice = Some(Notice::that_stays(why));
     }
 
-    /// Shows a notice that goes by itself.
+    /// Shows a temporary notice.
     pub(super) fn say(&mut self, words: Rc<str>) {
         self.notice = Some(Notice::that_goes(words));
     }
 }
 
-/// What does not happen of the faults that a run had before an edit, or that it has; absent if all do.
+/// Describes the faults that an edit dropped or that have no effect. Returns `None` if all take effect.
 pub(super) fn without_effect(before: &Scenario, run: &Run, left_out: &[LeftOut]) -> Option<Notice> {
     let left = narrate::left_out(before, run.scenario(), left_out);
     let left = left.map(|words| words + " Use Undo to restore the previous run.");

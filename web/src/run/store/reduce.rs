@@ -89,7 +89,7 @@ impl State {
         }
     }
 
-    /// Closes one thing: the one on top.
+    /// Dismisses the topmost item.
     fn dismiss(&mut self) {
         if self.menu.take().is_some() || self.problem.take().is_some() {
             return;

@@ -15,27 +15,26 @@ use crate::{
     run::model::{history::History, run::Run},
 };
 
-/// Everything that the page shows.
+/// The state of the playground.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct State {
-    /// The screen in front.
+    /// The current screen.
     pub screen: Screen,
     /// The settings of a model check.
     pub settings: SearchSettings,
     /// The run.
     pub run: Rc<Run>,
-    /// How many runs were opened before it: each is a place that the browser's way back leads to.
+    /// The number of runs opened before this one. Each has a browser history entry.
     pub opened: u32,
     /// The cursor: how many steps are shown.
     pub cursor: u32,
-    /// The furthest that this run was seen: to act before it leaves a branch behind.
+    /// The furthest cursor viewed. Intervening before it creates a branch.
     pub furthest: u32,
-    /// What was done by hand since the run was opened or its choices changed: acting before it takes it
-    /// back.
+    /// The manual interventions since the run was opened or reconfigured. Intervening at an earlier step discards them.
     pub by_hand: Rc<Vec<Intervention>>,
-    /// Whether it plays.
+    /// Whether playback is running.
     pub playing: bool,
-    /// How fast.
+    /// The playback speed.
     pub speed: Speed,
     /// The selection.
     pub selection: Selection,
@@ -45,24 +44,24 @@ pub struct State {
     pub menu: Option<MenuRequest>,
     /// The fault button that opened the menu, if any.
     pub fault_button: Option<FaultButton>,
-    /// The dialog about the run that is open.
+    /// The open dialog.
     pub dialog: Option<Dialog>,
-    /// How the run is looked at; part of the address.
+    /// The view settings, which are part of the URL.
     pub view: View,
     /// Undo, redo, branches.
     pub history: Rc<History>,
-    /// What could not be opened.
+    /// The error from opening a link or file, if any.
     pub problem: Option<Problem>,
     /// A sentence about the last action, such as why it was refused.
     pub notice: Option<Notice>,
     /// The first visit's invitation.
     pub invitation: Invitation,
-    /// What makes new runs. Until it has come the run is the first one.
+    /// The functions that create new runs. Until they load, only the first run is available.
     pub acts: Option<&'static Acts>,
 }
 
 impl State {
-    /// How fast the run is played, in per cent.
+    /// Returns the playback speed, in percent.
     pub const fn speed_percent(&self) -> u32 {
         match self.screen {
             Screen::Present => self.speed.percent() / SLOWER_IN_FRONT,
@@ -70,7 +69,7 @@ impl State {
         }
     }
 
-    /// The page with a run, standing where the link says.
+    /// Creates the state for a link's run and cursor.
     pub fn new(link: &Link) -> Self {
         let run = Run::of(&link.scenario);
         let cursor = link.cursor.unwrap_or(0).min(run.end());
@@ -79,17 +78,17 @@ impl State {
         state
     }
 
-    /// The page of a first visit: a run that plays, if it may, and then invites to break it.
+    /// Creates the state for a first visit, which plays a run if `playing` is set and then prompts for a fault.
     pub fn first_visit(playing: bool) -> Self {
         Self { playing, invitation: Invitation::Waiting, ..Self::at(Run::first(), 0) }
     }
 
-    /// The page with the first run, standing at its beginning.
+    /// Creates the state at the start of the first run.
     pub fn first_run() -> Self {
         Self { acts: Some(Acts::ALL), ..Self::at(Run::first(), 0) }
     }
 
-    /// The page with a run that can only be looked at.
+    /// Creates the state for a read-only run.
     fn at(run: Run, cursor: u32) -> Self {
         let history = History::new(run.scenario().clone(), cursor);
         let mut settings = SearchSettings::default();
@@ -118,7 +117,7 @@ impl State {
         }
     }
 
-    /// The run, the step and the view as a link.
+    /// Returns a link with the run, cursor and view settings.
     pub fn link(&self) -> Link {
         Link {
             cursor: Some(self.cursor),
@@ -128,13 +127,13 @@ impl State {
         }
     }
 
-    /// The same as an address: with the screen, and its query.
+    /// Returns the URL fragment of the state, including the screen and its query.
     pub fn address(&self) -> String {
         let first = || routes::first_run(self.screen, self.cursor);
         self.acts.map_or_else(first, |acts| (acts.address)(self))
     }
 
-    /// What a link calls the run alone: its name in the library, or else its code.
+    /// Returns the run's library name, or else its link code.
     pub fn code(&self) -> String {
         let code = || self.acts.map(|acts| (acts.code)(self)).unwrap_or_default();
         self.run.entry.map_or_else(code, |entry| entry.id.into())
@@ -144,9 +143,9 @@ impl State {
 /// A dialog about the run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Dialog {
-    /// It puts the run into another page.
+    /// The dialog for embedding the run in another page.
     Embed,
-    /// It shows the link as a QR code.
+    /// The dialog that shows the link as a QR code.
     QrCode,
 }
 
@@ -160,25 +159,25 @@ pub enum Selection {
     Process(ProcessId),
     /// A message.
     Message(MessageId),
-    /// What lies between two processes.
+    /// The link between two processes.
     Link(ProcessId, ProcessId),
 }
 
-/// A menu of acts on something, wanted at a place of the window.
+/// A request to open an action menu at a position in the window.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MenuRequest {
-    /// On what.
+    /// The menu's target.
     pub target: Selection,
-    /// From the left edge of the window, in CSS pixels.
+    /// The distance from the left edge of the window, in CSS pixels.
     pub x: i32,
-    /// From its upper edge.
+    /// The distance from the top edge of the window, in CSS pixels.
     pub y: i32,
 }
 
-/// How many times slower a run plays before an audience, which reads a caption a step.
+/// The slowdown factor in presentations, which gives the audience time to read each caption.
 const SLOWER_IN_FRONT: u32 = 5;
 
-/// How fast a run is played, in per cent of the normal speed.
+/// A playback speed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Speed(pub(super) u8);
 
@@ -186,7 +185,7 @@ impl Speed {
     /// Every speed, in per cent.
     pub const PERCENT: [u32; 7] = [25, 50, 100, 200, 400, 800, 1_600];
 
-    /// The speed in per cent.
+    /// Returns the speed as a percentage of normal.
     pub const fn percent(self) -> u32 {
         Self::PERCENT[self.0 as usize]
     }
@@ -206,12 +205,12 @@ impl Default for Speed {
     }
 }
 
-/// Something that was to be opened and could not be.
+/// An error from opening a link or file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Problem {
-    /// What was received, as it came.
+    /// The original input.
     pub received: String,
-    /// Why not, and what to do.
+    /// The cause and a suggested fix.
     pub why: String,
     /// The run of the library that may have been meant.
     pub suggestion: Option<&'static str>,
@@ -220,11 +219,11 @@ pub struct Problem {
 /// The invitation that follows the first run of a first visit.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Invitation {
-    /// Not a first visit, or it is over.
+    /// This is not a first visit, or the invitation was dismissed.
     #[default]
     None,
     /// The first run plays.
     Waiting,
-    /// The first run was seen to its end.
+    /// The first run has reached its end.
     Shown,
 }

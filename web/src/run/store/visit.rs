@@ -8,7 +8,7 @@ use super::State;
 use crate::run::model::history::Visit;
 
 impl State {
-    /// The text that [`Action::Resume`](super::Action::Resume) takes.
+    /// Serialises the session for [`Action::Resume`](super::Action::Resume).
     pub fn visit(&self) -> String {
         let mut history = (*self.history).clone();
         history.leave(self.run.scenario(), self.cursor);
@@ -18,7 +18,7 @@ impl State {
         Visit { history, by_hand, furthest: self.furthest }.to_text()
     }
 
-    /// Goes on with a visit. What is no visit changes nothing.
+    /// Restores a saved session. Invalid text is ignored.
     pub(super) fn resume(&mut self, text: &str) {
         let Some(visit) = Visit::of_text(text) else { return };
         let run = self.run.clone();

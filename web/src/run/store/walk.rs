@@ -5,7 +5,7 @@ use coordinator_core::event::Event;
 use super::{Action, Invitation, Selection, Speed, State};
 
 impl State {
-    /// Carries out an action that moves the cursor or changes how the run plays.
+    /// Applies a navigation or playback action.
     pub(super) fn walk(&mut self, action: &Action) {
         match action {
             Action::Seek(cursor) => self.go(*cursor),
@@ -33,7 +33,7 @@ impl State {
         }
     }
 
-    /// Stands at a cursor.
+    /// Moves to a cursor.
     pub(super) fn go(&mut self, cursor: u32) {
         self.playing = false;
         self.menu = None;
@@ -42,7 +42,7 @@ impl State {
         self.stand(cursor);
     }
 
-    /// Whoever goes on has seen it.
+    /// Dismisses the invitation once the user moves on.
     pub(super) fn close_invitation(&mut self) -> bool {
         let was_shown = self.invitation == Invitation::Shown;
         if was_shown {
@@ -81,13 +81,13 @@ impl State {
         self.furthest = self.furthest.max(self.cursor);
     }
 
-    /// What one of the events of the last step has.
+    /// Searches the events of the last step for one that `has` maps to a value.
     pub(super) fn last_event<T>(&self, has: impl Fn(&Event) -> Option<T>) -> Option<T> {
         let step = self.cursor.checked_sub(1)?;
         self.run.trace.events_of(step).iter().find_map(has)
     }
 
-    /// From the sending of a message to its end; from there, or from anywhere else, to its sending.
+    /// Jumps from a message's send event to its end, or from anywhere else to its send event.
     fn follow(&mut self) {
         let message = match self.selection {
             Selection::Message(message) => Some(message),

@@ -10,14 +10,14 @@ use crate::run::{
     store::Action,
 };
 
-/// They come with the view, and weigh nothing before.
+/// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("branch_list.css");
-/// The size of a picture, in CSS pixels.
+/// The size of a thumbnail, in CSS pixels.
 const PICTURE: Size = Size { width: 112, height: 56 };
-/// How many votes and faults are told of a run.
+/// The maximum number of votes and faults listed per run.
 const MOST_CHOICES: usize = 6;
 
-/// The tree.
+/// Renders the tree of branches.
 pub fn branch_list(props: &BranchesProps) -> Html {
     let BranchesProps { history, run, dispatch } = props;
     let item = |branch: &Branch| {
@@ -48,11 +48,11 @@ pub fn branch_list(props: &BranchesProps) -> Html {
 #[derive(Clone, PartialEq, Properties)]
 struct BranchItemProps {
     scenario: Scenario,
-    /// After how many steps it left another.
+    /// The step at which the branch forked.
     left_at: Option<u32>,
 }
 
-/// A run: what it is called, what was done in it, and its picture.
+/// Renders a branch's title, interventions and thumbnail.
 #[component]
 fn BranchItem(props: &BranchItemProps) -> Html {
     let BranchItemProps { scenario, left_at } = props;

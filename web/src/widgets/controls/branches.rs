@@ -16,21 +16,21 @@ use crate::{
     },
 };
 
-/// The properties of the [`Branches`], and of what stands in them.
+/// The properties of [`Branches`] and its list.
 #[derive(Clone, PartialEq, Properties)]
 pub struct BranchesProps {
-    /// The runs of this visit. The one that is open is kept there as it was when it was left last.
+    /// The session's history. Its copy of the open run dates from when that branch was last left.
     pub history: Rc<History>,
-    /// The one that is open.
+    /// The open run.
     pub run: Rc<Run>,
-    /// How to act.
+    /// The action dispatcher.
     pub dispatch: Dispatch,
 }
 
 /// The id of the list.
 pub const POPOVER: &str = "branches";
 
-/// The button and the list.
+/// Renders the Branches button and its list.
 #[component]
 pub fn Branches(props: &BranchesProps) -> Html {
     let opened = use_popover_open(POPOVER);

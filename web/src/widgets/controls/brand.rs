@@ -4,7 +4,7 @@ use yew::prelude::*;
 
 use crate::routes::PLAY_PAGE;
 
-/// A coordinator with two participants, and the name.
+/// Renders the logo, a coordinator with two participants, and the name.
 pub fn brand() -> Html {
     html! {
         <h1 class="brand">

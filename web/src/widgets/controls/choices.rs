@@ -14,21 +14,21 @@ use crate::run::{
     store::{Action, Dispatch},
 };
 
-/// An input that was refused.
+/// A validation error.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Wrong {
     /// The control.
     pub control: AttrValue,
-    /// Why not, as a sentence.
+    /// The error message.
     pub why: AttrValue,
-    /// The text, where typing it again would be a nuisance.
+    /// The rejected text, preserved if retyping it would be tedious.
     pub typed: Option<AttrValue>,
 }
 
-/// What a form shows: a run, and the settings of a search if it has any.
+/// The content of a form: a run and optional search settings.
 pub type Shown = (Rc<Run>, Option<SearchSettings>);
 
-/// The error of a form, and a callback that sets it. It is cleared once the form shows something else.
+/// Returns a form's error and a callback that sets it. The error is cleared when `shown` changes.
 #[hook]
 pub fn use_wrong(shown: Shown) -> (Option<Wrong>, Callback<Option<Wrong>>) {
     let state = use_state(|| None::<(Shown, Wrong)>);
@@ -43,9 +43,9 @@ pub fn use_wrong(shown: Shown) -> (Option<Wrong>, Callback<Option<Wrong>>) {
 pub struct Change {
     /// The control.
     pub control: AttrValue,
-    /// The run with the new choices, or why there is none.
+    /// The edited run, or an error message.
     pub edited: Result<Edited, String>,
-    /// The text that they were made of.
+    /// The text that the user entered.
     pub typed: Option<AttrValue>,
 }
 
@@ -55,12 +55,12 @@ pub struct Choices {
     pub run: Rc<Run>,
     /// The error, if there is one.
     pub wrong: Option<Wrong>,
-    /// Takes a change.
+    /// Called with each change.
     pub onchange: Callback<Change>,
 }
 
 impl Choices {
-    /// The choices of a run. A change becomes a run, or is said to be wrong.
+    /// Creates the editing context for a run. Each change produces a new run or a validation error.
     pub fn new(
         run: &Rc<Run>,
         (wrong, say): (Option<Wrong>, Callback<Option<Wrong>>),
@@ -87,17 +87,17 @@ impl Choices {
         Self { run: run.clone(), wrong, onchange }
     }
 
-    /// The error of a control.
+    /// Returns a control's error, if any.
     pub fn wrong_at(&self, control: &str) -> Option<&Wrong> {
         self.wrong.as_ref().filter(|wrong| wrong.control == control)
     }
 
-    /// Why that is wrong.
+    /// Returns a control's error message, if any.
     pub fn error_at(&self, control: &str) -> Option<AttrValue> {
         self.wrong_at(control).map(|wrong| wrong.why.clone())
     }
 
-    /// A callback that takes a control's value into a draft.
+    /// Returns a callback that applies a control's value to a draft.
     pub fn edit<T: 'static>(
         &self,
         control: impl Into<AttrValue>,
@@ -106,7 +106,7 @@ impl Choices {
         self.try_edit(control, change).reform(Ok)
     }
 
-    /// The same for a control that may have no value, but a reason why not.
+    /// Like `edit`, but for a control that may produce an error instead of a value.
     pub fn try_edit<T: 'static>(
         &self,
         control: impl Into<AttrValue>,

@@ -24,20 +24,20 @@ use crate::{
     run::store::{Action, Dispatch, State},
 };
 
-/// They come with the dialog, and weigh nothing before.
+/// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("embed_dialog.css");
 const ID: &str = "embed-dialog";
-/// How high a frame is until its page has said what it needs, in CSS pixels.
+/// The frame's height until it reports its own, in CSS pixels.
 const USUAL_HEIGHT: u32 = 560;
 
 /// The properties of a dialog about the run.
 #[derive(Clone, PartialEq, Properties)]
 pub struct DialogProps {
-    /// The page.
+    /// The application state.
     pub state: UseReducerHandle<State>,
 }
 
-/// The dialog. It opens itself.
+/// Renders the Embed dialog, which opens when mounted.
 #[component]
 pub fn EmbedDialog(props: &DialogProps) -> Html {
     let dispatch = Dispatch::from(props.state.dispatcher());
@@ -59,7 +59,7 @@ pub fn EmbedDialog(props: &DialogProps) -> Html {
     shell("Embed this run", onclose, embedded)
 }
 
-/// The dialog around what there is to choose and to copy. Who draws it opens it, by [`open`].
+/// Renders the dialog around `content`. The caller must show it with [`open`].
 pub fn shell(title: &'static str, onclose: Callback<Event>, content: Html) -> Html {
     html! {
         <dialog id={ID} class="help embed-dialog" aria-labelledby="embed-title" {onclose}>
@@ -82,18 +82,18 @@ pub fn open() {
 /// The properties of [`Embedded`].
 #[derive(Clone, PartialEq, Properties)]
 pub struct EmbeddedProps {
-    /// What the frame is called.
+    /// The title of the frame.
     pub title: AttrValue,
-    /// What a file of it is called, without its end.
+    /// The name of the downloaded file, without an extension.
     pub file: AttrValue,
-    /// The address of the frame, from its `#` on.
+    /// The frame's URL fragment, including the `#`.
     pub address: String,
-    /// Says what became of the file.
+    /// Receives the notice about the download.
     pub dispatch: Dispatch,
 }
 
-/// The text for another page, the file, and how it looks there. Apart from the choices, since it is drawn again once
-/// the frame tells its height, and what is being typed would be lost by that.
+/// Renders the snippet, download button and preview. This is separate from the options because it re-renders when the
+/// frame reports its height, which would discard text being typed.
 #[component]
 pub fn Embedded(props: &EmbeddedProps) -> Html {
     let EmbeddedProps { title, address: fragment, .. } = props;
@@ -147,7 +147,7 @@ pub fn Embedded(props: &EmbeddedProps) -> Html {
     }
 }
 
-/// Saves a page that needs no other file, and says whether it could.
+/// Downloads a standalone page and reports the result.
 fn save_file(EmbeddedProps { title, file, address, dispatch }: EmbeddedProps) {
     spawn_local(async move {
         let file = format!("{file}.html");
@@ -163,7 +163,7 @@ fn save_file(EmbeddedProps { title, file, address, dispatch }: EmbeddedProps) {
     });
 }
 
-/// What is chosen. A reducer, since one control may be left and another be changed before anything is drawn.
+/// The selected options. This is a reducer because two controls can change between renders.
 #[derive(Clone, PartialEq)]
 struct Chosen(Embedding);
 
@@ -222,7 +222,7 @@ fn choices(chosen: &UseReducerHandle<Chosen>, end: u32) -> Html {
     }
 }
 
-/// The colours of the frame, by their place in [`Theme::ALL`].
+/// Renders the theme selector. Values are indices into [`Theme::ALL`].
 pub fn colours_field(chosen: usize, onchange: Callback<usize>) -> Html {
     let choices = ["System default", "Light", "Dark"].map(AttrValue::from).to_vec();
     field(
@@ -235,7 +235,7 @@ pub fn colours_field(chosen: usize, onchange: Callback<usize>) -> Html {
     )
 }
 
-/// The text for another page. The frame may run its own scripts and open a window, and nothing else.
+/// Returns the HTML snippet. The frame may only run its own scripts and open a window.
 fn snippet(address: &str, title: &str, height: u32) -> String {
     let (address, title) = (escaped(address), escaped(title));
     format!(
@@ -245,7 +245,7 @@ fn snippet(address: &str, title: &str, height: u32) -> String {
     )
 }
 
-/// The height that the page in the frame asks for.
+/// Returns the height reported by the embedded page.
 fn height_of(event: &MessageEvent) -> Option<u32> {
     let property = |name: &str| Reflect::get(&event.data(), &name.into()).ok();
     let is_ours = property("type")?.as_string()? == HEIGHT_MESSAGE;

@@ -42,20 +42,20 @@ pub fn ExportFormats(props: &ExportFormatsProps) -> Html {
     }
 }
 
-/// Has the run written in a format, and saves that as a file.
+/// Returns a callback that downloads the run in `format`.
 fn save(props: &ExportFormatsProps, format: Format) -> Callback<MouseEvent> {
     let FormatInfo { extension, media_type, .. } = format.info();
     let file = format!("{}.{extension}", props.run.file_name());
     write(props, format, saving::text(file, media_type, &props.dispatch))
 }
 
-/// The same for the diagram in pixels, which only a browser can draw.
+/// Returns a callback that downloads the sequence diagram as a PNG, which only a browser can render.
 fn save_picture(props: &ExportFormatsProps) -> Callback<MouseEvent> {
     let file = format!("{}.png", props.run.file_name());
     write(props, Format::Svg, saving::pixels(file, &props.dispatch))
 }
 
-/// Saves what stands on the stage.
+/// Returns a callback that downloads the network view.
 fn save_stage(props: &ExportFormatsProps) -> Callback<MouseEvent> {
     let run = props.run.clone();
     let written = saving::pixels(format!("{}-step.png", run.file_name()), &props.dispatch);
@@ -65,7 +65,7 @@ fn save_stage(props: &ExportFormatsProps) -> Callback<MouseEvent> {
     })
 }
 
-/// Asks the worker for the run in a format. The answer is its text, or why there is none.
+/// Asks the worker to export the run, which yields the text or an error.
 fn write(
     props: &ExportFormatsProps,
     format: Format,

@@ -22,7 +22,7 @@ pub struct ExportsProps {
     pub run: Rc<Run>,
     /// Whether there are branches to go to.
     pub branched: bool,
-    /// How to act.
+    /// The action dispatcher.
     pub dispatch: Dispatch,
     /// Reads and writes the files.
     pub worker: WorkerHandle,
@@ -31,13 +31,13 @@ pub struct ExportsProps {
 /// The id of the menu.
 pub const POPOVER: &str = "exports";
 
-/// The menu of files.
+/// Renders the Export menu.
 #[component]
 pub fn Exports(props: &ExportsProps) -> Html {
     files("Export, embed or import a run", lazy(Lazy::Files(props.clone())))
 }
 
-/// The menu with what stands in it, and what that is in short.
+/// Renders an Export menu with `content`, summarised by `about`.
 pub fn files(about: &'static str, content: Html) -> Html {
     html! {
         <>
@@ -57,7 +57,7 @@ pub fn files(about: &'static str, content: Html) -> Html {
     }
 }
 
-/// An entry of it: a button that closes the menu.
+/// Renders a menu entry that closes the menu when clicked.
 pub fn entry(name: &'static str, onclick: Callback<MouseEvent>) -> Html {
     html! {
         <li key={name}>
@@ -89,7 +89,7 @@ fn present(dispatch: &Dispatch) -> Callback<MouseEvent> {
     })
 }
 
-/// The entry that goes to the next theme: the menu stays open, to see what comes of it.
+/// Renders the entry that selects the next theme. The menu stays open.
 pub fn colours(theme: Theme, on_theme: &Callback<()>) -> Html {
     html! {
         <li>

@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::term::{of_field, term};
 
-/// A labelled control, whose name leads to its concept. `about` is its tooltip.
+/// Renders a control whose label links to the glossary. `about` is its tooltip.
 pub fn field(
     (id, name): (&'static str, impl Into<AttrValue>),
     about: &'static str,
@@ -33,17 +33,17 @@ pub fn field(
 /// The properties of a [`SelectField`].
 #[derive(Clone, PartialEq, Properties)]
 pub struct SelectFieldProps {
-    /// Its id.
+    /// The element id.
     pub id: AttrValue,
-    /// The answers.
+    /// The option labels.
     pub choices: Vec<AttrValue>,
-    /// The place of the one that is chosen.
+    /// The index of the selected option.
     pub chosen: usize,
-    /// Takes the place of another.
+    /// Called with the index of the newly selected option.
     pub onchange: Callback<usize>,
 }
 
-/// A choice from a list.
+/// Renders a drop-down list.
 #[component]
 pub fn SelectField(props: &SelectFieldProps) -> Html {
     let select = use_node_ref();
@@ -71,7 +71,7 @@ pub fn SelectField(props: &SelectFieldProps) -> Html {
     }
 }
 
-/// A number between two, both included, or why what was typed is none.
+/// Renders a field that yields a number within inclusive bounds, or an error.
 pub fn number_field(
     id: &'static str,
     value: u32,
@@ -105,7 +105,7 @@ pub fn number_field(
     }
 }
 
-/// A text of a few lines.
+/// Renders a multi-line text field.
 pub fn text_field(id: &'static str, value: AttrValue, onchange: &Callback<String>) -> Html {
     let onchange = onchange.reform(|event: Event| {
         let area = event.target().and_then(|it| it.dyn_into::<HtmlTextAreaElement>().ok());
@@ -114,7 +114,7 @@ pub fn text_field(id: &'static str, value: AttrValue, onchange: &Callback<String
     html! { <textarea {id} rows="3" spellcheck="false" {value} {onchange} /> }
 }
 
-/// One of a few, side by side: each with its name, and what it is.
+/// Renders a segmented control with a label and description for each option.
 pub fn segments<T: Copy + PartialEq + 'static>(
     (id, name): (&'static str, &'static str),
     choices: &[(T, &'static str, &'static str)],

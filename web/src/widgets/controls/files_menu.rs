@@ -16,7 +16,7 @@ use crate::{
     run::store::{Action, Dialog, Dispatch},
 };
 
-/// What stands in the menu.
+/// Renders the menu's entries.
 #[component]
 pub fn FilesMenu(props: &ExportsProps) -> Html {
     let ExportsProps { run, branched, dispatch, worker } = props;

@@ -36,7 +36,7 @@ const MARKS: [(MarkerKind, &str); 9] = [
     (MarkerKind::Noted, "a note (playback pauses here)"),
 ];
 
-/// What stands on the lanes of the diagram: as its style sheet has it, drawn, and in words.
+/// The legend for the diagram's lanes: CSS class, shape and description.
 const LANES: [(&str, &str, &str); 5] = [
     ("st-span st-work", "M1 8H29", "local work"),
     ("st-span st-locks", "M1 8H29", "locks are held"),
@@ -56,7 +56,7 @@ const MARKS_AND_ARROWS: [(&str, &str, &str); 5] = [
     ("st-arrow is-again", "M1 8H29", "a retried message"),
 ];
 
-/// What the stage and the diagram show.
+/// Renders the legend for the network view and the sequence diagram.
 fn pictures() -> Html {
     let sign = |(class, path, words): (&'static str, &'static str, &'static str)| {
         let part = if class.starts_with("st-arrow") { "st-line" } else { "" };
@@ -87,7 +87,7 @@ fn pictures() -> Html {
     }
 }
 
-/// The help dialog.
+/// Renders the Help dialog.
 #[component]
 pub fn Help() -> Html {
     html! {

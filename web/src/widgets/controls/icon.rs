@@ -13,13 +13,13 @@ pub enum Icon {
     Play,
     /// Stop playing.
     Pause,
-    /// One event on.
+    /// One event forward.
     On,
     /// To the next key event.
     Next,
-    /// Take back.
+    /// Undo.
     Undo,
-    /// Do again.
+    /// Redo.
     Redo,
     /// Copy the link.
     Link,
@@ -39,7 +39,7 @@ pub enum Icon {
     Open,
     /// Not applicable, no part in the outcome.
     Dash,
-    /// More of it in a menu.
+    /// More actions.
     More,
     /// Something is wrong.
     Warning,
@@ -57,7 +57,7 @@ pub enum Icon {
     Blocked,
     /// Waits for a write.
     Writing,
-    /// Works.
+    /// Local work in progress.
     Working,
     /// A timer.
     Timer,
@@ -115,7 +115,7 @@ impl Icon {
     }
 }
 
-/// An icon, silent to screen readers.
+/// Renders an icon that is hidden from screen readers.
 pub fn icon(which: Icon) -> Html {
     html! {
         <svg class="glyph" viewBox="0 0 24 24" width="18" height="18" aria-hidden="true" focusable="false">
@@ -127,24 +127,24 @@ pub fn icon(which: Icon) -> Html {
 /// The properties of an [`IconButton`].
 #[derive(Clone, PartialEq, Properties)]
 pub struct IconButtonProps {
-    /// Which icon.
+    /// The icon.
     pub icon: Icon,
-    /// Its accessible name, and its tooltip.
+    /// The accessible name and tooltip.
     pub name: AttrValue,
-    /// More about it, such as its key.
+    /// Additional information, such as a keyboard shortcut.
     #[prop_or_default]
     pub hint: AttrValue,
-    /// Whether it cannot be used now.
+    /// Whether the button is disabled.
     #[prop_or_default]
     pub disabled: bool,
-    /// Classes beside its own.
+    /// Additional CSS classes.
     #[prop_or_default]
     pub class: Classes,
-    /// What it does.
+    /// The click handler.
     pub onclick: Callback<MouseEvent>,
 }
 
-/// A button with an icon and a name.
+/// Renders an icon button with an accessible name.
 #[component]
 pub fn IconButton(props: &IconButtonProps) -> Html {
     let hint = if props.hint.is_empty() {

@@ -18,7 +18,7 @@ use crate::{
     },
 };
 
-/// They come with the view, and weigh nothing before.
+/// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("import.css");
 
 /// Opens a file, or explains why it cannot be opened.
@@ -70,7 +70,7 @@ fn refusal(received: String, place: &str, why: &str) -> Action {
     Action::CannotOpen(Problem { received, why: format!("{place}: {why}"), suggestion: None })
 }
 
-/// What a text that comes from elsewhere may hold.
+/// The kind of content in dropped or pasted text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Kind {
     Address,
@@ -90,7 +90,7 @@ impl Kind {
     }
 }
 
-/// Whether an event is for a text that is being written.
+/// Returns whether an event targets a text field.
 fn is_for_a_text(event: &Event) -> bool {
     let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
     let texts = "input, textarea, [contenteditable]";
@@ -118,13 +118,13 @@ fn open_transfer(transfer: &DataTransfer, how: &str, dispatch: &Dispatch, worker
 /// The properties of the [`DropTarget`].
 #[derive(Clone, PartialEq, Properties)]
 pub struct DropTargetProps {
-    /// How to act.
+    /// The action dispatcher.
     pub dispatch: Dispatch,
     /// Reads files.
     pub worker: WorkerHandle,
 }
 
-/// Takes files and links that are dropped anywhere on the page, or pasted where no text is being written.
+/// Opens files and links that are dropped on the page or pasted outside a text field.
 #[component]
 pub fn DropTarget(props: &DropTargetProps) -> Html {
     let is_over = use_state_eq(|| false);

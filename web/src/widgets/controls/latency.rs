@@ -11,12 +11,12 @@ use super::field::{SelectField, field, number_field};
 /// The greatest number of ticks that a message may take.
 const MOST_TICKS: u16 = 1_000;
 
-/// How much slower a participant is at first: not enough for the others to time out in an undisturbed run.
+/// The default slowdown factor, small enough to cause no timeouts in a failure-free run.
 const USUAL_TIMES: u8 = 2;
 const ABOUT_SLOW: &str = "Slows down this participant's messages, forced writes and local work";
 
-/// The controls of a latency. For the id of each, `error_at` gives its error, and `edit` what takes the latency that was
-/// made with it, or why there is none.
+/// Renders the latency fields. Given a field's id, `error_at` returns its error, and `edit` returns the callback that
+/// receives the new latency or an error.
 pub fn latency_fields(
     latency: Latency,
     error_at: &dyn Fn(&str) -> Option<AttrValue>,
@@ -65,7 +65,7 @@ pub fn latency_fields(
     }
 }
 
-/// The controls of a participant that is slower than the others, if one is; otherwise as [`latency_fields`].
+/// Renders the fields for the slow participant. See [`latency_fields`] for the callbacks.
 pub fn slow_fields(
     slow: Option<Slow>,
     participants: impl Iterator<Item = AttrValue>,

@@ -17,16 +17,16 @@ use crate::{
     },
 };
 
-/// They come with the view, and weigh nothing before.
+/// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("library.css");
-/// The id of the popover that holds it.
+/// The id of the library's popover.
 pub(super) const POPOVER: &str = "picker";
-/// What the groups of a course are.
+/// The description of the course exercise groups.
 const OF_A_COURSE: &str = "Exercises from a distributed systems course, both as the course teaches them and as the \
                  original papers describe them.";
-/// The heading of runs that answer to a query.
+/// The heading of the search results.
 const FOUND: &str = "Best matches first";
-/// Where to type what is looked for.
+/// The selector of the search field.
 const FIELD: &str = "#picker input";
 
 /// The properties of the [`Library`].
@@ -34,13 +34,13 @@ const FIELD: &str = "#picker input";
 pub struct LibraryProps {
     /// The name of the run that is open, if it has one.
     pub here: Option<&'static str>,
-    /// How it is looked at; the next one is looked at likewise.
+    /// The view settings, which carry over to the next run.
     pub view: View,
-    /// How to act.
+    /// The action dispatcher.
     pub dispatch: Dispatch,
 }
 
-/// Every named run, or what answers to the words that were typed.
+/// Lists all library runs, or those that match the query.
 #[component]
 pub fn Library(props: &LibraryProps) -> Html {
     let query = use_state_eq(String::new);
@@ -125,7 +125,7 @@ pub fn Library(props: &LibraryProps) -> Html {
     }
 }
 
-/// The runs that the reader made lately.
+/// Lists the user's recent runs.
 #[component]
 fn YourRuns(props: &LibraryProps) -> Html {
     let runs = use_state_eq(use_recent_runs::stored);
@@ -222,7 +222,7 @@ fn item(entry: &'static Entry, props: &LibraryProps) -> Html {
 /// Runs under the heading of their group.
 type Group = (&'static str, Vec<&'static Entry>);
 
-/// The runs that answer to a query, best first. Until there is an answer, the one of that name.
+/// Returns the matching runs, best first. Until results are available, matches by name only.
 fn best(query: &str, answer: Option<&Answer<'_>>) -> Vec<Group> {
     let runs: Vec<&Entry> = match answer {
         Some(answer) => answer.entries.iter().filter_map(|it| run(it)).collect(),
@@ -231,12 +231,12 @@ fn best(query: &str, answer: Option<&Answer<'_>>) -> Vec<Group> {
     if runs.is_empty() { vec![] } else { vec![(FOUND, runs)] }
 }
 
-/// The run that an entry opens, if it is one.
+/// Returns the library run for a search result, if it is one.
 fn run(found: &directory::Entry) -> Option<&'static Entry> {
     entry(routes::played_run(&found.address)?)
 }
 
-/// The pages that answer best: a line of links.
+/// Renders links to the best-matching pages.
 fn texts(answer: Option<&Answer<'_>>) -> Html {
     const MOST: usize = 3;
     let entries = answer.map(|answer| &*answer.entries).unwrap_or_default();
@@ -256,7 +256,7 @@ fn texts(answer: Option<&Answer<'_>>) -> Html {
     }
 }
 
-/// The runs of a group, or of all, each under its own heading.
+/// Returns the runs of one group or of all groups, with their headings.
 fn by_group(wanted: &str) -> Vec<Group> {
     let mut groups: Vec<Group> = vec![];
     for entry in LIBRARY.iter().filter(|entry| wanted.trim().is_empty() || entry.group == wanted) {
@@ -268,7 +268,7 @@ fn by_group(wanted: &str) -> Vec<Group> {
     groups
 }
 
-/// Opens the first run of those that were found; without any, the first text.
+/// Opens the first matching run, or else the first matching page.
 fn first_found() {
     let found = ["#picker li button", "#picker li a"].into_iter().flat_map(focus::stops).next();
     if let Some(button) = found.and_then(|it| it.dyn_into::<HtmlElement>().ok()) {
@@ -276,7 +276,7 @@ fn first_found() {
     }
 }
 
-/// Moves the focus between the field and the runs; tells whether the key means to.
+/// Moves the focus between the field and the runs. Returns whether the key was handled.
 fn walk(key: &str) -> bool {
     let forth = match key {
         "ArrowDown" => true,

@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use crate::run::model::at_cursor::AtCursor;
 
-/// The polite live line.
+/// Renders the polite live region.
 pub fn live_line(at: &AtCursor, playing: bool, notice: Option<&str>) -> Html {
     let notice = notice.map(|notice| format!("{notice} "));
     let said = Some(at.run.note_at(at.cursor)).filter(|note| !note.is_empty());

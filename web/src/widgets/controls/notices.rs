@@ -17,10 +17,10 @@ use crate::{
 
 /// The run that the first visit's suggestion opens.
 const SUGGESTION: &str = "2pc-coordinator-crash";
-/// So much of what was received is shown.
+/// The maximum length of the input quoted in an error.
 const MOST_SHOWN: usize = 600;
 
-/// Explains what could not be opened: what was received, why not, what to do.
+/// Renders an import error with the input, the cause and a suggested fix.
 pub fn problem_panel(problem: &Problem, dispatch: &Dispatch) -> Html {
     let open = problem.suggestion.and_then(entry).map(|entry| {
         let dispatch = dispatch.clone();
@@ -60,7 +60,7 @@ pub fn problem_panel(problem: &Problem, dispatch: &Dispatch) -> Html {
     }
 }
 
-/// A sentence with what it quotes between backticks set apart.
+/// Renders a sentence, formatting text between backticks as code.
 pub fn quoting(sentence: &str) -> Html {
     sentence
         .split('`')
@@ -72,7 +72,7 @@ pub fn quoting(sentence: &str) -> Html {
         .collect()
 }
 
-/// A sentence about the last act. Screen readers hear it from the live line.
+/// Renders a notice. Screen readers receive it through the live region.
 pub fn notice(said: &str, dispatch: &Dispatch) -> Html {
     let dispatch = dispatch.clone();
     let dismiss = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Dismiss));
@@ -84,7 +84,7 @@ pub fn notice(said: &str, dispatch: &Dispatch) -> Html {
     }
 }
 
-/// What a first visitor may do next.
+/// Renders suggested next steps for a first-time visitor.
 pub fn invitation(dispatch: &Dispatch) -> Html {
     let act = |action: Action| {
         let dispatch = dispatch.clone();

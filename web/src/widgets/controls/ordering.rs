@@ -2,7 +2,7 @@
 
 use yew::prelude::*;
 
-/// A list of them, with their number.
+/// Renders the collapsed list with its item count.
 pub fn ordering(count: usize, list: Html) -> Html {
     html! {
         if count > 0 {

@@ -20,13 +20,13 @@ use crate::{
 pub struct PickerProps {
     /// The run that is open.
     pub run: Rc<Run>,
-    /// How it is looked at; the next one is looked at likewise.
+    /// The view settings, which carry over to the next run.
     pub view: View,
-    /// How to act.
+    /// The action dispatcher.
     pub dispatch: Dispatch,
 }
 
-/// The protocol, the name of the run, and the library that opens under it.
+/// Renders a button with the protocol and run title, which opens the library.
 #[component]
 pub fn Picker(props: &PickerProps) -> Html {
     let PickerProps { run, view, dispatch } = props;

@@ -14,12 +14,12 @@ use crate::{
 };
 
 const ID: &str = "qr-dialog";
-/// The longest link, in characters, of which a phone reads the code from a projector's picture.
+/// The maximum link length, in characters, whose QR code a phone can scan from a projector.
 const LONGEST: usize = 400;
-/// The white margin that readers need, in modules.
+/// The quiet zone that scanners need, in modules.
 const MARGIN: i32 = 4;
 
-/// The dialog. It opens itself.
+/// Renders the QR code dialog, which opens when mounted.
 #[component]
 pub fn QrDialog(props: &DialogProps) -> Html {
     let state = &props.state;
@@ -57,7 +57,7 @@ pub fn QrDialog(props: &DialogProps) -> Html {
     }
 }
 
-/// The side of the code with its margin, and its dark modules as a path; absent if no code can hold the text.
+/// Returns the side length, including the margin, and the SVG path of a QR code, or `None` if `text` is too long.
 fn code(text: &str) -> Option<(i32, String)> {
     let code = QrCode::encode_text(text, QrCodeEcc::Medium).ok()?;
     let size = code.size();

@@ -11,7 +11,7 @@ use crate::{
     widgets::picture,
 };
 
-/// Takes a text, or why there is none, and saves it.
+/// Returns a callback that downloads text or reports an error.
 pub fn text(
     file: String,
     media_type: &'static str,
@@ -24,7 +24,7 @@ pub fn text(
     })
 }
 
-/// Takes a drawing as SVG, or why there is none, and saves it in pixels.
+/// Returns a callback that downloads an SVG as a PNG or reports an error.
 pub fn pixels(file: String, dispatch: &Dispatch) -> Callback<Result<String, String>> {
     let (file, dispatch) = (Rc::<str>::from(file), dispatch.clone());
     Callback::from(move |answer: Result<String, String>| {
@@ -39,7 +39,7 @@ pub fn pixels(file: String, dispatch: &Dispatch) -> Callback<Result<String, Stri
     })
 }
 
-/// Says whether a file is saved: whether the browser took it, or why there is nothing to save.
+/// Returns the action that reports the result of a download.
 fn told(file: &str, saved: Result<bool, String>) -> Action {
     match saved {
         Ok(true) => Action::Say(format!("Saved {file}.").into()),

@@ -8,7 +8,7 @@ use crate::routes::{LAB_PAGE, LEARN_PAGE, Screen, comparison};
 /// The id of the links.
 pub const MENU: &str = "screens";
 
-/// The links in the bar at the top. Where there is little room they are a menu, which the name of this screen opens.
+/// Renders the header's links. On narrow screens they collapse into a menu labelled with the current screen.
 pub fn in_bar(here: &'static str, links: Html) -> Html {
     html! {
         <>
@@ -20,8 +20,8 @@ pub fn in_bar(here: &'static str, links: Html) -> Html {
     }
 }
 
-/// The same for a page that lies beside the playground. `here` is the name of this page's with its address, `run` the run that
-/// the others open: its code, or its name in the library.
+/// Renders the screen links for a page outside the playground, named `here` and located at `address`. `run` is the code
+/// or library name that the other screens open.
 pub fn screens((here, address): (&'static str, &str), run: &str) -> Html {
     let links = [
         ("Learn", LEARN_PAGE.into()),

@@ -22,7 +22,7 @@ use crate::{
 /// Marks of one kind that are closer than this, in thousandths of the track, are painted once.
 const RESOLUTION: u32 = 1_000 / 160;
 
-/// The slider over the cursors of a run from `first` to `last`.
+/// Renders the slider for the cursors from `first` to `last`.
 pub fn scrubber(
     run: &Rc<Run>,
     cursor: u32,
@@ -67,7 +67,7 @@ struct MarksProps {
     dispatch: Dispatch,
 }
 
-/// The cursors that the slider goes to.
+/// The slider's cursor range.
 #[derive(Clone, Copy, PartialEq, Eq)]
 struct Track {
     first: u32,
@@ -86,7 +86,7 @@ impl Track {
     }
 }
 
-/// The key events of a run. Nothing here moves, so it is rendered once a run.
+/// Renders the key event markers, once per run.
 #[component]
 fn Marks(props: &MarksProps) -> Html {
     let MarksProps { run, track, dispatch } = props;
@@ -124,7 +124,7 @@ fn Marks(props: &MarksProps) -> Html {
     }
 }
 
-/// A mark: a click goes to what it marks. Those who use keys have the buttons for key events.
+/// Renders a marker that seeks to its event when clicked. Keyboard users have the key event buttons.
 fn mark(marker: Marker, thousandths: u32, is_beside: bool, dispatch: &Dispatch) -> Html {
     let dispatch = dispatch.clone();
     let onclick =

@@ -12,7 +12,7 @@ enum Piece<'a> {
     Step(&'a str, u32),
 }
 
-/// The sentence, with a button for each step that it names.
+/// Renders a sentence with a button for each step that it mentions.
 pub fn with_steps(sentence: &str, dispatch: &Dispatch) -> Html {
     let piece = |piece| match piece {
         Piece::Words(words) => html! { words },

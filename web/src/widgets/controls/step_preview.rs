@@ -9,9 +9,9 @@ use yew::prelude::*;
 
 use crate::{hooks::use_listener::use_listener, run::model::run::Run};
 
-/// They come with the view, and weigh nothing before.
+/// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("step_preview.css");
-/// The middle of the slider's thumb is so far from either end of the track, in CSS pixels.
+/// The inset of the thumb's centre from each end of the track, in CSS pixels.
 const HALF_THUMB: f64 = 8.0;
 
 /// The properties of the [`StepPreview`].
@@ -23,10 +23,10 @@ pub struct StepPreviewProps {
     pub track: (u32, u32),
 }
 
-/// A place on the track: the cursor there, and how far it is from the left, in per cent.
+/// A position on the track: its cursor and its percentage offset from the left.
 type Place = (u32, u32);
 
-/// The sentence of the step, for the mouse only: the slider itself says it to those who use keys.
+/// Renders the tooltip for mouse users. The slider itself describes the step to keyboard users.
 #[component]
 pub fn StepPreview(props: &StepPreviewProps) -> Html {
     let place = use_state_eq(|| None::<Place>);

@@ -4,13 +4,13 @@ use yew::prelude::*;
 
 use crate::{platform::page, routes};
 
-/// Words as a link to a concept, which the file name of its page says.
+/// Renders a link to the glossary page with the file name `concept`.
 pub fn term(concept: &str, words: impl Into<AttrValue>) -> Html {
     let href = page::root() + &routes::learn::page("concepts", concept);
     html! { <a class="term" {href}>{ words.into() }</a> }
 }
 
-/// The concept of a property by which runs are judged.
+/// Returns the glossary page for a property.
 pub fn of_property(id: &str) -> String {
     match id {
         "ISO" => "isolation".into(),
@@ -22,13 +22,13 @@ pub fn of_property(id: &str) -> String {
     }
 }
 
-/// The concept of a variant of a protocol: its own, if it has one, else that of its protocol.
+/// Returns the glossary page for a variant, or else for its protocol.
 pub fn of_variant(id: &str) -> &'static str {
     let own = VARIANTS.iter().find(|(begins, _)| id.starts_with(begins));
     own.map_or("variant", |(_, concept)| concept)
 }
 
-/// By what their ids begin with; the first that fits counts.
+/// Glossary pages by variant id prefix. The first match wins.
 const VARIANTS: &[(&str, &str)] = &[
     ("2pc-cooperative", "cooperative-termination"),
     ("2pc-pa", "presumed-abort"),
@@ -46,7 +46,7 @@ const VARIANTS: &[(&str, &str)] = &[
     ("checkout", "e-commerce-saga"),
 ];
 
-/// The concept of what a form asks for, by the id of its field.
+/// Returns the glossary page for a form field.
 pub fn of_field(id: &str) -> Option<&'static str> {
     FIELDS.iter().find(|(field, _)| *field == id).map(|(_, concept)| *concept)
 }
@@ -125,13 +125,13 @@ pub(crate) mod tests {
 
     use super::{FIELDS, of_field, of_property, of_variant};
 
-    /// Whether the glossary has an entry of that file name.
+    /// Returns whether the glossary has an entry of that file name.
     pub(crate) fn exists(concept: &str) -> bool {
         let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/concepts");
         docs.join(format!("{concept}.md")).is_file()
     }
 
-    /// Every source file below a folder.
+    /// Returns every source file under a folder.
     fn sources(folder: &Path) -> Vec<PathBuf> {
         let entries = fs::read_dir(folder).expect("it is a folder").flatten();
         let paths = entries.map(|entry| entry.path());

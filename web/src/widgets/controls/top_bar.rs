@@ -18,7 +18,7 @@ use crate::{
     widgets::lazy::{Lazy, lazy},
 };
 
-/// The bar at the top.
+/// Renders the header.
 pub fn top_bar(
     state: &UseReducerHandle<State>,
     theme: Theme,
@@ -63,7 +63,7 @@ pub fn top_bar(
     header(screens(state), tools, theme, on_theme)
 }
 
-/// The way to the runs of this visit, where there are several.
+/// Renders the Branches button if there are several branches.
 fn branches(state: &State, dispatch: &Dispatch) -> Html {
     let State { history, run, .. } = state;
     let props =
@@ -71,7 +71,7 @@ fn branches(state: &State, dispatch: &Dispatch) -> Html {
     lazy(Lazy::Branches(props))
 }
 
-/// The screens.
+/// Renders the screen links.
 fn screens(state: &UseReducerHandle<State>) -> Html {
     let has_a_place = |screen: &Screen| screen.section() == *screen;
     let links = html! {
@@ -87,8 +87,8 @@ fn screens(state: &UseReducerHandle<State>) -> Html {
     in_bar(state.screen.section().name(), links)
 }
 
-/// A link to a screen. Followed here it keeps everything that is open; in another tab it opens the
-/// run at its beginning.
+/// Renders a link to a screen. Following it preserves the current state; opening it in a new tab starts the run from
+/// the beginning.
 pub fn screen_link(
     name: &'static str,
     here: bool,
@@ -107,7 +107,7 @@ pub fn screen_link(
     html! { <a key={to.name()} data-screen={to.name()} {href} aria-current={here.then_some("page")} {onclick}>{ name }</a> }
 }
 
-/// Puts the address on the clipboard, and says so.
+/// Copies the URL and shows a notice.
 fn share(state: &UseReducerHandle<State>) {
     let address = use_address::whole_address(state);
     let dispatch = Dispatch::from(state.dispatcher());

@@ -13,7 +13,7 @@ use crate::run::{
     store::{Action, Dispatch, Speed, State},
 };
 
-/// The bar at the bottom, for the cursors from `first` to `last`.
+/// Renders the playback bar for the cursors from `first` to `last`.
 pub fn transport(
     state: &State,
     at: &AtCursor,
@@ -63,7 +63,7 @@ pub fn transport(
     }
 }
 
-/// A speed as a factor.
+/// Formats a speed as a multiplier.
 pub fn speed_word(percent: u32) -> String {
     match percent {
         25 => "¼×".into(),

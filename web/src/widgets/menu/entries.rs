@@ -19,19 +19,19 @@ use crate::run::{
 /// A page of the menu.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Page {
-    /// What is done most.
+    /// The most common actions.
     #[default]
     Root,
-    /// What the first page has no room for.
+    /// The actions that do not fit on the first page.
     More,
-    /// After how many messages a process is to crash.
+    /// The choice of how many messages a process sends before it crashes.
     Sends(ProcessId),
-    /// Who stays connected with the process that was hit, which is one of them.
+    /// The partition editor, with the processes on the target's side, including the target.
     Partition(ProcessSet),
 }
 
 impl Act {
-    /// The id of the kind of fault that it brings about, or [`VOTE`]; nothing for a look around.
+    /// Returns the id of the action's fault kind or [`VOTE`], or `None` if it does not change the run.
     fn kind(&self) -> Option<&'static str> {
         let kind = match self {
             Self::Turn(Page::Sends(_)) => FaultKind::Crash,
@@ -49,7 +49,7 @@ impl Act {
     }
 }
 
-/// Leaves out what is not on offer: acts of other kinds than these.
+/// Removes the entries whose kind is not in `may`.
 pub fn only(groups: Vec<Group>, may: &[String]) -> Vec<Group> {
     let is_offered = |entry: &Entry| entry.kind.is_none_or(|kind| may.iter().any(|it| it == kind));
     let left = groups.into_iter().map(|group| Group {
@@ -59,10 +59,10 @@ pub fn only(groups: Vec<Group>, may: &[String]) -> Vec<Group> {
     left.filter(|group| !group.entries.is_empty()).collect()
 }
 
-/// How many lines a page has room for, on a screen of 768 pixels.
+/// The number of entries that fit on a screen 768 pixels high.
 const MOST_LINES: usize = 16;
 
-/// What a page shows of its groups: rare ones have a page of their own if there are too many for one.
+/// Returns the groups for `page`. Rare groups move to a second page if there are too many entries.
 pub fn on_page(groups: Vec<Group>, page: Page) -> Vec<Group> {
     let lines: usize = groups.iter().map(|group| group.entries.len()).sum();
     let (rare, mut common): (Vec<_>, Vec<_>) = groups.into_iter().partition(|group| group.rare);
@@ -78,35 +78,35 @@ pub fn on_page(groups: Vec<Group>, page: Page) -> Vec<Group> {
     }
 }
 
-/// Acts that belong together.
+/// A group of related entries.
 #[derive(Clone, Debug)]
 pub struct Group {
-    /// What they have in common.
+    /// The heading.
     pub title: Cow<'static, str>,
-    /// The acts.
+    /// The entries.
     pub entries: Vec<Entry>,
-    /// Whether they are wanted so seldom that they may stand on a page of their own.
+    /// Whether the group may move to the overflow page.
     pub rare: bool,
 }
 
 /// One line of the menu.
 #[derive(Clone, Debug)]
 pub struct Entry {
-    /// Names it in tests and style sheets.
+    /// The id used in tests and CSS.
     pub id: &'static str,
-    /// What it says.
+    /// The label.
     pub label: String,
-    /// What else is good to know; of a disabled entry, why it is.
+    /// Additional information, or the reason that the entry is disabled.
     pub note: Option<String>,
-    /// Whether it is ticked; absent if it is nothing to tick.
+    /// The checked state, or `None` if the entry is not checkable.
     pub ticked: Option<bool>,
-    /// What it does; absent if it cannot be done now.
+    /// The action, or `None` if the entry is disabled.
     pub act: Option<Act>,
-    /// The kind of fault that it brings about, also where it cannot now.
+    /// The entry's fault kind, which is retained when it is disabled.
     kind: Option<&'static str>,
 }
 
-/// What a line of the menu does.
+/// The action of a menu entry.
 #[derive(Clone, Debug)]
 pub enum Act {
     /// Acts on the run, and closes the menu.
@@ -116,24 +116,24 @@ pub enum Act {
 }
 
 impl Group {
-    /// Acts under a title.
+    /// Creates a group.
     pub fn new(title: impl Into<Cow<'static, str>>, entries: Vec<Entry>) -> Self {
         Self { title: title.into(), entries, rare: false }
     }
 
-    /// Acts that are seldom wanted, under a title.
+    /// Creates a group of rarely used entries.
     pub const fn rare(title: &'static str, entries: Vec<Entry>) -> Self {
         Self { title: Cow::Borrowed(title), entries, rare: true }
     }
 }
 
 impl Entry {
-    /// Something that happens at the cursor.
+    /// Creates an entry that injects a fault at the cursor.
     pub fn now(id: &'static str, label: impl Into<String>, fault: Fault) -> Self {
         Self::act(id, label, Action::Intervene(fault))
     }
 
-    /// Something that happens when its trigger comes.
+    /// Creates an entry that schedules a fault for a trigger.
     pub fn plan(
         id: &'static str,
         label: impl Into<String>,
@@ -143,12 +143,12 @@ impl Entry {
         Self::act(id, label, Action::Plan(trigger, fault))
     }
 
-    /// An act on the page.
+    /// Creates an entry that dispatches an action.
     pub fn act(id: &'static str, label: impl Into<String>, action: Action) -> Self {
         Self::new(id, label.into(), Act::Do(Box::new(action)))
     }
 
-    /// Turns to a page.
+    /// Creates an entry that opens another page of the menu.
     pub fn turn(id: &'static str, label: impl Into<String>, page: Page) -> Self {
         Self::new(id, label.into(), Act::Turn(page))
     }
@@ -157,21 +157,21 @@ impl Entry {
         Self { id, label, note: None, ticked: None, kind: act.kind(), act: Some(act) }
     }
 
-    /// Adds what is good to know.
+    /// Sets the entry's note.
     #[must_use]
     pub fn with_note(mut self, note: Option<String>) -> Self {
         self.note = note;
         self
     }
 
-    /// Shows whether it holds.
+    /// Sets the entry's checked state.
     #[must_use]
     pub fn with_tick(mut self, ticked: bool) -> Self {
         self.ticked = Some(ticked);
         self
     }
 
-    /// Cannot be done if there is a reason.
+    /// Disables the entry if a reason is given.
     #[must_use]
     pub fn unless(mut self, reason: Option<String>) -> Self {
         if reason.is_some() {
@@ -182,61 +182,60 @@ impl Entry {
     }
 }
 
-/// What a menu is made from.
+/// The context from which a menu is built.
 pub(super) struct Around<'a> {
     /// The run.
     pub(super) run: &'a Run,
-    /// After how many of its steps.
+    /// The number of steps shown.
     pub(super) cursor: u32,
-    /// The world there.
+    /// The snapshot at the cursor.
     pub(super) world: Snapshot,
     /// The process whose causal past is shown.
     pub(super) past_of: Option<ProcessId>,
 }
 
 impl Around<'_> {
-    /// What a process is called.
+    /// Returns the name of a process.
     pub(super) fn name(&self, id: ProcessId) -> &str {
         self.run.trace.setup.display_name(id)
     }
 
-    /// A process.
+    /// Returns the state of a process.
     pub(super) fn process(&self, id: ProcessId) -> Option<&ProcessView> {
         self.world.processes.get(id.index())
     }
 
-    /// The processes on the machine of one.
+    /// Returns the processes on the same machine as `id`.
     pub(super) fn machine(&self, id: ProcessId) -> ProcessSet {
         self.run.trace.setup.on_host_of(id)
     }
 
-    /// Everybody.
+    /// Returns all processes.
     pub(super) fn everybody(&self) -> ProcessSet {
         self.run.trace.setup.ids().collect()
     }
 
-    /// Names in a list.
+    /// Formats a list of process names.
     pub(super) fn names(&self, set: ProcessSet) -> String {
         let names: Vec<_> = set.into_iter().map(|id| self.name(id)).collect();
         names.join(", ")
     }
 
-    /// Why a process cannot take anything in, if it cannot.
+    /// Returns the reason that a process cannot accept input, if any.
     pub(super) fn busy(&self, id: ProcessId) -> Option<String> {
         let process = self.process(id)?;
         (process.up && !process.plan.is_empty())
             .then(|| format!("{} must finish its pending actions first", self.name(id)))
     }
 
-    /// Mends every cut.
+    /// Returns the entry that heals every cut.
     pub(super) fn heal(&self) -> Entry {
         Entry::now("heal", "Heal the network", Fault::Heal)
             .unless(self.world.cuts.is_empty().then(|| "No link is cut".into()))
     }
 }
 
-/// All that a menu offers; [`on_page`] says what its first page has room for. `past_of` is the process whose causal past
-/// is shown.
+/// Returns all groups of a menu, which [`on_page`] then paginates. `past_of` is the process whose causal past is shown.
 pub fn groups(
     run: &Run,
     cursor: u32,

@@ -40,7 +40,7 @@ pub(super) fn groups(around: &Around<'_>, a: ProcessId, b: ProcessId) -> Vec<Gro
     vec![Group::new("This link", cuts), Group::new("Message loss", drops)]
 }
 
-/// Drops the next message that is sent from one to the other.
+/// Returns the entry that drops the next message from `from` to `to`.
 fn drop_next(around: &Around<'_>, id: &'static str, from: ProcessId, to: ProcessId) -> Entry {
     let messages = &around.run.trace.messages;
     let next =
@@ -61,7 +61,7 @@ fn drop_next(around: &Around<'_>, id: &'static str, from: ProcessId, to: Process
         .with_note(next.map(|it| it.name.to_string()))
 }
 
-/// The page on which to choose who stays connected with a process when the network is cut in two; `side` has the process.
+/// Returns the partition editor. `side` holds the processes that stay connected to `of`, including `of` itself.
 pub(super) fn partition(around: &Around<'_>, of: ProcessId, side: ProcessSet) -> Group {
     let others = around.everybody().without(side);
     let mut entries: Vec<Entry> = around

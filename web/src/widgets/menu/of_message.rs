@@ -9,7 +9,7 @@ use coordinator_core::{
 use super::entries::{Around, Entry, Group};
 use crate::run::store::Action;
 
-/// How much later a message may be made to arrive.
+/// The available delays, in ticks.
 const DELAYS: [(&str, u32); 2] = [("delay-30", 30), ("delay-100", 100)];
 
 pub(super) fn groups(around: &Around<'_>, id: MessageId) -> Vec<Group> {
@@ -26,7 +26,7 @@ pub(super) fn groups(around: &Around<'_>, id: MessageId) -> Vec<Group> {
     groups
 }
 
-/// It is in flight, or was.
+/// Returns the entries for a message that has been sent.
 fn in_flight(
     around: &Around<'_>,
     id: MessageId,
@@ -60,7 +60,7 @@ fn in_flight(
     Group::new("This message", entries)
 }
 
-/// What delivery leads to where it cannot succeed.
+/// Describes the result of a delivery that cannot succeed.
 fn what_becomes(around: &Around<'_>, message: &MessageView) -> Option<String> {
     let name = around.name(message.to);
     if !message.local && !around.world.connected(message.from, message.to) {
@@ -70,7 +70,7 @@ fn what_becomes(around: &Around<'_>, message: &MessageView) -> Option<String> {
     down.then(|| format!("{name} is down, so the message will be lost"))
 }
 
-/// It is not sent yet at this step.
+/// Returns the entries for a message that has not been sent yet.
 fn ahead(message: &MessageView, named: MessageRef) -> Group {
     let stays =
         message.local.then(|| "Messages within one machine cannot be lost or duplicated".into());

@@ -17,9 +17,9 @@ use crate::run::{
     store::{Action, Selection},
 };
 
-/// The greatest number of messages that a crash can be planned after.
+/// The maximum number of sends after which a crash can be scheduled.
 const MOST_SENDS: u16 = 9;
-/// In how many ticks a process that is down can be told to recover.
+/// The available recovery delays, in ticks.
 const RECOVERIES: [(&str, u32); 3] =
     [("recover-in-30", 30), ("recover-in-100", 100), ("recover-in-300", 300)];
 
@@ -109,7 +109,7 @@ fn crash(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Vec<Entry> {
     ]
 }
 
-/// The page on which to choose after how many messages to crash.
+/// Returns the page for choosing the number of sends before a crash.
 pub(super) fn sends(around: &Around<'_>, id: ProcessId) -> Group {
     let sends = around.run.sends(id, around.cursor);
     let planned: Vec<_> = around
@@ -174,7 +174,7 @@ fn votes(around: &Around<'_>, id: ProcessId) -> Vec<Entry> {
     info.outcomes.iter().map(vote).collect()
 }
 
-/// Work that fails has done nothing, and may be tried again.
+/// Returns the entries for local work. Failed work has no effect and may be retried.
 fn work(id: ProcessId, view: &ProcessView) -> Vec<Entry> {
     let fails = |times| {
         let why =
@@ -201,7 +201,7 @@ fn rival(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Entry {
     Entry::now("rival", "Start another transaction on the same rows", Fault::Rival(id)).unless(why)
 }
 
-/// A lazy write reaches the disk some time; here, now.
+/// Returns the entry that flushes lazy writes immediately.
 fn flush(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Entry {
     let lazy: Vec<&str> =
         view.log.iter().filter(|it| !it.stable).map(|it| it.name.as_ref()).collect();
@@ -215,7 +215,7 @@ fn flush(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Entry {
         .unless(why)
 }
 
-/// What may befall its disk: while it is down, or at its next forced write.
+/// Returns the disk faults, which apply while the process is down or at its next forced write.
 fn disk(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Vec<Entry> {
     let scenario = around.run.scenario();
     let entry = |info: &FaultInfo, fault: Fault| {
@@ -241,7 +241,7 @@ fn disk(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Vec<Entry> {
     FAULTS.iter().flat_map(of_kind).collect()
 }
 
-/// The number of the next forced write of a process among all its writes, and its record.
+/// Returns the number, among all writes, and the record of a process's next forced write.
 fn next_forced_write(around: &Around<'_>, id: ProcessId) -> Option<(u16, String)> {
     let trace = &around.run.trace;
     let mut nth = around.run.writes(id, around.cursor);

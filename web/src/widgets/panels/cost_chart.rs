@@ -26,18 +26,18 @@ use plot::Plot;
 /// The properties of [`CostChart`].
 #[derive(Clone, PartialEq, Properties)]
 pub struct CostChartProps {
-    /// The run, which is marked.
+    /// The run to mark on the chart.
     pub run: Rc<Run>,
-    /// What counts.
+    /// The counting convention.
     pub convention: Convention,
-    /// How to act.
+    /// The action dispatcher.
     pub dispatch: Dispatch,
 }
 
-/// The greatest number of tolerated failures to choose.
+/// The maximum selectable number of tolerated failures.
 const MOST_FAULTS: u8 = 4;
 
-/// How costs grow, protocol beside protocol.
+/// Renders the cost chart and its controls.
 #[component]
 pub fn CostChart(props: &CostChartProps) -> Html {
     let CostChartProps { run, convention, dispatch } = props;

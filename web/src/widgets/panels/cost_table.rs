@@ -31,11 +31,11 @@ pub struct CostTableProps {
     pub at: Rc<AtCursor>,
     /// The counting convention.
     pub convention: Convention,
-    /// How to act.
+    /// The action dispatcher.
     pub dispatch: Dispatch,
 }
 
-/// The costs of the run in a counting convention.
+/// Renders the run's costs in a counting convention.
 #[component]
 pub fn CostTable(props: &CostTableProps) -> Html {
     let CostTableProps { at, convention, .. } = props;
@@ -86,13 +86,13 @@ pub fn CostTable(props: &CostTableProps) -> Html {
     }
 }
 
-/// What each cost counts.
+/// The descriptions of the costs.
 const MESSAGES: &str = "Messages between machines, excluding retries";
 const FORCED_WRITES: &str = "Log writes that must reach the disk before the process continues";
 const WRITE_DELAYS: &str = "The longest chain of forced writes that leads to the outcome";
 const DELAYS: &str = "The longest chain of messages that leads to the outcome";
 
-/// Message delays to the outcome: before it is known there are none to count.
+/// Renders the message delays to the outcome, which are undefined until the outcome is known.
 fn delays(
     run: &Run,
     cursor: u32,
@@ -151,7 +151,7 @@ fn formula_cell(formula: Option<&Formula>, measured: u32) -> Html {
     }
 }
 
-/// Which convention counts; for sagas, that it does not matter.
+/// Renders the convention selector or, for sagas, a note that it does not apply.
 pub(super) fn conventions(family: ProtocolFamily, chosen: Convention, dispatch: &Dispatch) -> Html {
     if !family.info().has_conventions {
         return html! {
@@ -172,10 +172,10 @@ pub(super) fn conventions(family: ProtocolFamily, chosen: Convention, dispatch: 
     }
 }
 
-/// One of the counts.
+/// An accessor for one count.
 type Of = fn(&Counts) -> u32;
 
-/// Counts without a published formula, where the run has any.
+/// Renders the non-zero counts that have no published formula.
 fn extras(so_far: &Counts, whole: &Counts) -> Html {
     let rows: [(&str, &str, Of); 8] = [
         ("lazy writes", "forced-write", |it| it.lazy_writes),
@@ -214,7 +214,7 @@ fn extras(so_far: &Counts, whole: &Counts) -> Html {
     }
 }
 
-/// The phases that the run has.
+/// Renders the costs of each phase in the run.
 fn by_phase(so_far: &MeasuredCosts, whole: &MeasuredCosts) -> Html {
     let used = |counts: &Counts| counts.messages + counts.forced_writes + counts.lazy_writes > 0;
     let phases = so_far.by_phase.iter().zip(&whole.by_phase);

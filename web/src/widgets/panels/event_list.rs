@@ -16,13 +16,13 @@ use crate::{
     widgets::controls::icon::{Icon, icon},
 };
 
-/// The height of a row, as the style sheet has it.
+/// The height of a row, which must match the style sheet.
 const ROW: i32 = 44;
 /// The number of characters that fit in a row at the normal font size.
 const TWO_LINES: usize = 64;
 /// The width of the "injected" tag, in characters.
 const TAG: usize = 16;
-/// Rows beyond the edges of the view.
+/// The number of rows rendered beyond the visible area.
 const BEYOND: i32 = 6;
 /// The size of a view that has not been measured yet.
 const AT_FIRST: Size = Size { width: 300, height: 20 * ROW };
@@ -34,11 +34,11 @@ pub struct EventListProps {
     pub run: Rc<Run>,
     /// The cursor.
     pub cursor: u32,
-    /// How to act.
+    /// The action dispatcher.
     pub dispatch: Dispatch,
 }
 
-/// The run in words.
+/// Renders the event list.
 #[component]
 pub fn EventList(props: &EventListProps) -> Html {
     let list = use_node_ref();
@@ -121,7 +121,7 @@ pub fn EventList(props: &EventListProps) -> Html {
     }
 }
 
-/// Where a step lies, seen from the cursor.
+/// A step's position relative to the cursor.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Place {
     Past,
@@ -137,12 +137,12 @@ fn place(step: i32, cursor: u32) -> Place {
     }
 }
 
-/// As high as the rows that do not exist. An SVG, since its height is an attribute and no style.
+/// Renders a spacer for omitted rows. It is an SVG, so that its height is an attribute rather than a style.
 fn spacer(height: i32) -> Html {
     html! { <svg class="spacer" width="1" height={height.to_string()} aria-hidden="true" /> }
 }
 
-/// Where the list has to be scrolled to so that the current row is seen; where it is, if it does.
+/// Returns a scroll offset that shows the current row, or `scroll` if the row is already visible.
 fn kept_in_view(scroll: i32, cursor: u32, height: i32) -> i32 {
     let top = bounded::<i32>(cursor.saturating_sub(1)) * ROW;
     if top < scroll || top + 2 * ROW > scroll + height { (top - height / 2).max(0) } else { scroll }

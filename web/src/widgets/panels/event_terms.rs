@@ -15,8 +15,8 @@ use crate::{
     widgets::controls::term::{of_variant, term},
 };
 
-/// The terms of the event at the cursor; before the first one, the protocol. The line is there without any, so that the list
-/// keeps its height.
+/// Renders glossary links for the current event, or for the protocol before the first event. The line is rendered even
+/// when empty, so that the list's height is stable.
 pub fn event_terms(at: &AtCursor) -> Html {
     let trace = &at.run.trace;
     let events = at.cursor.checked_sub(1).map(|step| trace.events_of(step));
@@ -55,7 +55,7 @@ fn compared_with(here: &Entry) -> Option<&'static Entry> {
     LIBRARY.iter().filter(|it| it.title == title).min_by_key(|it| it.group != here.group)
 }
 
-/// The concept that an event is about, and its words for it.
+/// Returns the glossary page and link text for an event.
 fn of_event<'a>(event: &'a Event, trace: &'a Trace) -> Option<(&'static str, &'a str)> {
     let family = trace.scenario.info().family.info();
     Some(match event {
@@ -88,7 +88,7 @@ fn of_event<'a>(event: &'a Event, trace: &'a Trace) -> Option<(&'static str, &'a
     })
 }
 
-/// The concept of a message. Commands of sagas are named after their steps, and have none.
+/// Returns the glossary page for a message. Saga commands are named after their steps and have none.
 fn of_message(name: &str) -> Option<&'static str> {
     Some(match name.split('(').next().unwrap_or_default() {
         "VOTE-REQ" | "PREPARE" => "can-commit",

@@ -22,7 +22,7 @@ use crate::{
     },
 };
 
-/// The panels beside the stage.
+/// Renders the panels next to the network view.
 pub fn inspector(
     state: &State,
     at: &Rc<AtCursor>,

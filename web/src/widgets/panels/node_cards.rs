@@ -20,7 +20,7 @@ use crate::{
     },
 };
 
-/// A card a process.
+/// Renders one card per process.
 pub fn node_cards(at: &AtCursor, selection: Selection, dispatch: &Dispatch) -> Html {
     let AtCursor { run, cursor, snapshot, .. } = at;
     let blocked = at.blocked();
@@ -43,11 +43,11 @@ pub fn node_cards(at: &AtCursor, selection: Selection, dispatch: &Dispatch) -> H
     }
 }
 
-/// What a process that is down lost in its last crash.
+/// The state that a crashed process lost.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Lost {
     records: Vec<RecordView>,
-    /// What it was about to do.
+    /// The effects that were pending.
     plan: VecDeque<Planned>,
 }
 
@@ -147,7 +147,7 @@ fn NodeCard(props: &NodeCardProps) -> Html {
     }
 }
 
-/// What a crash takes, or has taken.
+/// Renders the volatile state that a crash would lose or has lost.
 fn volatile(run: &Run, view: &ProcessView, lost: &VecDeque<Planned>) -> Html {
     let setup = &run.trace.setup;
     let info = run.scenario().info();

@@ -22,7 +22,7 @@ use crate::{
     },
 };
 
-/// They come with the panel, and weigh nothing before.
+/// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("notes.css");
 
 /// The properties of a [`NotesPanel`].
@@ -30,11 +30,11 @@ const STYLE: &str = include_str!("notes.css");
 pub struct NotesPanelProps {
     /// The run and the step.
     pub at: Rc<AtCursor>,
-    /// How to act.
+    /// The action dispatcher.
     pub dispatch: Dispatch,
 }
 
-/// The title of the run, the note at the step where one stands, and all of them.
+/// Renders the title field, the current step's note and the list of notes.
 #[component]
 pub fn NotesPanel(props: &NotesPanelProps) -> Html {
     let NotesPanelProps { at, dispatch } = props;
@@ -63,7 +63,7 @@ pub fn NotesPanel(props: &NotesPanelProps) -> Html {
     }
 }
 
-/// The run with other notes, as an edit of a control.
+/// Returns the change that replaces the run's notes.
 fn change(run: &Run, control: AttrValue, notes: Notes, typed: &str) -> Change {
     let draft = Draft { notes, ..run.scenario().draft() };
     let edited = Ok(Edited { draft, left_out: vec![] });
@@ -92,7 +92,7 @@ fn title(choices: &Choices) -> Html {
     }
 }
 
-/// The note at the cursor. What is wrong with it stays, so that it can be mended.
+/// Renders the note at the cursor. Invalid text stays in the field so that it can be fixed.
 fn note(choices: &Choices, at: &AtCursor) -> Html {
     const ID: &str = "note-here";
     let (run, cursor) = (choices.run.clone(), at.cursor);
@@ -123,7 +123,7 @@ fn error(choices: &Choices, control: &str) -> Html {
     })
 }
 
-/// A note, by its place in the scenario, with the way to its step and the way to be rid of it.
+/// Renders a note with controls to jump to its step and to delete it.
 fn row(
     choices: &Choices,
     (place, at): (usize, Option<u32>),

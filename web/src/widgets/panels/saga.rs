@@ -1,4 +1,4 @@
-//! A saga as a table: each step beside its compensation and what its service holds.
+//! Shows a saga as a table of steps, compensations and service states.
 
 use coordinator_core::{
     analysis::saga_progress::{Backward, Forward, Kind, Row, SagaProgress, SagaState},
@@ -14,7 +14,7 @@ use crate::{
     },
 };
 
-/// The sagas of a run at the cursor, side by side.
+/// Renders the run's sagas at the cursor, side by side.
 pub fn saga_panel(at: &AtCursor) -> Html {
     html! {
         <div class="panel sagas" tabindex="0" role="group" aria-label="Sagas">
@@ -48,7 +48,7 @@ fn table(at: &AtCursor, view: &SagaProgress) -> Html {
     }
 }
 
-/// The state of a saga: an icon, a class and words.
+/// Returns the icon, CSS class and label for a saga's status.
 fn outcome_status(view: &SagaProgress) -> (Icon, &'static str, &'static str) {
     let backwards = view.rows.iter().any(|row| row.backward != Backward::Waiting);
     match view.state {
@@ -97,7 +97,7 @@ fn forward(forward: Forward) -> (&'static str, String) {
     }
 }
 
-/// The state of a compensation; absent of a step that has none.
+/// Returns the status of a step's compensation, or `None` if it has none.
 fn backward(row: &Row) -> Option<(&'static str, String)> {
     Some(match row.backward {
         Backward::Waiting if row.kind != Kind::Compensatable => return None,
@@ -115,7 +115,7 @@ fn done(times: u8) -> String {
     }
 }
 
-/// What the service shows of itself: its state, and its business.
+/// Renders a service's protocol state and business data.
 fn service(at: &AtCursor, id: ProcessId) -> Html {
     let setup = &at.run.trace.setup;
     let Some(view) = at.snapshot.processes.get(id.index()) else {

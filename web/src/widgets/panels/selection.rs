@@ -20,7 +20,7 @@ use crate::{
     },
 };
 
-/// The selection, and its menu.
+/// Renders the selection and its menu button.
 pub fn selection_strip(at: &AtCursor, selection: Selection, dispatch: &Dispatch) -> Html {
     let Some(words) = describe(&at.run, &at.snapshot, selection) else {
         return html! {};
@@ -46,7 +46,7 @@ pub fn selection_strip(at: &AtCursor, selection: Selection, dispatch: &Dispatch)
     }
 }
 
-/// Where a menu of an element opens.
+/// Returns the position at which an element's menu opens.
 fn lower_edge(element: &Element) -> (i32, i32) {
     let edges = element.get_bounding_client_rect();
     #[expect(clippy::cast_possible_truncation, reason = "a place in a window is small")]

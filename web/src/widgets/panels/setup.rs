@@ -33,13 +33,13 @@ use times::times;
 pub struct SetupPanelProps {
     /// The run.
     pub run: Rc<Run>,
-    /// How to act.
+    /// The action dispatcher.
     pub dispatch: Dispatch,
-    /// Finds the fewest faults.
+    /// The worker that minimises the run.
     pub worker: WorkerHandle,
 }
 
-/// Faults, votes, protocol and times.
+/// Renders the form for faults, votes, protocol and timing.
 #[component]
 pub fn SetupPanel(props: &SetupPanelProps) -> Html {
     let SetupPanelProps { run, dispatch, worker } = props;
@@ -55,7 +55,7 @@ pub fn SetupPanel(props: &SetupPanelProps) -> Html {
     }
 }
 
-/// Protocol, variant and options.
+/// Renders the protocol, variant and option fields.
 fn protocol_choices(props: &Choices) -> Html {
     html! {
         <section>
@@ -67,11 +67,11 @@ fn protocol_choices(props: &Choices) -> Html {
     }
 }
 
-/// The protocol, and which variant of it. `carried` makes the run that another protocol gets when it is chosen.
+/// Renders the protocol and variant selectors. `carried` converts the draft when the protocol changes.
 ///
 /// # Panics
 ///
-/// Never: the registry holds the protocol of every scenario.
+/// Never, because the registry contains the protocol of every scenario.
 pub fn variant(props: &Choices, carried: fn(&Draft, ProtocolId) -> Draft) -> Html {
     let scenario = props.run.scenario();
     let info = scenario.info();
@@ -109,7 +109,7 @@ pub fn variant(props: &Choices, carried: fn(&Draft, ProtocolId) -> Draft) -> Htm
     }
 }
 
-/// The options of the protocol, and what is to be known about it.
+/// Renders the protocol's options and description.
 pub fn options(props: &Choices) -> Html {
     let info = props.run.scenario().info();
     html! {
@@ -155,7 +155,7 @@ fn option(props: &Choices, place: usize, option: &'static OptionInfo) -> Html {
     field((option.id, option.name), option.about, error, control)
 }
 
-/// What the transactions do, where the protocol plays a script.
+/// Renders the script editor, if the protocol runs a script.
 fn script(props: &Choices) -> Html {
     let scenario = props.run.scenario();
     let Some(info) = scenario.info().script else {
@@ -182,7 +182,7 @@ fn script(props: &Choices) -> Html {
     }
 }
 
-/// How many participants, and how each votes.
+/// Renders the participant count and vote fields.
 fn participants_and_votes(props: &Choices) -> Html {
     html! {
         <section>
@@ -193,7 +193,7 @@ fn participants_and_votes(props: &Choices) -> Html {
     }
 }
 
-/// How many participants.
+/// Renders the participant count field.
 pub fn participants(props: &Choices) -> Html {
     let scenario = props.run.scenario();
     let (least, greatest) = scenario.info().participants;
@@ -209,7 +209,7 @@ pub fn participants(props: &Choices) -> Html {
     )
 }
 
-/// How each participant votes.
+/// Renders each participant's vote field.
 pub fn votes(props: &Choices) -> Html {
     let scenario = props.run.scenario();
     let outcomes = scenario.info().outcomes;

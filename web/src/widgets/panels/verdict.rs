@@ -23,7 +23,7 @@ use crate::{
     },
 };
 
-/// The verdict at the cursor.
+/// Renders the verdict at the cursor.
 pub fn verdict_panel(at: &AtCursor, dispatch: &Dispatch) -> Html {
     let AtCursor { run, cursor, .. } = at;
     let verdict = at.verdict();
@@ -109,7 +109,7 @@ fn entry(class: &'static str, shape: Icon, heading: Html, why: Html) -> Html {
     }
 }
 
-/// Those who are blocked in detail, and a button for each repair that frees them.
+/// Renders the blocked processes, and a button for each repair that unblocks them.
 fn details(at: &AtCursor, dispatch: &Dispatch) -> Html {
     let sentences = doubt::details(&at.run.trace, at.cursor);
     if sentences.is_empty() {

@@ -27,7 +27,7 @@ pub(super) struct ChunkProps {
     pub(super) nth: i32,
 }
 
-/// Everything that begins in one stretch of the diagram and does not reach far beyond it.
+/// Renders the short elements that start in one chunk.
 #[component]
 pub(super) fn Chunk(props: &ChunkProps) -> Html {
     let (picture, nth) = (&props.picture, props.nth);
@@ -60,7 +60,7 @@ pub(super) struct FarProps {
     pub(super) end: i32,
 }
 
-/// Cuts, and everything that reaches over several chunks.
+/// Renders cuts and the elements that span several chunks.
 #[component]
 pub(super) fn Far(props: &FarProps) -> Html {
     let picture = &props.picture;
@@ -97,7 +97,7 @@ fn cut(band: &CutBand) -> Html {
     }
 }
 
-/// A stretch of a lane, with its words as far as it is drawn.
+/// Renders a span and its labels within `drawn`.
 fn span(span: &Span, drawn: &Range<i32>) -> Html {
     let y = match span.kind {
         SpanKind::Locks => span.y + 9,
@@ -148,7 +148,7 @@ pub(crate) fn arrow(arrow: &Arrow) -> Html {
     }
 }
 
-/// The head of an arrow.
+/// Returns the shape of an arrowhead.
 pub(super) fn head(from: Point, to: Point) -> String {
     let (dx, dy) = (f64::from(to.x - from.x), f64::from(to.y - from.y));
     let whole = f64::hypot(dx, dy).max(1.0);
@@ -161,7 +161,7 @@ pub(super) fn head(from: Point, to: Point) -> String {
     format!("M{} {}L{} {}L{} {}z", left.x, left.y, to.x, to.y, right.x, right.y)
 }
 
-/// A mark, and its label.
+/// Renders a mark and its label.
 pub(crate) fn mark(mark: &Mark) -> Html {
     let Point { x, y } = mark.at;
     let shape = match mark.kind {

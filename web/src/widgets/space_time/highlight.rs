@@ -12,7 +12,7 @@ use crate::run::{
     store::Selection,
 };
 
-/// The lane of a process, both lanes of a link, or the arrow of a message.
+/// Highlights a process's lane, both lanes of a link, or a message's arrow.
 pub(super) fn highlight(picture: &Picture, selection: Selection) -> Html {
     match selection {
         Selection::None => html! {},
@@ -31,7 +31,7 @@ pub(super) fn highlight(picture: &Picture, selection: Selection) -> Html {
     }
 }
 
-/// An arrow that stands out, with its label.
+/// Renders a highlighted arrow with its label.
 pub(crate) fn strong_arrow(arrow: &Arrow) -> Html {
     let (from, to) = (arrow.from, arrow.to);
     html! {
@@ -48,7 +48,7 @@ pub(crate) fn strong_arrow(arrow: &Arrow) -> Html {
     }
 }
 
-/// The marks of the last step: what has just happened is not half hidden by what is still to come.
+/// Renders the last step's marks on top, so that the shading of future steps does not cover them.
 pub(crate) fn just_now(picture: &Picture, cursor: u32) -> Html {
     html! {
         <svg class="st-chunk" width="1" height="1" aria-hidden="true">

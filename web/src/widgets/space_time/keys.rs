@@ -1,5 +1,5 @@
-//! `+`, `-` and `0` zoom, wherever the focus is, unless the focused element uses the key. Where a page has several
-//! runs, each has the keys that are pressed within it.
+//! The zoom shortcuts `+`, `-` and `0`, which apply unless the focused element uses the key. On a page with several
+//! runs, they affect the run that has the focus.
 
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, Event, EventTarget, KeyboardEvent, Node};
@@ -10,10 +10,10 @@ use crate::{
     run::diagram::columns::{NORMAL_ZOOM, ZOOMS},
 };
 
-/// The attribute of an element that keeps its keys to itself.
+/// The attribute that marks an element as handling its own shortcuts.
 pub(crate) const OWN_KEYS: &str = "data-own-keys";
 
-/// Lets keys zoom the diagram that is `root`.
+/// Installs the zoom shortcuts for the diagram at `root`.
 #[hook]
 pub(super) fn use_zoom_keys(root: &NodeRef, zoom: usize, to_zoom: &Callback<usize>) {
     let inputs = (root.clone(), zoom, to_zoom.clone());
@@ -35,7 +35,7 @@ pub(super) fn use_zoom_keys(root: &NodeRef, zoom: usize, to_zoom: &Callback<usiz
     use_listener(|| web_sys::window().map(EventTarget::from), "keydown", heard);
 }
 
-/// Whether a key was pressed where this diagram heeds it.
+/// Returns whether a key event applies to this diagram.
 fn concerns(event: &KeyboardEvent, root: &NodeRef) -> bool {
     let home = root
         .cast::<Element>()

@@ -13,15 +13,14 @@ use crate::run::diagram::{
     space_time::{CHUNK, Picture},
 };
 
-/// The width of the names of the lanes, which cover what lies below them.
+/// The width of the lane names, which overlay the diagram.
 const NAMES: i32 = 52;
-/// How long a frame is.
+/// The duration of a frame.
 const FRAME_MS: u32 = 16;
 
-/// The chunks to draw. When the cursor moves out of the middle of the window, the window follows.
+/// Returns the chunks to render, and scrolls when the cursor leaves the middle of the viewport.
 ///
-/// Where the window stands is remembered, not asked for: to ask the browser after every step makes
-/// it lay out the page twice.
+/// The scroll position is cached, because reading it after every step would force a second layout.
 #[hook]
 pub(super) fn use_window(
     scroller: &NodeRef,
@@ -70,8 +69,8 @@ pub(super) fn use_window(
     chunks.start.min(all.end - 1).max(0)..chunks.end.min(all.end)
 }
 
-/// How many of the wanted chunks to draw now: a window that jumps is filled a chunk a frame, from the
-/// cursor on, so that dragging through a long run draws nothing that is gone in the next frame.
+/// Returns the chunks to render now. After a jump, one chunk is added per frame, starting at the cursor, so that
+/// scrubbing does not render chunks that are discarded immediately.
 #[hook]
 pub(super) fn use_filled(picture: &Rc<Picture>, wanted: &Range<i32>, cursor: u32) -> Range<i32> {
     let drawn = use_mut_ref(|| None::<(Rc<Picture>, Range<i32>)>);
@@ -90,7 +89,7 @@ pub(super) fn use_filled(picture: &Rc<Picture>, wanted: &Range<i32>, cursor: u32
     now
 }
 
-/// One chunk more of those that are wanted; `at` is the one with the cursor.
+/// Extends `drawn` by one chunk of `wanted`. `at` is the cursor's chunk.
 fn filled(drawn: &Range<i32>, wanted: &Range<i32>, at: i32) -> Range<i32> {
     let kept = drawn.start.max(wanted.start)..drawn.end.min(wanted.end);
     if kept.is_empty() {
@@ -103,7 +102,7 @@ fn filled(drawn: &Range<i32>, wanted: &Range<i32>, at: i32) -> Range<i32> {
     }
 }
 
-/// Where a window has to begin so that a place is in its middle part; where it does, if it is.
+/// Returns a scroll offset that puts `x` in the middle region of the viewport, or `left` if it is already there.
 fn followed(left: i32, x: i32, width: i32) -> i32 {
     let room = (width - NAMES).max(1);
     let place = x - left;

@@ -62,7 +62,7 @@ pub(super) fn FlightPill(props: &FlightPillProps) -> Html {
     }
 }
 
-/// A box around the place of the message, large enough for a finger.
+/// Returns a hit area around the message that is large enough for touch.
 fn hit_box(model: &FlightModel) -> String {
     let words = if model.dot { 0 } else { text_width(&model.name, 11) };
     let width = (words + 18).max(28);
@@ -86,7 +86,7 @@ fn words(model: &FlightModel) -> Html {
     }
 }
 
-/// A message that has just been lost: a cross and the reason.
+/// Renders a recently lost message as a cross with the reason.
 pub(super) fn ghost(key: String, model: &GhostModel) -> Html {
     let class =
         classes!("ghost", model.fading.then_some("is-fading"), model.short.then_some("is-short"));

@@ -1,5 +1,5 @@
-//! The stage by keyboard: Tab enters it, arrows move among processes, messages and links, Enter
-//! opens the menu. When a message arrives that had the focus, its receiver gets it.
+//! Keyboard navigation in the network view. Tab enters it, arrow keys move between processes, messages and links, and
+//! Enter opens the menu. When a focused message is delivered, its receiver gets the focus.
 
 use std::rc::Rc;
 
@@ -19,16 +19,16 @@ use crate::{
     },
 };
 
-/// The keyboard's part of a stage.
+/// The keyboard state of the network view.
 pub(super) struct Keys {
-    /// The one element that Tab enters.
+    /// The view's only tab stop.
     pub(super) tab_stop: Selection,
     pub(super) down: Callback<KeyboardEvent>,
     pub(super) focus_in: Callback<FocusEvent>,
     pub(super) focus_out: Callback<FocusEvent>,
 }
 
-/// Lets the keyboard move among what stands on the stage.
+/// Enables keyboard navigation between the view's elements.
 #[hook]
 pub(super) fn use_keys(
     root: &NodeRef,
@@ -76,7 +76,7 @@ pub(super) fn use_keys(
     Keys { tab_stop, down, focus_in, focus_out }
 }
 
-/// The target itself while it is on the stage, else what took its place.
+/// Returns `wanted` if it is still shown, or else its replacement.
 fn present(wanted: Selection, at: &AtCursor, pairs: &[Pair]) -> Selection {
     let AtCursor { run, snapshot, .. } = at;
     let first = run.trace.setup.ids().next().map_or(Selection::None, Selection::Process);
@@ -121,7 +121,7 @@ fn press(event: &KeyboardEvent, root: &Element, targets: &[Selection], dispatch:
     }
 }
 
-/// Whether the focus is nowhere.
+/// Returns whether no element has the focus.
 fn nothing_has_focus() -> bool {
     let document = web_sys::window().and_then(|window| window.document());
     document.is_some_and(|document| match document.active_element() {

@@ -22,7 +22,7 @@ pub(super) struct LinkLineProps {
     pub(super) model: LinkModel,
 }
 
-/// A link: a line, or two halves with a gap and the word where it is cut.
+/// Renders a link as a line, with a labelled gap if it is cut.
 #[component]
 pub(super) fn LinkLine(props: &LinkLineProps) -> Html {
     let model = &props.model;
@@ -107,7 +107,7 @@ fn severed(model: &LinkModel) -> Html {
     }
 }
 
-/// A way, drawn aside where it must be.
+/// Renders a line, curved if `around` is given.
 fn line(class: &'static str, way: Way, around: Option<Point>) -> Html {
     let Way { from, to } = way;
     let aside = around.map_or(String::new(), |it| format!("Q{} {} ", it.x, it.y));

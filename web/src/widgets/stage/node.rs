@@ -15,7 +15,7 @@ pub(super) struct NodeCardProps {
     pub(super) model: NodeModel,
 }
 
-/// A process as a card.
+/// Renders a process as a card.
 #[component]
 pub(super) fn NodeCard(props: &NodeCardProps) -> Html {
     let model = &props.model;
@@ -73,7 +73,7 @@ pub(super) fn NodeCard(props: &NodeCardProps) -> Html {
     }
 }
 
-/// A long word stands in smaller letters, so that it is not cut.
+/// Returns a CSS class that shrinks a long word to fit.
 const fn word_class(word: &str) -> Option<&'static str> {
     match word.len() {
         ..=6 => None,
@@ -107,7 +107,7 @@ fn outcome_icon(model: &NodeModel) -> Icon {
     }
 }
 
-/// What else is going on. The blanks keep the words apart for those who hear them.
+/// Renders the card's notes, separated by spaces for screen readers.
 fn notes(model: &NodeModel) -> Html {
     html! {
         for (kind, mark, words) in model.notes() {
@@ -121,7 +121,7 @@ fn notes(model: &NodeModel) -> Html {
     }
 }
 
-/// The latest records of the log: forced ones with a solid frame, lazy ones with a dashed one.
+/// Renders the latest log records, with solid borders if forced and dashed borders if lazy.
 fn log(model: &NodeModel) -> Html {
     html! {
         <div class="node-log">

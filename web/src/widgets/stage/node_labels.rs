@@ -5,11 +5,11 @@ use coordinator_core::{protocol::OutcomeStatus, snapshot::Rival};
 use super::view_model::{News, NodeModel};
 use crate::{run::diagram::nodes::Density, widgets::controls::icon::Icon};
 
-/// How many letters two notes on a card may have together.
+/// The maximum combined length of two notes on a card.
 const ROOM_OF_NOTES: usize = 18;
 
 impl NodeModel {
-    /// Everything that the card shows, in words.
+    /// Returns the card's accessible name.
     pub(super) fn label(&self) -> String {
         let mut words = vec![format!("Process {}", self.name)];
         let in_full = self.density == Density::Full;
@@ -32,7 +32,7 @@ impl NodeModel {
         words.join(", ")
     }
 
-    /// What else is going on: the most important things that there is room for.
+    /// Returns the most important notes that fit on the card.
     pub(super) fn notes(&self) -> Vec<(&'static str, Option<Icon>, String)> {
         let mut notes: Vec<(&'static str, Option<Icon>, String)> = Vec::new();
         if self.consequence.is_some() {

@@ -1,11 +1,10 @@
-//! How messages travel: one animation a message, run by the browser's compositor.
+//! Animates messages, with one compositor animation per message.
 //!
-//! The display-time table says when a message leaves and when it arrives; its animation runs over
-//! that time. After each step every animation is compared with where it should be. A small lag is
-//! made good by a little more or less speed, so that nothing jumps; only a seek sets it anew.
+//! Each animation spans the message's send and arrival in display time. After every step, its position is compared with
+//! the expected one. Small drift is corrected smoothly by adjusting the speed; only a seek resets the position.
 //!
-//! Where nothing plays a message stands by its own style, see [`Journey::at`]: each animation costs
-//! the browser a layer, and a seek may bring a hundred messages.
+//! While paused, messages are positioned by their style instead (see [`Journey::at`]), because each animation needs a
+//! compositor layer and a seek can reveal a hundred messages.
 
 use coordinator_core::num::bounded;
 use std::cell::{Cell, RefCell};
@@ -19,25 +18,25 @@ use yew::NodeRef;
 
 use crate::run::diagram::{Point, links::Way};
 
-/// Where the run stands and how it moves.
+/// The playback position and speed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Beat {
     /// The display time.
     pub(super) now_ms: u32,
-    /// Whether it plays.
+    /// Whether playback is running.
     pub(super) playing: bool,
-    /// How fast, in per cent.
+    /// The playback speed, in percent.
     pub(super) speed_percent: u32,
 }
 
-/// A way, and the display times at which a message is at its beginning and at its end.
+/// A message's path, with its departure and arrival in display time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Journey {
     pub(super) way: Way,
     pub(super) times: (u32, u32),
 }
 
-/// Every message that travels.
+/// The animations of all messages in flight.
 #[derive(Default)]
 pub(super) struct Choreography {
     beat: Cell<Beat>,
@@ -45,7 +44,7 @@ pub(super) struct Choreography {
     dancers: RefCell<Vec<Dancer>>,
 }
 
-/// There is one for a stage.
+/// Each network view has only one instance.
 impl PartialEq for Choreography {
     fn eq(&self, other: &Self) -> bool {
         core::ptr::eq(self, other)
@@ -53,7 +52,7 @@ impl PartialEq for Choreography {
 }
 
 impl Journey {
-    /// Where the message is at a display time.
+    /// Returns the message's position at a display time.
     pub(super) fn at(&self, now_ms: u32) -> Point {
         let (leaves, arrives) = self.times;
         let whole = arrives.saturating_sub(leaves).max(1);
@@ -68,25 +67,25 @@ impl Journey {
 struct Dancer {
     number: u32,
     element: Element,
-    /// Absent while its style says where it stands.
+    /// The animation, or `None` while the message is positioned by its style.
     animation: Option<Animation>,
     journey: Journey,
-    /// The beat that it follows.
+    /// The playback state that the animation follows.
     follows: Beat,
 }
 
-/// A greater difference is a seek, not a lag.
+/// The drift above which a change is treated as a seek.
 const SEEK_MS: f64 = 1_500.0;
-/// A smaller difference is not seen.
+/// The drift below which the difference is imperceptible.
 const UNSEEN_MS: f64 = 40.0;
 
 impl Choreography {
-    /// Says where the run stands; [`Self::sync`] carries it out.
+    /// Sets the playback state, which [`Self::sync`] applies.
     pub(super) fn set(&self, beat: Beat) {
         self.beat.set(beat);
     }
 
-    /// Brings every message to where it should be.
+    /// Synchronises every message with the playback state.
     pub(super) fn sync(&self) {
         let beat = self.beat.get();
         for dancer in self.dancers.borrow_mut().iter_mut() {
@@ -94,7 +93,7 @@ impl Choreography {
         }
     }
 
-    /// Lets an element travel; its number, by which it leaves.
+    /// Registers an element for animation. Returns an id to pass to `leave`.
     pub(super) fn join(&self, node: &NodeRef, journey: Journey) -> Option<u32> {
         let element = node.cast::<Element>()?;
         let beat = self.beat.get();
@@ -106,7 +105,7 @@ impl Choreography {
         Some(number)
     }
 
-    /// Lets an element stand where it would without travelling.
+    /// Stops animating an element, returning it to its static position.
     pub(super) fn leave(&self, number: u32) {
         let mut dancers = self.dancers.borrow_mut();
         if let Some(place) = dancers.iter().position(|dancer| dancer.number == number)

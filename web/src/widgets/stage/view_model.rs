@@ -27,7 +27,7 @@ use crate::run::{
     store::Selection,
 };
 
-/// What a stage is drawn from.
+/// The input from which the network view is built.
 pub(super) struct StageInput<'a> {
     pub(super) run: &'a Rc<Run>,
     pub(super) cursor: u32,
@@ -35,15 +35,15 @@ pub(super) struct StageInput<'a> {
     pub(super) layout: &'a StageLayout,
     pub(super) consequences: &'a [Consequence],
     pub(super) selection: Selection,
-    /// The one element that Tab enters.
+    /// The view's only tab stop.
     pub(super) tab_stop: Selection,
-    /// Whether nothing should move.
+    /// Whether reduced motion is requested.
     pub(super) reduced: bool,
-    /// Whether messages travel by themselves.
+    /// Whether playback is running.
     pub(super) playing: bool,
 }
 
-/// Everything on the stage.
+/// The content of the network view.
 pub(super) struct StageModel {
     pub(super) nodes: Vec<NodeModel>,
     pub(super) flights: Vec<FlightModel>,
@@ -70,22 +70,22 @@ pub(super) struct NodeModel {
     pub(super) outcome_status: OutcomeStatus,
     pub(super) locks: bool,
     pub(super) blocked: bool,
-    /// The record that it waits for.
+    /// The record that the process is forcing to disk.
     pub(super) writing: Option<Cow<'static, str>>,
     pub(super) working: bool,
-    /// How many effects it has yet to carry out.
+    /// The number of pending effects.
     pub(super) pending: usize,
     pub(super) rival: Rival,
-    /// The latest records of its log: what they say, whether forced, whether stable.
+    /// The latest log records, as `(text, forced, stable)`.
     pub(super) log: Vec<(String, bool, bool)>,
-    /// How many older ones there are.
+    /// The number of older records.
     pub(super) older: usize,
     pub(super) news: Option<News>,
     pub(super) selected: bool,
     pub(super) tab_stop: bool,
 }
 
-/// What the last step did to a process.
+/// The effect of the last step on a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum News {
     Crashed,
@@ -100,7 +100,7 @@ pub(super) struct LinkModel {
     pub(super) key: String,
     pub(super) pair: Pair,
     pub(super) way: Way,
-    /// To where it is drawn aside, if another process stands in its way.
+    /// The control point of the curve, if another process is in the way.
     pub(super) around: Option<Point>,
     pub(super) severed: Severed,
     pub(super) names: (Rc<str>, Rc<str>),
@@ -119,12 +119,12 @@ pub(super) struct FlightModel {
     pub(super) name: Cow<'static, str>,
     pub(super) label: String,
     pub(super) phase: &'static str,
-    /// Whether there is room for a letter only.
+    /// Whether only a single letter fits.
     pub(super) dot: bool,
     pub(super) way: Way,
-    /// Display time at which it leaves, and at which it is no longer in flight.
+    /// The display times at which the flight starts and ends.
     pub(super) times: (u32, u32),
-    /// Where it stands unless it travels.
+    /// The position when not animated.
     pub(super) still: Point,
     pub(super) copy: bool,
     pub(super) again: bool,
@@ -146,14 +146,14 @@ pub(super) struct GhostModel {
     pub(super) short: bool,
 }
 
-/// How long a lost message is shown, in display time.
+/// The display time for which a lost message remains visible.
 const GHOST_MS: u32 = 1_100;
-/// How many lost messages are shown, the latest; more would hide each other.
+/// The maximum number of recently lost messages shown. More would overlap.
 const MOST_GHOSTS: usize = 12;
-/// How many records a card has room for, and how many letters they have together.
+/// The maximum number of records on a card, and their maximum combined length.
 const RECORDS: usize = 2;
 const RECORD_LETTERS: usize = 16;
-/// How many messages in flight show their words on a dense stage, and on the densest.
+/// The maximum number of labelled messages at each of the two highest densities.
 const DENSE_WORDS: usize = 14;
 const MICRO_WORDS: usize = 6;
 
@@ -228,7 +228,7 @@ impl StageInput<'_> {
         }
     }
 
-    /// Marks what the last step did to processes.
+    /// Marks the processes that the last step affected.
     fn tell_news(&self, nodes: &mut [NodeModel]) {
         let Some(step) = self.cursor.checked_sub(1) else {
             return;
@@ -320,7 +320,7 @@ impl StageInput<'_> {
         })
     }
 
-    /// How far the original of a copy had come when it was copied, in percent; 0 of no copy.
+    /// Returns the original's progress, in percent, when a duplicate was made, or 0 for other messages.
     fn copied_at(&self, message: &MessageView) -> i32 {
         if message.copy == 0 {
             return 0;
@@ -339,7 +339,7 @@ impl StageInput<'_> {
         bounded::<i32>(reached) * reach(original.fate) / 100
     }
 
-    /// Whether messages in flight would hide each other behind their words.
+    /// Returns whether the labels of the messages in flight would overlap.
     fn crowded(&self) -> bool {
         match self.layout.density {
             Density::Full | Density::Compact => false,
@@ -348,7 +348,7 @@ impl StageInput<'_> {
         }
     }
 
-    /// Whether a message in flight was delayed on purpose.
+    /// Returns whether a message in flight was delayed on purpose.
     fn is_delayed(&self, id: MessageId, message: &MessageView) -> bool {
         if self.run.scenario().is_undisturbed() {
             return false;
@@ -360,13 +360,13 @@ impl StageInput<'_> {
     }
 }
 
-/// The same message has the same key in every run in which it is sent.
+/// Returns a key that identifies the message across runs.
 fn key(message: &MessageView) -> String {
     format!("{}-{}-{}-{}", message.from.0, message.to.0, message.nth, message.copy)
 }
 
 impl NodeModel {
-    /// The word that style sheets know the outcome status by.
+    /// Returns the CSS class.
     pub(super) const fn outcome_class(&self) -> &'static str {
         match self.outcome_status {
             OutcomeStatus::Undecided => "is-undecided",

@@ -169,7 +169,7 @@ impl Observations {
         }
     }
 
-    /// A process that is in doubt now and asks later is told the presumption, which must match the decision.
+    /// Records that a coordinator forgot its decision. If any process is still in doubt, the presumption must match it.
     fn forget(&mut self, process: ProcessId, presumption: Decision, step: u32) {
         self.keeping.remove(process);
         let decided = self.decisions[process.index()].first();

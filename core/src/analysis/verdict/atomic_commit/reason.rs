@@ -8,15 +8,15 @@ use crate::{
     trace::Trace,
 };
 
-/// Why a condition of atomic commitment is ruled on as it is. Steps are counted from 0.
+/// The reason for a ruling on an atomic commitment property. Steps are counted from 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(missing_docs, reason = "the fields are the processes and steps that the variant is about")]
 pub enum AtomicCommitReason {
-    /// AC1 is violated: one process decided commit, another abort; each with the step.
+    /// AC1 is violated: one process committed and another aborted, in the given steps.
     Diverged { commit: (ProcessId, u32), abort: (ProcessId, u32) },
     /// AC1: no process has decided.
     NoneDecided,
-    /// AC1: every process that has decided decided this.
+    /// AC1: all decisions so far have this value.
     AllDecided(Decision),
     /// AC2 is violated.
     Reversed { process: ProcessId, step: u32 },
@@ -34,12 +34,11 @@ pub enum AtomicCommitReason {
     Termination(Termination),
     /// ISO is violated: another transaction wrote the rows of a participant in doubt.
     WrittenInDoubt { process: ProcessId, step: u32 },
-    /// ISO: no other transaction did.
+    /// ISO: no other transaction wrote the rows of a participant in doubt.
     NoneWrittenInDoubt,
-    /// FORGET is violated: a coordinator forgot its decision while participants were in doubt that it would tell
-    /// the opposite.
+    /// FORGET is violated: a coordinator forgot its decision and would give participants in doubt the opposite outcome.
     ForgottenInDoubt { process: ProcessId, step: u32, in_doubt: ProcessSet },
-    /// FORGET: whether every acknowledgement comes that a coordinator waits for.
+    /// FORGET: whether a coordinator receives every acknowledgement that it waits for.
     Forgetting(Termination),
     /// AC3 is violated: a process committed, but the local work of `unprepared` had not ended as their votes said.
     CommittedOnFalseVotes { process: ProcessId, step: u32, unprepared: ProcessSet },
@@ -52,7 +51,7 @@ pub enum AtomicCommitReason {
 }
 
 impl AtomicCommitReason {
-    /// What follows for the property.
+    /// Returns the ruling that this reason implies.
     pub const fn ruling(&self) -> Ruling {
         match self {
             Self::NoneDecided
@@ -76,7 +75,7 @@ impl AtomicCommitReason {
         }
     }
 
-    /// The reason as a sentence.
+    /// Returns the reason as a sentence.
     pub fn sentence(&self, trace: &Trace) -> String {
         let name = |process: ProcessId| trace.setup.name(process);
         let did = |id, verb, step: u32| format!("{} {verb} in step {}", name(id), step + 1);
@@ -136,14 +135,15 @@ impl AtomicCommitReason {
     }
 }
 
-/// Why AC4 or S8 holds or not: without a failure, an early timeout or refused local work, the outcome is commit.
+/// The reason why AC4 or S8 holds or not: without a failure, an early timeout or refused local work, the outcome is
+/// commit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NonTriviality {
-    /// It does not apply: a process or the network failed in this step.
+    /// Not applicable: a process or the network failed in this step.
     Failure(u32),
-    /// It does not apply: a timer fired early in this step.
+    /// Not applicable: a timer fired early in this step.
     Timeout(u32),
-    /// It does not apply: the local work of these processes was refused.
+    /// Not applicable: the local work of these processes was refused.
     VotedNo(ProcessSet),
     /// A process aborted.
     Aborted,
@@ -158,7 +158,7 @@ pub enum NonTriviality {
 }
 
 impl NonTriviality {
-    /// What follows for the property.
+    /// Returns the ruling that this reason implies.
     pub const fn ruling(self) -> Ruling {
         match self {
             Self::Failure(_) | Self::Timeout(_) | Self::VotedNo(_) => Ruling::NotApplicable,

@@ -7,9 +7,9 @@ use alloc::vec::Vec;
 pub(super) struct Isolation {
     /// The reads, ordered by saga and key.
     reads: Vec<Read>,
-    /// The first saga that read what another had written and not ended with.
+    /// The first read of data written by another, unfinished saga.
     pub(super) dirty: Option<(u8, u8, u32)>,
-    /// The first saga that wrote over what another had written since it had read.
+    /// The first write over data that another saga had changed since the writer read it.
     pub(super) lost: Option<(u8, u8, u32)>,
 }
 

@@ -8,7 +8,7 @@ use crate::{
     trace::Trace,
 };
 
-/// Why a condition of a saga is ruled on as it is. Sagas, their steps and the run's steps are counted from 0.
+/// The reason for a ruling on a saga property. Sagas, saga steps and run steps are counted from 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(missing_docs, reason = "the fields are what the variant is about")]
 pub enum SagaReason {
@@ -20,28 +20,28 @@ pub enum SagaReason {
     AllOrNone,
     /// S2 is violated: a step, or its compensation, took effect a second time.
     Repeated { place: Place<u32>, compensation: bool },
-    /// S2: no effect came twice.
+    /// S2: no effect occurred twice.
     NoneRepeated,
     /// S3 is violated: the compensation of `place` took effect before that of the `later` step.
     OutOfOrder { place: Place<u32>, later: u8 },
     /// S3: no compensation took effect before that of a later step.
     InOrder,
-    /// S3: the compensations are declared independent, so that any order is right; the first that was not the
-    /// reverse one.
+    /// S3: the compensations are declared independent, so any order is valid. Holds the first departure from reverse
+    /// order.
     Independent(Option<(Place<u32>, u8)>),
     /// S4 is violated: a step took effect after it counted as compensated.
     Late(Place<u32>),
-    /// S4: no step did.
+    /// S4: no step took effect after it counted as compensated.
     NoneLate,
     /// S5: no saga has begun.
     NoneBegun,
-    /// S5: this saga was parked for manual intervention, which is an end.
+    /// S5: this saga was parked for an operator, which counts as ending.
     Parked(u8),
     /// S5, termination.
     Termination(Termination),
-    /// ISO is violated: each is two sagas and the step in which the first one met the data of the second.
+    /// ISO is violated. Each tuple holds two sagas and the step in which the first accessed the data of the second.
     Interference { dirty_read: Option<(u8, u8, u32)>, lost_update: Option<(u8, u8, u32)> },
-    /// ISO: no saga met data of another that had not ended.
+    /// ISO: no saga accessed the data of another, unfinished saga.
     Isolated,
     /// S6 is violated: a saga changed its outcome in this step of the run.
     Reversed { saga: u8, step: u32 },
@@ -58,7 +58,7 @@ pub enum SagaReason {
 }
 
 impl SagaReason {
-    /// What follows for the property.
+    /// Returns the ruling that this reason implies.
     pub const fn ruling(&self) -> Ruling {
         match self {
             Self::NoneEnded
@@ -84,7 +84,7 @@ impl SagaReason {
         }
     }
 
-    /// The reason as a sentence.
+    /// Returns the reason as a sentence.
     pub fn sentence(&self, trace: &Trace) -> String {
         let names = Names { trace };
         match *self {
@@ -147,7 +147,7 @@ impl SagaReason {
     }
 }
 
-/// How sagas and their steps are called.
+/// The display names of sagas and their steps.
 #[derive(Clone, Copy)]
 struct Names<'a> {
     trace: &'a Trace,
@@ -213,7 +213,7 @@ impl Names<'_> {
         }
     }
 
-    /// ` of saga 2`, if there are several.
+    /// Returns a suffix such as ` of saga 2` if there are several sagas.
     fn of_saga(self, saga: u8) -> String {
         if self.trace.setup.leaders().len() == 1 {
             String::new()
@@ -222,7 +222,7 @@ impl Names<'_> {
         }
     }
 
-    /// A step and its compensation.
+    /// Returns the names of a step and its compensation.
     fn step(self, step: u8) -> (Cow<'static, str>, Cow<'static, str>) {
         let scenario = &self.trace.scenario;
         scenario.protocol.step_names(&scenario.options, step)

@@ -18,9 +18,9 @@ pub struct Place<At> {
 /// A step that was neither done once nor compensated, although its saga had ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct HalfDone<At> {
-    /// The step, and when it was found so.
+    /// The step, and when the violation was detected.
     pub place: Place<At>,
-    /// How the saga had ended.
+    /// The outcome of the saga.
     pub decision: Decision,
     /// The effects up to that step.
     pub counts: StepCounts,
@@ -34,14 +34,14 @@ pub(super) struct Saga {
     pub(super) steps: Vec<StepCounts>,
 }
 
-/// How often a step and its compensation took effect.
+/// The number of times that a step and its compensation took effect.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct StepCounts {
-    /// How often the step did.
+    /// The number of times that the step took effect.
     pub applied: u8,
-    /// How often its compensation did.
+    /// The number of times that the compensation took effect.
     pub compensated: u8,
-    /// Whether the step counts as compensated: its effect must not come any more.
+    /// Whether the step counts as compensated, and so must no longer take effect.
     pub(super) settled: bool,
     /// Whether the step holds a reservation or a semantic lock.
     pub(super) reserved: bool,

@@ -1,4 +1,4 @@
-//! The conflict graph: transactions, and who comes before whom (BHG, section 2.3).
+//! The conflict graph, which orders transactions (BHG, section 2.3).
 
 use alloc::{vec, vec::Vec};
 
@@ -7,39 +7,39 @@ use crate::protocol::{ProcessId, ProcessSet};
 /// An operation on a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Operation {
-    /// By which transaction.
+    /// The transaction that performed the operation.
     pub(super) by: ProcessId,
-    /// At which process.
+    /// The process that executed the operation.
     pub(super) at: ProcessId,
-    /// What was done.
+    /// The kind of access.
     pub(super) access: Access,
 }
 
-/// What an operation does to its key.
+/// The kind of access to a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Access {
-    /// It reads what this transaction wrote; absent: the value of the beginning.
+    /// A read of the value written by this transaction, or of the initial value if `None`.
     Read(Option<ProcessId>),
     Write,
 }
 
-/// One transaction did something before another did something that conflicts with it.
+/// An ordered pair of conflicting operations by two transactions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Conflict {
     /// The transaction that accessed the key first.
     pub before: ProcessId,
-    /// The one that did so later.
+    /// The transaction that accessed the key later.
     pub after: ProcessId,
-    /// The key, as a number of the protocol's script.
+    /// The index of the key in the script.
     pub key: u8,
     /// Whether the first access was a write, else a read.
     pub wrote_before: bool,
-    /// Whether the later one was.
+    /// Whether the later access was a write.
     pub wrote_after: bool,
 }
 
 impl Conflict {
-    /// Two operations on a key, if they are of two transactions and one of them is a write.
+    /// Returns the conflict between two operations, if their transactions differ and at least one writes.
     pub(super) fn between(earlier: Operation, later: Operation, key: u8) -> Option<Self> {
         let wrote = |it: Operation| it.access == Access::Write;
         let (wrote_before, wrote_after) = (wrote(earlier), wrote(later));
@@ -48,8 +48,7 @@ impl Conflict {
     }
 }
 
-/// A serial order of these transactions in which every conflict keeps its direction, or a shortest
-/// circle of conflicts.
+/// Returns a serial order of the transactions that respects every conflict, or else a shortest cycle of conflicts.
 pub(super) fn order(
     transactions: ProcessSet,
     conflicts: &[Conflict],
@@ -71,7 +70,7 @@ pub(super) fn order(
     Ok(order)
 }
 
-/// A shortest circle from a transaction back to itself: breadth first.
+/// Finds a shortest cycle through `start` by breadth-first search.
 fn circle(start: ProcessId, conflicts: &[Conflict]) -> Option<Vec<Conflict>> {
     let mut paths: Vec<Vec<Conflict>> = vec![vec![]];
     let mut met = ProcessSet::EMPTY;

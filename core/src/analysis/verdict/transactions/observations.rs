@@ -1,5 +1,5 @@
-//! What the conditions of concurrent transactions depend on, folded from events. A transaction is named by
-//! its client.
+//! The facts on which the properties of concurrent transactions depend, folded from events. A transaction is identified
+//! by its client.
 
 use alloc::{vec, vec::Vec};
 
@@ -10,19 +10,19 @@ use crate::{
     protocol::{Decision, Note, OutcomeStatus, ProcessId, ProcessSet, Role, Setup},
 };
 
-/// Who did something first, and when.
+/// The step and process of a first occurrence.
 type First = (u32, ProcessId);
 
 /// The facts on which the properties of concurrent transactions depend.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(in super::super) struct Observations {
-    /// How each transaction ended, wherever it did so first.
+    /// The first commit and abort of each transaction, at any process.
     pub(in super::super) ends: Vec<DecisionTimes<First>>,
-    /// The operations on each key, in their order, by key.
+    /// The operations on each key in execution order, sorted by key.
     history: Vec<(u8, Vec<Operation>)>,
-    /// Who first committed after it had read from one that had not: reader, key, writer, when.
+    /// The first commit after a read of uncommitted data, as (reader, key, writer, step).
     pub(super) dirty: Option<(ProcessId, u8, ProcessId, u32)>,
-    /// Who holds locks, or is in doubt.
+    /// The processes that hold locks or are in doubt.
     pub(super) unfinished: ProcessSet,
     pub(in super::super) faults: Faults,
 }
@@ -120,7 +120,7 @@ impl Observations {
         }
     }
 
-    /// The transactions that have decided so anywhere.
+    /// Returns the transactions for which any process has made this decision.
     pub(in super::super) fn deciders(&self, decision: Decision) -> ProcessSet {
         let ends = (0..).map(ProcessId).zip(&self.ends);
         ends.filter(|(_, made)| made.of(decision).is_some()).map(|(id, _)| id).collect()
@@ -137,7 +137,7 @@ impl Observations {
             .or_else(|| Unfinished::of(Unfinished::KeepsLocks, self.unfinished))
     }
 
-    /// A transaction that one committed and another aborted: who and when.
+    /// Returns a transaction that was both committed and aborted, with the process and step of each decision.
     #[expect(clippy::type_complexity, reason = "two of the same")]
     pub(super) fn torn(&self) -> Option<(ProcessId, (ProcessId, u32), (ProcessId, u32))> {
         (0..).map(ProcessId).zip(&self.ends).find_map(|(id, made)| {
@@ -146,7 +146,7 @@ impl Observations {
         })
     }
 
-    /// A committed transaction that did not see what it had written itself, and where.
+    /// Returns a committed transaction that did not read its own write, and the key.
     pub(super) fn unseen(&self) -> Option<(ProcessId, u8)> {
         let committed = self.deciders(Decision::Commit);
         for (key, operations) in &self.history {
@@ -168,7 +168,7 @@ impl Observations {
         None
     }
 
-    /// Which committed transaction comes before which, and why.
+    /// Returns the conflicts between committed transactions.
     pub(super) fn conflicts(&self) -> Vec<Conflict> {
         let committed = self.deciders(Decision::Commit);
         let mut found = vec![];

@@ -9,12 +9,12 @@ use crate::{
     trace::Trace,
 };
 
-/// Why a condition of concurrent transactions is ruled on as it is. A transaction is named by its client; steps
-/// are counted from 0.
+/// The reason for a ruling on concurrent transactions. A transaction is identified by its client, and steps are counted
+/// from 0.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(missing_docs, reason = "the fields are what the variant is about")]
 pub enum TransactionReason {
-    /// AC1 is violated: one process committed a transaction, another aborted it; each with the step.
+    /// AC1 is violated: one process committed a transaction and another aborted it, in the given steps.
     Diverged { transaction: ProcessId, commit: (ProcessId, u32), abort: (ProcessId, u32) },
     /// AC1: every transaction has one outcome.
     Agreed,
@@ -22,10 +22,10 @@ pub enum TransactionReason {
     Cycle(Vec<Conflict>),
     /// SER: an equivalent serial order of the committed transactions.
     SerialOrder(Vec<ProcessId>),
-    /// DIRTY is violated: `reader` committed what it had read of `key` as the undecided `writer` had written it.
-    /// `end` is what became of the writer, as far as the run goes.
+    /// DIRTY is violated: `reader` committed after reading a value of `key` from the undecided `writer`. `end` is the
+    /// writer's outcome so far.
     DirtyRead { reader: ProcessId, key: u8, writer: ProcessId, end: Option<Decision>, step: u32 },
-    /// DIRTY: what committed transactions read had been committed.
+    /// DIRTY: committed transactions read only committed data.
     NoDirtyRead,
     /// RYW is violated.
     OwnWriteUnseen { reader: ProcessId, key: u8 },
@@ -36,7 +36,7 @@ pub enum TransactionReason {
 }
 
 impl TransactionReason {
-    /// What follows for the property.
+    /// Returns the ruling that this reason implies.
     pub const fn ruling(&self) -> Ruling {
         match self {
             Self::Agreed | Self::SerialOrder(_) | Self::NoDirtyRead | Self::OwnWritesSeen => {
@@ -50,7 +50,7 @@ impl TransactionReason {
         }
     }
 
-    /// The reason as a sentence.
+    /// Returns the reason as a sentence.
     pub fn sentence(&self, trace: &Trace) -> String {
         let name = |id: ProcessId| trace.setup.name(id);
         match self {
@@ -104,7 +104,7 @@ impl TransactionReason {
     }
 }
 
-/// Why one transaction comes before another.
+/// Explains why one transaction precedes another.
 fn clause(trace: &Trace, conflict: Conflict) -> String {
     let verb = |writes: bool| if writes { "wrote" } else { "read" };
     format!(

@@ -1,4 +1,4 @@
-//! Enums in a file: a word, or an object whose one key is the word and whose value belongs to it.
+//! Reads enums, written as a variant name or as an object with that name as its only key.
 
 use alloc::{format, string::String};
 use core::{
@@ -13,7 +13,7 @@ use serde::de::{
 
 use super::{Array, Listed, Object, Path, Segment, Within};
 
-/// Reads one of these words.
+/// A visitor that accepts one of a list of variant names.
 pub(super) struct Choice<'p, V> {
     pub(super) visitor: V,
     pub(super) words: &'static [&'static str],

@@ -16,10 +16,10 @@ use crate::{
     },
 };
 
-/// A control, and what is wrong with what was typed there.
+/// A control's id and its validation error.
 pub(super) type Wrong = (&'static str, AttrValue);
 
-/// Takes what a control has made of the settings, if the run can be played so.
+/// Returns a callback that applies edited settings if they are valid for the run.
 fn edit(
     run: &Scenario,
     wrong: &UseStateHandle<Option<Wrong>>,
@@ -42,7 +42,7 @@ fn edit(
     })
 }
 
-/// The controls. `run` is one of those that are compared.
+/// Renders the form. `run` is one of the compared runs.
 pub(super) fn form(
     run: &Scenario,
     settings: Settings,

@@ -5,22 +5,22 @@ use coordinator_core::{
     num::bounded,
 };
 
-/// How many bars there are at most.
+/// The maximum number of bars.
 const MOST_BARS: u32 = 16;
 
-/// Histograms of one cost, a distribution each.
+/// Histograms of one cost, one per distribution.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Histograms {
-    /// The least value of the first bar.
+    /// The lower bound of the first bar.
     from: u32,
-    /// How many values a bar has.
+    /// The number of values per bar.
     width: u32,
     /// The runs of each bar, in the order of the distributions.
     pub bars: Vec<Vec<Option<Group>>>,
 }
 
 impl Histograms {
-    /// The histograms with the thinnest bars on which all of these have room. What is absent has no runs.
+    /// Builds histograms with the narrowest bars that cover all distributions. A `None` entry has no runs.
     pub fn of(distributions: &[Option<&Distribution>]) -> Option<Self> {
         let known = || distributions.iter().copied().flatten();
         let least = known().map(|it| it.least.0).min()?;
@@ -44,7 +44,7 @@ impl Histograms {
         Some(Self { from, width, bars: distributions.iter().copied().map(bars).collect() })
     }
 
-    /// The values of a bar, in words.
+    /// Formats the range of a bar.
     pub fn values(&self, bar: usize) -> String {
         let from = self.from + bounded::<u32>(bar) * self.width;
         match self.width {
@@ -53,7 +53,7 @@ impl Histograms {
         }
     }
 
-    /// The tallest bar of all.
+    /// Returns the number of runs in the tallest bar.
     pub fn most_runs(&self) -> u32 {
         self.bars.iter().flatten().flatten().map(|it| it.runs).max().unwrap_or(1)
     }

@@ -12,17 +12,17 @@ use crate::{
     routes::compare::settings::Settings,
 };
 
-/// How many runs a worker takes at once.
+/// The number of runs per worker request.
 const PART: u32 = 500;
 
-/// Many runs, and the ways to begin and to end them.
+/// A handle for starting, stopping and observing a batch.
 #[derive(Clone)]
 pub(super) struct BatchHandle {
     pub(super) counts: UseReducerHandle<Counts>,
     pool: PoolHandle,
 }
 
-/// Many runs of the page; they end with it.
+/// Creates a batch handle. The batch stops when the page closes.
 #[hook]
 pub(super) fn use_batch() -> BatchHandle {
     let counts = use_reducer(Counts::default);
@@ -31,7 +31,7 @@ pub(super) fn use_batch() -> BatchHandle {
 }
 
 impl BatchHandle {
-    /// Plays runs like these. Those that were asked for before are forgotten.
+    /// Starts a batch based on the runs in `like`, discarding earlier results.
     pub(super) fn start(&self, settings: Settings, like: &[Rc<Under>]) {
         let dispatcher = self.counts.dispatcher();
         let protocols: Vec<_> =
@@ -56,7 +56,7 @@ impl BatchHandle {
         self.pool.start(parts, heard);
     }
 
-    /// Ends them; what is counted stays.
+    /// Stops the batch, keeping the results so far.
     pub(super) fn stop(&self) {
         self.pool.stop();
         self.counts.dispatch(News::Ended);

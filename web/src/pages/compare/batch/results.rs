@@ -17,7 +17,7 @@ use super::{
 };
 use crate::{platform::focus, run::model::labels::grouped};
 
-/// A table with a column for each protocol.
+/// Renders a table with one column per protocol.
 pub(super) fn results(counts: &Counts) -> Html {
     let protocols = &counts.protocols;
     let rates = counts.settings.map(|it| it.rates).unwrap_or_default();
@@ -50,7 +50,7 @@ pub(super) fn results(counts: &Counts) -> Html {
     }
 }
 
-/// The rows that say how many of the runs there are of a kind.
+/// Renders the rows that count each kind of run.
 fn shares(protocols: &[Counted]) -> Vec<Html> {
     let row = |name: String, group: &dyn Fn(&Tally) -> Option<Group>| {
         html! {
@@ -81,7 +81,7 @@ fn shares(protocols: &[Counted]) -> Vec<Html> {
     rows
 }
 
-/// How many of the runs, with a link to the first of them.
+/// Renders a group's share of the runs, with a link to its first run.
 fn share(protocol: &Counted, group: Option<Group>) -> Html {
     let Some(Group { runs, seed }) = group else {
         return html! { <td>{ "0" }</td> };
@@ -95,13 +95,13 @@ fn share(protocol: &Counted, group: Option<Group>) -> Html {
     }
 }
 
-/// A link to the run of a seed; `about` says which it is.
+/// Renders a link to the run with `seed`. `about` describes that run.
 fn run(runs: &Runs, seed: u32, words: impl Into<AttrValue>, about: &str) -> Html {
     let title = format!("{about}. Opens the run with seed {seed}.");
     html! { <a href={runs.address(seed)} {title}>{ words.into() }</a> }
 }
 
-/// A share that is neither none nor all is not rounded to it.
+/// Returns a share in thousandths, never rounding a partial share to 0 or 1000.
 fn thousandths(part: u32, all: u32) -> u64 {
     let (part, all) = (u64::from(part), u64::from(all).max(1));
     let rounded = (part * 1_000 + all / 2) / all;
@@ -112,7 +112,7 @@ fn percent(thousandths: u64) -> String {
     format!("{}.{}%", thousandths / 10, thousandths % 10)
 }
 
-/// The row of a cost; none if it is 0 in all runs.
+/// Renders the row for a cost, or returns `None` if it is 0 in every run.
 fn cost(quantity: &Quantity, protocols: &[Counted]) -> Option<Html> {
     let all: Vec<_> = protocols.iter().map(|it| it.tally.costs.get(quantity)).collect();
     if all.iter().flatten().all(|it| it.greatest.0 == 0) {
@@ -137,7 +137,7 @@ fn cost(quantity: &Quantity, protocols: &[Counted]) -> Option<Html> {
     })
 }
 
-/// The bars, each a link to its first run. They are one stop for the Tab key; arrow keys go from bar to bar.
+/// Renders bars that link to their first run. They form one tab stop, and arrow keys move between them.
 fn histogram(protocol: &Counted, histograms: &Histograms, bars: &[Option<Group>]) -> Html {
     let first = bars.iter().position(Option::is_some);
     let most = histograms.most_runs();

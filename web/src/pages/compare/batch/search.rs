@@ -15,13 +15,13 @@ use crate::{
 /// The properties of [`EverySchedule`].
 #[derive(Clone, PartialEq, Properties)]
 pub(super) struct EveryScheduleProps {
-    /// The code of the run whose protocol, options and votes count.
+    /// The code of the run that supplies the protocol, options and votes.
     pub(super) link: String,
-    /// A fault of each kind that happens by chance may happen once.
+    /// The fault rates. The search allows one fault of each kind with a non-zero rate.
     pub(super) rates: FaultRates,
 }
 
-/// Searches every schedule for a violation, if asked to, and says what came of it.
+/// Searches every schedule for a violation on request, and shows the result.
 #[component]
 pub(super) fn EverySchedule(props: &EveryScheduleProps) -> Html {
     let search = use_search();

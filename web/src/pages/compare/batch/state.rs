@@ -16,16 +16,16 @@ use yew::{AttrValue, Reducible};
 
 use crate::{platform::worker::Answer, routes::compare::settings::Settings};
 
-/// What is known of the runs that were asked for last.
+/// The results of the latest batch.
 #[derive(Clone, Debug, Default)]
 pub struct Counts {
-    /// What they have in common; absent if none were asked for.
+    /// The batch settings, or `None` if no batch was requested.
     pub settings: Option<Settings>,
     /// The protocols, in the order in which they are compared.
     pub protocols: Vec<Counted>,
-    /// Whether workers are at it.
+    /// Whether the workers are running.
     pub running: bool,
-    /// When they began and when they were last heard, in milliseconds.
+    /// The times of the start and of the latest reply, in milliseconds.
     begun: f64,
     heard: f64,
 }
@@ -33,15 +33,15 @@ pub struct Counts {
 /// The runs of one protocol.
 #[derive(Clone, Debug)]
 pub struct Counted {
-    /// The run that they are like, as it is compared.
+    /// The base run from the comparison.
     pub like: Scenario,
-    /// The same with the latency of these runs, as a code.
+    /// The link code of the base run with the batch's latency.
     pub link: String,
-    /// Plays each of them.
+    /// The source of individual runs.
     pub runs: Rc<Runs>,
-    /// What came of them.
+    /// The accumulated results.
     pub tally: Tally,
-    /// Why some of them could not be played, as a sentence.
+    /// The error message, if some runs could not be simulated.
     pub failed: Option<String>,
 }
 
@@ -51,31 +51,31 @@ pub struct Runs {
     batch: Batch,
     /// The verdict of one run, which lists the properties of this protocol.
     verdict: OnceCell<Verdict>,
-    /// Those that were asked for; a seed stands for many runs, so that there are few.
+    /// Cached URLs by seed. The cache stays small because each linked seed represents many runs.
     addresses: RefCell<BTreeMap<u32, AttrValue>>,
 }
 
-/// What happens to [`Counts`]; times are in milliseconds.
+/// An update to [`Counts`]. Times are in milliseconds.
 #[derive(Clone, Debug)]
 #[allow(
     clippy::large_enum_variant,
     reason = "heard once and kept nowhere; large with 64-bit pointers only"
 )]
 pub enum News {
-    /// Runs like these are asked for.
+    /// A batch was requested.
     Asked(Settings, Vec<Counted>, f64),
-    /// A worker says something about the runs of the protocol at a place.
+    /// A worker replied about the protocol at an index.
     Heard(usize, Answer, f64),
     /// All workers have ended.
     Ended,
 }
 
 impl Counted {
-    /// None yet of runs like this one.
+    /// Creates an empty tally for runs based on `like`.
     ///
     /// # Panics
     ///
-    /// If there are no such runs. Form and address have no such settings.
+    /// If the settings are invalid for the run. The form and the URL parser never produce such settings.
     pub fn new(settings: &Settings, like: Scenario) -> Self {
         let run = settings.apply(&like).expect("form and address keep the latency possible");
         let batch = Batch::new(&run, settings.rates, CONVENTION);
@@ -85,7 +85,7 @@ impl Counted {
         Self { like, link, runs, tally: Tally::default(), failed: None }
     }
 
-    /// What the protocol is called: by its variant.
+    /// Returns the name of the variant.
     pub fn name(&self) -> &'static str {
         self.like.info().variant_of(&self.like.options).name
     }
@@ -101,7 +101,7 @@ impl Runs {
         verdict.property(id).map(|property| format!("{} ({id})", property.name))
     }
 
-    /// Opens the run of a seed in Play.
+    /// Returns the Play URL of the run with `seed`.
     pub fn address(&self, seed: u32) -> AttrValue {
         let mut known = self.addresses.borrow_mut();
         let address = known.entry(seed).or_insert_with(|| {
@@ -114,18 +114,18 @@ impl Runs {
 }
 
 impl Counts {
-    /// How many runs are counted, of all protocols.
+    /// Returns the number of finished runs across all protocols.
     pub fn done(&self) -> u32 {
         self.protocols.iter().map(|it| it.tally.runs).sum()
     }
 
-    /// How many runs were asked for, of all protocols.
+    /// Returns the number of requested runs across all protocols.
     pub fn all(&self) -> u32 {
         let each = self.settings.map_or(0, |it| it.runs);
         self.protocols.iter().map(|_| each).sum()
     }
 
-    /// How many runs a second were played.
+    /// Returns the number of runs simulated per second.
     pub fn per_second(&self) -> u64 {
         #[expect(
             clippy::cast_possible_truncation,

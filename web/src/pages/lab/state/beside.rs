@@ -9,7 +9,7 @@ use crate::{
 };
 
 impl State {
-    /// What does right what the text is meant to do: the answer of the stage, or else the template that it was made from.
+    /// Returns the reference solution: the stage's answer, or else the template that the source is based on.
     pub fn model(&self) -> Option<Model<'_>> {
         let model = if let Some(stage) = self.open_stage() {
             Model { name: "the model answer", text: &stage.answer }
@@ -21,7 +21,7 @@ impl State {
         (*model.text != *self.document.text).then_some(model)
     }
 
-    /// Draws the same run of the model beside that of the text.
+    /// Shows the model answer's run alongside the user's.
     pub(super) fn draw_model(&mut self) {
         let beside = self.model().and_then(|model| ModelRun::new(&self.run.run, model));
         self.drawing = beside.map_or(Drawing::Messages, |it| Drawing::WithModel(Box::new(it)));
@@ -36,7 +36,7 @@ impl State {
         }
     }
 
-    /// Lets the run of the model go along with that of the text.
+    /// Synchronises the model answer's run with the user's.
     pub(super) fn keep_beside(&mut self) {
         if matches!(&self.drawing, Drawing::WithModel(both) if !both.is_beside(&self.run.run)) {
             self.draw_model();

@@ -17,7 +17,7 @@ impl State {
         }
     }
 
-    /// Takes what a stage brings. The visitor's text before it stays as a version.
+    /// Applies a loaded stage, saving the previous source as a version.
     pub(super) fn begin(&mut self, name: &str, came: Result<Rc<Stage>, String>, now: f64) {
         let Some(open) = self.stage.as_mut().filter(|open| *open.name == *name) else { return };
         match came {
@@ -40,13 +40,13 @@ impl State {
         }
     }
 
-    /// The visitor's text whose place the stage's took, until that is changed.
+    /// Returns the source that the starter code replaced, until the starter code is edited.
     pub fn text_before_stage(&self) -> Option<&Rc<str>> {
         let is_new = self.open_stage().is_some_and(|stage| *stage.start == *self.document.text);
         self.stage.as_ref().filter(|_| is_new)?.before.as_ref()
     }
 
-    /// Goes on with that text.
+    /// Restores the source that the starter code replaced.
     pub(super) fn resume(&mut self, now: f64) {
         if let Some(text) = self.text_before_stage().cloned() {
             self.document.type_in(&text, now);
@@ -54,7 +54,7 @@ impl State {
         }
     }
 
-    /// Goes on to the next stage, with the same text if that is what it begins with.
+    /// Opens the next stage, keeping the source if that stage builds on it.
     pub(super) fn go_on(&mut self) {
         let stage = self.stage.as_ref().and_then(|open| open.stage.as_ref());
         if let Some(next) = stage.and_then(|stage| stage.next.as_ref()) {

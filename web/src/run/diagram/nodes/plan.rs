@@ -8,21 +8,21 @@ use coordinator_core::{
 use super::{CAPTION, Density, LADDER, MARGIN, PADDING, StageLayout};
 use crate::run::diagram::{Point, Rect, Size, round};
 
-/// How participants stand around those in the middle.
+/// The arrangement of participants around the centre.
 #[derive(Clone, Copy)]
 pub(super) enum Shape {
     /// On an arc at the bottom.
     Fan,
-    /// On so many rings; from ring to ring it is so many per cent of a card.
+    /// On rings, given their number and their spacing as a percentage of a card.
     Rings(u8, i32),
 }
 
-/// The machines of a run, and what each is for.
+/// The machines of a run, grouped by role.
 pub(super) struct Plan {
     machines: Vec<Vec<ProcessId>>,
-    /// Those with a process that leads.
+    /// The machines that host a leader.
     hubs: Vec<usize>,
-    /// Those with acceptors alone.
+    /// The machines that host only acceptors.
     acceptors: Vec<usize>,
     /// All others.
     pub(super) around: Vec<usize>,
@@ -61,14 +61,14 @@ impl Plan {
         self.fits(density, &boxes).then_some(boxes)
     }
 
-    /// The room between two machines, and between the ring and what is inside it. A low stage takes less of the latter
-    /// before it takes smaller cards.
+    /// Returns the gap between machines, and the gap inside the ring. A low view shrinks the latter before it shrinks
+    /// the cards.
     const fn gaps(&self, density: Density) -> (i32, i32) {
         let (gap, clearing) = density.gaps();
         (gap, if self.room.height < LADDER[0] { clearing * 2 / 3 } else { clearing })
     }
 
-    /// The size of a machine.
+    /// Returns the size of a machine.
     fn machine(&self, place: usize, density: Density) -> Size {
         let count: i32 = bounded(self.machines[place].len());
         let card = density.card();
@@ -81,7 +81,7 @@ impl Plan {
         }
     }
 
-    /// A size that holds each of these machines.
+    /// Returns a size large enough for any of these machines.
     fn greatest(&self, places: &[usize], density: Density) -> Size {
         let card = density.card();
         places.iter().map(|place| self.machine(*place, density)).fold(card, |one, other| Size {
@@ -90,8 +90,7 @@ impl Plan {
         })
     }
 
-    /// Places machines side by side in the middle of the room, in as many rows as their widths need;
-    /// how far down they reach.
+    /// Places machines in centred rows, wrapping as needed. Returns the bottom edge.
     fn rows(
         &self,
         places: &[usize],
@@ -121,8 +120,8 @@ impl Plan {
         bottom
     }
 
-    /// Who leads, and the acceptors below, from `top` downwards; how far they reach. Where nobody
-    /// stands beside them they spread, as far as they still stand in one row.
+    /// Places the leaders and then the acceptors from `top` downwards, and returns the bottom edge. With `spread`, the
+    /// acceptors are spaced further apart if they still fit in one row.
     fn middle(&self, density: Density, top: i32, spread: bool, boxes: &mut [Rect]) -> i32 {
         let (gap, clearing) = self.gaps(density);
         let card = density.card().width;
@@ -137,7 +136,7 @@ impl Plan {
         self.rows(&self.acceptors, density, wanted.max(gap + 2), bottom + clearing, boxes)
     }
 
-    /// Who leads above, the others on an arc at the bottom.
+    /// Places the leaders at the top and the others on an arc below.
     fn fan(&self, density: Density) -> Option<Vec<Rect>> {
         if self.hubs.is_empty() {
             return None;
@@ -164,7 +163,7 @@ impl Plan {
         Some(boxes)
     }
 
-    /// Who leads and the acceptors in the middle, the others on rings around them.
+    /// Places the leaders and acceptors in the centre and the others on rings.
     fn rings(&self, density: Density, rings: u8, pitch: i32) -> Option<Vec<Rect>> {
         let mut boxes = vec![Rect::default(); self.machines.len()];
         let middle = Point { x: self.room.width / 2, y: self.room.height / 2 };
@@ -208,7 +207,7 @@ impl Plan {
         Some(boxes)
     }
 
-    /// Rows of the smallest cards, with who leads and the acceptors between them; the height it takes.
+    /// Places the smallest cards in rows, with the leaders and acceptors in between. Also returns the height.
     pub(super) fn grid(&self) -> (Vec<Rect>, i32) {
         const CLEARING: i32 = 40;
         let density = Density::Micro;
@@ -271,7 +270,7 @@ impl Plan {
     }
 }
 
-/// About how long the way around is.
+/// Estimates the perimeter of a ring.
 fn perimeter(radii: (f64, f64)) -> f64 {
     4.0 * (radii.0.max(0.0) + radii.1.max(0.0))
 }
@@ -281,7 +280,7 @@ fn bend(part: f64) -> f64 {
     part.abs().powf(0.7).copysign(part)
 }
 
-/// `count` spots at equal distances around a rounded rectangle, clockwise from above.
+/// Returns `count` evenly spaced points on a rounded rectangle, clockwise from the top.
 fn around(middle: Point, radii: (f64, f64), count: usize, shifted: bool) -> Vec<Point> {
     const SAMPLES: usize = 720;
     // The cosine and the sine of the angle from one sample to the next.

@@ -6,22 +6,22 @@ use serde::{Deserialize, Serialize};
 use super::History;
 use crate::run::model::packed::{pack, unpack};
 
-/// How long the text may be. Some thousand runs fit, unless their authors wrote much beside them.
+/// The maximum serialised size, which fits a few thousand runs without long notes.
 const MOST_BYTES: usize = 500_000;
 
-/// What a visit has beside the run that is open.
+/// The session state that accompanies the open run.
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Visit {
-    /// Undo, redo and the branches, of which the current one has the run that is open.
+    /// The undo history and branches. The current branch holds the open run.
     pub history: History,
-    /// The places of its interventions that were made by hand.
+    /// The indices of the manually added interventions.
     pub by_hand: Vec<u16>,
-    /// The furthest that it was seen.
+    /// The furthest cursor viewed.
     pub furthest: u32,
 }
 
 impl Visit {
-    /// The text that [`Self::of_text`] reads. Of a visit that is too long the acts of long ago are left out.
+    /// Serialises the session for [`Self::of_text`], dropping the oldest history if it is too large.
     pub fn to_text(mut self) -> String {
         loop {
             let text = pack(&self);
@@ -31,14 +31,14 @@ impl Visit {
         }
     }
 
-    /// Reads a text; nothing if it is that of something else.
+    /// Parses a saved session. Returns `None` if it is invalid.
     pub fn of_text(text: &str) -> Option<Self> {
         unpack(text)
     }
 }
 
 impl History {
-    /// Goes on with the run that is open now. Tells whether it is the one that was open before; nothing if there was none.
+    /// Resumes with `scenario`, also returning whether it was the open run. Returns `None` if no run was open.
     pub fn resumed(mut self, scenario: &Scenario, cursor: u32) -> Option<(Self, bool)> {
         let last = self.find(self.current)?.clone();
         let is_same = last.scenario == *scenario;
@@ -49,8 +49,8 @@ impl History {
         Some((self, is_same))
     }
 
-    /// Forgets the older half of what can be undone, else what can be redone, else all branches but the current one. Tells
-    /// whether there was anything.
+    /// Drops the older half of the undo stack, or else the redo stack, or else all other branches. Returns whether
+    /// anything was dropped.
     fn forget_some(&mut self) -> bool {
         if !self.past.is_empty() {
             self.past = self.past.split_off(self.past.len().div_ceil(2));
@@ -66,7 +66,7 @@ impl History {
     }
 }
 
-/// A run as the code of its link.
+/// Serialises a run as its link code.
 pub(super) mod as_code {
     use coordinator_core::scenario::{Link, Scenario};
     use serde::{Deserialize as _, Deserializer, Serializer, de::Error as _};

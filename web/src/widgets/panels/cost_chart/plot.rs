@@ -17,10 +17,10 @@ use crate::{
     widgets::controls::term::{of_variant, term},
 };
 
-/// Lines differ in their dashes too.
+/// The dash patterns, so that lines differ by more than colour.
 const DASHES: [&str; 8] =
     ["", "14 6", "4 6", "20 6 4 6", "28 8", "10 4 2 4 2 4", "2 10", "16 4 6 4"];
-/// From one simulation to the next: a frame is left to the page.
+/// The pause between simulations, which lets the page render a frame.
 const PAUSE_MS: u32 = 16;
 
 #[derive(Clone, PartialEq, Properties)]
@@ -29,10 +29,10 @@ pub(super) struct PlotProps {
     pub(super) run: Rc<Run>,
 }
 
-/// What was simulated, by curve, for each of some numbers of participants; it grows as the page has time.
+/// The simulated costs by curve and participant count, filled in incrementally.
 type Points = Vec<Option<u32>>;
 
-/// The answer to a question.
+/// Renders the chart for the given settings.
 #[component]
 pub(super) fn Plot(props: &PlotProps) -> Html {
     let PlotProps { question, run } = props;
@@ -66,23 +66,23 @@ pub(super) fn Plot(props: &PlotProps) -> Html {
     }
 }
 
-/// The run that is open, among the lines.
+/// The open run's position on the chart.
 struct Here {
-    /// Its number of participants.
+    /// The number of participants.
     number: u8,
-    /// What it costs, if nothing fails in it and all commit, as in the runs of the lines.
+    /// The run's cost, if it is failure-free and commits like the plotted runs.
     value: Option<u32>,
-    /// What the failure-free runs of as many participants cost, by curve.
+    /// Each curve's failure-free cost with the same number of participants.
     others: Points,
 }
 
-/// Whether a run is failure-free and commits.
+/// Returns whether a run is failure-free and commits.
 fn is_like_the_lines(run: &Run) -> bool {
     let scenario = run.scenario();
     scenario.is_undisturbed() && scenario.votes.iter().all(|vote| *vote == WorkOutcome::Done)
 }
 
-/// Simulates a run after the other, each in a frame of its own.
+/// Simulates the runs, one per frame.
 #[hook]
 fn use_simulated(question: Question, curves: &Rc<Vec<Curve>>, numbers: &[u8]) -> Points {
     let all = use_state(|| (numbers.to_vec(), Points::new()));
@@ -167,7 +167,7 @@ fn chart(
     }
 }
 
-/// The number of participants of the run that is open, and its own point, if it has one. `across` ends with the letter.
+/// Marks the open run's participant count and its cost, if any. `across` ends with the axis variable.
 fn of_run(axes: Axes, number: u32, here: Option<(u32, u32)>, across: &str) -> Html {
     let x = axes.at((number, 0)).x;
     let letter = across.rsplit(' ').next().unwrap_or_default();
@@ -185,7 +185,7 @@ fn of_run(axes: Axes, number: u32, here: Option<(u32, u32)>, across: &str) -> Ht
     }
 }
 
-/// The axes and their numbers.
+/// Renders the axes and their labels.
 fn frame(axes: Axes, name: &'static str) -> Html {
     let across = SIMULATED.into_iter().map(u32::from).filter(|it| ![2, 3, 5].contains(it));
     html! {
@@ -205,7 +205,7 @@ fn frame(axes: Axes, name: &'static str) -> Html {
     }
 }
 
-/// The variants behind the letters; that of the run is marked.
+/// Renders the legend, highlighting the run's variant.
 fn key(curves: &[Curve], run: &Run, here: Option<&Here>) -> Html {
     let scenario = run.scenario();
     let own = scenario.info().variant_of(&scenario.options).id;

@@ -25,7 +25,7 @@ use crate::{
     },
 };
 
-/// The interventions of the run, each with a way to take it out.
+/// Lists the run's interventions, each with a remove button.
 pub(crate) fn faults(run: &Run, dispatch: &Dispatch, worker: &WorkerHandle) -> Html {
     let all = &run.scenario().interventions;
     let (order, faults): (Vec<usize>, Vec<usize>) =
@@ -68,7 +68,7 @@ fn check(dispatch: &Dispatch) -> Callback<MouseEvent> {
     Callback::from(move |_| dispatch.dispatch(Action::Go(Screen::Check)))
 }
 
-/// Asks the worker for the same outcome with the fewest faults.
+/// Returns a callback that minimises the faults while preserving the outcome.
 fn shrink(run: &Run, dispatch: &Dispatch, worker: &WorkerHandle) -> Callback<MouseEvent> {
     let (of, dispatch, worker) = (run.scenario().clone(), dispatch.clone(), worker.clone());
     Callback::from(move |_| {

@@ -13,7 +13,7 @@ use crate::widgets::controls::{
     term::term,
 };
 
-/// The environment and the seed of the run.
+/// Renders the environment and seed fields.
 pub(crate) fn times(props: &Choices) -> Html {
     let scenario = props.run.scenario();
     let environment = scenario.environment;
@@ -46,8 +46,8 @@ pub(crate) fn times(props: &Choices) -> Html {
     }
 }
 
-/// How long an answer to a message can take, if that is no less than the first wait of a timer: two messages, local work
-/// and a forced write between them. Random times without an upper bound count with their mean.
+/// Returns the worst-case response time if it is at least the first timeout. A response takes two messages, local work
+/// and a forced write. Unbounded random durations use their mean.
 fn slower_answer(environment: &Environment) -> Option<u32> {
     let latency = match environment.latency {
         Latency::Constant(ticks) | Latency::Uniform(_, ticks) | Latency::Exponential(ticks) => {
@@ -88,7 +88,7 @@ fn number(
     field((id, name), "", props.error_at(id), number_field(id, value, (least, greatest), onchange))
 }
 
-/// A number of ticks; the field lets no more through.
+/// Narrows a tick count, which the field has already bounded.
 fn short(ticks: u32) -> u16 {
     bounded(ticks)
 }

@@ -33,7 +33,7 @@ impl StageInput<'_> {
         }
     }
 
-    /// The messages that were lost in the step before.
+    /// Returns the recently lost messages.
     pub(super) fn ghosts(&self, space: &mut FreeSpace) -> Vec<GhostModel> {
         let (trace, timeline) = (&self.run.trace, &self.run.timeline);
         let now = timeline.at_ms(self.cursor);
