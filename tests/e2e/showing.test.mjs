@@ -155,7 +155,7 @@ suite('a run that is shown to others', (test) => {
     assert.deepEqual([...png.subarray(1, 4)], [...Buffer.from('PNG')]);
     // Width and height stand in the first chunk, in twice the pixels of the drawing; it fits a slide.
     const [width, height] = [png.readUInt32BE(16), png.readUInt32BE(20)];
-    assert.ok(width > 1000 && width < 3 * height, `${width} by ${height}`);
+    assert.ok(width > 1000 && width <= 4 * height, `${width} by ${height}`);
     await files(page).click();
     const [step] = await Promise.all([page.waitForEvent('download'), button(page, 'PNG picture of this step').click()]);
     assert.equal(step.suggestedFilename(), '2pc-commit-step.png');

@@ -48,6 +48,17 @@ pub fn comparison(code: &str) -> String {
     format!("{COMPARE_PAGE}{COMPARE_ROUTE}{code}")
 }
 
+/// Returns the URL that opens a screen from another page. Play reopens the tab's last run.
+pub fn entry_url(screen: Screen) -> String {
+    let fragment = if screen == Screen::Play { RESUME_ROUTE.into() } else { screen.url(FIRST.id) };
+    format!("{PLAY_PAGE}{fragment}")
+}
+
+/// Returns whether a fragment asks for the tab's last run.
+pub fn is_resume(fragment: &str) -> bool {
+    fragment == RESUME_ROUTE
+}
+
 /// Returns the URL that checks a run with the settings in `query`. `base` is the playground's URL.
 pub(crate) fn check(base: &str, code: &str, query: &str) -> String {
     format!("{base}{}{code}?{query}", Screen::Check.route())

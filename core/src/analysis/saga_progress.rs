@@ -98,7 +98,7 @@ pub enum Forward {
 pub enum Backward {
     /// Not requested.
     Waiting,
-    /// Requested.
+    /// The command has been sent, and its result is not known yet.
     Asked,
     /// Applied this many times.
     Done(u8),

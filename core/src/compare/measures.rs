@@ -33,7 +33,7 @@ pub struct Measure {
 /// The value of a measure in one run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Value {
-    /// Text.
+    /// A non-numeric value, such as an outcome.
     Words(String),
     /// A number of messages, or of log writes.
     Count(u32),

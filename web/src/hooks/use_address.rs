@@ -174,7 +174,7 @@ fn write(state: &State, opened: bool) {
 /// Returns the decoded URL fragment, or an empty string if there is none.
 pub fn received() -> String {
     let text = page::decoded_fragment();
-    if text == routes::RESUME_ROUTE {
+    if routes::is_resume(&text) {
         return storage::read_in_tab(LAST_RUN)
             .unwrap_or_else(|| routes::first_run(Screen::Play, 0));
     }

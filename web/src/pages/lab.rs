@@ -139,22 +139,7 @@ pub fn Lab() -> Html {
                     }
                     { writes(requests.writes.as_ref(), &weighing) }
                 </section>
-                <div class="lab-run">
-                    if state.document.program.is_none() {
-                        <p class="told">{ earlier(&state) }</p>
-                    }
-                    if let Drawing::WithModel(both) = &state.drawing {
-                        { beside::own(&state, both, &dispatch) }
-                    } else {
-                        { scene(&state.run, &at, &dispatch, Place::Page) }
-                    }
-                    { drawings(&state) }
-                    { match &state.drawing {
-                        Drawing::Messages => beside::diagram(&state.run, None, &dispatch),
-                        Drawing::States => state_diagrams(&state, &at),
-                        Drawing::WithModel(_) => beside::model(&state),
-                    } }
-                </div>
+                { run_pane(&state, &at, &dispatch) }
             </main>
             { transport(&state.run, &at, (0, run.end()), &dispatch) }
             { live_line(&at, state.run.playing, state.run.notice.as_ref().map(|it| &*it.words)) }
@@ -162,6 +147,28 @@ pub fn Lab() -> Html {
                 <ActionMenu run={run.clone()} {cursor} {request} past_of={state.run.past_of} {dispatch} />
             }
             <Help />
+        </div>
+    }
+}
+
+/// Renders the network view and the selected diagram.
+fn run_pane(state: &UseReducerHandle<Autosaved>, at: &Rc<AtCursor>, dispatch: &Dispatch) -> Html {
+    html! {
+        <div class="lab-run">
+            if state.document.program.is_none() {
+                <p class="told">{ earlier(state) }</p>
+            }
+            if let Drawing::WithModel(both) = &state.drawing {
+                { beside::own(state, both, dispatch) }
+            } else {
+                { scene(&state.run, at, dispatch, Place::Page) }
+            }
+            { drawings(state) }
+            { match &state.drawing {
+                Drawing::Messages => beside::diagram(&state.run, None, dispatch),
+                Drawing::States => state_diagrams(state, at),
+                Drawing::WithModel(_) => beside::model(state),
+            } }
         </div>
     }
 }

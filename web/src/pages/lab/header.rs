@@ -13,7 +13,7 @@ use super::{
 use crate::{
     hooks::use_address,
     platform::{clipboard, dialog, focus, worker::WorkerHandle},
-    routes::{LAB_PAGE, LEARN_PAGE, PLAY_PAGE, RESUME_ROUTE, Screen, comparison, theme::Theme},
+    routes::{LAB_PAGE, LEARN_PAGE, Screen, comparison, entry_url, theme::Theme},
     run::store::{Action as RunAction, Dispatch},
     widgets::controls::{
         export_formats::ExportFormats,
@@ -69,11 +69,6 @@ pub(super) fn top_bar(
     }
 }
 
-fn url(screen: Screen) -> String {
-    let fragment = if screen == Screen::Play { RESUME_ROUTE.into() } else { screen.url(FIRST.id) };
-    format!("{PLAY_PAGE}{fragment}")
-}
-
 fn dialog_id(screen: Screen) -> &'static str {
     if screen == Screen::Play { "lab-to-play" } else { "lab-to-check" }
 }
@@ -87,7 +82,7 @@ fn screen_link(screen: Screen) -> Html {
             dialog::open(dialog_id(screen));
         }
     });
-    html! { <a href={url(screen)} aria-haspopup="dialog" {onclick}>{ screen.name() }</a> }
+    html! { <a href={entry_url(screen)} aria-haspopup="dialog" {onclick}>{ screen.name() }</a> }
 }
 
 fn choice(state: &UseReducerHandle<Autosaved>, screen: Screen) -> Html {
@@ -109,7 +104,7 @@ fn choice(state: &UseReducerHandle<Autosaved>, screen: Screen) -> Html {
             <p>{ format!("The {name} page supports only the built-in protocols. Your program runs here in the Lab.") }</p>
             <form method="dialog">
                 <button class="primary" onclick={stay}>{ format!("{name} my program") }</button>
-                <a href={url(screen)}>{ format!("{name} a built-in protocol") }</a>
+                <a href={entry_url(screen)}>{ format!("{name} a built-in protocol") }</a>
                 <button>{ "Cancel" }</button>
             </form>
         </dialog>
