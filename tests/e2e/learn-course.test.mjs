@@ -55,6 +55,17 @@ suite('the course', (test) => {
     await rail(other).getByText(/^2 of \d+ done$/).waitFor();
   }, { ...PHONE, ...STILL });
 
+  test('restores an answer without a warning, and without answering the next question', async ({ page, open }) => {
+    await open(TASK);
+    await guess(page, '12');
+    await rail(page).getByText(/^1 of \d+ done$/).waitFor();
+    await page.reload();
+    const exercise = block(page, 'predict-1');
+    await exercise.scrollIntoViewIfNeeded();
+    await exercise.getByText('of 4N = 12').waitFor();
+    assert.doesNotMatch(await exercise.innerText(), /The link points to step|Forced writes/);
+  }, STILL);
+
   test('counts progress that was saved without answers', async ({ page, open }) => {
     await open(TASK);
     const solved = (await exercises(page)).map((id) => `tasks/two-phase-commit#${id}`);

@@ -17,12 +17,15 @@ pub struct CountersProps {
     pub at: Rc<AtCursor>,
     /// The counting convention.
     pub convention: Convention,
+    /// Whether to omit the delays and the forced writes.
+    #[prop_or_default]
+    pub only_messages: bool,
 }
 
 /// Shows the costs so far next to the totals, such as "9 of 4N = 12".
 #[component]
 pub fn Counters(props: &CountersProps) -> Html {
-    let CountersProps { at, convention } = props;
+    let CountersProps { at, convention, only_messages } = props;
     let totals =
         use_memo((at.run.clone(), *convention), |(run, convention)| totals(run, *convention));
     let [messages, delays, writes, hint] = &*totals;
@@ -31,8 +34,10 @@ pub fn Counters(props: &CountersProps) -> Html {
     html! {
         <dl class="live-counters" title={hint}>
             { counter("Messages", "Messages between machines, excluding retries", Some(now.messages), messages) }
-            { counter("Message delays", "The longest chain of messages that leads to the outcome. Shown after the first decision.", delays_now, delays) }
-            { counter("Forced writes", "Log writes that must reach the disk before the process continues", Some(now.forced_writes), writes) }
+            if !only_messages {
+                { counter("Message delays", "The longest chain of messages that leads to the outcome. Shown after the first decision.", delays_now, delays) }
+                { counter("Forced writes", "Log writes that must reach the disk before the process continues", Some(now.forced_writes), writes) }
+            }
         </dl>
     }
 }

@@ -182,22 +182,25 @@ fn scores(task: &Break, place: Option<&Place>) -> Html {
     let solution = task.solution.as_deref().and_then(|reference| run::read(reference).ok());
     let (Some(place), Some(solution)) = (place, solution) else { return html! {} };
     let (own, known) = (Score::of(&place.run.trace), Score::of(&simulate(&solution)));
-    // What is published holds for runs in which nothing fails, such as the one to begin with.
+    // Published formulas apply only to runs without faults, such as the starting run.
     let start = run::read(&task.start).ok().map(|start| simulate(&start));
     let published = start.map(|start| formulas::expected(&start, Convention::RStar));
     let published = published.unwrap_or_default();
+    let has_formula = published.messages.is_some() || published.forced_writes.is_some();
     let row = |name: &'static str, own: u32, known: u32, formula: Option<&Formula>| {
         let formula = formula.map(|it| format!("{} = {}", it.expression, it.value));
         html! {
             <tr key={name}>
                 <th scope="row">{ name }</th><td>{ own }</td><td>{ known }</td>
-                <td>{ formula.unwrap_or_default() }</td>
+                if has_formula { <td>{ formula.unwrap_or_default() }</td> }
             </tr>
         }
     };
     html! {
         <table class="scores" tabindex="0">
-            <thead><tr><td></td><th scope="col">{ "Your run" }</th><th scope="col">{ "Sample solution" }</th><th scope="col">{ "Formula without faults" }</th></tr></thead>
+            <thead><tr><td></td><th scope="col">{ "Your run" }</th><th scope="col">{ "Sample solution" }</th>
+                if has_formula { <th scope="col">{ "Formula without faults" }</th> }
+            </tr></thead>
             <tbody>
                 { row("Faults", own.faults, known.faults, None) }
                 { row("Messages", own.messages, known.messages, published.messages.as_ref()) }

@@ -194,7 +194,7 @@ fn answered(
                 Err(why) => html! { <p role="alert">{ why }</p> },
             } }
             <p><a href={format!("{}#answer", question.address)}>{ "Open this question’s page" }</a></p>
-            <div class="player-row" role="group" aria-label="Did you know it?">
+            <div class="player-row" role="group" aria-label="Did you know the answer?">
                 <button type="button" class="primary" onclick={rate(true)}>{ "I knew it" }</button>
                 <button type="button" onclick={rate(false)}>{ "I missed it" }</button>
             </div>

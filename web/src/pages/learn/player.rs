@@ -46,6 +46,8 @@ pub(super) struct Place {
 pub(super) enum Extra {
     /// The live counters. Figures omit them, because they would answer the questions that follow.
     Counters,
+    /// The message counter alone, for the same reason.
+    MessageCounter,
     /// Buttons for the faults that the exercise allows.
     Faults,
 }
@@ -153,8 +155,8 @@ pub(super) fn Player(props: &PlayerProps) -> Html {
     html! {
         <div ref={root} class="player" role="group" aria-label="Player" tabindex="-1" data-own-keys="" {onkeydown} {onfocusin}>
             { scene(&state, &at, &dispatch, scene::Place::Text) }
-            if props.extra == Some(Extra::Counters) {
-                <Counters at={at.clone()} convention={Convention::RStar} />
+            if let Some(extra @ (Extra::Counters | Extra::MessageCounter)) = props.extra {
+                <Counters at={at.clone()} convention={Convention::RStar} only_messages={extra == Extra::MessageCounter} />
             } else if props.extra == Some(Extra::Faults) {
                 { fault_buttons(props.may.as_deref(), &dispatch) }
             }

@@ -79,7 +79,8 @@ pub(super) fn Prediction(props: &PredictionProps) -> Html {
                     if !is_correct {
                         <button type="button" onclick={retry}>{ "Try again" }</button>
                     }
-                    <Player {scenario} {play} at={(!play).then_some(END)} extra={predict.answer.as_ref().map(|_| Extra::Counters)} />
+                    <Player {scenario} {play} at={(!play).then_some(END)}
+                        extra={predict.answer.as_deref().map(|it| if it == "messages" { Extra::MessageCounter } else { Extra::Counters })} />
                 </div>
             }
         </>

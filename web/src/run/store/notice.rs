@@ -40,7 +40,8 @@ impl State {
     /// Returns a notice if the run differs from when its link was created, or lacks the linked step.
     pub(super) fn mismatch(&self, link: &Link) -> Option<Notice> {
         let end = self.run.end();
-        if let Some(step) = link.cursor.filter(|step| *step > end) {
+        // The largest cursor means "the end", whatever the length of the run.
+        if let Some(step) = link.cursor.filter(|step| *step > end && *step != u32::MAX) {
             let words = format!(
                 "The link points to step {step}, but this run ends at step {end}. Showing the last step."
             );
