@@ -193,7 +193,7 @@ impl Words<'_> {
             .map(|(_, (name, made))| format!("{name} {made}"))
             .collect();
         let decisions =
-            if decisions.is_empty() { "none to make".into() } else { decisions.join(", ") };
+            if decisions.is_empty() { "none required".into() } else { decisions.join(", ") };
         let mut lines = vec![format!("Decisions: {decisions}"), "Verdict:".into()];
         for property in &self.0.verdict.properties {
             let ruling = match property.ruling {

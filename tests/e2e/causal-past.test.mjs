@@ -14,11 +14,11 @@ suite('what a process can know', (test) => {
   test('is asked for in its menu, and stays while the run goes on', async ({ page, open }) => {
     await open(DECIDED);
     await choose(page, process(page, 'p2'), 'Show the events it can know about');
-    await tells(page, 'p2 cannot know yet that C decided to commit or that p1 and p3 voted YES.');
+    await tells(page, 'p2 cannot yet know that C decided to commit or that p1 and p3 voted YES.');
     await settled(page);
     await assertAccessible(page);
     await page.keyboard.press('End');
-    await tells(page, 'p2 cannot know yet that p1 and p3 decided to commit.');
+    await tells(page, 'p2 cannot yet know that p1 and p3 decided to commit.');
     await page.keyboard.press('Escape');
     await words(page).waitFor({ state: 'detached' });
   });

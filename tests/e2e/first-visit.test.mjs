@@ -67,7 +67,7 @@ suite('a first visit', (test) => {
 
   test('may close the invitation and go on', async ({ page, open }) => {
     await firstRunPlayed(page, open);
-    await button(page, 'Close this invitation').click();
+    await button(page, 'Dismiss this tip').click();
     await invitation(page).waitFor({ state: 'detached' });
     await page.keyboard.press('Home');
     await eventually(async () => assert.equal(await step(page), 0));

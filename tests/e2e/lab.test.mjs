@@ -295,7 +295,7 @@ suite('the Lab', (test) => {
     await tabTo(page, same);
     await page.keyboard.press('Enter');
     const own = page.getByRole('button', { name: /^Yours: p\d is ready to vote YES\. p\d sends YES to C\./ });
-    const model = page.getByRole('button', { name: /^The model answer: p\d is ready to vote YES\. p\d force-writes prepare to its log\./ });
+    const model = page.getByRole('button', { name: /^The model answer: p\d is ready to vote YES\. p\d force-writes “prepare” to its log\./ });
     await own.waitFor();
     await model.waitFor();
     assert.equal(await page.locator('.st-parting').count(), 2);

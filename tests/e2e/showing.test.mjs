@@ -149,7 +149,7 @@ suite('a run that is shown to others', (test) => {
   test('is saved as a picture in pixels', async ({ page, open }) => {
     await open('#/play/2pc-commit');
     await files(page).click();
-    const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'PNG picture').click()]);
+    const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'PNG image').click()]);
     assert.equal(download.suggestedFilename(), '2pc-commit.png');
     const png = await readFile(await download.path());
     assert.deepEqual([...png.subarray(1, 4)], [...Buffer.from('PNG')]);
@@ -157,7 +157,7 @@ suite('a run that is shown to others', (test) => {
     const [width, height] = [png.readUInt32BE(16), png.readUInt32BE(20)];
     assert.ok(width > 1000 && width <= 4 * height, `${width} by ${height}`);
     await files(page).click();
-    const [step] = await Promise.all([page.waitForEvent('download'), button(page, 'PNG picture of this step').click()]);
+    const [step] = await Promise.all([page.waitForEvent('download'), button(page, 'PNG image of this step').click()]);
     assert.equal(step.suggestedFilename(), '2pc-commit-step.png');
   });
 

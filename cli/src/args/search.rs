@@ -25,7 +25,7 @@ Searches every schedule of SCENARIO's protocol and options. The faults come from
 may occur at any step and in any order. One process never crashes, unless --total-failure is given.
 
 A protocol name or a Lab source is searched with every combination of votes. A library run, a link or a scenario \
-file keeps its own votes. --votes overrides both. A Lab source of a saga has --work-failures 1 by default, as in \
+file keeps its own votes. --votes overrides both. A saga written in the Lab has --work-failures 1 by default, as in \
 `lab check`.
 
 The verdict is a table: each property holds, is violated, or is not checked. It applies only within the bounds \
@@ -186,8 +186,10 @@ impl Arguments for FaultBudget {
         let flag = |id: &'static str| Arg::new(id).long(id).action(ArgAction::SetTrue);
         for info in BUDGET_KINDS {
             command = command.arg(if info.id == WORK_FAILURES {
-                count(info.id)
-                    .help(format!("{} [default: 1 for a Lab source of a saga, else 0]", info.about))
+                count(info.id).help(format!(
+                    "{} [default: 1 for a saga written in the Lab, else 0]",
+                    info.about
+                ))
             } else {
                 count(info.id).default_value("0").help(info.about)
             });

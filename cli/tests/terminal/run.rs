@@ -30,7 +30,7 @@ fn a_commit_is_fine() {
     }
     let story = run["story"].as_array().expect("it is an array");
     assert_eq!(story.len(), 39);
-    let last = "C lazily writes end to its log.";
+    let last = "C lazily writes “end” to its log.";
     assert_eq!(story[38], json!({ "tick": 54, "sentence": last, "events": [last] }));
     assert_eq!(run.as_object().map(serde_json::Map::len), Some(8));
 }
@@ -204,7 +204,7 @@ fn a_convention_that_counts_other_runs_says_so() {
     );
     let all_read = r#"{"coordinator":1,"protocol":"2pc-pa","votes":["read","read"]}"#;
     let heard = say_with(&["run", "-"], all_read);
-    assert!(heard.out.contains("Decisions: none to make\n"), "{}", heard.out);
+    assert!(heard.out.contains("Decisions: none required\n"), "{}", heard.out);
 }
 
 #[test]

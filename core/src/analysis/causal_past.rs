@@ -72,16 +72,16 @@ impl CausalPast {
         matches!(message.fate, Fate::Received(step) if self.contains(message.to, step))
     }
 
-    /// Describes the significant events outside the past: `p2 cannot know yet that C decided to commit.`
+    /// Describes the significant events outside the past: `p2 cannot yet know that C decided to commit.`
     pub fn told(&self, trace: &Trace) -> String {
         let name = trace.setup.display_name(self.process);
         let clauses: Vec<String> =
             self.unknown(trace).into_iter().map(|(fact, who)| clause(trace, fact, who)).collect();
         match clauses.split_last() {
             None => format!("{name} could have heard about every decision and crash so far."),
-            Some((only, [])) => format!("{name} cannot know yet {only}."),
+            Some((only, [])) => format!("{name} cannot yet know {only}."),
             Some((last, rest)) => {
-                format!("{name} cannot know yet {} or {last}.", rest.join(", "))
+                format!("{name} cannot yet know {} or {last}.", rest.join(", "))
             }
         }
     }
@@ -179,7 +179,7 @@ mod tests {
         assert_eq!(told[0], "C could have heard about every decision and crash so far.");
         assert_eq!(
             told[2],
-            "p2 cannot know yet that C decided to commit or that p1 and p3 voted YES."
+            "p2 cannot yet know that C decided to commit or that p1 and p3 voted YES."
         );
     }
 

@@ -64,8 +64,7 @@ pub fn sentence(trace: &Trace, event: &Event) -> Option<String> {
         Event::Wrote { process, name: written, forced, .. } => {
             let how = if *forced { "force-writes" } else { "lazily writes" };
             let label = trace.setup.record_label(written);
-            let (open, close) = if label == *written { ("", "") } else { ("“", "”") };
-            format!("{} {how} {open}{label}{close} to its log.", name(process))
+            format!("{} {how} “{label}” to its log.", name(process))
         }
         Event::WorkBegan { process, work } => match work {
             Work::Prepare => format!("{} prepares.", name(process)),
@@ -82,7 +81,7 @@ pub fn sentence(trace: &Trace, event: &Event) -> Option<String> {
         Event::Recovered { process } => format!("{} restarts from its log.", name(process)),
         Event::Cut { from, to } => {
             format!(
-                "The network is cut: no message gets from {} to {}.",
+                "A partition blocks messages from {} to {}.",
                 trace.setup.display_names(*from),
                 trace.setup.display_names(*to)
             )

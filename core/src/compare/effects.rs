@@ -217,7 +217,7 @@ mod tests {
     fn the_order_of_a_write_and_a_message_is_a_difference() {
         let expected = [
             "p1 is ready to vote YES. p1 sends YES to C.",
-            "p1 is ready to vote YES. p1 force-writes prepare to its log.",
+            "p1 is ready to vote YES. p1 force-writes “prepare” to its log.",
         ];
         assert_eq!(parted("m1-yes-before-force"), Some(expected.map(String::from).into()));
     }

@@ -15,7 +15,10 @@ pub(super) fn rust_test(trace: &Trace) -> String {
         let _ = writeln!(text, "{line}");
     };
     let name = scenario.info().variant_of(&scenario.options).name;
-    line(&format!("//! {name}, as it was played: `{}`.", Link::new(scenario.clone()).address()));
+    line(&format!(
+        "//! {name}, exported from this run: `{}`.",
+        Link::new(scenario.clone()).address()
+    ));
     line(HEAD);
     line(&format!("const RUN: &str = {};\n", literal(&run)));
     line(TEST);
@@ -45,7 +48,7 @@ use coordinator_core::{
 ";
 
 const TEST: &str = r#"#[test]
-fn it_comes_to_the_same_end() {
+fn run_has_the_expected_outcome() {
     let run = Scenario::from_text(RUN).expect("it is a run");
     let trace = simulate(&run);
     let end = TraceCursor::at_end(&trace);

@@ -98,17 +98,17 @@ impl Atom {
             }
             Self::Is(predicate, ids) => {
                 let set: ProcessSet = ids.iter().copied().collect();
-                format!("{} {}", setup.names(set), predicate.words(set.len() == 1))
+                format!("{} {}", setup.display_names(set), predicate.words(set.len() == 1))
             }
             Self::Decided(decision, by) => {
-                let subject = by.map_or("some process", |id| setup.name(id));
+                let subject = by.map_or("some process", |id| setup.display_name(id));
                 let verb = match decision {
                     Decision::Commit => "committed",
                     Decision::Abort => "aborted",
                 };
                 format!("{subject} has {verb}")
             }
-            Self::State(id, state) => format!("{} is in state {state}", setup.name(*id)),
+            Self::State(id, state) => format!("{} is in state {state}", setup.display_name(*id)),
             Self::Holds(property) => format!("{} holds", with_name(property)),
             Self::Violated(None) => "some property is violated".into(),
             Self::Violated(Some(property)) => format!("{} is violated", with_name(property)),
@@ -127,16 +127,18 @@ impl Atom {
             }
             Self::Is(predicate, ids) => {
                 let set: ProcessSet = ids.iter().copied().collect();
-                format!("{} {}", setup.names(set), predicate.negated_words(set))
+                format!("{} {}", setup.display_names(set), predicate.negated_words(set))
             }
             Self::Decided(decision, by) => {
                 let verb = decision.past_tense(ProtocolFamily::AtomicCommit);
                 match by {
-                    Some(id) => format!("{} has not {verb}", setup.name(*id)),
+                    Some(id) => format!("{} has not {verb}", setup.display_name(*id)),
                     None => format!("no process has {verb}"),
                 }
             }
-            Self::State(id, state) => format!("{} is not in state {state}", setup.name(*id)),
+            Self::State(id, state) => {
+                format!("{} is not in state {state}", setup.display_name(*id))
+            }
             Self::Holds(property) => format!("{} does not hold", with_name(property)),
             Self::Violated(None) => "no property is violated".into(),
             Self::Violated(Some(property)) => format!("{} is not violated", with_name(property)),
@@ -270,7 +272,7 @@ impl Number {
         match self {
             Self::Counted(counter, None) => format!("the {}", counter.words()),
             Self::Counted(counter, Some(id)) => {
-                format!("the {} for {}", counter.words(), setup.name(*id))
+                format!("the {} for {}", counter.words(), setup.display_name(*id))
             }
             Self::Participants => format!("N ({})", setup.participants),
             other => other.text(setup),

@@ -109,7 +109,7 @@ impl PropertyReport {
             Finding::NotAsked if is_safety => {
                 "A safety search does not cover runs that never finish."
             }
-            Finding::NotAsked => "The goal is about another property.",
+            Finding::NotAsked => "This search checks a different property.",
             Finding::Open if check.query.skip > 0 => {
                 "Some faults were left out to find another run."
             }
@@ -151,9 +151,10 @@ fn untested(Query { scenario, budget, .. }: &Query, id: &str) -> Option<&'static
 /// Returns a caveat if the budget has a fault without its repair: a run with that fault need not finish.
 fn unrepaired(Query { budget, .. }: &Query) -> Option<&'static str> {
     if budget.halts() && budget.recoveries == 0 {
-        Some("Not tested after a crash: the budget has no recovery.")
+        Some("Not tested after a crash: the fault budget allows no recoveries.")
     } else {
-        (budget.cuts > 0 && budget.heals == 0)
-            .then_some("Not tested after a partition: the budget has no heal.")
+        (budget.cuts > 0 && budget.heals == 0).then_some(
+            "Not tested after a partition: the fault budget does not let the network heal.",
+        )
     }
 }

@@ -61,7 +61,7 @@ pub enum LinkError {
     #[error("no run in the library is called `{0}` or anything similar")]
     NoName(String),
     /// The text names a protocol instead of a run.
-    #[error("`{name}` is a protocol, not a run; the library has a run of it called `{run}`")]
+    #[error("`{name}` is a protocol, not a run; try the library run `{run}`")]
     ProtocolName {
         /// The protocol's name.
         name: String,

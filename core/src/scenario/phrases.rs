@@ -266,7 +266,10 @@ fn timer(text: &str, info: &ProtocolInfo) -> Result<u8, String> {
     let found = found.or_else(|| timers().find(|(_, it)| it.awaits.eq_ignore_ascii_case(text)));
     found.map(|(place, _)| place).ok_or_else(|| {
         let known: Vec<&str> = info.timers.iter().map(|timer| &*timer.awaits).collect();
-        format!("no timer waits for `{text}`; the timers wait for {}", known.join(", "))
+        format!(
+            "no timer waits for `{text}`; a process can time out waiting for {}",
+            known.join(", ")
+        )
     })
 }
 

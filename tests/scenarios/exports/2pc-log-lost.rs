@@ -1,4 +1,4 @@
-//! 2PC, as it was played: `#/play/2pc-log-lost`.
+//! 2PC, exported from this run: `#/play/2pc-log-lost`.
 
 use coordinator_core::{
     goal::{Expression, TraceCursor},
@@ -14,7 +14,7 @@ at tick 200: recover C
 ";
 
 #[test]
-fn it_comes_to_the_same_end() {
+fn run_has_the_expected_outcome() {
     let run = Scenario::from_text(RUN).expect("it is a run");
     let trace = simulate(&run);
     let end = TraceCursor::at_end(&trace);

@@ -1,4 +1,4 @@
-//! 2PC, as it was played: `#/play/2pc-partition`.
+//! 2PC, exported from this run: `#/play/2pc-partition`.
 
 use coordinator_core::{
     goal::{Expression, TraceCursor},
@@ -13,7 +13,7 @@ at tick 400: heal the network
 ";
 
 #[test]
-fn it_comes_to_the_same_end() {
+fn run_has_the_expected_outcome() {
     let run = Scenario::from_text(RUN).expect("it is a run");
     let trace = simulate(&run);
     let end = TraceCursor::at_end(&trace);

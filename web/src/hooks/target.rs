@@ -52,15 +52,22 @@ pub fn name(trace: &Trace, target: Selection) -> String {
         Selection::None => String::new(),
         Selection::Process(process) => {
             let role = setup.processes.get(process.index()).map_or("", |it| it.role.name());
-            format!("Process {}, {role}", setup.name(process))
+            format!("Process {}, {role}", setup.display_name(process))
         }
         Selection::Message(message) => match trace.messages.get(message.index()) {
             Some(it) => {
-                format!("Message {} from {} to {}", it.name, setup.name(it.from), setup.name(it.to))
+                format!(
+                    "Message {} from {} to {}",
+                    it.name,
+                    setup.display_name(it.from),
+                    setup.display_name(it.to)
+                )
             }
             None => "Message".into(),
         },
-        Selection::Link(a, b) => format!("Link between {} and {}", setup.name(a), setup.name(b)),
+        Selection::Link(a, b) => {
+            format!("Link between {} and {}", setup.display_name(a), setup.display_name(b))
+        }
     }
 }
 

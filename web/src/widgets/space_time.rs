@@ -102,7 +102,7 @@ pub fn SpaceTime(props: &SpaceTimeProps) -> Html {
     html! {
         <div ref={root} class="space-time" role="group" aria-label="Sequence diagram">
             <div ref={scroller} class="st-scroll" tabindex="0" role="group"
-                aria-label="One lane per process, with time running to the right. The Events tab \
+                aria-label="One lane per process, with time running to the right. In Play, the Events tab \
                         has the same information as text."
                 {onclick} oncontextmenu={gestures.context_menu} onpointerdown={gestures.down}
                 onpointermove={gestures.moved} onpointerup={gestures.up.clone()}

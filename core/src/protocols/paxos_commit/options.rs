@@ -112,8 +112,8 @@ mistakes! {
     IgnoresMbal {
         id: "M10",
         choice: "m10",
-        name: "An acceptor accepts in a ballot below its promise (M10)",
-        about: "An acceptor accepts in a ballot below the one that it has promised.",
+        name: "An acceptor ignores its promise to a higher ballot (M10)",
+        about: "An acceptor accepts a proposal even though it has promised a higher ballot.",
         breaks: "AC1",
         scenario: "m10-ignores-mbal",
     }
@@ -128,8 +128,8 @@ mistakes! {
     FreeIsPrepared {
         id: "M12",
         choice: "m12",
-        name: "A new leader proposes prepared for a missing vote (M12)",
-        about: "A new leader proposes prepared for a participant that never prepared.",
+        name: "A new leader proposes YES for a missing vote (M12)",
+        about: "A new leader proposes a YES vote for a participant that never prepared.",
         breaks: "AC3",
         scenario: "m12-free-choice-prepared",
     }

@@ -26,7 +26,7 @@ pub fn fact(setup: &Setup, value: &FactValue) -> String {
         FactValue::Processes(set) => names(setup, *set),
         FactValue::Number(number) => number.to_string(),
         FactValue::Word(word) => word.to_string(),
-        FactValue::Spent(option) => format!("none: bound “{}” reached", option.name),
+        FactValue::Spent(option) => format!("none (the “{}” limit was reached)", option.name),
     }
 }
 

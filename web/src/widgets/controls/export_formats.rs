@@ -34,8 +34,8 @@ pub fn ExportFormats(props: &ExportFormatsProps) -> Html {
         <>
             <h2>{ "Export this run as" }</h2>
             <ul>
-                { entry("PNG picture", save_picture(props)) }
-                { entry("PNG picture of this step", save_stage(props)) }
+                { entry("PNG image", save_picture(props)) }
+                { entry("PNG image of this step", save_stage(props)) }
                 { for Format::ALL.iter().map(|format| entry(format.info().name, save(props, *format))) }
             </ul>
         </>

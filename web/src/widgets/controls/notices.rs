@@ -112,7 +112,7 @@ pub fn invitation(dispatch: &Dispatch) -> Html {
                 }
                 <button type="button" onclick={act(Action::Restart)}>{ "Replay" }</button>
             </div>
-            <IconButton icon={Icon::Cross} name="Close this invitation" onclick={act(Action::Dismiss)} />
+            <IconButton icon={Icon::Cross} name="Dismiss this tip" onclick={act(Action::Dismiss)} />
         </section>
     }
 }

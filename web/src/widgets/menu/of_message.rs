@@ -86,7 +86,7 @@ fn ahead(message: &MessageView, named: MessageRef) -> Group {
         let label = format!("Delay by {ticks} ticks when it is sent");
         entries.push(Entry::plan(id, label, sent(), delay));
     }
-    Group::new("This message, not sent yet", entries)
+    Group::new("This message has not been sent yet", entries)
 }
 
 fn go_to(around: &Around<'_>, message: &MessageView) -> Vec<Entry> {

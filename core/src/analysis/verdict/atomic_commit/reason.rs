@@ -124,7 +124,7 @@ impl AtomicCommitReason {
                 "No other transaction wrote the rows of a participant in doubt.".into()
             }
             Self::ForgottenInDoubt { process, step, in_doubt } => format!(
-                "{}, while {} in doubt and would be told the opposite.",
+                "{}, while {} still in doubt. An inquiry would return the opposite outcome.",
                 did(process, "forgot its decision", step),
                 subject(trace, in_doubt, "was", "were"),
             ),

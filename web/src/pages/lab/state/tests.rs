@@ -206,7 +206,7 @@ fn the_model_answer_is_played_under_the_same_faults() {
     let there = with_model(&state);
     let [own, model] = there.parted.clone().expect("one of them writes");
     assert_eq!(own.sentence, "p1 is ready to vote YES. p1 sends YES to C.");
-    assert_eq!(model.sentence, "p1 is ready to vote YES. p1 force-writes prepare to its log.");
+    assert_eq!(model.sentence, "p1 is ready to vote YES. p1 force-writes “prepare” to its log.");
     assert_eq!((state.run.cursor, there.cursors), (own.cursor, [own.cursor, model.cursor]));
     assert_eq!(there.run.scenario().interventions, state.run.run.scenario().interventions);
     assert!(there.absent.is_empty());
