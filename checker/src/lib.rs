@@ -1,26 +1,28 @@
-//! An explicit-state model checker: breadth first, exact, resumable.
+//! A resumable, breadth-first, explicit-state model checker.
 //!
-//! [`Search`] visits every reachable state of a [`Model`], nearest first, and checks its [`Invariant`]s in each.
-//! The first violation found is therefore one of the nearest to an initial state, and the path to it a shortest
-//! counterexample. Without a violation the search has either visited every reachable state, or it reports the
-//! [`Limit`] that ended it and the depth up to which it is complete ([`Progress::complete_depth`]).
+//! [`Search`] visits every reachable state of a [`Model`], in breadth-first order, and checks every [`Invariant`] in
+//! each state. The first violation found therefore gives a shortest counterexample. If no violation is found, the
+//! search has either visited every reachable state, or it reports the [`Limit`] that ended it and the depth up to which
+//! it is complete ([`Progress::complete_depth`]).
 //!
-//! - **Exact.** States are fixed-width values ([`State`]) stored once and compared in full; no verdict rests on a hash.
-//! - **Resumable.** A search has no thread. Its owner calls [`Search::advance`] with a number of states, and can report
-//!   progress or stop between two calls. In a browser, short slices also make it fast: the engine switches to optimised
-//!   code only from one call to the next.
-//! - **Deterministic.** States are numbered in the order in which they are found, the same on every platform and for
-//!   every size of slice.
+//! - **Exact.** States are fixed-width values ([`State`]) stored once and compared in full; hash collisions cannot
+//!   affect the result.
+//! - **Resumable.** The caller drives the search by calling [`Search::advance`], and can report progress or stop
+//!   between calls. Short calls are also faster in a browser, which switches to optimised code only between calls.
+//! - **Deterministic.** States are numbered in discovery order. The order does not depend on the platform or on how
+//!   many states each call expands.
 //! - **Bounded.** [`Limits`] caps states and bytes; reaching either ends the search with a result, not a panic.
-//! - **Open.** The state graph of a search can be read ([`Search::follow`]), for properties that are no invariants.
+//! - **Inspectable.** [`Search::follow`] exposes the state graph, so callers can check properties other than
+//!   invariants.
 //!
-//! Symmetry reduction is [`Model::canonical`]. The crate is `no_std` with `alloc` and has no dependencies.
+//! To enable symmetry reduction, implement [`Model::canonical`]. The crate is `no_std` with `alloc` and has no
+//! dependencies.
 //!
 //! # Example
 //!
-//! The jugs of *Die Hard 3* (Lamport, *The TLA+ Video Course*, lecture 4): with jugs of three and five gallons and a
-//! tap, can exactly four gallons be measured? The claim that they cannot is the invariant; its shortest counterexample
-//! is the solution.
+//! This example solves the water jug puzzle from *Die Hard 3* (Lamport, *The TLA+ Video Course*, lecture 4): with jugs
+//! of three and five gallons and a tap, can exactly four gallons be measured? The invariant says that this is
+//! impossible, so its shortest counterexample is the solution.
 //!
 //! ```
 //! use coordinator_checker::{Invariant, Limits, Model, Search, SearchOutcome};

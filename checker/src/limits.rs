@@ -12,7 +12,7 @@ pub struct Limits {
 }
 
 impl Default for Limits {
-    /// Returns limits of 2³² - 1 states, the most that can be numbered, and 2 GiB.
+    /// Returns the default limits: 2³² - 1 states (the maximum) and 2 GiB of memory.
     fn default() -> Self {
         Self { states: u32::MAX, bytes: 2 << 30 }
     }
@@ -21,8 +21,8 @@ impl Default for Limits {
 /// Identifies which of the [`Limits`] ended a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Limit {
-    /// [`Limits::states`].
+    /// The search reached [`Limits::states`].
     States,
-    /// [`Limits::bytes`], or the allocator had no more memory.
+    /// The search reached [`Limits::bytes`], or an allocation failed.
     Memory,
 }

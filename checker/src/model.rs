@@ -1,24 +1,23 @@
-//! Models: transition systems with states of fixed width.
+//! The traits that a system must implement to be model-checked.
 
 use alloc::{string::String, vec::Vec};
 use core::fmt::Display;
 
 /// A transition system with finitely many reachable states.
 ///
-/// Its methods must be functions of their arguments: the same state has the same successors in the same
-/// order at every call. `&mut self` is for caches only, such as a table that numbers the components of
-/// states as they are met.
+/// Implementations must be deterministic: a state must always have the same successors, in the same order. Methods take
+/// `&mut self` only so that they can update caches, such as an interning table.
 pub trait Model: Sized {
-    /// A packed state. Two states are the same if and only if they are equal.
+    /// The packed representation of a state. The search uses `==` to recognise states that it has already visited.
     type State: State;
-    /// The label of a transition; its `Display` is its text in a [`DescribedPath`](crate::DescribedPath).
+    /// The label of a transition. A [`DescribedPath`](crate::DescribedPath) formats it with `Display`.
     type Action: Display;
 
     /// Calls `found` with each initial state.
     fn initial(&mut self, found: impl FnMut(Self::State));
 
-    /// Calls `found` with each transition from `state`: its action and the state after it. A transition
-    /// back to `state` itself may be left out; it adds to [`Progress::transitions`] and to nothing else.
+    /// Calls `found` with the action and resulting state of each transition from `state`. Self-loops may be omitted,
+    /// because they affect only the [`Progress::transitions`] count.
     ///
     /// [`Progress::transitions`]: crate::Progress::transitions
     fn successors(&mut self, state: Self::State, found: impl FnMut(Self::Action, Self::State));
@@ -53,10 +52,10 @@ pub struct Invariant<M: Model> {
     pub holds: fn(&M, M::State) -> bool,
 }
 
-/// A value of fixed width that a search can store by the million.
+/// A fixed-width state, compact enough for a search to store millions of them.
 ///
-/// Implemented for `u64`, `u128`, `[u32; W]` and `[u64; W]`. A model that learns only at run time how many
-/// words it needs is generic over `W`, takes the next larger of a few widths, and leaves the rest zero.
+/// Implemented for `u64`, `u128`, `[u32; W]` and `[u64; W]`. If the width is known only at run time, make the model
+/// generic over `W`, choose the smallest of a few widths that fits, and pad with zeros.
 pub trait State: Copy + Eq {
     /// Returns a platform-independent hash whose high and low bits both depend on every bit of the state. A poor hash
     /// slows the search but cannot change its result, because states are compared in full.

@@ -11,5 +11,6 @@ pub struct Path<S, A> {
     pub steps: Vec<(A, S)>,
 }
 
-/// A [`Path`] as text: states by [`Model::describe`](crate::Model::describe), actions by their `Display`.
+/// A [`Path`] whose states are formatted with [`Model::describe`](crate::Model::describe) and whose actions are
+/// formatted with `Display`.
 pub type DescribedPath = Path<String, String>;

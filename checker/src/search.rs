@@ -20,7 +20,7 @@ pub enum SearchOutcome {
     /// The named invariant is violated in the last state found, number [`Search::found`]` - 1`. No state at a smaller
     /// depth violates an invariant.
     Violated(&'static str),
-    /// A limit ended the search. It says nothing about states beyond [`Progress::complete_depth`].
+    /// The search reached a limit. States deeper than [`Progress::complete_depth`] may not have been checked.
     Stopped(Limit),
 }
 
@@ -29,13 +29,13 @@ pub enum SearchOutcome {
 pub struct Progress {
     /// The current outcome of the search.
     pub outcome: SearchOutcome,
-    /// The number of distinct states found; with symmetry reduction, of distinct representatives.
+    /// The number of distinct states found. With symmetry reduction, equivalent states count once.
     pub states: u64,
     /// The number of transitions taken, including self-loops.
     pub transitions: u64,
     /// The maximum depth of any state found, measured as the number of states on a shortest path to it.
     pub depth: u32,
-    /// The depth up to which every reachable state has been checked, or 0 if some initial states have not.
+    /// The depth up to which every reachable state has been checked. This is 0 until all initial states are checked.
     pub complete_depth: u32,
     /// The number of states found and not expanded yet.
     pub frontier: u64,
@@ -85,7 +85,7 @@ impl<S> Candidate<S> {
 }
 
 impl<M: Model> Search<M> {
-    /// Finds and checks the initial states, which may already give a result ([`Search::progress`]).
+    /// Creates a search and checks the initial states. This alone may finish the search; see [`Search::progress`].
     pub fn new(model: M, limits: Limits) -> Self {
         let mut search = Self {
             invariants: model.invariants(),
@@ -308,7 +308,7 @@ impl<M: Model> Search<M> {
     }
 }
 
-/// A [`Search`] as a trait object, for a model chosen at run time: states and actions are text.
+/// A type-erased [`Search`], for models that are chosen at run time. States and actions are returned as strings.
 pub trait DynSearch {
     /// See [`Search::advance`].
     fn advance(&mut self, states: u32) -> Progress;

@@ -1,4 +1,4 @@
-//! Runs a scenario with many seeds, and counts commits, blocking, violations and costs.
+//! Runs a scenario with many seeds, and collects statistics on outcomes, blocking, violations and costs.
 //!
 //! The seed determines every random choice, so each run is an ordinary, reproducible scenario with a link. [`Tally`]s
 //! can be merged, and the result does not depend on how seeds are divided among threads.
@@ -50,15 +50,15 @@ const OF_MESSAGES: u32 = 0x5bd1_e995;
 pub struct FaultRates {
     /// The number of messages lost per thousand sent between machines.
     pub lost: u16,
-    /// The number of processes per thousand that crash. Each crashes once, at a random tick within the length of the
-    /// run without random faults.
+    /// The probability that a process crashes, in thousandths. A process crashes at most once. The time is chosen at
+    /// random within the duration that the run would have without random faults.
     pub crashed: u16,
     /// The ticks until a process recovers from a random crash, or `None` if it stays down.
     pub recover_after: Option<u32>,
 }
 
 impl FaultRates {
-    /// Returns a budget with one fault of each possible kind, for comparing an exhaustive search with the runs.
+    /// Returns a search budget that allows one fault of each kind that these rates can produce.
     pub fn budget(&self) -> Budget {
         let some = |happens: bool| u8::from(happens);
         Budget {
@@ -81,7 +81,7 @@ pub enum BadRates {
     RecoverAfter(u32),
 }
 
-/// Runs of a scenario that differ by their seed.
+/// A set of runs of one scenario, each with a different seed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Batch {
     scenario: Scenario,

@@ -1,5 +1,5 @@
-//! Compares runs, ideally under one fault list: their costs and outcomes, where they diverge and how their cursors
-//! align.
+//! Compares the costs and outcomes of several runs, finds where they diverge, and aligns their steps. The comparison is
+//! most useful when all runs have the same faults.
 //!
 //! ```
 //! use coordinator_core::{

@@ -21,7 +21,7 @@ impl MessageId {
     }
 }
 
-/// A fault resolved against a run, so that it refers to a message that is or was in flight.
+/// A fault that identifies its message by the message's id in a particular run.
 pub type WorldFault = Fault<ProcessId, ProcessSet, MessageId>;
 
 /// An observable part of a step.
@@ -61,7 +61,7 @@ pub enum Event {
         vote: Option<WorkOutcome>,
         /// Whether the message is a retransmission.
         again: bool,
-        /// Whether both processes run on one machine, so that it costs nothing and cannot fail.
+        /// Whether the sender and receiver share a machine. Local messages have no cost and cannot fail.
         local: bool,
     },
     /// A message was delivered.
@@ -98,8 +98,8 @@ pub enum Event {
         name: Cow<'static, str>,
         /// The purpose of the record.
         purpose: Purpose,
-        /// Whether the process waited until it was stable. A forced write makes every record
-        /// before it stable too.
+        /// Whether the process waited for the record to reach stable storage. A forced write also flushes all earlier
+        /// records.
         forced: bool,
     },
     /// Local work started.
@@ -115,7 +115,7 @@ pub enum Event {
         process: ProcessId,
         /// The work that ended.
         work: Work,
-        /// The vote or the failure with which it ended.
+        /// The result of the work.
         outcome: WorkOutcome,
     },
     /// A timer was started.
@@ -151,7 +151,7 @@ pub enum Event {
         /// The process that is up again.
         process: ProcessId,
     },
-    /// No message gets from any of `from` to any of `to`.
+    /// The network links from the processes in `from` to those in `to` were cut.
     Cut {
         /// The senders.
         from: ProcessSet,
@@ -177,7 +177,7 @@ pub enum Event {
         /// The reported fact.
         note: Note,
     },
-    /// A fault at a process that has no more specific event.
+    /// A fault affected a process. Used only for faults that have no event of their own.
     Fault {
         /// The affected process.
         process: ProcessId,
@@ -242,7 +242,7 @@ pub enum Planned {
     Write {
         /// The name given by the protocol.
         name: Cow<'static, str>,
-        /// Whether the process waits for it.
+        /// Whether the process waits for the record to reach stable storage.
         forced: bool,
     },
     /// Local work.

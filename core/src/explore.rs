@@ -1,9 +1,9 @@
 //! Exhaustive search of all schedules and faults within a budget, using the same [`World`](crate::world::World) as the
 //! simulator.
 //!
-//! [`explore`] takes a [`Query`]: a scenario, a fault budget, a timing assumption and a [`Goal`]. What it finds is an
-//! ordinary [`Scenario`](crate::scenario::Scenario) with a shortest run to the goal. The search engine is
-//! [`coordinator_checker`]; this module is its client. [`Check`] adds a result for each property.
+//! [`explore`] takes a [`Query`]: a scenario, a fault budget, a timing assumption and a [`Goal`]. If the goal is
+//! reachable, the result is a [`Scenario`](crate::scenario::Scenario) that replays a shortest run to it. Use [`Check`]
+//! to get a separate result for each property. Both are built on [`coordinator_checker`].
 
 mod check;
 mod exploration;

@@ -1,8 +1,8 @@
 //! An expression language for conditions on a run: `blocked(p1) and up(C)`, `messages <= 4N`, `ever state(p2) = READY`.
 //!
 //! An [`Expression`] is parsed against the processes, states and properties of one run, so a misspelt name is reported
-//! with its position and a suggestion. The same syntax tree is evaluated at a cursor, printed back exactly and rendered
-//! in English, so the sentence on a goal card always matches the check.
+//! with its position and a suggestion. An expression can be evaluated, formatted as source text or described in
+//! English. All three use the same syntax tree, so the description always matches what is checked.
 //!
 //! ```text
 //! expression   = and { "or" and }
@@ -19,11 +19,11 @@
 //! factor       = DIGITS | "N" | counter [ "(" process ")" ] | "(" number ")"
 //! ```
 //!
-//! A predicate without arguments applies to at least one process: `blocked` means "some process is blocked". With
-//! arguments, it applies to all of them. `N` is the number of participants. Spaces in state names are written as `_`.
-//! `ever` examines every step up to the cursor, and accepts only conditions on a single state, not counters or
-//! properties. A [search](crate::explore) accepts those conditions and `violated`, but not `ever` or `at end`, because
-//! it already examines every state.
+//! A predicate without arguments is true if any process satisfies it: `blocked` means "some process is blocked". With
+//! arguments, every listed process must satisfy it. `N` is the number of participants. Spaces in state names are
+//! written as `_`. `ever` examines every step up to the cursor, and accepts only conditions on a single state, not
+//! counters or properties. A [search](crate::explore) accepts those conditions and `violated`, but not `ever` or `at
+//! end`, because it already examines every state.
 //!
 //! ```
 //! use coordinator_core::{goal::{Expression, TraceCursor}, scenario, simulate::simulate};
@@ -54,7 +54,7 @@ pub use search::NotSearchable;
 
 use crate::protocol::{Decision, ProcessId};
 
-/// A condition on a run at a cursor.
+/// A condition that can be evaluated at any point in a run.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Expression {
     /// A conjunction of at least two expressions.
@@ -82,7 +82,7 @@ pub enum Atom {
     /// The process is up and in a state of this name, one of
     /// [`ProtocolInfo::states`](crate::protocol::ProtocolInfo::states).
     State(ProcessId, Cow<'static, str>),
-    /// The property with this id holds at the cursor: it is not violated, pending or not applicable.
+    /// The property with this id holds at the cursor. Pending and inapplicable properties do not count as holding.
     Holds(&'static str),
     /// The property with this id, or some property if none is named, is violated.
     Violated(Option<&'static str>),
@@ -93,34 +93,34 @@ pub enum Atom {
 /// A condition on a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Predicate {
-    /// Up, in doubt, and unable to decide without a repair.
+    /// The process is running, in doubt, and unable to decide without a repair.
     Blocked,
-    /// Up and in doubt.
+    /// The process is running and in doubt.
     InDoubt,
-    /// Running, not crashed.
+    /// The process is running.
     Up,
-    /// Crashed and not restarted.
+    /// The process has crashed and has not restarted.
     Down,
-    /// Up and holding the locks of the transaction.
+    /// The process is running and holds the transaction's locks.
     Locks,
-    /// Up and knowing the outcome.
+    /// The process is running and knows the outcome.
     Knows,
 }
 
 /// A comparison operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Comparison {
-    /// `=`
+    /// Equal to (`=`).
     Equal,
-    /// `!=`
+    /// Not equal to (`!=`).
     NotEqual,
-    /// `<`
+    /// Less than (`<`).
     Less,
-    /// `<=`
+    /// Less than or equal to (`<=`).
     AtMost,
-    /// `>`
+    /// Greater than (`>`).
     More,
-    /// `>=`
+    /// Greater than or equal to (`>=`).
     AtLeast,
 }
 
@@ -144,25 +144,25 @@ pub enum Number {
 /// A measured quantity; see [`Counts`](crate::analysis::costs::Counts).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Counter {
-    /// Messages between machines, without repeats and duplicates.
+    /// The number of messages between machines, excluding retransmissions and duplicates.
     Messages,
-    /// Messages delivered.
+    /// The number of messages delivered.
     Delivered,
-    /// Message delays to the outcome.
+    /// The number of message delays until the outcome is known.
     Delays,
-    /// Forced writes.
+    /// The number of forced writes.
     ForcedWrites,
-    /// Lazy writes.
+    /// The number of lazy writes.
     LazyWrites,
-    /// Messages lost.
+    /// The number of messages lost.
     Lost,
-    /// Messages sent again.
+    /// The number of messages sent again.
     Repeated,
-    /// Ticks blocked.
+    /// The time spent blocked, in ticks.
     BlockedTicks,
-    /// Ticks in doubt.
+    /// The time spent in doubt, in ticks.
     DoubtTicks,
-    /// Ticks under lock.
+    /// The time spent holding locks, in ticks.
     LockTicks,
     /// Steps up to the cursor. Not available per process.
     Steps,

@@ -133,7 +133,7 @@ pub trait Protocol: Machine<Config: Configuration> {
         None
     }
 
-    /// Returns the display names of the processes, if these options model a story such as a checkout.
+    /// Returns the display names of the processes if the options select a business example, such as a checkout.
     fn story(_config: &Self::Config) -> &'static [StoryRole] {
         &[]
     }
@@ -211,7 +211,7 @@ pub enum Effect<M, R> {
     /// "Can Applications Recover from fsync Failures?", USENIX ATC 2020). `PostgreSQL`, `InnoDB` and etcd also stop.
     /// Protocols therefore need not handle a failed write, which can do no more harm than a crash at the same point.
     Force(R),
-    /// Writes a record that a crash may lose as long as no forced record follows it.
+    /// Writes a record without waiting. A crash may lose the record until a later write is forced.
     Append(R),
     /// Starts local work.
     Perform(Work),
@@ -219,8 +219,8 @@ pub enum Effect<M, R> {
     Arm(Timer),
     /// Stops the timer of this kind, if it is armed.
     Disarm(u8),
-    /// Reports the meaning of the last write or input to observers. A note is invisible to processes, takes no time,
-    /// and is atomic with the preceding effect.
+    /// Reports a fact about the last write or input to observers. A note is invisible to processes, takes no time, and
+    /// is atomic with the preceding effect.
     Note(Note),
 }
 
@@ -322,11 +322,11 @@ pub enum Work {
 /// The result of local work.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum WorkOutcome {
-    /// Done; as a vote, YES.
+    /// The work succeeded. A participant with this result votes YES.
     Done,
-    /// Refused; as a vote, NO.
+    /// The work was refused. A participant with this result votes NO.
     Refused,
-    /// There was nothing to write; as a vote, READ.
+    /// The work wrote nothing. A participant with this result votes READ.
     ReadOnly,
     /// The work failed without any effect, and may be retried.
     Failed,

@@ -1,5 +1,5 @@
-//! The registry of built-in protocols, with one module and entry each. Menus, tables, links, the checker and tests use
-//! it.
+//! The registry of built-in protocols, used by menus, tables, links, the checker and tests. Each protocol has its own
+//! module.
 
 // Outside of the macro, where rustfmt finds them.
 pub mod kv;

@@ -1,5 +1,5 @@
 //! Reports of runs and searches as plain data, shared by the CLI's JSON output, the JavaScript API and the web worker.
-//! Field names are public, so fields may only be added.
+//! The field names are a stable interface: fields may be added, but not renamed or removed.
 
 mod bounds;
 mod check;
@@ -257,28 +257,28 @@ pub struct Property<'a> {
 pub struct Measured {
     /// The id of the counting convention.
     pub convention: &'static str,
-    /// Messages sent from machine to machine, without repeats and duplicates.
+    /// The number of messages sent from machine to machine, excluding retransmissions and duplicates.
     pub messages: u32,
-    /// Messages on the longest causal chain to the outcome.
+    /// The number of messages on the longest causal chain to the outcome.
     pub delays: u32,
-    /// Log writes that a process waited for.
+    /// The number of log writes that a process waited for.
     pub forced_writes: u32,
-    /// Forced writes on the longest causal chain to the outcome.
+    /// The number of forced writes on the longest causal chain to the outcome.
     pub write_delays: u32,
-    /// Messages that never arrived.
+    /// The number of messages that never arrived.
     pub lost: u32,
-    /// Messages that the network duplicated.
+    /// The number of messages that the network duplicated.
     pub duplicated: u32,
-    /// Messages that a process sent again.
+    /// The number of messages that a process sent again.
     pub repeated: u32,
-    /// Time blocked.
+    /// The time that processes spent blocked.
     pub blocked_ticks: u32,
     /// Time for which a saga's effects were visible but could still be undone, summed over services.
     pub semantic_lock_ticks: u32,
 }
 
 impl<'a> Run<'a> {
-    /// Reports a run.
+    /// Creates the report for a run.
     pub fn of(played: &'a Played) -> Self {
         let Played { trace, verdict, .. } = played;
         let info = trace.scenario.info();
@@ -302,7 +302,7 @@ impl<'a> Run<'a> {
 }
 
 impl Step {
-    /// Reports a step, which must exist in the trace.
+    /// Creates the report for a step, which must exist in the trace.
     pub fn of(trace: &Trace, step: u32) -> Self {
         let events = narrate::sentences(trace, step);
         let trace::Step { at, line, .. } = trace.steps[step as usize];

@@ -1,7 +1,7 @@
 //! The discrete-event simulator, which turns a scenario into a trace.
 //!
-//! Each step applies an intervention whose trigger has fired, in scenario order, or else executes the earliest agenda
-//! entry, in `(tick, sequence)` order. Equal scenarios give equal traces on every platform.
+//! Each step applies the first intervention whose trigger has fired. If there is none, it executes the next scheduled
+//! event, in `(tick, sequence)` order. A scenario produces the same trace on every platform.
 
 mod anchor;
 mod blocked;
@@ -32,8 +32,8 @@ use crate::{
     world::{Action, World},
 };
 
-/// The most log records, or pieces of pending work, that a process of a Lab source may have before its run is cut off.
-/// Snapshots copy both, so their memory would grow quadratically.
+/// The maximum number of log records, or pieces of pending work, that a process of a Lab program may have before its
+/// run is cut off. Snapshots copy both, so their memory would grow quadratically.
 const MAX_BACKLOG: usize = 4_096;
 
 /// Runs a scenario to its end and returns the trace.
@@ -59,7 +59,7 @@ pub(crate) fn simulate_with_losses(
     Simulation { is_lost: Some(is_lost), ..Simulation::new(scenario) }.run()
 }
 
-/// A run under way.
+/// A simulation in progress.
 struct Simulation<'a> {
     scenario: &'a Scenario,
     setup: Setup,
@@ -164,8 +164,9 @@ impl<'a> Simulation<'a> {
         outlook::outlook(&self.setup, &self.world, &self.clockwork.work)
     }
 
-    /// Returns whether the run continues to this tick although its patience is used up. A Lab source can act differently on
-    /// a later attempt; if that might change a process, every timer gets the time to pass its horizon.
+    /// Returns whether to extend the run to tick `at`, past its deadline. A Lab program may behave differently on a
+    /// later retry. If that could change a process, the run continues until further retries would all behave
+    /// identically.
     fn is_prolonged(&mut self, at: Tick) -> bool {
         if let Some((since, until)) = self.prolonged
             && since == self.changed_at

@@ -1,4 +1,4 @@
-//! The observable, protocol-independent state of a world at one cursor.
+//! The observable, protocol-independent state of a run after a given number of steps.
 //!
 //! A snapshot is built entirely by passing events, in order, to [`Snapshot::apply`].
 
@@ -12,7 +12,7 @@ use crate::{
     },
 };
 
-/// A world at one cursor.
+/// The state of all processes and the network at one point in a run.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Snapshot {
     /// Every process, in the order of the run's setup.
@@ -23,7 +23,7 @@ pub struct Snapshot {
     pub cuts: Vec<CutView>,
 }
 
-/// A process at one cursor.
+/// The state of a process at one point in a run.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ProcessView {
     /// Whether the process is running.
@@ -36,11 +36,11 @@ pub struct ProcessView {
     pub plan: VecDeque<Planned>,
     /// The local work in progress.
     pub work: Vec<Work>,
-    /// Armed timers, at most one of a kind.
+    /// The armed timers. There is at most one of each kind.
     pub timers: Vec<Timer>,
     /// Another transaction that wants the same rows.
     pub rival: Rival,
-    /// The number of upcoming failures of local work, where 0 means unlimited.
+    /// The number of upcoming attempts at local work that will fail. `Some(0)` means that all of them will.
     pub failing: Option<u16>,
 }
 

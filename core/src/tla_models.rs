@@ -1,16 +1,16 @@
 //! Models of the specifications in Gray and Lamport, "Consensus on Transaction Commit" (ACM TODS 31(1), 2006):
 //! transaction commit itself, two-phase commit and Paxos Commit.
 //!
-//! | model | what it says |
+//! | Model | Description |
 //! | --- | --- |
-//! | [`TCommit`] | what a resource manager may do, with all states in view |
-//! | [`TwoPhase`] | a transaction manager collects `Prepared` and announces the decision |
-//! | [`PaxosCommit`] | an instance of Paxos for every resource manager's vote |
+//! | [`TCommit`] | The allowed transitions of each resource manager, given the global state |
+//! | [`TwoPhase`] | A transaction manager collects `Prepared` messages and announces the decision |
+//! | [`PaxosCommit`] | A separate Paxos instance decides each resource manager's vote |
 //!
 //! The models are transcriptions of the TLA⁺ modules and keep their action names. They are independent of this crate's
-//! protocols: sent messages stay in a set, no process crashes, and a message that is never received models a loss.
-//! Their state counts are known from TLC, and so serve to validate the checker. The modules' own configurations check
-//! only types, whereas these models check `TCConsistent`.
+//! protocols: sent messages stay in a set, no process crashes, and a message that is never received models a loss. The
+//! checker is validated by comparing its state counts with those from TLC. The modules' own configurations check only
+//! types, whereas these models check `TCConsistent`.
 
 mod packed;
 mod paxos_commit;
@@ -26,7 +26,7 @@ pub use paxos_commit::{OfInstance, PaxosCommit, Sent, Value};
 pub use t_commit::TCommit;
 pub use two_phase::{Seen, TmState, TwoPhase};
 
-/// One of the modules.
+/// One of Gray and Lamport's TLA+ specifications.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Specification {
     /// See [`TCommit`].

@@ -48,7 +48,7 @@ pub struct Trace {
     pub refused: Vec<Refused>,
     /// A superset of the events that could follow the last step without a fault or a repair; `None` if it is not known.
     pub(crate) outlook: Option<Vec<Event>>,
-    /// The number of steps after which the run was first prolonged beyond its patience.
+    /// The step count at which the run was first extended beyond `patience_ticks`.
     pub(crate) prolonged_at: Option<u32>,
     initial: Snapshot,
     keyframes: Vec<Snapshot>,
@@ -64,7 +64,8 @@ pub struct Step {
     /// The direct causal predecessors, in ascending order: the previous step at each process involved, and the step
     /// that sent the message involved.
     pub causes: Vec<u32>,
-    /// The source line executed, or the first one executed for an input. `None` for a built-in protocol.
+    /// The Lab source line that the step executed. For a step that handles an input, this is the first line executed.
+    /// `None` for a built-in protocol.
     pub line: Option<u32>,
     /// Whether a timer fired while no message, work or effect was pending.
     pub(crate) is_idle_timeout: bool,
@@ -123,11 +124,11 @@ impl Fate {
 /// The reason why a run ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum End {
-    /// Nothing is left to happen.
+    /// No events remain to be executed.
     Quiet,
     /// Nothing has changed for `patience_ticks`, and only retries remain.
     Patience,
-    /// The greatest number of steps was reached, or a process's log or pending work grew beyond 4,096 entries.
+    /// The run reached the step limit, or a process's log or pending work grew beyond 4,096 entries.
     StepLimit,
 }
 

@@ -79,7 +79,7 @@ impl<P: Machine> World<P> {
             && running.all(|it| it.work.is_empty() && it.queue.is_empty())
     }
 
-    /// Returns a snapshot of the processes' statuses, as if no event had occurred.
+    /// Returns a snapshot that contains only the status of each process.
     pub fn snapshot(&self) -> Snapshot {
         Snapshot::new(self.nodes.iter().map(|node| node.status.clone()))
     }

@@ -21,7 +21,8 @@ use wasm_bindgen::prelude::*;
 /// The number of states to search between checks for a result.
 const SLICE: u32 = 100_000;
 
-/// Simulates a run and evaluates it at the link's cursor, or else at its end. `options` overrides its size and votes.
+/// Simulates a run and reports its final state. If `scenario` is a link to a specific step, the report ends at that
+/// step. `options` overrides the number of participants and their votes.
 ///
 /// Throws an `Error` if `scenario` is invalid or one of its interventions has no effect.
 #[wasm_bindgen(unchecked_return_type = "Run")]
@@ -40,8 +41,9 @@ pub fn simulate(
     object(&report::Run::of(&played))
 }
 
-/// Searches every schedule within a fault budget. A protocol name is searched with every combination of votes, and a
-/// run with its own votes. This call blocks until the search ends; use `Search` for an interruptible search.
+/// Searches every schedule within a fault budget. If `scenario` is a protocol name, every combination of votes is
+/// searched. Otherwise the scenario's votes are used. This call blocks until the search ends; use `Search` for an
+/// interruptible search.
 ///
 /// Throws an `Error` if `scenario` or `limits` is invalid.
 #[wasm_bindgen(unchecked_return_type = "Answer")]
@@ -71,9 +73,9 @@ pub struct Search {
 struct Told {
     /// Whether the search has ended.
     done: bool,
-    /// Distinct states found.
+    /// The number of distinct states found.
     states: u64,
-    /// Transitions explored.
+    /// The number of transitions explored.
     transitions: u64,
     /// The number of states on a shortest path to the deepest state.
     depth: u32,
@@ -81,7 +83,7 @@ struct Told {
     complete_depth: u32,
     /// States found whose successors are not known yet.
     frontier: u64,
-    /// Bytes allocated.
+    /// The number of bytes allocated.
     bytes: u64,
     /// Seconds spent in `advance`.
     seconds: f64,

@@ -34,16 +34,17 @@ pub(crate) struct Asked {
     budget: Budget,
     /// The maximum number of timeouts; unlimited by default.
     timeouts: Option<Count>,
-    /// Whether every process may have crashed at some time.
+    /// Whether to include runs in which every process crashes at some point.
     total_failure: bool,
     /// Whether `cuts` may be one-way, separate any two groups, and overlap.
     partial_cuts: bool,
-    /// The number of participants; by default that of the run, or 3 for a protocol name.
+    /// The number of participants. Defaults to the number in the scenario, or to 3 if only a protocol name is given.
     participants: Option<Count>,
     /// One vote for each participant, or `"all"` for every combination, which is the default for a protocol name.
     #[tsify(type = "\"all\" | Vote[]")]
     votes: Option<Votes>,
-    /// The timing model: timers fire only if the awaited message is missing (`"sync"`), or at any time while armed.
+    /// The timing model. With `"sync"`, a timer fires only if the awaited message is missing. Otherwise an armed timer
+    /// may fire at any time.
     #[tsify(type = "Timing")]
     timing: TimingName,
     /// The crash granularity: between any two effects (`"effect"`), or only between inputs.

@@ -64,7 +64,7 @@ impl Participants {
         options.map_err(|why| format!("invalid run options: {why}"))
     }
 
-    /// Returns the link to play. Its interventions must still name existing processes.
+    /// Applies the overrides to a link. Fails if an intervention refers to a process that no longer exists.
     pub(crate) fn for_run(&self, link: Link) -> Result<Link, String> {
         if matches!(self.votes, Some(Votes::All)) {
             return Err(
@@ -86,7 +86,7 @@ impl Participants {
         Ok(changed)
     }
 
-    /// Returns the scenario to search. Interventions are kept only if it is still the same run.
+    /// Applies the overrides to a scenario for a search. Interventions are dropped if the participants or votes change.
     pub(crate) fn for_search(&self, scenario: &Scenario) -> Result<Scenario, String> {
         let mut draft = Draft { votes: self.votes(scenario)?, ..scenario.draft() };
         if draft.votes != scenario.votes {

@@ -21,7 +21,7 @@ pub(crate) fn protocol(scenario: &JsValue) -> Option<Draft> {
     })
 }
 
-/// Reads a link, a bare code, a library or protocol name, a scenario file's text, or an object of its shape.
+/// Parses a link, a link's code, the name of a library run or protocol, or a scenario file as text or as an object.
 pub(crate) fn read(scenario: &JsValue) -> Result<Link, JsError> {
     if let Some(draft) = protocol(scenario) {
         return Ok(Link::new(draft.build()?));

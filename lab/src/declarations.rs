@@ -38,7 +38,7 @@ pub enum Role {
     Service,
 }
 
-/// The part of a protocol that a message belongs to; costs are split by it.
+/// The protocol phase that a message belongs to. Costs are reported per phase.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Phase {
     /// `request`: asks that a transaction be committed.
@@ -95,7 +95,7 @@ pub enum Purpose {
     Receipt,
     /// `applies`: the effect of a saga's step, whose number is the record's first parameter.
     Applies,
-    /// `compensates`: the effect of undoing that step.
+    /// `compensates`: records that a saga step was undone.
     Compensates,
     /// `refuses`: the step had no effect and never will have one.
     Refuses,
@@ -112,7 +112,7 @@ pub enum Purpose {
 pub enum Standing {
     /// `undecided`: may abort unilaterally.
     Undecided,
-    /// `in doubt`: has promised to commit and does not know the outcome.
+    /// `in doubt`: has voted YES and does not know the outcome.
     InDoubt,
     /// `decided commit`, `decided abort`: knows the outcome.
     Decided(Decision),
@@ -125,11 +125,11 @@ pub enum Standing {
 /// The result of local work.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Outcome {
-    /// `yes`: done; as a vote, YES.
+    /// `yes`: the work succeeded, which corresponds to a YES vote.
     Done,
-    /// `no`: refused; as a vote, NO.
+    /// `no`: the work was refused, which corresponds to a NO vote.
     Refused,
-    /// `read`: there was nothing to write; as a vote, READ.
+    /// `read`: the work wrote nothing, which corresponds to a READ vote.
     ReadOnly,
     /// `fail`: a transient failure; the work may be retried.
     Failed,

@@ -164,7 +164,7 @@ impl<'a> Run<'a> {
     }
 }
 
-/// Statements.
+/// Statement execution.
 impl Run<'_> {
     fn block(&mut self, statements: &[Statement]) -> Result {
         for statement in statements {

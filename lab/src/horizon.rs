@@ -1,7 +1,8 @@
 //! Finds how many values of `attempt` a program can tell apart, so that a search can stop counting there.
 //!
-//! The analysis follows every branch of every timeout handler and tracks an upper bound for each number. It may
-//! overestimate a horizon, which costs states. It must never underestimate one, which would hide behaviour.
+//! The analysis follows every branch of every timeout handler and tracks an upper bound for each number. The result is
+//! the timer's *horizon*. An overestimate only makes the search visit more states, but an underestimate would make it
+//! miss behaviour.
 
 use alloc::{vec, vec::Vec};
 
@@ -21,8 +22,8 @@ impl Program {
     /// Returns a number `H >= 1` such that `timer` behaves the same for every `attempt >= H`, in a run of at most
     /// `processes` processes.
     ///
-    /// `H` is as small as the comparisons in the source allow: 1 for `attempt == 0`, 3 for `attempt < 3`. It is 255, where
-    /// `attempt` saturates, if `attempt` is stored, sent, or compared with a number that has no known bound.
+    /// `H` is as small as the comparisons in the source allow: 1 for `attempt == 0`, 3 for `attempt < 3`. `H` is 255,
+    /// the maximum value of `attempt`, if `attempt` is stored, sent, or compared with a number that has no known bound.
     pub fn attempt_horizon(&self, timer: u8, processes: u8) -> u8 {
         let Some(info) = self.timers().get(usize::from(timer)) else { return 1 };
         let mut roles = self.roles().iter().zip(&self.code);

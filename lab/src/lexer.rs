@@ -17,7 +17,7 @@ pub(crate) struct Token<'a> {
 pub(crate) enum TokenKind {
     /// A name such as `VOTE-REQ`, `send` or `yes`. Keywords are contextual, so they are names too.
     Name,
-    /// `12`
+    /// An integer literal, such as `12`.
     Number,
     /// `"Two-phase commit"`, with its quotes.
     Quoted,

@@ -219,7 +219,7 @@ impl Reason {
     }
 }
 
-/// [`Self::sentence`].
+/// Writes the description from [`Self::sentence`].
 impl fmt::Display for Reason {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.sentence())

@@ -24,15 +24,15 @@ pub enum Value {
 /// The type of a variable or parameter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Kind {
-    /// `truth`
+    /// A Boolean, written `truth`.
     Truth,
-    /// `number`
+    /// A non-negative integer, written `number`.
     Number,
-    /// `word`
+    /// A quoted word, written `word`.
     Word,
-    /// `process`
+    /// A single process, written `process`.
     Process,
-    /// `processes`
+    /// A set of processes, written `processes`.
     Processes,
 }
 

@@ -16,7 +16,7 @@ pub enum Block {
     Break(Break),
     /// A choice of fixes, each tested against the same faults.
     Fix(Fix),
-    /// A question about every schedule.
+    /// A question that the checker answers by searching every schedule.
     Prove(Prove),
     /// An exercise in finding the one correct implementation.
     Hunt(Hunt),
@@ -173,11 +173,11 @@ pub struct Repair {
     pub why: String,
 }
 
-/// A question about every schedule.
+/// A question that the checker answers by searching every schedule.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Prove {
-    /// The run whose protocol, options and size are searched. Its votes count only if [`Self::keeps_votes`].
+    /// The run that supplies the protocol, options and size. Its votes are used only if [`Self::keeps_votes`] is true.
     pub run: String,
     /// The search settings, in the format of Check's URL.
     pub query: String,
@@ -232,7 +232,7 @@ pub struct Compare {
     pub tables: Vec<Table>,
 }
 
-/// A protocol to write in the Lab's language, judged in every schedule.
+/// An exercise in which the learner writes a Lab program, which is then checked under every schedule.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Write {
@@ -253,7 +253,7 @@ pub struct Write {
     pub after: Option<String>,
 }
 
-/// A condition that no schedule may reach, or that at least one must reach.
+/// A requirement that a condition is unreachable or, if `finds` is set, reachable.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Check {
@@ -277,7 +277,7 @@ pub struct WrongAnswer {
     pub replace: String,
     /// The replacement text.
     pub with: String,
-    /// The cause of the failure: the violated property, the goal reached or the unnecessary write, in that priority.
+    /// The cause of the failure: the violated property if any, or else the goal reached or the unnecessary write.
     pub because: String,
     /// An explanation of the failure.
     pub why: String,

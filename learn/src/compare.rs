@@ -77,7 +77,7 @@ impl Compare {
         self.tables.iter().take(1).flat_map(|table| &table.rows).map(|row| row.name.as_str())
     }
 
-    /// Returns the columns for the `chosen` rows, omitting those that cover only one of them.
+    /// Returns the columns in which at least two of the `chosen` rows have a value.
     pub fn aspects(&self, chosen: &[String]) -> Vec<Aspect<'_>> {
         let columns = self.tables.iter().flat_map(|table| {
             table.columns.iter().enumerate().map(move |(place, column)| (table, place, column))

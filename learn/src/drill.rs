@@ -1,4 +1,5 @@
-//! Schedules interview questions with Leitner boxes. A missed question stays due; a known one returns at growing intervals.
+//! Schedules interview questions with Leitner boxes. A question stays due until it is answered correctly, and is then
+//! repeated at increasing intervals.
 //!
 //! Sebastian Leitner: So lernt man lernen. Herder, 1972.
 

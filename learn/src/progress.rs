@@ -35,7 +35,7 @@ pub enum Grade {
     Open,
     /// Answered incorrectly.
     Wrong,
-    /// Solved.
+    /// Answered correctly.
     Done,
 }
 

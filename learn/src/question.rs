@@ -1,4 +1,5 @@
-//! The prediction that precedes a proof. It is derived from the search, so it cannot give the result away.
+//! Generates the question that a learner answers before the checker runs. It uses only the query, so its wording cannot
+//! reveal the result.
 
 use coordinator_core::{
     explore::{Goal, Grain, Query, Timing},

@@ -1,4 +1,5 @@
-//! The bounds of the course's searches: every combination of votes, and for stages two sizes.
+//! Search settings for the course. By default, searches try every combination of votes, and Lab stages are checked with
+//! both two and three participants.
 
 use coordinator_core::explore::{SearchSettings, SettingsError};
 
@@ -14,12 +15,12 @@ const ALL_VOTES: &str = "votes=all";
 const TWO_ONLY: &str = "participants=2";
 
 impl Prove {
-    /// Returns whether the proof is about the votes of its run only, which `votes=own` in its query requests.
+    /// Returns whether the query contains `votes=own`, which restricts the search to the run's own votes.
     pub fn keeps_votes(&self) -> bool {
         has(&self.query, OWN_VOTES)
     }
 
-    /// Returns the query with its choice of votes spelled out, for use in a URL of Check.
+    /// Returns the query with an explicit `votes` setting, for use in a link to the Check page.
     pub fn explicit_query(&self) -> String {
         if self.keeps_votes() { self.query.clone() } else { with(&self.query, ALL_VOTES) }
     }
@@ -35,7 +36,7 @@ impl Prove {
 
 impl Check {
     /// Returns the numbers of participants to search with, smallest first: two and three, unless the query has
-    /// `participants=2`. A single size would accept a protocol that hard-codes it.
+    /// `participants=2`. Checking two sizes catches programs that hard-code the number of participants.
     pub fn sizes(&self) -> &'static [u8] {
         if has(&self.query, TWO_ONLY) { &[PARTICIPANTS] } else { &[PARTICIPANTS, 3] }
     }

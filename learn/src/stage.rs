@@ -58,7 +58,7 @@ pub struct NextStage {
 pub struct Failure {
     /// The index of the failed check.
     pub check: usize,
-    /// The cause: the violated property, the goal reached or the unnecessary write, in that priority.
+    /// The cause of the failure: the violated property if any, or else the goal reached or the unnecessary write.
     pub because: String,
     /// A sentence describing the cause.
     pub why: String,
@@ -83,9 +83,9 @@ impl Failure {
         hint.when == self.because && (hint.crashed.is_none() || hint.crashed == self.crashed)
     }
 
-    /// Returns the index of the matching known mistake. Matching compares behaviour, not source: each program must fail
-    /// the same way under the other's schedule, and both must agree on whether crashes lose records and leave any to
-    /// recover.
+    /// Returns the index of the matching known mistake. Matching compares behaviour, not source. Each program must fail
+    /// in the same way under the other's schedule. The runs must also agree on whether a crash loses records, and on
+    /// whether the first process to restart has an empty log.
     pub fn mistake(&self, known: &[KnownMistake]) -> Option<usize> {
         known.iter().position(|mistake| self.is_like(&mistake.failure))
     }

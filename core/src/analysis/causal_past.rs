@@ -17,9 +17,9 @@ use crate::{
 /// The causal past of a process: a consistent cut, given as one cursor per process.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CausalPast {
-    /// The process whose past this is.
+    /// The process for which the causal past was computed.
     pub process: ProcessId,
-    /// For each process, the cursor before which its events belong to the past.
+    /// One cursor per process. The events of a process before its cursor are in the causal past.
     pub until: Vec<u32>,
 }
 
@@ -72,7 +72,7 @@ impl CausalPast {
         matches!(message.fate, Fate::Received(step) if self.contains(message.to, step))
     }
 
-    /// Describes the significant events outside the past: `p2 cannot yet know that C decided to commit.`
+    /// Describes the important events outside the causal past, such as `p2 cannot yet know that C decided to commit.`
     pub fn told(&self, trace: &Trace) -> String {
         let name = trace.setup.display_name(self.process);
         let clauses: Vec<String> =

@@ -9,7 +9,7 @@ use crate::{
     trace::Trace,
 };
 
-/// The damage that a violation has done at one process.
+/// The effect of a property violation on one process.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Consequence {

@@ -18,9 +18,9 @@ use crate::{
 pub struct MeasuredCosts {
     /// The counting convention.
     pub convention: Convention,
-    /// All processes and phases together.
+    /// The totals over all processes and phases.
     pub total: Counts,
-    /// The counts per phase, including writes but not times.
+    /// The message and log write counts of each phase. Times are not measured per phase.
     pub by_phase: Vec<(Phase, Counts)>,
     /// The messages sent, writes, causal chains and times of each process, in setup order.
     pub by_process: Vec<Counts>,
@@ -29,39 +29,42 @@ pub struct MeasuredCosts {
 /// Cost counters. Times are in ticks, summed over processes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Counts {
-    /// Messages sent from machine to machine, without repeats and duplicates.
+    /// The number of messages sent from machine to machine, excluding retransmissions and duplicates.
     pub messages: u32,
-    /// Messages delivered, of any kind.
+    /// The number of messages delivered, of any kind.
     pub delivered: u32,
-    /// Messages on the longest causal chain that ends in a process learning the outcome, or in an acknowledgement if
-    /// those are counted. Writes add nothing. Zero until a process knows the outcome.
+    /// The number of message delays, or 0 if no process knows the outcome yet. This is the length of the longest causal
+    /// chain of messages that leads to a decision, or to an acknowledgement if the convention counts those. Log writes
+    /// do not add to it.
     pub delays: u32,
-    /// Log writes that the process waited for.
+    /// The number of log writes that the process waited for.
     pub forced_writes: u32,
-    /// Log writes that the process did not wait for.
+    /// The number of log writes that the process did not wait for.
     pub lazy_writes: u32,
-    /// Forced writes on the longest such chain.
+    /// The number of forced writes on the longest causal chain to the outcome.
     pub write_delays: u32,
-    /// Messages that never arrived.
+    /// The number of messages that never arrived.
     pub lost: u32,
-    /// Messages that the network duplicated.
+    /// The number of messages that the network duplicated.
     pub duplicated: u32,
-    /// Messages that a process sent again.
+    /// The number of messages that a process sent again.
     pub repeated: u32,
-    /// Time spent up and holding the transaction's locks.
+    /// The time that running processes spent holding the transaction's locks.
     pub lock_ticks: u32,
-    /// Time spent up and in doubt.
+    /// The time that running processes spent in doubt.
     pub doubt_ticks: u32,
-    /// Time blocked.
+    /// The time that processes spent blocked.
     pub blocked_ticks: u32,
-    /// Time for which a saga's services, up or down, expose effects that may still be undone. It runs from a step's
-    /// effect to its compensation or, without one, until any process knows that the saga has ended. Under a semantic
-    /// lock it runs until the release, which follows the end. A parked or leaderless saga has not ended.
+    /// The time during which a saga's effects were visible but could still be undone, including service downtime.
+    ///
+    /// Each period starts when a step takes effect. It stops when the step is compensated, or when any process learns
+    /// that the saga has ended. With a semantic lock, it continues past the end of the saga until the lock is released.
+    /// A parked or leaderless saga does not count as ended.
     pub semantic_lock_ticks: u32,
 }
 
 impl MeasuredCosts {
-    /// Counts the first `cursor` steps of a run.
+    /// Measures the costs of the first `cursor` steps of a run.
     pub fn of(trace: &Trace, cursor: u32, convention: Convention) -> Self {
         let cursor = cursor.min(trace.len());
         let mut count = Counting::new(trace, convention);

@@ -278,7 +278,7 @@ pub fn refused(trace: &Trace, refused: &Refused) -> String {
     )
 }
 
-/// Describes how many faults and repairs a run has, or how many of them do not occur.
+/// Summarises the number of faults and repairs in a run. If some had no effect, the summary says how many.
 pub fn faults(trace: &Trace) -> String {
     let all = Counted::from_iter(&trace.scenario.interventions).without_orders();
     let refused = refused_of(trace).collect::<Counted>().without_orders();

@@ -8,7 +8,7 @@ use crate::{
     trace::Trace,
 };
 
-/// A saga at a cursor.
+/// The progress of a saga at one point in a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SagaProgress {
     /// The process that leads the saga or stores its last event.
@@ -102,7 +102,7 @@ pub enum Backward {
     Asked,
     /// Applied this many times.
     Done(u8),
-    /// The step counts as compensated, and nothing was undone.
+    /// The step was marked as compensated without anything being undone.
     Nothing,
 }
 

@@ -1,7 +1,7 @@
-//! The verdict on a run: a ruling with a typed reason for each property, and the processes that are blocked.
+//! Determines which properties hold in a run, which processes are blocked, and why.
 //!
-//! Each property is defined once, as a rule in the file of its family. A [`Monitor`] applies the rules, both to the events
-//! of a run and to the states of a search.
+//! Each property is defined by one rule in the module for its protocol family. A [`Monitor`] applies the same rules to
+//! simulated runs and to search states.
 
 mod atomic_commit;
 mod blocking;
@@ -36,7 +36,7 @@ use crate::{
     trace::Trace,
 };
 
-/// The rulings on a run after some of its steps.
+/// The status of every property at one point in a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Verdict {
     /// The family's properties, in the order of [`FamilyInfo::properties`](crate::protocol::FamilyInfo).
@@ -47,7 +47,7 @@ pub struct Verdict {
     pub blocked: ProcessSet,
     /// The reason why processes are blocked, or why none is.
     pub blocking: Blocking,
-    /// `blocking` as a sentence.
+    /// A sentence that explains `blocking`.
     pub blocked_why: String,
 }
 
@@ -163,7 +163,7 @@ pub fn has_part(trace: &Trace, snapshot: &Snapshot, id: ProcessId) -> bool {
 }
 
 impl Verdict {
-    /// Judges the first `cursor` steps of a run.
+    /// Evaluates every property over the first `cursor` steps of a run.
     pub fn at(trace: &Trace, cursor: u32) -> Self {
         run::verdict(trace, cursor.min(trace.len()))
     }

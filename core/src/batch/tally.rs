@@ -20,7 +20,7 @@ pub struct Tally {
     pub endings: BTreeMap<Ending, Group>,
     /// Runs in which a process is blocked at the end.
     pub blocked: Option<Group>,
-    /// Runs that violate a property, by its id.
+    /// The runs that violate each property, keyed by property id.
     pub violated: BTreeMap<Cow<'static, str>, Group>,
     /// The cost distributions, ordered by [`Quantity`].
     pub costs: BTreeMap<Quantity, Distribution>,
@@ -29,17 +29,17 @@ pub struct Tally {
 /// The outcome of a run across all processes that have to decide.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Ending {
-    /// All have decided to commit.
+    /// Every process committed.
     Committed,
-    /// All have decided to abort.
+    /// Every process aborted.
     Aborted,
     /// Only some processes have decided, or their decisions differ.
     Partly,
-    /// None has decided.
+    /// No process has decided.
     Open,
 }
 
-/// Some of the runs.
+/// A count of runs with the same result, and a seed that reproduces one of them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Group {
     /// The number of runs.
@@ -48,7 +48,7 @@ pub struct Group {
     pub seed: u32,
 }
 
-/// The identity of a cost [`Measure`].
+/// A key that identifies a cost [`Measure`].
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Quantity {
     /// The index among the measures.
@@ -68,11 +68,11 @@ pub struct Distribution {
     pub least: (u32, u32),
     /// The maximum, and the smallest seed that produces it.
     pub greatest: (u32, u32),
-    /// Runs by value, of which the first [`EXACT_DIGITS`] digits are kept.
+    /// The runs, grouped by value rounded down to [`EXACT_DIGITS`] significant digits.
     buckets: BTreeMap<u32, Group>,
 }
 
-/// Values up to 9,999 are counted exactly, greater ones to within a thousandth.
+/// The number of significant digits kept. Values up to 9,999 are exact, and larger ones are accurate to 0.1%.
 const EXACT_DIGITS: u32 = 4;
 
 impl Tally {
@@ -93,7 +93,7 @@ impl Tally {
         self.merge(tally);
     }
 
-    /// Merges in a tally of other seeds.
+    /// Adds the results of `other`, which must cover different seeds.
     pub fn merge(&mut self, other: Self) {
         self.runs += other.runs;
         merge(&mut self.endings, other.endings, Group::merge);
@@ -124,7 +124,7 @@ impl Ending {
     /// All endings, in display order.
     pub const ALL: [Self; 4] = [Self::Committed, Self::Aborted, Self::Partly, Self::Open];
 
-    /// Returns the name of the ending, in the terms of a transaction or a saga.
+    /// Returns the display name of the outcome, which depends on whether the run is a transaction or a saga.
     pub const fn name(self, ended: Ended) -> &'static str {
         match self {
             Self::Committed => ended.commit,
@@ -145,7 +145,7 @@ impl Ending {
 }
 
 impl Group {
-    /// Adds runs of other seeds.
+    /// Adds the runs of `other`, which must cover different seeds.
     pub fn merge(&mut self, other: Self) {
         self.runs += other.runs;
         self.seed = self.seed.min(other.seed);

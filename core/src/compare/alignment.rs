@@ -14,7 +14,7 @@ pub enum Lock {
     /// The simulated time.
     #[default]
     Time,
-    /// The furthest phase that was begun, in the order of [`Phase::ALL`].
+    /// The latest phase that has started, in the order of [`Phase::ALL`].
     Phase,
     /// The position in the fault list.
     Fault,

@@ -13,7 +13,8 @@ use crate::{
 /// The point at which a run diverges from the others.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Parting {
-    /// The cursor that shows the difference. If this run does nothing, the cursor at the time when the others act.
+    /// The cursor at which the difference appears. If this run lacks the event, the cursor marks the time at which it
+    /// occurs in the other runs.
     pub cursor: u32,
     /// A description of the event, or of its absence.
     pub sentence: String,
@@ -28,22 +29,22 @@ enum Turn {
     Compensated,
 }
 
-/// A turn, and the cursor that shows it first.
+/// A status change and the cursor at which it first appears.
 type Turned = (u32, Turn);
 
-/// The subject of a turn: a participant, by number, or the leader of a transaction.
+/// The process being compared: a numbered participant or the leader of a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Subject {
     Worker(usize),
     Leader(usize),
 }
 
-/// Returns the first difference after the last fault, as seen in each run, or `None` if all shared processes fare
-/// alike.
+/// Returns the point in each run at which the runs first differ after the last fault. Returns `None` if the processes
+/// that they have in common behave the same way.
 ///
-/// The comparison covers the state at the last fault and the order, but not the timing, in which a process decides,
-/// blocks, or applies or undoes a step. If not all participants of a protocol decide, the transaction leaders are
-/// compared.
+/// Each process is compared by its state at the last fault, and by the order in which it then decides, blocks, applies
+/// steps or undoes them. Timing is ignored. For protocols in which some participants never decide, the transaction
+/// leaders are compared instead.
 pub fn divergence(traces: &[&Trace]) -> Option<Vec<Parting>> {
     let subjects = subjects(traces);
     let parted = subjects.iter().filter_map(|subject| {
@@ -98,7 +99,7 @@ impl Subject {
     }
 }
 
-/// Returns the turns of a process since the last fault, preceded by the latest earlier turn.
+/// Returns the last status change of a process before the final fault, followed by all later changes.
 fn turns(trace: &Trace, subject: Subject) -> Vec<Turned> {
     let Some(process) = subject.process(trace) else { return Vec::new() };
     let mut turns: Vec<Turned> = Vec::new();

@@ -12,7 +12,7 @@ use crate::{
     trace::Trace,
 };
 
-/// A fault of the list, in one of the runs.
+/// An entry of the fault list, translated to one of the compared runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ListedFault {
     /// A description of the trigger and fault. It uses this run's names, or the original run's if the fault does not
@@ -24,17 +24,17 @@ pub struct ListedFault {
     pub place: Result<u16, String>,
 }
 
-/// A run under a list of faults.
+/// A scenario together with the fault list that was applied to it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Under {
-    /// The run.
+    /// The scenario to simulate.
     pub scenario: Scenario,
     /// The fault list, translated to this run.
     pub faults: Vec<ListedFault>,
 }
 
 impl Under {
-    /// Creates a run with its own faults.
+    /// Wraps a scenario, using its own interventions as the fault list.
     pub fn its_own(scenario: Scenario) -> Self {
         let faults = (0..).zip(interventions(&scenario)).zip(&scenario.interventions);
         let faults = faults.map(|((place, words), it)| {
@@ -109,7 +109,7 @@ pub struct Side<'a> {
 pub enum FaultFate {
     /// The fault occurs in this step.
     Happens(u32),
-    /// The fault does not occur, for the reason in this clause.
+    /// The fault does not occur. Contains a clause that explains why.
     Absent(String),
 }
 

@@ -1,4 +1,4 @@
-//! A query answered property by property: the searches behind a verdict table.
+//! Runs the searches needed to report a separate result for each property.
 
 use alloc::{boxed::Box, vec::Vec};
 
@@ -15,23 +15,23 @@ use crate::{
     trace::Trace,
 };
 
-/// The most states spent on the search without faults, and on the other properties once one is violated.
+/// The state limit for the extra searches: the fault-free search, and those that follow the first violation.
 const EXTRA_STATES: u64 = 200_000;
 
-/// A search that also finds a result for each property; [`CheckReport`](crate::report::CheckReport) presents it.
+/// A search that produces a result for each property. Use [`CheckReport`](crate::report::CheckReport) to display it.
 ///
-/// Runs without faults are searched first, because they make the simplest counterexamples. After a violation, the other
-/// properties are searched with a limited effort. The scenario's own run is played too: if it violates a property with
-/// faults that the budget allows, that property is never reported to hold.
+/// Fault-free runs are searched first, because they give the simplest counterexamples. Once a violation is found, the
+/// remaining properties are searched for a limited number of states. The scenario is also simulated as given. If that
+/// run violates a property within the fault budget, the property is never reported to hold.
 pub struct Check {
     pub(crate) query: Query,
     pub(crate) target: Target,
-    /// Empty unless the target is about properties.
+    /// The result for each property. Empty unless the goal is a property violation.
     pub(crate) properties: Vec<(PropertyInfo, PropertyKind, Finding)>,
     /// The properties that the scenario's own run violates.
     pub(crate) violated_by_run: Vec<&'static str>,
     is_run_in_budget: bool,
-    /// The result of the query itself, and its figures.
+    /// The result of the main search.
     pub(crate) result: QueryResult,
     pub(crate) progress: Progress,
     /// The searches that have not finished, last first.
@@ -64,7 +64,7 @@ impl Check {
     /// Starts a check.
     ///
     /// # Errors
-    /// As [`explore`](super::explore).
+    /// Fails in the same cases as [`explore`](super::explore).
     pub fn new(query: &Query) -> Result<Self, QueryError> {
         let mut check = Self::unsearched(query)?;
         check.searches.push((Phase::Query, EveryVote::new(query, check.target.clone())?));

@@ -11,9 +11,9 @@ use crate::{
     protocol::Reached,
 };
 
-/// A search for the answer to a [`Query`].
+/// An incremental search for the goal of a [`Query`].
 pub trait Exploration {
-    /// Searches at most this number of further states.
+    /// Searches up to `states` more states and returns the progress.
     fn advance(&mut self, states: u32) -> Progress;
     /// Returns the result so far.
     fn answer(&mut self) -> QueryResult;
@@ -40,12 +40,13 @@ const SLICE: u32 = 100_000;
 pub enum QueryResult {
     /// The search has not finished.
     Unfinished,
-    /// A run reaches the goal. For a decision or condition, a run without faults is preferred. Otherwise the run is a
-    /// shortest one, counting the effects of an input as one step once no crash can separate them.
+    /// The search found a run that reaches the goal. If the goal is a decision or a condition, a fault-free run is
+    /// preferred. Otherwise the run is as short as possible, where effects that no crash can interrupt count as one
+    /// step.
     Found(Box<Witness>),
     /// No schedule within the budget reaches the goal.
     None,
-    /// A limit ended the search: inconclusive beyond [`Progress::complete_depth`].
+    /// The search reached a limit, so it proves nothing beyond [`Progress::complete_depth`].
     Limit(QueryLimit),
 }
 
@@ -54,16 +55,16 @@ pub enum QueryResult {
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
 #[serde(rename_all = "lowercase")]
 pub enum QueryLimit {
-    /// [`Limits::states`](crate::checker::Limits::states).
+    /// The search reached [`Limits::states`](crate::checker::Limits::states).
     States,
-    /// [`Limits::bytes`](crate::checker::Limits::bytes), or the memory of the machine.
+    /// The search reached [`Limits::bytes`](crate::checker::Limits::bytes) or ran out of memory.
     Memory,
     /// The witness needs more interventions than a scenario may have
     /// ([`MAX_INTERVENTIONS`](crate::scenario::MAX_INTERVENTIONS)).
     Interventions,
-    /// Some runs stop unfinished at the limit on timeouts, or at an option that bounds ballots or elections.
+    /// Some runs could not finish because they reached the limit on timeouts, ballots or elections.
     Bound,
-    /// The result may depend on more identical messages in flight than the search counts.
+    /// The search tracks a limited number of identical messages in flight, and more could change the result.
     Copies,
     /// Processes can exchange messages forever, so that synchronous timing never lets an armed timer fire.
     Timing,
@@ -71,11 +72,11 @@ pub enum QueryLimit {
     Replay,
     /// The search found nothing, but the scenario's own run violates a property with faults that the budget allows.
     Run,
-    /// Another engine found nothing, but it does not search every schedule of a Lab source.
+    /// An alternative search engine found nothing, but that engine does not cover every schedule of a Lab program.
     Engine,
 }
 
-/// The reason and what to do about it, to follow "Inconclusive: ".
+/// Formats the reason and a suggested fix. The text is meant to follow "Inconclusive: ".
 impl fmt::Display for QueryLimit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {

@@ -17,19 +17,19 @@ use crate::{
 /// A class of faults that an adversary may inject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum FaultClass {
-    /// No fault.
+    /// No faults occur.
     None,
-    /// Stop processes, which stay down.
+    /// Processes may crash and never restart.
     CrashStop,
-    /// Stop processes and start them again.
+    /// Processes may crash and restart.
     CrashRecovery,
-    /// Lose messages.
+    /// Messages may be lost.
     Omission,
-    /// Partition the network, and possibly heal it.
+    /// The network may be partitioned, and may later heal.
     Partition,
-    /// Delay messages and fire timers arbitrarily.
+    /// Messages may be delayed arbitrarily, and timers may fire at any time.
     Asynchrony,
-    /// Asynchrony, plus a crash and a recovery.
+    /// Timing is asynchronous, and one process may crash and restart.
     AsynchronyAndCrash,
 }
 
@@ -92,11 +92,11 @@ impl FaultClass {
         }
     }
 
-    /// Returns the queries that decide whether a protocol reaches a goal, the smallest budget first. The matrix reports
-    /// blocking separately, so [`Goal::Violated`] stands for [`Goal::Safety`].
+    /// Returns the queries that test whether a protocol can reach `goal`, in order of increasing budget.
+    /// [`Goal::Violated`] is replaced by [`Goal::Safety`], because the matrix reports blocking separately.
     ///
     /// # Panics
-    /// Never: a test asks for every row.
+    /// If `row` does not describe a valid protocol variant. All built-in rows are valid.
     pub fn queries(self, row: &Row, goal: Goal, limits: Limits) -> Vec<Query> {
         let (protocol, variant) =
             ProtocolId::variant(row.variant).expect("the table names variants of the registry");
@@ -139,7 +139,7 @@ impl FaultClass {
     }
 }
 
-/// A protocol of the table.
+/// A row of the fault matrix, which describes one protocol variant.
 #[derive(Clone, Copy, Debug)]
 pub struct Row {
     /// The id of the variant.
@@ -191,7 +191,7 @@ const fn ballots(variant: &'static str, published: [Published; 7]) -> Row {
     Row { participants: 1, extent: SearchBounds::Ballots, ..row(variant, published) }
 }
 
-/// Every protocol of the table. The sources of each claim are those of its protocol.
+/// The rows of the fault matrix. The published results come from the sources cited by each protocol.
 pub const ROWS: &[Row] = &[
     row("2pc", [SN, SB, SB, SN, SB, SN, SB]),
     row("2pc-pa", [SN, SB, SB, SN, SB, SN, SB]),
@@ -232,7 +232,7 @@ impl Cell {
     }
 }
 
-/// The search that fills one cell.
+/// An incremental search that computes one cell of the fault matrix.
 pub struct CellSearch {
     /// The remaining queries, in reverse order.
     queries: Vec<Query>,
@@ -240,7 +240,7 @@ pub struct CellSearch {
     cell: Cell,
 }
 
-/// The results of a cell so far.
+/// The results found so far for one cell of the fault matrix.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Cell {
     /// Whether every query was answered.

@@ -33,56 +33,56 @@ pub enum Goal {
     Blocked,
     /// A process that never decides although every failure is repaired: a violation of AC5.
     Undecided,
-    /// A decision.
+    /// A process that makes this decision.
     Decided(Decision),
     /// A condition that holds after some step, even temporarily.
     Reached(Condition),
     /// The source of an [`Expression`] that holds after some step, even temporarily.
     Expression(Box<str>),
-    /// A violation that a finite run shows. Unlike [`Self::Violated`], this leaves out runs that never finish.
+    /// A safety violation. Unlike [`Self::Violated`], this does not include failure to terminate.
     Safety,
 }
 
 /// A resolved [`Goal`], with its expression parsed against the processes and states of the run.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Target {
-    /// [`Goal::Violated`].
+    /// The resolved form of [`Goal::Violated`].
     Violated,
-    /// [`Goal::Blocked`].
+    /// The resolved form of [`Goal::Blocked`].
     Blocked,
-    /// [`Goal::Undecided`].
+    /// The resolved form of [`Goal::Undecided`].
     Undecided,
-    /// [`Goal::Decided`].
+    /// The resolved form of [`Goal::Decided`].
     Decided(Decision),
-    /// [`Goal::Reached`].
+    /// The resolved form of [`Goal::Reached`].
     Reached(Condition),
-    /// [`Goal::Expression`].
+    /// The parsed form of [`Goal::Expression`].
     Expression(Expression),
-    /// [`Goal::Safety`].
+    /// The resolved form of [`Goal::Safety`].
     Safety,
-    /// A violation of one of the properties with these ids, as the goal `violated(SER)` asks for.
+    /// A violation of any of the listed properties, as in the goal `violated(SER)`.
     Properties(Vec<&'static str>),
 }
 
 /// A condition on the processes that are up after a step.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Condition {
-    /// Every process is up and knows the outcome, or has no part in it.
+    /// Every process that needs the outcome is running and knows it.
     EverybodyKnows,
-    /// A process is up and in doubt, and none that is up knows the outcome.
+    /// At least one running process is in doubt, and no running process knows the outcome.
     NobodyKnows,
-    /// One process is up and knows the outcome, and all others that are up, at least one, are in doubt.
+    /// Exactly one running process knows the outcome. All other running processes (at least one) are in doubt.
     OneKnows,
     /// One process has committed and another has aborted, whether or not the protocol guarantees agreement. Unlike the
     /// property, this ignores processes that have since crashed.
     Split,
-    /// A process is up and holds locks, and every process that leads is down.
+    /// A running process holds locks while every leader is down.
     LockedOut,
-    /// A process is up and in this state; the word is one of [`ProtocolInfo::states`].
+    /// A running process is in the named state, which is one of [`ProtocolInfo::states`].
     State(Cow<'static, str>),
 }
 
-/// Earlier spellings, which links, scripts and command lines may hold.
+/// Former goal ids, which are still accepted for backward compatibility.
 const OLD_IDS: [(&str, &str); 4] = [
     ("everybody-knows", "all-know"),
     ("nobody-knows", "none-knows"),
@@ -109,8 +109,8 @@ impl Goal {
         Self::Safety,
     ];
 
-    /// Returns the goals that apply to a protocol. Goals about knowing the outcome exclude sagas, whose services need
-    /// not know it, and the store, which has one outcome per transaction.
+    /// Returns the goals that apply to a protocol. Goals about knowing the outcome do not apply to sagas, whose
+    /// services need not learn it, or to the key-value store, where each transaction has its own outcome.
     pub fn of(info: &ProtocolInfo) -> impl Iterator<Item = Self> + use<'_> {
         let family = info.family;
         // Menus list `safety` next to `violated`.
@@ -131,7 +131,7 @@ impl Goal {
         named.unwrap_or_else(|| Self::Expression(text.into()))
     }
 
-    /// Returns the goal with this id. The state may be one of any protocol.
+    /// Returns the goal with this id. A `state:` goal may name a state of any built-in protocol.
     pub fn named(id: &str) -> Option<Self> {
         if let Some(name) = id.strip_prefix(STATE) {
             let known = |protocol: ProtocolId| {
@@ -223,7 +223,7 @@ impl Target {
         }
     }
 
-    /// Returns whether the target is the violation of some or all properties, so that the result is a verdict.
+    /// Returns whether the search looks for a property violation.
     pub const fn is_about_properties(&self) -> bool {
         matches!(self, Self::Violated | Self::Safety | Self::Properties(_))
     }
@@ -246,7 +246,7 @@ impl Target {
             .fold(0, |set, (it, _)| set << 1 | PropertySet::from(self.covers(it.id)))
     }
 
-    /// Returns whether an obligation that is never fulfilled counts.
+    /// Returns whether the target includes liveness violations.
     pub(crate) const fn is_about_liveness(&self) -> bool {
         matches!(self, Self::Violated | Self::Properties(_) | Self::Undecided)
     }

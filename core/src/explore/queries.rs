@@ -8,8 +8,8 @@ use crate::{
     protocol::Reached,
 };
 
-/// A sequence of queries, searched until one finds a run. Otherwise the result is the first limit reached, if any.
-/// Statistics are summed over all searches, except memory, which is the maximum.
+/// A search that tries several queries in order and stops at the first witness. If there is no witness, it reports the
+/// first limit reached, if any. Statistics are summed over the queries, except that memory use is the peak.
 pub struct Queries {
     /// The unfinished queries, with the current one last.
     waiting: Vec<(Query, Box<dyn Exploration>)>,

@@ -15,7 +15,7 @@ use crate::{
     scenario::Scenario,
 };
 
-/// A query about every schedule of a run.
+/// The input of an exhaustive search.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Query {
     /// The protocol, options and votes to search. Interventions, environment and seed are ignored.
@@ -30,8 +30,8 @@ pub struct Query {
     pub goal: Goal,
     /// Whether to merge states that differ only in the names of interchangeable participants (symmetry reduction).
     pub symmetry: bool,
-    /// The number of witnesses to skip. The result differs from each skipped run in its last fault, or in the state of
-    /// the process that this fault affects. A run without faults is never skipped.
+    /// The number of witnesses to skip, in order to find a different one. Two witnesses differ if their last faults
+    /// differ or hit a process in different states. A fault-free witness is never skipped.
     pub skip: u8,
     /// Limits on states and memory.
     pub limits: Limits,
@@ -40,9 +40,11 @@ pub struct Query {
 /// An assumption about when timers may fire.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Timing {
-    /// A timer fires only if nothing else can happen or the awaited message is really missing: nothing from its sender
-    /// is in flight, and the sender is down or cut off or a message between the two was lost. In a Lab source, a timer
-    /// that was armed while nothing else could happen may also fire at any later time.
+    /// A timer fires only when the system is idle or the awaited message is missing.
+    ///
+    /// A message is missing if its sender has nothing in flight and is down, is unreachable, or has lost a message to
+    /// or from the waiting process. In a Lab program, once the system has been idle, the timers that were armed at that
+    /// point may fire at any time.
     #[default]
     Synchronous,
     /// An armed timer may fire at any time, so a slow process is indistinguishable from a crashed one.
@@ -52,10 +54,10 @@ pub enum Timing {
 /// The points at which a crash may occur.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Grain {
-    /// Between any two effects: before a write, after it, between two messages of a broadcast.
+    /// A process may crash between any two effects, such as two messages of a broadcast, or before or after a write.
     #[default]
     Effect,
-    /// Only between two inputs.
+    /// A process may crash only between inputs, never while handling one.
     Step,
 }
 
@@ -70,7 +72,7 @@ pub enum QueryError {
         /// The actual number of processes.
         found: usize,
     },
-    /// Whether a process is blocked depends on timers that the budget forbids.
+    /// A search for blocking needs unlimited timeouts, but the budget limits them.
     #[error("goal `blocked` needs unlimited timeouts: remove the limit on timeouts")]
     BlockedWithTimeouts,
     /// The goal does not apply to the protocol.
@@ -87,33 +89,33 @@ pub enum QueryError {
         /// The parse error and its position.
         why: ParseError,
     },
-    /// The goal is an expression with a part that a search cannot judge.
+    /// The goal contains a subexpression that a search cannot evaluate.
     #[error("goal: {0}")]
     NotSearchable(NotSearchable),
-    /// The goal is an expression about blocked processes, which a saga does not have.
+    /// The goal expression refers to blocked processes, but the processes of a saga never block.
     #[error(
         "saga processes are never in doubt, so none of them can be blocked: use the goal `blocked` on its own to \
             find sagas that cannot finish"
     )]
     NoneBlocked,
-    /// The participants do not behave alike.
+    /// Symmetry reduction was requested, but the participants are not interchangeable.
     #[error(
         "symmetry reduction needs interchangeable participants, which this protocol does not have with these options"
     )]
     NotInterchangeable,
-    /// A crash in the middle of a broadcast tells the participants apart.
+    /// Symmetry reduction was requested, but a crash during a broadcast would affect participants differently.
     #[error(
         "symmetry reduction cannot be combined with crashes during a broadcast, which affect participants \
             differently: allow crashes between inputs only"
     )]
     SymmetryWithCrashes,
-    /// The goal names processes.
+    /// Symmetry reduction was requested in a search for blocked processes.
     #[error(
         "symmetry reduction cannot be combined with a search for blocked processes, because it discards process \
             names"
     )]
     SymmetryWithBlocked,
-    /// The goal is an expression that names processes.
+    /// Symmetry reduction was requested, but the goal names specific processes.
     #[error("symmetry reduction cannot be combined with a goal that names processes")]
     SymmetryWithNames,
     /// The number of vote combinations exceeds this limit.
@@ -218,8 +220,8 @@ impl Query {
         Ok(Target::Expression(expression))
     }
 
-    /// Returns a query about termination alone, which [`Goal::Violated`] includes. Returns `None` for any other goal, or if
-    /// the budget does not allow that query.
+    /// Narrows a [`Goal::Violated`] query so that it checks only termination. Returns `None` if the query has another
+    /// goal or the narrowed query would be invalid.
     pub fn of_termination(&self) -> Option<Self> {
         let goal = match self.scenario.info().family {
             ProtocolFamily::AtomicCommit => Goal::Undecided,
@@ -229,8 +231,8 @@ impl Query {
         (self.goal == Goal::Violated && query.check().is_ok()).then_some(query)
     }
 
-    /// Returns this query restricted to runs without faults, or `None` if it already allows none or its goal is about
-    /// faults.
+    /// Returns a copy of this query that allows no faults. Returns `None` if the query already allows none, or if it
+    /// looks for a violation or for blocking.
     pub fn without_faults(&self) -> Option<Self> {
         let budget = self.budget.without_faults();
         let asks = match &self.goal {

@@ -8,8 +8,9 @@
 //! - [`Target`] and [`Monitor`], which evaluate a state (tested against the verdicts on whole runs);
 //! - the conversion of steps to a [`Scenario`], which is simulated to confirm a witness.
 //!
-//! The model searches one combination of votes for safety, with two-sided partitions. It omits the extra schedules of a
-//! Lab source: overdue timers, pauses within a handler, and counted copies of a message.
+//! The model checks only safety, for one combination of votes, and supports only two-sided partitions. It omits the
+//! features that the search adds for Lab programs: overdue timers, pauses within a handler, and counted copies of a
+//! message.
 //!
 //! Requires the `reference-model` feature, which neither the web app nor the CLI enables by default.
 
@@ -37,7 +38,7 @@ use crate::{
     world::{Action, World},
 };
 
-/// Every schedule of a run of one protocol.
+/// A simple model of all schedules of protocol `P`, used to test the optimised search.
 #[derive(Clone, Debug)]
 pub struct ReferenceModel<P: Protocol> {
     setup: Setup,
@@ -76,7 +77,7 @@ impl<P: Protocol> ReferenceModel<P> {
     /// Returns the initial state, in which the transaction has just begun.
     ///
     /// # Panics
-    /// Never: every world begins once.
+    /// Does not panic in practice, because a new world can always begin a transaction.
     pub fn initial(&self) -> State<P> {
         let (mut world, mut events) = (World::new(&self.setup), Vec::new());
         let begun = world.apply(&self.setup, &Action::Begin, &mut events);
@@ -121,9 +122,10 @@ impl<P: Protocol> ReferenceModel<P> {
         self.after(state, step).map(|after| self.settled(after))
     }
 
-    /// Returns the candidate steps of a state, which the world may still reject. Two sound reductions apply: only the
-    /// first process with pending effects executes them, and if it is alone on its machine, the only alternative is its
-    /// crash.
+    /// Returns the steps to try from a state. Some of them may turn out not to be enabled.
+    ///
+    /// Two sound reductions apply. If several processes have pending effects, only the first may execute them. If that
+    /// process is alone on its machine, it must continue or crash before anything else happens.
     pub fn steps(&self, state: &State<P>) -> Vec<Step<P>> {
         let busy = state.busy(&self.setup);
         let alone = busy.filter(|id| self.setup.on_host_of(*id).len() == 1);
@@ -161,8 +163,8 @@ impl<P: Protocol> ReferenceModel<P> {
         work.chain(timers.map(|kind| ScheduleStep::Fire(id, kind))).collect()
     }
 
-    /// Returns whether a timer may fire. Under synchronous timing, all that it awaits must be missing, or nothing else
-    /// possible.
+    /// Returns whether a timer may fire. Under synchronous timing, either every awaited message must be missing or the
+    /// system must be idle.
     fn may_fire(&self, state: &State<P>, id: ProcessId, kind: u8) -> bool {
         if self.query.timing == Timing::Asynchronous {
             return true;

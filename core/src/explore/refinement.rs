@@ -1,12 +1,12 @@
-//! The search for one combination of votes, repeated with a more exact model until its result is certain.
+//! Searches one combination of votes, refining the model until the result is conclusive.
 //!
-//! A built-in protocol takes one pass. Under synchronous timing a Lab source takes at least two: one that trusts its `awaits`
-//! and one that does not.
+//! A built-in protocol needs one pass. Under synchronous timing, a Lab program needs at least two: one that relies on
+//! its `awaits` declarations and one that ignores them.
 //!
-//! Retries can put any number of identical messages in flight, so a search counts them only up to a cap. If a Lab source
-//! exceeds the cap and nothing is found, a second pass lets the messages concerned arrive any number of times, which covers
-//! every real run. If that pass finds nothing either, the result is certain. Otherwise the cap is raised, up to
-//! [`MAX_COPIES`].
+//! Retries can put any number of identical messages in flight, so the search caps the number of copies. If a Lab
+//! program exceeds the cap and no witness is found, another pass lets those messages arrive any number of times. That
+//! pass covers every real run, so finding nothing is conclusive. If it does find something, the search is repeated with
+//! a higher cap, up to [`MAX_COPIES`].
 //!
 //! A violation is reported only after the simulator has reproduced it.
 
@@ -27,12 +27,12 @@ use crate::{
     simulate::steer,
 };
 
-/// Unlimited copies can make a finite protocol infinite, so that pass is abandoned when it has this many times the states of
-/// the pass before it.
+/// The factor by which the pass with unlimited copies may outgrow the previous pass before it is abandoned. Unlimited
+/// copies can make the state space infinite.
 const MAX_GROWTH: u64 = 200;
 /// A capped pass with more states than this is postponed once, because it is not needed if the unlimited pass finds nothing.
 const POSTPONE_AFTER: u32 = 20_000;
-/// The most paths to states that can never finish that are tried in the simulator.
+/// The maximum number of liveness counterexamples to replay in the simulator.
 const MAX_REPLAYS: usize = 4;
 
 /// The search for one combination of votes.
@@ -64,7 +64,7 @@ struct Refinement<const W: usize> {
     query: Query,
     target: Target,
     make_schedules: MakeSchedules,
-    /// The query itself, while the same one without faults is searched first.
+    /// The original query, deferred until its fault-free version has been searched.
     later: Option<Query>,
     search: Search<Packed<W>>,
     sweep: Sweep,
@@ -109,7 +109,7 @@ impl<const W: usize> Refinement<W> {
         self.search.model().0.trusts_awaits()
     }
 
-    /// Returns whether a declaration starting with one of `words` follows, rather than a name with the same spelling.
+    /// Applies `change` to the model and starts a new pass.
     fn restart(&mut self, change: impl FnOnce(&mut Packed<W>)) -> QueryResult {
         self.search.restart(|model| {
             model.0.is_truncated = false;
@@ -188,7 +188,7 @@ impl<const W: usize> Refinement<W> {
         }
     }
 
-    /// Evaluates a pass in which no single state showed the goal.
+    /// Determines the result of a pass in which no individual state satisfied the goal.
     fn conclude(&mut self) -> QueryResult {
         let (model, stuck) = (self.search.model(), &self.sweep.stuck);
         let shown = (0..)
@@ -218,8 +218,8 @@ impl<const W: usize> Refinement<W> {
         if self.unproved == 0 { QueryResult::None } else { QueryResult::Limit(QueryLimit::Bound) }
     }
 
-    /// Returns the run of a Lab source without any intervention, if it violates a property. The simulator's timeouts are
-    /// finite, so a long chain of messages can outlast one where synchronous timing assumes that it does not.
+    /// Returns the run of a Lab program without any intervention, if it violates a property. The simulator's timeouts
+    /// are finite, so a long chain of messages can outlast one where synchronous timing assumes that it does not.
     fn plain_violation(&self) -> Option<Witness> {
         let scenario = &self.query.scenario;
         if scenario.program.is_none() || !self.target.is_about_properties() {

@@ -1,12 +1,13 @@
-//! The search model: the simulator's world, driven by an adversary with a fault budget instead of a clock.
+//! The model that the search explores. It follows the simulator's rules, but has no clock: an adversary chooses the
+//! order of events and injects faults from a budget.
 //!
 //! A state is a row of ids: one per process, one for the network and one for the environment. The values are interned
 //! (Holzmann's collapse compression), and their transitions are memoised.
 //!
 //! Two reductions shrink the state space:
 //!
-//! - While a process alone on its machine has effects to carry out, only it moves or crashes (a persistent set,
-//!   Godefroid 1996), except where a property could observe the difference ([`pauses`]).
+//! - A process that is alone on its machine finishes its pending effects, or crashes, before any other process acts (a
+//!   persistent set, Godefroid 1996). The exception is where the interleaving could affect a property ([`pauses`]).
 //! - Identical messages in flight are counted only up to a cap ([`Copies`]).
 
 mod copies;
@@ -63,13 +64,13 @@ const INEXACT: usize = 32;
 /// The longest log that a search extends. Each reaction copies the log, so an endless one would take hours to fill memory.
 const MAX_RECORDS: usize = 128;
 
-/// A state, wide enough for every run that can be searched. Those of a search are [packed](Packed).
+/// An unpacked state, wide enough for the largest supported run. The search stores states in [packed](Packed) form.
 type Row = [u32; INEXACT + 1];
 
-/// [`Schedules::new`] of one protocol.
+/// A pointer to [`Schedules::new`], instantiated for one protocol.
 pub(super) type MakeSchedules = fn(&Query, Target) -> Schedules;
 
-/// Every schedule of a run.
+/// The model of all schedules that a query allows.
 pub(super) struct Schedules {
     setup: Setup,
     query: Query,
@@ -106,8 +107,8 @@ pub enum ScheduleStep<L = u32> {
     Finish(ProcessId, Work),
     /// A timer fires.
     Fire(ProcessId, u8),
-    /// A fault or repair. A process represents its machine, and a partition is given by the side that is cut off.
-    /// [`Fault::Fail`] fails the oldest local work of its process.
+    /// A fault or repair occurs. A machine is identified by one of its processes, and a partition by the side that is
+    /// cut off. [`Fault::Fail`] applies to the oldest local work of the process.
     Fault(Fault<ProcessId, ProcessSet, L>),
     /// The lazy writes of a machine reach stable storage, and then the machine crashes.
     FlushAndCrash(ProcessId),

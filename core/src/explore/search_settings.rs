@@ -1,4 +1,5 @@
-//! Search settings as a query string, used in URLs of the Check screen and in the checked claims of lessons.
+//! Parses and formats search settings as a query string. The Check page uses this format in URLs, and lessons use it to
+//! specify their searches.
 
 use alloc::{
     borrow::ToOwned,
@@ -67,7 +68,7 @@ pub enum WrongSetting {
 }
 
 impl Default for SearchSettings {
-    /// Returns the classic query about two-phase commit: can one crash block a process?
+    /// Returns settings that check whether a single crash can block a process.
     fn default() -> Self {
         Self {
             budget: Budget { crashes: 1, ..Budget::default() },

@@ -14,7 +14,8 @@ use crate::{
     scenario::{Draft, Scenario},
 };
 
-/// A query's protocol, goal and fault budget with a smaller state space. Its result applies only to the smaller case.
+/// A reduced version of a query, with the same protocol, goal and fault budget but fewer states. Its result does not
+/// necessarily hold for the original query.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SmallerCase {
     /// The run to search, without interventions.
@@ -74,7 +75,7 @@ impl Query {
     /// is already this small is reduced to one participant; after that, the result is `None`.
     ///
     /// # Panics
-    /// Never: a protocol only refers to its own options.
+    /// If `small_search` names an option that the protocol does not have, which would be a bug.
     pub fn smaller_case(&self) -> Option<SmallerCase> {
         let mut draft = self.scenario.draft();
         draft.interventions.clear();

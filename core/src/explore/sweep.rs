@@ -1,7 +1,8 @@
-//! The backward pass over a finished search, which finds obligations that can never be fulfilled.
+//! Checks liveness by working backwards through the state graph of a finished search.
 //!
-//! Each state starts with the obligations that are open in it, and keeps one only if every successor without a fault or a
-//! repair keeps it too. At the fixed point, a state has exactly the obligations that no schedule from it fulfils.
+//! An obligation is something that must eventually happen. Each state starts with its unfulfilled obligations. An
+//! obligation is removed if a successor, reached without a fault or repair, no longer has it. This repeats until
+//! nothing changes, leaving exactly the obligations that can never be fulfilled.
 
 use alloc::vec::Vec;
 

@@ -1,4 +1,4 @@
-//! Searches a query for its own votes, or for every combination of votes in turn.
+//! Runs a search with the scenario's votes, or once for each combination of votes.
 
 use alloc::{boxed::Box, vec, vec::Vec};
 
@@ -16,11 +16,12 @@ use crate::{
     scenario::{Draft, Scenario},
 };
 
-/// The most combinations of votes that a search takes.
+/// The maximum number of vote combinations in a search.
 const MAX_COMBINATIONS: usize = 4_096;
 
-/// Returns the scenario with every combination of votes, all YES first. For a Lab source with interchangeable participants,
-/// permutations of one combination are left out. If there are more than 64 combinations, returns only the scenario itself.
+/// Returns one copy of the scenario for each combination of votes, starting with all YES. If a Lab program has
+/// interchangeable participants, combinations that differ only in order are omitted. If there are more than 64
+/// combinations, only the original scenario is returned.
 ///
 /// To search every combination without these two exceptions, set [`Budget::all_votes`](super::Budget::all_votes).
 pub fn every_vote(scenario: &Scenario) -> Vec<Scenario> {

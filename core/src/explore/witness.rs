@@ -1,4 +1,4 @@
-//! A run that a search found, described by playing it in the simulator.
+//! Replays a run found by a search and explains how it reaches the goal.
 
 use alloc::{format, string::String, vec::Vec};
 
@@ -11,20 +11,20 @@ use crate::{
     trace::Trace,
 };
 
-/// A run that shows the goal of a search.
+/// A run that reaches the goal of a search.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Witness {
-    /// The scenario that plays the run.
+    /// The scenario that reproduces the run.
     pub scenario: Scenario,
     /// The violated property, if any.
     pub property: Option<&'static str>,
-    /// A sentence that explains how the run shows the goal.
+    /// A sentence that explains how the run reaches the goal.
     pub why: String,
     /// The processes that are blocked, have decided, or are named by the goal.
     pub who: ProcessSet,
     /// The number of search steps to the goal.
     pub steps: u32,
-    /// The step that shows the goal, if it may stop holding later.
+    /// The first cursor at which the goal holds. Set only if the goal may no longer hold at the end of the run.
     pub cursor: Option<u32>,
     /// The digest of the run.
     pub digest: u32,
@@ -34,7 +34,7 @@ pub struct Witness {
 const CANNOT_END: &str = "The run can never finish, even though every failure was repaired.";
 
 impl Witness {
-    /// Returns a link to the step that shows the goal.
+    /// Returns a link that opens the run at a step where the goal holds.
     pub fn link(&self) -> Link {
         let check = Some(self.digest);
         Link { cursor: self.cursor, check, ..Link::new(self.scenario.clone()) }

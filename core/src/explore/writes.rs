@@ -1,6 +1,6 @@
-//! Finds the log writes that a program needs, by removing each in turn and searching again. A write that no property
-//! needs can be saved, as in presumed abort, which forces no abort record (Mohan, Lindsay, Obermarck, "Transaction
-//! Management in the R* Distributed Database Management System", ACM TODS 11(4), 1986).
+//! Finds the log writes that a program needs, by removing each in turn and searching again. A write can be omitted if
+//! no property depends on it, as in presumed abort, which forces no abort record (Mohan, Lindsay, Obermarck,
+//! "Transaction Management in the R* Distributed Database Management System", ACM TODS 11(4), 1986).
 
 use alloc::{boxed::Box, format, vec::Vec};
 
@@ -13,7 +13,7 @@ use crate::{
     scenario::Draft,
 };
 
-/// Whether a write is needed within a budget of faults.
+/// The result of checking whether a log write is necessary within a fault budget.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Need {
     /// No schedule reaches the write.
@@ -22,7 +22,7 @@ pub enum Need {
     Unneeded,
     /// The write is needed but need not be forced: `append` is enough.
     Lazy,
-    /// The write is needed as written. The witness runs the program without it, or with `append` instead of `force`.
+    /// The write is necessary. The witness shows what goes wrong if it is removed or changed from `force` to `append`.
     Needed(Box<Witness>),
     /// The write has not been checked yet, or a search reached a limit.
     Unknown,
@@ -47,7 +47,7 @@ pub enum Unjudged {
     Limit,
 }
 
-/// An incremental search that checks each write of a program in turn.
+/// An incremental search that checks whether each log write in a Lab program is necessary.
 pub struct WriteSearch {
     /// The queries to run on the original program and on each modified one.
     queries: Vec<Query>,

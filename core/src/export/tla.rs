@@ -1,7 +1,9 @@
-//! Exports a protocol as a TLA+ module for TLC, to allow more participants, other properties and proofs.
+//! Exports a protocol as a TLA+ module so that users can check larger configurations and other properties with TLC, or
+//! write proofs.
 //!
-//! The modules mirror [`crate::tla_models`] and use its names, and also specify which participants refuse or only read.
-//! Interventions are omitted, because TLC explores every behaviour. A Lab program is translated to its own module.
+//! The modules mirror [`crate::tla_models`] and use its names, and also specify which participants vote NO or are
+//! read-only. Interventions are omitted, because TLC explores every behaviour. A Lab program is translated to its own
+//! module.
 
 use alloc::{
     borrow::Cow,

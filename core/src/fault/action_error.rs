@@ -10,8 +10,8 @@ use thiserror::Error;
 use super::{Label, MessageRef};
 use crate::protocol::{ProcessId, Setup};
 
-/// The reason why an action is impossible. The message continues a sentence about [`ActionError::subject`], or is a
-/// complete sentence if there is no subject.
+/// The reason why an action is impossible. If the error has an [`ActionError::subject`], its text is meant to follow
+/// that process's name. Otherwise the text is a complete sentence.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Error)]
 pub enum ActionError {
     /// The transaction has already begun.
@@ -41,7 +41,7 @@ pub enum ActionError {
     /// The process is down.
     #[error("is down at that point")]
     Down(ProcessId),
-    /// The process is down, so that it cannot crash.
+    /// The process cannot crash because it is already down.
     #[error("is already down")]
     DownAlready(ProcessId),
     /// The process is up.
@@ -77,7 +77,7 @@ pub enum ActionError {
 }
 
 impl ActionError {
-    /// Returns the process that the message is about.
+    /// Returns the process that the error concerns, if any.
     pub const fn subject(self) -> Option<ProcessId> {
         match self {
             Self::Begun

@@ -16,11 +16,11 @@ pub struct FaultInfo {
     pub nature: Nature,
     /// The kind of target.
     pub target: Target,
-    /// The label in diagrams, or `None` if the fault's effects have their own marks.
+    /// The label in diagrams, or `None` if diagrams already show the fault's effects.
     pub mark: Option<&'static str>,
     /// Whether the fault stops a machine, which can happen between any two effects of a process.
     pub halts: bool,
-    /// The budget metadata, or `None` if searches use this kind either never or without a limit.
+    /// The budget metadata, or `None` if searches never inject this kind or do not limit it.
     pub budget: Option<BudgetInfo>,
 }
 
@@ -44,14 +44,14 @@ pub enum Target {
     Process,
     /// A process that does local work and holds rows.
     Worker {
-        /// The error for any other process, as the rest of a sentence.
+        /// The error text shown after the process's name if the target does no local work.
         otherwise: &'static str,
     },
     /// The stable log of a process, modified while the process is down.
     Log {
         /// Creates the fault for a process and a record count.
         make: fn(ProcessId, u16) -> DiskFault,
-        /// Whether the record count is used. If so, there is one fault for each count below the length of the log.
+        /// Whether the fault takes a record count, which can be any number less than the length of the log.
         numbered: bool,
     },
     /// The forced write that a process is about to carry out.

@@ -10,41 +10,41 @@ use super::{
 /// The kind of a [`Fault`](super::Fault), and its index in [`FAULTS`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum FaultKind {
-    /// [`Fault::Deliver`](super::Fault::Deliver)
+    /// The kind of [`Fault::Deliver`](super::Fault::Deliver).
     Deliver,
-    /// [`Fault::Drop`](super::Fault::Drop)
+    /// The kind of [`Fault::Drop`](super::Fault::Drop).
     Drop,
-    /// [`Fault::Duplicate`](super::Fault::Duplicate)
+    /// The kind of [`Fault::Duplicate`](super::Fault::Duplicate).
     Duplicate,
-    /// [`Fault::Delay`](super::Fault::Delay)
+    /// The kind of [`Fault::Delay`](super::Fault::Delay).
     Delay,
-    /// [`Fault::Crash`](super::Fault::Crash)
+    /// The kind of [`Fault::Crash`](super::Fault::Crash).
     Crash,
-    /// [`Fault::Recover`](super::Fault::Recover)
+    /// The kind of [`Fault::Recover`](super::Fault::Recover).
     Recover,
-    /// [`Fault::Fire`](super::Fault::Fire)
+    /// The kind of [`Fault::Fire`](super::Fault::Fire).
     Fire,
-    /// [`Fault::Cut`](super::Fault::Cut)
+    /// The kind of [`Fault::Cut`](super::Fault::Cut).
     Cut,
-    /// [`Fault::Heal`](super::Fault::Heal)
+    /// The kind of [`Fault::Heal`](super::Fault::Heal).
     Heal,
-    /// [`Fault::Rival`](super::Fault::Rival)
+    /// The kind of [`Fault::Rival`](super::Fault::Rival).
     Rival,
-    /// [`Fault::Flush`](super::Fault::Flush)
+    /// The kind of [`Fault::Flush`](super::Fault::Flush).
     Flush,
-    /// [`Fault::Fail`](super::Fault::Fail)
+    /// The kind of [`Fault::Fail`](super::Fault::Fail).
     Fail,
-    /// [`Fault::Advance`](super::Fault::Advance)
+    /// The kind of [`Fault::Advance`](super::Fault::Advance).
     Advance,
-    /// [`Fault::Finish`](super::Fault::Finish)
+    /// The kind of [`Fault::Finish`](super::Fault::Finish).
     Finish,
-    /// [`Fault::LoseLog`](super::Fault::LoseLog)
+    /// The kind of [`Fault::LoseLog`](super::Fault::LoseLog).
     LoseLog,
-    /// [`Fault::SetBackLog`](super::Fault::SetBackLog)
+    /// The kind of [`Fault::SetBackLog`](super::Fault::SetBackLog).
     SetBackLog,
-    /// [`Fault::FailWrite`](super::Fault::FailWrite)
+    /// The kind of [`Fault::FailWrite`](super::Fault::FailWrite).
     FailWrite,
-    /// [`Fault::UncertainWrite`](super::Fault::UncertainWrite)
+    /// The kind of [`Fault::UncertainWrite`](super::Fault::UncertainWrite).
     UncertainWrite,
 }
 
@@ -174,7 +174,7 @@ const BUDGET_ORDER: [FaultKind; 12] = [
     FaultKind::Fail,
 ];
 
-/// Every kind of fault that a search budgets, in the order in which a budget is written.
+/// The kinds of fault that a budget limits, in display order.
 pub const BUDGET_KINDS: &[BudgetInfo] = &{
     let mut budgeted = [NO_BUDGET; BUDGET_ORDER.len()];
     let mut place = 0;
@@ -201,37 +201,37 @@ impl FaultKind {
 /// The total number of faults and repairs that a search may inject, in any order and at any step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Budget {
-    /// [`FaultKind::Crash`]
+    /// The maximum number of [`FaultKind::Crash`] interventions.
     pub crashes: u8,
-    /// [`FaultKind::Recover`]
+    /// The maximum number of [`FaultKind::Recover`] interventions.
     pub recoveries: u8,
-    /// [`FaultKind::Drop`]
+    /// The maximum number of [`FaultKind::Drop`] interventions.
     pub losses: u8,
-    /// [`FaultKind::Duplicate`]
+    /// The maximum number of [`FaultKind::Duplicate`] interventions.
     pub duplicates: u8,
-    /// [`FaultKind::Cut`]
+    /// The maximum number of [`FaultKind::Cut`] interventions.
     pub cuts: u8,
-    /// [`FaultKind::Heal`]
+    /// The maximum number of [`FaultKind::Heal`] interventions.
     pub heals: u8,
-    /// [`FaultKind::Rival`]
+    /// The maximum number of [`FaultKind::Rival`] interventions.
     pub rivals: u8,
-    /// [`FaultKind::LoseLog`]
+    /// The maximum number of [`FaultKind::LoseLog`] interventions.
     #[serde(default)]
     pub log_losses: u8,
-    /// [`FaultKind::SetBackLog`]
+    /// The maximum number of [`FaultKind::SetBackLog`] interventions.
     #[serde(default)]
     pub log_restores: u8,
-    /// [`FaultKind::FailWrite`]
+    /// The maximum number of [`FaultKind::FailWrite`] interventions.
     #[serde(default)]
     pub failed_writes: u8,
-    /// [`FaultKind::UncertainWrite`]
+    /// The maximum number of [`FaultKind::UncertainWrite`] interventions.
     #[serde(default)]
     pub uncertain_writes: u8,
     /// The maximum number of timeouts, or no limit if unset.
     pub timeouts: Option<u8>,
-    /// Whether all processes may crash during a run. The guarantees of most protocols assume that one never does.
+    /// Whether all processes may crash during a run. Most protocols assume that at least one process never crashes.
     pub total_failure: bool,
-    /// [`FaultKind::Fail`]: each failed attempt counts.
+    /// The maximum number of failed attempts at local work ([`FaultKind::Fail`]).
     #[serde(default)]
     pub work_failures: u8,
     /// Whether the search tries every combination of votes instead of the scenario's own.
@@ -250,7 +250,7 @@ impl Default for Budget {
 }
 
 impl Budget {
-    /// No fault, and no bound on timeouts.
+    /// A budget that allows no faults and any number of timeouts.
     pub const NONE: Self = Self {
         crashes: 0,
         recoveries: 0,
@@ -313,7 +313,7 @@ impl Budget {
         BUDGET_KINDS.iter().any(|info| self.count(info.kind) > 0)
     }
 
-    /// Returns whether anything can fail. Repairs do not count, nor do faults of a log, which need a process that is down.
+    /// Returns whether the budget can cause a failure. Ignores repairs, and log faults because they require a crash.
     pub fn can_fail(&self) -> bool {
         Self { recoveries: 0, heals: 0, log_losses: 0, log_restores: 0, ..*self }.has_faults()
     }

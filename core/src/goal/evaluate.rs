@@ -94,7 +94,7 @@ impl StateView for TraceState<'_> {
     }
 }
 
-/// A run at a cursor. Values that several atoms need are computed lazily and cached.
+/// A point in a run at which expressions are evaluated. Values that they share are computed lazily and cached.
 #[derive(Debug)]
 pub struct TraceCursor<'a> {
     trace: &'a Trace,
@@ -164,8 +164,8 @@ impl Expression {
         }
     }
 
-    /// Returns each conjunct and whether it holds, for the checklist of a goal card. Any other expression is a single
-    /// part.
+    /// Returns each operand of a top-level `and` and whether it holds, for display as a checklist. Any other expression
+    /// is returned as a single item.
     pub fn parts(&self, at: &TraceCursor<'_>) -> Vec<(&Self, bool)> {
         let parts = match self {
             Self::And(parts) => parts.as_slice(),

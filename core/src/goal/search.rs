@@ -17,16 +17,16 @@ pub enum NotSearchable {
     /// A comparison of constants.
     #[error("a comparison of constants is the same in every state: remove it")]
     Constants,
-    /// `ever`.
+    /// The `ever` operator.
     #[error("a search already tests every state of every run: remove `ever`")]
     Ever,
-    /// `at end`.
+    /// The `at end` condition.
     #[error("a search tests every state, not just the final ones: remove `at end`")]
     AtEnd,
-    /// `holds`, for the property with this id.
+    /// A `holds` condition on the property with this id.
     #[error("`holds({0})` applies to a whole run: in a search, use `violated` or `not violated`")]
     Holds(&'static str),
-    /// The violation of one property, by its id.
+    /// A `violated` condition on the property with this id.
     #[error("`violated({0})` cannot be combined with other conditions in a search: use it alone")]
     ViolatedProperty(&'static str),
 }
@@ -50,7 +50,7 @@ impl Expression {
         self.any_atom(&mut |atom| matches!(atom, Atom::Is(Predicate::Blocked, _)))
     }
 
-    /// Returns whether it mentions `violated`.
+    /// Returns whether the expression contains `violated`.
     pub(crate) fn is_about_violations(&self) -> bool {
         self.any_atom(&mut |atom| matches!(atom, Atom::Violated(_)))
     }

@@ -1,4 +1,5 @@
-//! Typed options. One declaration generates a struct for the protocol and a table for all other code.
+//! Typed protocol options. One declaration generates both the struct that a protocol reads and the metadata table that
+//! other code uses.
 
 use alloc::{string::String, sync::Arc};
 use core::{any::Any, fmt, hash};
@@ -226,11 +227,11 @@ macro_rules! options {
 }
 
 choices! {
-    /// The process that initiates the commit, on which counting conventions differ.
+    /// The process that initiates the commit. Different cost conventions assume different initiators.
     pub enum Initiator {
-        /// A separate coordinator that the client asks.
+        /// A separate coordinator initiates the commit at the client's request.
         Coordinator: "coordinator", "a separate coordinator";
-        /// The first participant, whose first message to the coordinator counts.
+        /// The first participant initiates the commit. Its message to the coordinator is included in the costs.
         Participant: "participant", "participant p1";
     }
 }

@@ -7,15 +7,14 @@ use super::{Options, Phase, Purpose};
 /// A convention for counting costs. It never affects the run itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Convention {
-    /// Gray and Lamport, "Consensus on Transaction Commit", 2006: a participant initiates and its
-    /// first message counts, final acknowledgements do not, stable writes are the prepares and the
-    /// decision.
+    /// Gray and Lamport, "Consensus on Transaction Commit", 2006. A participant initiates the commit. Costs include its
+    /// first message but not final acknowledgements. Only prepare and decision records count as stable writes.
     GrayLamport,
-    /// Mohan, Lindsay, Obermarck (R*), 1986: a separate coordinator, final acknowledgements count,
-    /// so does every forced write.
+    /// Mohan, Lindsay, Obermarck (R*), 1986. The coordinator is a separate process. Costs include final
+    /// acknowledgements and all forced writes.
     RStar,
-    /// Bernstein, Hadzilacos, Goodman, 1987: a separate coordinator, final acknowledgements do not
-    /// count, every forced write does.
+    /// Bernstein, Hadzilacos, Goodman, 1987. The coordinator is a separate process. Costs include all forced writes but
+    /// not final acknowledgements.
     Bernstein,
 }
 
@@ -118,11 +117,11 @@ pub struct Described {
 pub struct Case {
     /// The options of the protocol.
     pub options: Options,
-    /// Participants, N.
+    /// The number of participants (N in formulas).
     pub participants: u32,
-    /// Participants that vote NO, k.
+    /// The number of participants that vote NO (k in formulas).
     pub no_votes: u32,
-    /// Participants that only read, r.
+    /// The number of read-only participants (r in formulas).
     pub read_only: u32,
     /// The first participant whose work is refused, counted from 1. In a saga this is the failing step, k.
     pub refused_at: Option<u32>,

@@ -1,4 +1,4 @@
-//! Facts about a Lab source that the verdict and the search need, with defaults for built-in protocols.
+//! Exposes a Lab program's declarations to property checks and searches. Built-in protocols use default values.
 
 use alloc::vec::Vec;
 

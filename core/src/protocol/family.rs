@@ -29,7 +29,7 @@ pub struct FamilyInfo {
     /// Whether every participant decides, rather than only the leaders. A saga's services never learn its outcome, and
     /// a shard serves many transactions.
     pub participants_decide: bool,
-    /// Whether the participants carry out steps with compensations, and lock semantically until the end.
+    /// Whether participants execute compensatable steps, and hold any semantic locks until the saga ends.
     pub has_steps: bool,
     /// Whether publications count the costs of a run differently, so that a [`Convention`](super::Convention)
     /// matters.

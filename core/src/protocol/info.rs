@@ -30,7 +30,7 @@ pub struct ProtocolInfo {
     pub options: &'static [OptionInfo],
     /// Named option presets. The first is the basic protocol.
     pub variants: &'static [Variant],
-    /// The options that limit retries, each with a value that keeps the state space small.
+    /// The retry-limit options, each paired with a value that keeps the state space small.
     pub small_search: &'static [(&'static str, u8)],
     /// The protocol's timers, indexed by kind.
     pub timers: Cow<'static, [TimerInfo]>,
@@ -59,7 +59,7 @@ impl ProtocolInfo {
         self.options.iter().position(|option| option.id == id)
     }
 
-    /// Returns the state with this name, or else one that differs only in case or has spaces for underscores.
+    /// Looks up a state by name. If there is no exact match, ignores case and treats underscores as spaces.
     pub(crate) fn state_meant_by(&self, name: &str) -> Option<&Cow<'static, str>> {
         let similar =
             |state: &str| state.replace(' ', "_").eq_ignore_ascii_case(&name.replace(' ', "_"));
@@ -153,7 +153,7 @@ pub struct OptionInfo {
 }
 
 impl OptionInfo {
-    /// The option that selects the initiator, on which counting conventions differ.
+    /// The option that selects which process initiates the commit.
     pub const INITIATOR: Self = Self {
         id: "initiator",
         name: "Who initiates",

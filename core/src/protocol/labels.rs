@@ -32,7 +32,7 @@ pub trait RecordInfo {
     }
 }
 
-/// The part of a protocol that a message belongs to; costs are split by it.
+/// The protocol phase that a message belongs to. Costs are reported per phase.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Phase {
     /// Asks that a transaction be committed.
@@ -43,11 +43,11 @@ pub enum Phase {
     Decision,
     /// Confirms that a decision was logged. Some conventions do not count this phase.
     Acknowledgement,
-    /// Asks for a decision after a failure, or brings one about.
+    /// Requests or reaches a decision after a failure.
     Recovery,
-    /// Ensures that every process has learned that all voted YES before any commits (three-phase commit).
+    /// Announces that all votes were YES, before any process commits (three-phase commit).
     PreCommit,
-    /// Carries out a step of a saga, or an operation of a transaction: commands and replies, or events.
+    /// Executes a saga step or a transaction's operation. Covers commands, replies and events.
     Forward,
     /// Undoes steps of a saga.
     Compensation,
@@ -90,7 +90,7 @@ impl Phase {
 pub enum Purpose {
     /// Records the start of a transaction and its participants.
     Begin,
-    /// Promises to be able to commit.
+    /// Records that a participant is prepared to commit.
     Prepare,
     /// Records the outcome.
     Decision,
@@ -102,11 +102,11 @@ pub enum Purpose {
     Accept,
     /// A promise to take no part in older rounds (Paxos ballots, elections).
     Promise,
-    /// A local transaction of a saga, or of a store: data that others may read from now on.
+    /// Records a local transaction in a saga or store, making its data visible to others.
     Effect,
     /// Records the progress of a saga, or events that have yet to be published.
     Progress,
-    /// Records the event that a receipt confirms. Like receipts, this belongs to the transport.
+    /// Records that an event was acknowledged. This is part of message delivery rather than of the protocol.
     Receipt,
 }
 

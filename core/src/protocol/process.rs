@@ -20,9 +20,9 @@ impl ProcessId {
 /// The role of a process in its protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Role {
-    /// Asks for votes and decides (TM).
+    /// Collects votes and decides the outcome. Also called the transaction manager (TM).
     Coordinator,
-    /// Holds a part of the data and votes (RM).
+    /// Holds part of the data and votes. Also called a resource manager (RM).
     Participant,
     /// Stores votes, so that they do not depend on a single process (Paxos).
     Acceptor,
@@ -50,13 +50,13 @@ impl Role {
         }
     }
 
-    /// Returns whether this role performs the local work whose results a scenario sets, and holds rows that other
-    /// transactions may request.
+    /// Returns whether this role performs local work and stores rows. The scenario sets the result of the work, and
+    /// rival transactions may request the rows.
     pub const fn works(self) -> bool {
         matches!(self, Self::Participant | Self::Service)
     }
 
-    /// Returns whether processes of this role lead the others.
+    /// Returns whether this is a leading role: coordinator, orchestrator, bus or client.
     pub const fn leads(self) -> bool {
         matches!(self, Self::Coordinator | Self::Orchestrator | Self::Bus | Self::Client)
     }
@@ -113,7 +113,7 @@ impl Setup {
         self.ids().find(|id| self.processes[id.index()].name == name)
     }
 
-    /// Returns the process that a person means by a word: its name in any case, or a role that only it has.
+    /// Looks up a process by name, ignoring case, or by role if only one process has that role.
     pub(crate) fn meant_by(&self, word: &str) -> Option<ProcessId> {
         if let Some(exact) = self.named(word) {
             return Some(exact);

@@ -99,10 +99,7 @@ impl Program {
         self.checked().judged_as(judge).map(Self::new)
     }
 
-    /// Returns this program with one write made cheaper.
-    ///
-    /// # Errors
-    /// As [`coordinator_lab::Program::with_saving`].
+    /// Returns a copy of this program in which one log write is removed or made lazy.
     pub fn with_saving(&self, write: usize, saving: lab::Saving) -> Result<Self, Vec<Diagnostic>> {
         self.checked().with_saving(write, saving).map(Self::new)
     }

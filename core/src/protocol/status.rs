@@ -18,7 +18,7 @@ pub struct Status {
 }
 
 impl Status {
-    /// The state in which a restarting process is shown until its own state counts.
+    /// The state shown for a restarting process until its recovered state becomes observable.
     pub(crate) const RECOVERING: &str = "RECOVERING";
 }
 
@@ -31,12 +31,12 @@ pub enum OutcomeStatus {
     InDoubt,
     /// Knows the outcome.
     Decided(Decision),
-    /// Has no part in the outcome: it only read, only relays, or has left the transaction.
+    /// Does not need the outcome, because it is read-only, only relays messages or has left the transaction.
     NotInvolved,
 }
 
 impl OutcomeStatus {
-    /// Returns whether the process has a part in the outcome and does not know it.
+    /// Returns whether the process is undecided or in doubt.
     pub const fn is_open(self) -> bool {
         matches!(self, Self::Undecided | Self::InDoubt)
     }
@@ -107,7 +107,7 @@ pub enum Note {
         /// The step, counted from 0.
         step: u8,
     },
-    /// A service counts a step as compensated although there was nothing to undo. The step must no longer take effect.
+    /// A service marked a step as compensated before it took effect. The step must not be applied later.
     Settled {
         /// The saga, counted from 0.
         saga: u8,
@@ -126,8 +126,8 @@ pub enum Note {
         /// The saga, counted from 0.
         saga: u8,
     },
-    /// A service took a semantic lock, marking a step's writes as pending to keep others away. The lock is as durable
-    /// as the effect, and a compensation removes both.
+    /// A service took a semantic lock, which marks a step's writes as pending so that other sagas do not use them. The
+    /// lock is stored with the writes, and a compensation removes both.
     Marked {
         /// The saga, counted from 0.
         saga: u8,
@@ -171,7 +171,7 @@ pub enum Note {
     },
     /// A coordinator retains a decision until every notified participant has acknowledged it.
     Keeps,
-    /// A coordinator has forgotten the transaction: from now on an inquiry gets the presumption.
+    /// A coordinator has forgotten the transaction, and now answers inquiries with the presumed outcome.
     Forgot {
         /// The presumption.
         presumption: Decision,

@@ -1,12 +1,12 @@
 //! Display names for a run that models a business process, such as a checkout.
 //!
-//! Faults, goals, files and digests use process ids such as `s2`, so a story never affects a run.
+//! Faults, goals, files and digests use process ids such as `s2`, so display names never affect a run.
 
 use alloc::{borrow::Cow, format, string::String};
 
 use super::{ProcessId, ProcessSet, Setup, process::join_names};
 
-/// The part that one process plays in a story.
+/// The display name and verbs for one process in a business example.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct StoryRole {
     process: &'static str,
@@ -47,7 +47,8 @@ impl Setup {
     }
 }
 
-/// Rewords a record name using the first matching pattern: a prefix, a suffix and the suffix that replaces both.
+/// Rewrites a record name with the first matching `(prefix, suffix, ending)` pattern, by stripping the prefix and
+/// suffix and appending the ending.
 pub(crate) fn reword(name: &str, patterns: &[(&str, &str, &str)]) -> Option<String> {
     patterns.iter().find_map(|(prefix, suffix, ending)| {
         let step = name.strip_prefix(prefix)?.strip_suffix(suffix)?;

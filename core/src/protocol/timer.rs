@@ -1,4 +1,4 @@
-//! Timers, which are typed within a protocol and identified by index elsewhere.
+//! Timers. Each protocol has its own timer type, and all other code identifies a timer by its index.
 
 use core::fmt::Debug;
 
@@ -8,7 +8,7 @@ pub struct Timer<T = u8> {
     /// The entry in [`ProtocolInfo::timers`](super::ProtocolInfo::timers).
     pub kind: T,
     /// The number of consecutive earlier timeouts, which the simulator uses for backoff. A built-in protocol may
-    /// distinguish only the first attempt from later ones, because searches count no further for it.
+    /// distinguish only the first attempt from later ones, because searches treat all its retries as identical.
     pub attempt: u8,
 }
 
@@ -40,7 +40,7 @@ impl Timer {
     /// Converts the timer to its protocol's type.
     ///
     /// # Panics
-    /// If the protocol has no such timer: only processes arm timers, and they arm typed ones.
+    /// If the protocol has no such timer. This cannot happen for a timer that one of its processes armed.
     pub fn typed<T: TimerKind>(self) -> Timer<T> {
         let kind = T::at(self.kind).expect("an armed timer is one of its protocol");
         Timer { kind, attempt: self.attempt }

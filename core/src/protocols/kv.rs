@@ -17,21 +17,22 @@
 //!                  waiting | active | preparing -> aborted
 //! ```
 //!
-//! **Rules.** A read takes a shared lock and a write an exclusive lock. Both are held, through READY, until the branch
-//! commits or aborts. A shard writes in place and undoes aborted writes. After a restart it reacquires the write locks
-//! of every READY branch before accepting requests. A crash loses unprepared work, so each reply carries the shard's
-//! incarnation (`life`), and branches from earlier incarnations are refused. Read locks need not be reacquired, because
-//! a transaction makes no further requests once any of its branches is ready.
+//! **Rules.** A read takes a shared lock and a write an exclusive lock. A transaction's work at one shard is called a
+//! *branch*. A branch holds its locks until it commits or aborts, even while it is in READY. A shard writes in place
+//! and undoes aborted writes. After a restart it reacquires the write locks of every READY branch before accepting
+//! requests. A crash loses any work that was not prepared. To detect this, each reply carries the shard's incarnation
+//! number (`life`), and the shard rejects branches that began before its last restart. Read locks need not be
+//! reacquired, because a transaction makes no further requests once any of its branches is ready.
 //!
-//! **Deadlock.** Under wait-die, a transaction dies if it requests a lock held by an older one. Only older transactions
-//! wait for younger ones, so no cycle can form. T1 is the oldest. Under the timeout policy, a client aborts when it
-//! times out. In both cases the victim is notified and aborts, and is not retried.
+//! **Deadlock.** Under wait-die, a transaction aborts if it requests a lock held by an older one. Only older
+//! transactions wait for younger ones, so no cycle can form. T1 is the oldest. Under the timeout policy, a client
+//! aborts when it times out. In both cases the victim is notified and aborts, and is not retried.
 //!
-//! **Costs.** One request and one reply per operation, then presumed abort's 4N messages and 2N+1 forced writes for the
-//! N shards involved.
+//! **Costs.** Each operation takes one request and one reply. The commit uses presumed abort, and takes 4N messages and
+//! 2N+1 forced writes for N shards.
 //!
-//! **How it fails.** It blocks as two-phase commit does: a shard in READY whose client is gone keeps its locks, and
-//! transactions that request the same keys wait too.
+//! **How it fails.** Like two-phase commit, the store can block. A shard in READY holds its locks while the client is
+//! unreachable, and transactions that request the same keys wait too.
 
 mod client;
 mod info;
@@ -75,7 +76,7 @@ pub enum Message {
         /// For a read, the writer of the value, or `None` for the initial value.
         by: Option<ProcessId>,
     },
-    /// An older transaction has the lock: abort.
+    /// An instruction to abort, because an older transaction holds the lock.
     Die,
     /// A request to vote on the work done in this incarnation of the shard.
     VoteRequest(u8),
@@ -106,17 +107,17 @@ pub struct Request {
 /// The log records of the store. A transaction is identified by its client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Record {
-    /// Shard: can commit these writes and can undo them, whatever happens.
+    /// A shard has prepared these writes, and can commit or undo them even after a crash.
     Prepared(ProcessId, Vec<u8>),
-    /// Shard: the outcome of a transaction that was prepared.
+    /// A shard committed a prepared transaction.
     Committed(ProcessId),
-    /// Shard: the outcome of a transaction that was prepared, or refused.
+    /// A shard aborted a transaction that it had prepared or refused.
     Aborted(ProcessId),
-    /// Shard: a new incarnation began, and unprepared work is forgotten.
+    /// A shard restarted and lost its unprepared work.
     Restarted,
-    /// Client: the outcome, with the shards that must acknowledge it.
+    /// A client decided to commit. Lists the shards that must acknowledge the decision.
     Commit(ProcessSet),
-    /// Client: every shard has acknowledged.
+    /// A client has received every shard's acknowledgement.
     End,
 }
 
@@ -126,15 +127,15 @@ const TRANSACTIONS: u8 = 4;
 /// The timers of the store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Wait {
-    /// The client: a shard's answer to an operation.
+    /// The client waits for a shard to reply to an operation.
     Answer,
-    /// The client: votes.
+    /// The client waits for votes.
     Votes,
-    /// The client: acknowledgements.
+    /// The client waits for acknowledgements.
     Acks,
-    /// A shard: any message from this client, whose transaction may still abort.
+    /// A shard that has not voted waits for the next message from this client.
     Word(ProcessId),
-    /// A shard in READY: the decision of this client.
+    /// A shard in READY waits for this client's decision.
     Decision(ProcessId),
 }
 

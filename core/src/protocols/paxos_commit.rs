@@ -1,10 +1,10 @@
 //! Paxos Commit and Faster Paxos Commit.
 //!
 //! **GL06**: Gray, Lamport, "Consensus on Transaction Commit", ACM TODS 31(1), 2006, sections 4 and 5, and its TLA+
-//! module `PaxosCommit`. The phases are 1a, 1b, 2a and 2b as in the paper, whose resource managers (RMs) are
-//! participants here. Rules are named after the module's actions:
+//! module `PaxosCommit`. The phases are named 1a, 1b, 2a and 2b, as in the paper. The paper's resource managers (RMs)
+//! are called participants here. Rules are named after the module's actions:
 //!
-//! | `PaxosCommit` | here |
+//! | TLA+ action | Implemented in |
 //! | --- | --- |
 //! | `RMPrepare`, `RMChooseToAbort`, `RMRcvCommitMsg`, `RMRcvAbortMsg` | `participant.rs` |
 //! | `Phase1a`, `Phase2a`, `Decide` | `leader.rs` |
@@ -15,8 +15,8 @@
 //!
 //! Each RM's vote, `prepared` or `aborted`, is chosen by a separate consensus instance. The transaction commits if and
 //! only if every instance chooses `prepared`. All instances share the 2F+1 acceptors and the leaders. Ballot 0 of an
-//! instance belongs to its RM, which skips phase 1 and sends its 2a directly to the acceptors. Higher ballots rotate
-//! among the leaders.
+//! instance belongs to its RM, which skips phase 1 and sends its vote directly to the acceptors in a phase 2a message.
+//! The leaders take turns to own the higher ballots.
 //!
 //! ```text
 //! participant  WORKING -> PREPARING -> PREPARED -> COMMITTED | ABORTED
@@ -26,21 +26,21 @@
 //!              STANDBY | SUPERSEDED -> PHASE 1 (ballot b) -> PHASE 2 -> COMMIT | ABORT
 //! ```
 //!
-//! **Batching.** Once an acceptor has the 2a of every RM, it answers for all instances with one write and one message.
-//! A leader starts a ballot in all instances at once, and an instance that has already chosen a value gets that value
-//! again. An acceptor therefore stores one `mbal` and one `bal` for all instances, plus the value of each instance that
-//! has one.
+//! **Batching.** Once an acceptor has received every RM's vote, it answers for all instances with one write and one
+//! message. A leader starts a ballot in all instances at once. If an instance has already chosen a value, the leader
+//! proposes that value again. An acceptor therefore stores only two ballot numbers for all instances: the highest seen
+//! (`mbal`) and the last accepted (`bal`). It also stores each instance's accepted value, if any.
 //!
-//! **The normal case** uses F+1 acceptors. A leader that misses a reply, or is asked by a participant in doubt, starts
-//! its own ballot with all acceptors. In that ballot an RM whose 2a reached no acceptor is `aborted`, so a silent RM
-//! does not block the others.
+//! **The normal case** uses F+1 acceptors. If a reply is missing or a participant asks for the outcome, the leader
+//! starts a new ballot with all acceptors. It proposes `aborted` for any RM whose vote reached no acceptor, so an
+//! unresponsive RM cannot block the others.
 //!
-//! **Costs.** (N+1)(F+3)−4 messages, five delays and N+F+1 stable writes; Faster Paxos Commit takes 2NF+3N−1 messages
-//! and four delays. With F = 0 these are the costs of two-phase commit, with the single acceptor as the coordinator's
-//! log.
+//! **Costs.** Paxos Commit takes (N+1)(F+3)−4 messages, five delays and N+F+1 stable writes; Faster Paxos Commit takes
+//! 2NF+3N−1 messages and four delays. With F = 0 these are the costs of two-phase commit, with the single acceptor as
+//! the coordinator's log.
 //!
-//! **How it fails.** The protocol is always safe, but waits while no leader can reach F+1 acceptors. Leaders that keep
-//! superseding each other never decide, so a leader that learns of a higher ballot yields until it is asked again.
+//! **How it fails.** The protocol is always safe, but waits while no leader can reach F+1 acceptors. Competing leaders
+//! could interrupt each other forever, so a leader that sees a higher ballot stops until it receives another inquiry.
 
 mod acceptor;
 mod costs;
@@ -77,13 +77,13 @@ pub struct PaxosCommit;
 timers! {
     /// The timers of Paxos Commit.
     pub enum Wait {
-        /// A leader: the initiator, or the acceptors' answers in ballot 0.
+        /// A leader waits for the initiator, or for the acceptors' replies in ballot 0.
         Votes: "the votes", 1;
-        /// A leader: a majority of the acceptors in a ballot of its own.
+        /// A leader waits for a majority of the acceptors to reply in its ballot.
         Majority: "a majority of the acceptors", 1;
-        /// A participant: the request to prepare. The leader times out first, and then needs two rounds of messages.
+        /// A participant waits for the request to prepare. This allows for a leader's timeout and two message rounds.
         Request: "a request to prepare", 3;
-        /// A participant that has prepared: the outcome.
+        /// A prepared participant waits for the outcome.
         Outcome: "the outcome", 3;
     }
 }

@@ -15,33 +15,34 @@
 //! (pre-committed), and an abort after the voting requires a quorum in PA (pre-aborted). Any two quorums intersect, so
 //! only one outcome is possible.
 //!
-//! A site that times out takes over. Elections are numbered and rotate among the sites, and a site that has answered
-//! one election ignores earlier ones. A silent site is not assumed to have crashed; it is simply not counted.
+//! When a site times out, it moves to the next election. Elections are numbered, and the sites take turns to lead them.
+//! Once a site has replied in an election, it ignores messages from earlier ones. A silent site is not assumed to have
+//! crashed; it is simply not counted.
 //!
 //! The protocols differ in how an elected coordinator acts on the reported states:
 //!
-//! - **Q3PC** (Sk82): a site never switches between PC and PA. If some site is in PC and enough are in PC or W, the
-//!   coordinator sends PRE-COMMIT to those in W. Otherwise, if enough are in PA or W, it sends PRE-ABORT. Otherwise it
+//! - **Q3PC** (Sk82): a site never switches between PC and PA. If some site is in PC and a quorum is in PC or W, the
+//!   coordinator sends PRE-COMMIT to those in W. Otherwise, if a quorum is in PA or W, it sends PRE-ABORT. Otherwise it
 //!   waits.
 //! - **E3PC** (KD98): every PRE-COMMIT and PRE-ABORT carries its election number, the *attempt*. If all sites that know
 //!   of the latest attempt are in PC, the coordinator sends PRE-COMMIT to all, and otherwise PRE-ABORT. A site may
 //!   switch between PC and PA.
 //!
-//! E3PC adds these variables to a site's log and to a poll:
+//! E3PC adds the following variables to each site's log and to the leader's poll of the sites:
 //!
-//! | KD98 | here |
+//! | Name in KD98 | Implementation |
 //! | --- | --- |
 //! | `Last_Elected` | [`Record::Elected`], `Site::last_elected` |
 //! | `Last_Attempt` | the election in [`Record::Leaning`], `Stand::attempt` |
-//! | `Max_Elected` | the election that a site follows: one that is called is above all that the caller knows of |
+//! | `Max_Elected` | the site's current election number; a new election gets a higher number than any the site has seen |
 //! | `Max_Attempt` | `Poll::attempt` |
 //! | `Is_Max_Attempt_Committable` | `Poll::keidar_dolev` |
 //!
-//! **Costs.** As for three-phase commit: 6N messages and 6 delays, with N participants and final ACKs.
+//! **Costs.** Like three-phase commit, both take 6N messages and 6 delays for N participants, including final ACKs.
 //!
 //! **How it fails.** Both protocols are always safe, and block any site that is not connected to a quorum. Q3PC can
-//! also block a connected quorum, such as one site in PC and one in PA. E3PC never does so as long as a site can call
-//! an election, but here an option limits the number of elections.
+//! also block a connected quorum, such as one site in PC and one in PA. E3PC never blocks a connected quorum unless it
+//! runs out of elections, which this implementation limits with an option.
 
 mod costs;
 mod info;
@@ -70,9 +71,9 @@ pub type Election = u8;
 /// A tentative outcome that a site adopts before the decision.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Lean {
-    /// PC: a site may abort only by a quorum of PA.
+    /// Pre-committed (PC). The site can now abort only if a quorum of sites is pre-aborted.
     Commit,
-    /// PA: a site may commit only by a quorum of PC.
+    /// Pre-aborted (PA). The site can now commit only if a quorum of sites is pre-committed.
     Abort,
 }
 
@@ -94,10 +95,10 @@ pub enum Message {
     Yes,
     /// A vote to abort.
     No,
-    /// PRE-COMMIT or PRE-ABORT, in this election.
+    /// A PRE-COMMIT or PRE-ABORT request, with its election number.
     Prepare(Lean, Election),
-    /// An acknowledgement of PRE-COMMIT or PRE-ABORT. Q3PC does not log elections, so one election can be led twice,
-    /// towards either outcome.
+    /// An acknowledgement of PRE-COMMIT or PRE-ABORT. It specifies which, because a Q3PC leader does not log elections
+    /// and may reuse an election number for the opposite outcome after a crash.
     Ack(Lean, Election),
     /// The decision to commit.
     Commit,
@@ -107,7 +108,7 @@ pub enum Message {
     Done,
     /// An elected coordinator's request for a site's state.
     StateRequest(Election),
-    /// The sender's state, and the election that it follows.
+    /// The sender's state and current election number.
     State(Stand, Election),
     /// A request for the decision.
     Inquiry,
@@ -116,11 +117,11 @@ pub enum Message {
 /// The log records of the protocol.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Record {
-    /// Participant: is able to commit or abort, even after a crash.
+    /// A participant has prepared, and can commit or abort even after a crash.
     Prepared,
-    /// PC or PA, in this election.
+    /// The site pre-committed or pre-aborted in this election.
     Leaning(Lean, Election),
-    /// E3PC: follows this election, and none before it (`Last_Elected`).
+    /// The site joined this election and ignores earlier ones (`Last_Elected`). Used only by E3PC.
     Elected(Election),
     /// The transaction committed.
     Commit,
@@ -131,13 +132,13 @@ pub enum Record {
 timers! {
     /// The timers of the protocol.
     pub enum Wait {
-        /// The coordinator: votes.
+        /// The coordinator waits for votes.
         Votes: "votes", 1;
-        /// A participant: the vote request.
+        /// A participant waits for the vote request.
         Request: "a request to vote", 1;
-        /// The site that leads: states, or acknowledgements.
+        /// The current leader waits for state reports or acknowledgements.
         Answers: "the others' answers", 1;
-        /// Any site: the decision. The leader may itself time out once before announcing it.
+        /// A process waits for the decision. The timer is long enough for the leader to time out once first.
         Decision: "the decision", 2;
     }
 }

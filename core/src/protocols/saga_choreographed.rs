@@ -10,23 +10,25 @@
 //!          IDLE -> TOMBSTONE (cancelled before it was executed)
 //! ```
 //!
-//! s1 starts the saga. "Ti done" triggers the next step; "Ti failed" and "Ci done" trigger the compensation of the
-//! previous step. The final event goes to the bus, which stores it. With fan-out, "Ti failed" goes to the bus and all
-//! earlier services at once. Each compensates on receipt, so compensations run in any order and must be independent.
-//! "Ci done" then goes only to the bus, which withholds its receipts until it has all these events and so knows that
-//! the saga has ended.
+//! Ti denotes step i, and Ci its compensation. The first service starts the saga. The event "Ti done" triggers the next
+//! step; "Ti failed" and "Ci done" trigger the compensation of the previous step. The final event goes to the bus,
+//! which stores it. With fan-out, "Ti failed" goes to the bus and all earlier services at once. Each service
+//! compensates as soon as the event arrives, so compensations run in any order and must be independent. "Ci done" then
+//! goes only to the bus. The bus acknowledges these events only after all of them have arrived, which marks the end of
+//! the saga.
 //!
 //! A service writes its effect, its outgoing event (outbox) and the event that it consumed (inbox) in one local
-//! transaction. It resends the outgoing event until it gets a receipt.
+//! transaction. It resends the outgoing event until it receives an acknowledgement, called a *receipt*.
 //!
-//! **Costs.** n steps take n events and n forced writes, or 2k−1 events if step k is refused. Through a bus, each event
-//! takes a publication and a delivery, except the last, which has no subscriber: 2n−1 and 4k−3 messages. With fan-out,
-//! the k events up to the failure trigger all the work. The failure has k subscribers, and k−1 more events report the
-//! compensations to the bus: 3k−2 messages, or 4k−3 through the bus. The rollback takes 2 message delays instead of k.
+//! **Costs.** A saga of n steps takes n events and n forced writes, or 2k−1 events if step k is refused. Routing
+//! through the bus takes two messages for every event but the last, which has no subscriber. The totals are then 2n−1
+//! and 4k−3 messages. With fan-out, k−1 events precede the failure, the failure goes to k subscribers, and k−1 events
+//! report the compensations. The total is 3k−2 messages, or 4k−3 through the bus. The rollback takes 2 message delays
+//! instead of k.
 //!
 //! **How it fails.** Like every saga, it has no isolation and stays half done while a service is down. No process knows
-//! the overall progress. A service that waits for a crashed one receives no event, so only a timer can cancel the next
-//! step, and even the cancellation has to reach the crashed service.
+//! the overall progress. If the next service crashes, its predecessor can detect this only by timing out. It can then
+//! cancel the step, but the rollback cannot start until the crashed service recovers and receives the cancellation.
 
 mod bus;
 mod costs;
@@ -82,7 +84,7 @@ pub enum Message {
         /// Whether this is a retransmission.
         again: bool,
     },
-    /// This event need not be sent again.
+    /// An acknowledgement of an event, which stops the sender from resending it.
     Receipt {
         /// The event that has been received.
         event: Event,
@@ -94,22 +96,22 @@ pub enum Message {
 /// The log records of the protocol.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Record {
-    /// Service: an effect with its incoming and outgoing events, in one local transaction.
+    /// A service committed its change together with the incoming and outgoing events, in one local transaction.
     Did(Event),
     /// Service: the step was refused. Holds the outgoing event.
     Refused(Event),
     /// Service: the step was cancelled before it was executed. Holds the outgoing event.
     Tombstone(Event),
-    /// Service: there is a receipt for the event.
+    /// A service's outgoing event was acknowledged.
     Sent(Event),
-    /// Bus: the last event of the saga.
+    /// The bus recorded the outcome of the saga.
     Ended(Decision),
 }
 
 timers! {
     /// The timers of a service.
     pub enum Wait {
-        /// A receipt.
+        /// The service waits for its event to be acknowledged.
         Receipt: "a receipt", 1;
         /// The delay before retrying local work.
         Retry: "a better moment", 1;

@@ -17,11 +17,12 @@
 //! ```
 //!
 //! The orchestrator writes to its saga log before each command, and resends the command until it is answered. A service
-//! writes its effect and the command's key (saga, step and direction) in one local transaction, and answers repeats
-//! from that record. A refused step has no effect. An unanswered step may have one, so it is compensated too. The pivot
-//! cannot be compensated, so it is retried until it is answered, as are the retriable steps after it.
+//! writes its effect and the command's key (saga, step and direction) in one local transaction, and uses that record to
+//! answer duplicate commands. A refused step has no effect. A step that timed out may have taken effect, so the
+//! rollback compensates it too. The *pivot* is the saga's point of no return and cannot be compensated. The
+//! orchestrator retries the pivot and the retriable steps after it until it gets a reply.
 //!
-//! **Costs.** With n steps: 2n messages and n + (n+1) forced writes; 4k−2 messages if step k is refused.
+//! **Costs.** A saga of n steps takes 2n messages and n + (n+1) forced writes, or 4k−2 messages if step k is refused.
 //!
 //! **How it fails.** Each step is visible at once, with no isolation beyond what the services provide. No lock outlives
 //! a local transaction, so no process is ever blocked, but a saga stays half done while its orchestrator or a service
@@ -105,7 +106,7 @@ pub enum Body {
 pub enum Record {
     /// Orchestrator: all earlier steps are done, and this one is about to be requested.
     Step(u8),
-    /// Orchestrator: this step is going to be undone; the highest to be undone is `last`.
+    /// The orchestrator is about to compensate `step`. `last` is the highest step in the rollback.
     Compensate {
         /// The step, counted from 0.
         step: u8,
@@ -120,11 +121,11 @@ pub enum Record {
     Parked(u8),
     /// Orchestrator: every lock is released.
     End,
-    /// Service: the effect of a command, and its key, in one local transaction.
+    /// A service committed a command's effect and its idempotency key in one local transaction.
     Did(Call),
-    /// Service: the effect alone (a mistake).
+    /// A service committed an effect without its idempotency key. Written only when a mistake is enabled.
     Effect(Call),
-    /// Service: the key alone (a mistake).
+    /// A service committed an idempotency key without its effect. Written only when a mistake is enabled.
     Key(Call),
     /// Service: the step is permanently refused.
     Refused(Call),

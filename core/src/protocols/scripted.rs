@@ -1,8 +1,8 @@
 //! Runs a Lab program as a protocol, by translating inputs and effects between the simulator and the program.
 //!
-//! A program can have a runtime error, such as a number below 0. The process is then *broken*: it halts with a line and
-//! a reason until it restarts. A [`Note`] reports this to observers, because programs are expected to run without
-//! errors.
+//! A program can have a runtime error, such as a subtraction with a negative result. The process is then *broken*: it
+//! stops handling input until it restarts. A [`Note`] reports the source line and the cause to observers, because a
+//! correct program has no runtime errors.
 
 use alloc::{
     borrow::Cow,

@@ -13,22 +13,24 @@
 //!                                   -> ABORTED (votes NO)
 //! ```
 //!
-//! **Why it does not block.** Between READY, from which a process may still abort, and COMMITTED lies a state from
-//! which no process aborts or commits unilaterally. The survivors of a crash can therefore infer from their own states
-//! which decision the crashed processes cannot have made. They elect a new coordinator, which collects their states:
+//! **Why it does not block.** The protocol adds the state PRECOMMITTED between READY, where an abort is still possible,
+//! and COMMITTED. No process decides unilaterally in that state. After a crash, the survivors can therefore use their
+//! own states to choose an outcome that no crashed process has contradicted. They elect a new coordinator, which
+//! collects their states:
 //!
-//! - TR1: a process aborted, or never voted: abort.
-//! - TR2: a process committed: commit.
-//! - TR3: all are in READY: abort.
-//! - TR4: a process is in PRECOMMITTED: bring the others there, then commit.
+//! - TR1: if any process has aborted or has not voted, abort.
+//! - TR2: if any process has committed, commit.
+//! - TR3: if all processes are in READY, abort.
+//! - TR4: if any process is in PRECOMMITTED, move the others to that state, then commit.
 //!
-//! Coordinators are numbered: 0 is C, followed by the participants in rotation. A participant that has answered one
-//! coordinator ignores earlier ones (the *view rule*), and a recovered participant only asks for the decision (*passive
-//! recovery*). The theorem needs both rules. C logs nothing before its decision, so after an earlier crash it answers
-//! inquiries without knowledge of the transaction. If all processes fail, none decides until all have recovered, and
-//! then their logs determine the outcome.
+//! Each coordinator has a view number. The original coordinator, C, leads view 0, and the participants take turns to
+//! lead later views. A participant that has answered one coordinator ignores earlier ones (the *view rule*), and a
+//! recovered participant only asks for the decision (*passive recovery*). Skeen's nonblocking theorem depends on both
+//! rules. C logs nothing until it decides, so if it crashes before then, it restarts with no record of the transaction.
+//! If all processes fail, none decides until all have recovered, and then their logs determine the outcome.
 //!
-//! **Costs.** With N participants and final ACKs: 6N messages, 6 delays and 3N+1 forced writes.
+//! **Costs.** With N participants, and counting final ACKs, a commit takes 6N messages, 6 delays and 3N+1 forced
+//! writes.
 //!
 //! **How it fails.** The protocol relies on distinguishing a crashed process from a silent one. A partition, two lost
 //! messages or a slow network can produce two coordinators that decide differently.
@@ -93,9 +95,9 @@ pub enum Message {
 /// The log records of the protocol.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Record {
-    /// Participant: is able to commit or abort, even after a crash.
+    /// A participant has prepared, and can commit or abort even after a crash.
     Prepared,
-    /// Every vote is YES. The coordinator writes it only under simple timeouts.
+    /// All participants voted YES. The coordinator writes this record only under the simplified timeout rules.
     PreCommitted,
     /// The transaction committed.
     Commit,
@@ -108,15 +110,15 @@ pub enum Record {
 timers! {
     /// The timers of the protocol.
     pub enum Wait {
-        /// The coordinator: votes, or a request to begin.
+        /// The coordinator waits for votes, or for the initiator's request to begin.
         Votes: "votes", 1;
-        /// The coordinator: acknowledgements, of PRE-COMMIT or of the decision.
+        /// The coordinator waits for participants to acknowledge PRE-COMMIT or the decision.
         Acks: "acknowledgements", 1;
-        /// A participant: the vote request.
+        /// A participant waits for the vote request.
         Request: "a request to vote", 1;
-        /// A process in doubt: the decision. The leader may itself time out once before announcing it.
+        /// A process waits for the decision. The timer is long enough for the leader to time out once first.
         Decision: "the decision", 2;
-        /// An elected coordinator: states, or acknowledgements.
+        /// The current leader waits for state reports or acknowledgements.
         Answers: "the others' answers", 1;
     }
 }

@@ -7,10 +7,10 @@
 //!   commit (4).
 //! - **BHG**: Bernstein, Hadzilacos, Goodman, "Concurrency Control and Recovery in Database Systems", 1987, section
 //!   7.4, for the timeout actions and cooperative termination.
-//! - **GL06**: Gray, Lamport, "Consensus on Transaction Commit", ACM TODS 31(1), 2006, section 3, for a participant
-//!   that initiates, and for the actions of the TLA+ module `TwoPhase` that belongs to it.
-//! - **XA**: X/Open, "Distributed Transaction Processing: The XA Specification", 1991, for a resource manager that does
-//!   not ask, and for the error that it gives about a transaction that it does not know.
+//! - **GL06**: Gray, Lamport, "Consensus on Transaction Commit", ACM TODS 31(1), 2006, section 3, for commits initiated
+//!   by a participant, and for the actions of the paper's TLA+ module `TwoPhase`.
+//! - **XA**: X/Open, "Distributed Transaction Processing: The XA Specification", 1991, for resource managers that never
+//!   ask for the decision, and for the error that they return for an unknown transaction.
 //!
 //! ```text
 //! coordinator  WAIT -> COMMIT | ABORT -> END             (INITIAL -> WAIT if a participant initiates)
@@ -29,11 +29,12 @@
 //! | `RMRcvCommitMsg`, `RMRcvAbortMsg` | | `commit`, `abort` |
 //!
 //! The module itself is [`tla_models::TwoPhase`](crate::tla_models::TwoPhase). `tests/conformance/refinement.rs` checks
-//! that every step, in every schedule within a fault budget, is one of these actions or a stuttering step. The test has
-//! participants in doubt ask only the coordinator, because cooperative termination has a rule that the module lacks.
+//! that every step, in every schedule within a fault budget, is one of these actions or a stuttering step. In that
+//! test, participants in doubt ask only the coordinator, because cooperative termination has a rule that the module
+//! lacks.
 //!
-//! **Costs.** With N participants, a separate coordinator and final ACKs: 4N messages and 2N+1 forced writes for a
-//! commit; 3N and N+2 under presumed commit.
+//! **Costs.** With N participants and a separate coordinator, a commit takes 4N messages, including final ACKs, and
+//! 2N+1 forced writes. Presumed commit reduces this to 3N messages and N+2 forced writes.
 //!
 //! **How it fails.** A participant in READY may not decide unilaterally. If the coordinator is unreachable and every
 //! reachable process is also in doubt, the participant holds its locks and waits for the coordinator. Two-phase commit
@@ -92,13 +93,13 @@ pub enum Message {
 pub enum Record {
     /// Coordinator: a transaction began (optional, never forced).
     Start,
-    /// Coordinator, presumed commit: the participants are going to be asked.
+    /// The coordinator is about to request votes. Written only under presumed commit.
     Collecting,
-    /// Participant: is able to commit or abort, even after a crash.
+    /// A participant has prepared, and can commit or abort even after a crash.
     Prepared,
-    /// The outcome; at the coordinator, with the participants that must acknowledge it.
+    /// The transaction committed. The coordinator's record lists the participants that must acknowledge this.
     Commit(ProcessSet),
-    /// The outcome; at the coordinator, with the participants that must acknowledge it.
+    /// The transaction aborted. The coordinator's record lists the participants that must acknowledge this.
     Abort(ProcessSet),
     /// Coordinator: every participant has acknowledged.
     End,
@@ -107,15 +108,15 @@ pub enum Record {
 timers! {
     /// The timers of the protocol.
     pub enum Wait {
-        /// The coordinator: votes, or a request to begin.
+        /// The coordinator waits for votes, or for the initiator's request to begin.
         Votes: "votes", 1;
-        /// The coordinator: acknowledgements.
+        /// The coordinator waits for acknowledgements.
         Acks: "acknowledgements", 1;
-        /// A participant: the vote request.
+        /// A participant waits for the vote request.
         Request: "a request to vote", 1;
-        /// A participant that voted YES: the decision.
+        /// A participant that voted YES waits for the decision.
         Decision: "the decision", 1;
-        /// A restarted participant: the end of log recovery.
+        /// A restarted participant waits for its log recovery to finish.
         Recovery: "the end of its recovery", 1;
     }
 }

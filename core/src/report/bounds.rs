@@ -1,4 +1,4 @@
-//! The bounds of a check: everything that its verdict assumes.
+//! Describes the assumptions under which the results of a check hold.
 
 use alloc::{
     format,
@@ -15,7 +15,7 @@ use crate::{
     scenario::Scenario,
 };
 
-/// One assumption of a verdict.
+/// An assumption on which the results of a check depend.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
 pub struct BoundReport {
@@ -173,7 +173,7 @@ fn timing(query: &Query) -> String {
     words
 }
 
-/// Returns the lines of a Lab source that no schedule ran, which is known only after a complete search.
+/// Returns the lines of a Lab program that no schedule ran, which is known only after a complete search.
 fn never_ran(check: &Check) -> Option<String> {
     let program =
         check.query.scenario.program.as_ref().filter(|_| check.result == QueryResult::None)?;

@@ -1,4 +1,4 @@
-//! The verdict table of a check, shared by the page, the command line and JavaScript.
+//! The per-property results of a check, as reported by the web app, the CLI and the JavaScript API.
 
 use alloc::{format, string::String, vec::Vec};
 
@@ -15,7 +15,7 @@ use crate::{
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
 pub struct CheckReport {
-    /// The headline, the first run found and the figures of the search.
+    /// The overall result, the first witness and the search statistics.
     #[serde(flatten)]
     pub search: SearchReport,
     /// The result for each property; empty if the goal is not about properties.
@@ -30,15 +30,15 @@ pub struct CheckReport {
 pub struct PropertyReport {
     /// The code of the property, such as `AC1`.
     pub id: String,
-    /// The property in words.
+    /// The display name of the property.
     pub name: String,
     /// Whether the property holds within the bounds.
     pub result: PropertyResult,
-    /// An explanation of the violation, of why the property was not checked, or of the runs that the result excludes.
+    /// A note that explains the violation, why the property was not checked, or which runs the result does not cover.
     pub why: Option<String>,
-    /// The interventions of the run that violates it, one phrase each.
+    /// A description of each intervention in the counterexample.
     pub faults: Vec<String>,
-    /// The link to that run, unless its Lab source is too long for one.
+    /// A link to the counterexample. Unset if there is none, or if the Lab program is too long to fit in a link.
     pub link: Option<String>,
 }
 
@@ -68,7 +68,7 @@ impl PropertyResult {
 }
 
 impl CheckReport {
-    /// Reports a check, or returns `None` if it has not finished.
+    /// Creates the report for a check, or returns `None` if it has not finished.
     pub fn new(check: &Check) -> Option<Self> {
         check.is_finished().then(|| Self::stopped(check))
     }

@@ -14,11 +14,11 @@ use crate::{
 /// A comparison of runs. Each per-run list follows the order of `runs`.
 #[derive(Clone, Debug, Serialize)]
 pub struct Comparison {
-    /// The runs.
+    /// The runs being compared.
     pub runs: Vec<ComparedRun>,
     /// The outcomes and costs. Rows that differ come first.
     pub measures: Vec<Measure>,
-    /// The point at which the runs diverge after the last fault, unless all processes fare alike.
+    /// The point in each run at which the runs diverge after the last fault. Unset if they do not diverge.
     pub divergence: Option<Vec<Parting>>,
 }
 

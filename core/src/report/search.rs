@@ -30,17 +30,17 @@ use crate::{
 pub struct SearchReport {
     /// The result of the search.
     pub result: SearchResult,
-    /// Distinct states found.
+    /// The number of distinct states found.
     pub states: u64,
-    /// Transitions explored.
+    /// The number of transitions explored.
     pub transitions: u64,
     /// The length of the shortest path to the farthest state.
     pub depth: u32,
     /// The depth up to which all states were found.
     pub complete_depth: u32,
-    /// Bytes allocated.
+    /// The number of bytes allocated.
     pub bytes: u64,
-    /// The goal, by its id.
+    /// The goal of the search, serialised as its id.
     pub goal: Goal,
     /// The limit that ended the search, if one did.
     pub limit: Option<QueryLimit>,
@@ -70,7 +70,7 @@ pub const EVERY_VOTE: &str = " Every combination of votes was searched.";
 pub enum SearchResult {
     /// A run reaches the goal.
     Found,
-    /// Every schedule within the budget was searched, and none shows the goal.
+    /// Every schedule within the budget was searched, and none reaches the goal.
     None,
     /// Inconclusive: the search reached a limit.
     Limit,
@@ -79,7 +79,7 @@ pub enum SearchResult {
 }
 
 impl SearchReport {
-    /// Reports a search, or returns `None` if it has not finished.
+    /// Creates the report for a search, or returns `None` if it has not finished.
     pub fn new(query: &Query, result: &QueryResult, progress: &Progress) -> Option<Self> {
         let (ending, witness, limit) = match result {
             QueryResult::Unfinished => return None,
@@ -90,7 +90,7 @@ impl SearchReport {
         Some(Self::of(query, ending, progress, witness, limit))
     }
 
-    /// Reports a search that was stopped.
+    /// Creates the report for a search that was stopped.
     pub fn stopped(query: &Query, progress: &Progress) -> Self {
         Self::of(query, SearchResult::Stopped, progress, None, None)
     }
@@ -185,7 +185,7 @@ pub(super) fn property_labels(query: &Query, ids: &[&str]) -> String {
     ids.iter().map(|id| family.property_label(id)).collect::<Vec<_>>().join(", ")
 }
 
-/// Returns the restrictions that belong in a headline. A run that was found needs few of them.
+/// Returns the qualifier for a headline, such as " without faults" or " within these bounds".
 fn scope(query: &Query, is_found: bool) -> String {
     let mut scope = String::from(match (query.budget.can_fail(), is_found) {
         (false, _) => " without faults",
@@ -244,7 +244,7 @@ pub fn grouped(number: u64) -> String {
     words
 }
 
-/// A cell of the fault matrix that was searched.
+/// The search results for one cell of the fault matrix.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CellReport {
     /// The id of the variant.
@@ -270,7 +270,7 @@ pub struct CellReport {
 }
 
 impl CellReport {
-    /// Reports a cell.
+    /// Creates the report for one cell of the fault matrix.
     pub fn new(row: &Row, class: FaultClass, cell: &Cell) -> Self {
         let published = row.published(class);
         // What was not published, or is not known, contradicts nothing.

@@ -1,4 +1,4 @@
-//! The analysis of a program's log writes, as plain data.
+//! Reports which log writes in a Lab program are necessary.
 
 use alloc::{format, string::String, vec::Vec};
 
@@ -11,7 +11,7 @@ use crate::explore::{
     writes::{Need, WriteSearch},
 };
 
-/// A report of the writes that a program needs.
+/// A report on which log writes in a Lab program are necessary.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct WritesReport {
     /// All writes, in source order.
@@ -22,18 +22,18 @@ pub struct WritesReport {
     pub covered: String,
 }
 
-/// A write of a program.
+/// A log write in a Lab program.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct WriteReport {
     /// The line, counted from 1.
     pub line: u32,
     /// The column, counted from 1.
     pub column: u32,
-    /// The statement.
+    /// The text of the write statement.
     pub write: String,
     /// One of `needed`, `lazy` (needed, but need not be forced), `unneeded`, `unreached` or `unknown`.
     pub need: &'static str,
-    /// `need` as a sentence.
+    /// A sentence that explains `need`.
     pub sentence: String,
     /// The id of the property that is violated if the write is removed or made lazy.
     pub property: Option<&'static str>,

@@ -28,7 +28,7 @@ pub enum NoPlace {
     Process(ProcessId),
     /// The intervention fires a timer, and timers are specific to a protocol.
     Timer,
-    /// The intervention is impossible in the new scenario, for the reason in this clause.
+    /// The intervention is impossible in the new scenario. The string gives the reason.
     Senseless(String),
 }
 

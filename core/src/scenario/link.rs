@@ -133,7 +133,7 @@ pub enum LinkError {
 }
 
 impl LinkError {
-    /// Returns the run of the library that may have been meant.
+    /// Returns the name of a library run to suggest to the user, if any.
     pub const fn suggestion(&self) -> Option<&'static str> {
         match self {
             Self::UnknownName { nearest: run, .. } | Self::ProtocolName { run, .. } => Some(run),
@@ -160,7 +160,7 @@ impl Link {
         Self::read(text, Some(&LANGUAGE))
     }
 
-    /// Like `parse`, but without Lab support: a link to a program has an unknown protocol.
+    /// Like `parse`, but rejects a link to a Lab program with an unknown-protocol error.
     pub fn parse_without_program(text: &str) -> Result<Self, LinkError> {
         Self::read(text, None)
     }

@@ -1,4 +1,5 @@
-//! Converts the process references in interventions: ids in a run, numbers in a link and names in a file.
+//! Converts between the ways that interventions identify processes: by id in runs, by number in links and by name in
+//! files.
 
 use core::convert::Infallible;
 

@@ -16,8 +16,9 @@
 //! comment. A line `----` ends the scenario, and golden runs store their expected output after it. For the protocol
 //! `lab`, the source follows a line `program:`, indented by four spaces.
 //!
-//! Case is ignored, except in the message names of a Lab source. A process may be named by a role that only it has, and
-//! an intervention may be one sentence, as in `crash the coordinator before C’s first log write`.
+//! Case is ignored, except in the message names of a Lab source. A role name can replace a process name if only one
+//! process has that role, and an intervention may be one sentence, as in `crash the coordinator before C’s first log
+//! write`.
 
 mod intervention;
 

@@ -23,8 +23,7 @@ impl Scenario {
 }
 
 impl WorkOutcomes {
-    /// Returns the result of a piece of work. Only completed work is compensated, and votes never refuse a
-    /// compensation.
+    /// Returns the result of a process's local work. A compensation always succeeds, regardless of the process's vote.
     pub fn of(&self, id: ProcessId, work: Work) -> WorkOutcome {
         match work {
             Work::Compensate(_) => WorkOutcome::Done,

@@ -1,5 +1,5 @@
-//! Anchors step triggers to events, so that interventions keep their meaning when the participants, votes, timing or
-//! protocol change.
+//! Replaces step-number triggers with event triggers ("anchoring"), so that interventions keep their meaning when the
+//! participants, votes, timing or protocol change.
 
 use alloc::{vec, vec::Vec};
 use core::mem::{Discriminant, discriminant};
@@ -39,7 +39,7 @@ pub fn anchored(scenario: &Scenario) -> Scenario {
     Anchoring::new(scenario).anchor(&places)
 }
 
-/// Returns the scenario with only the intervention at index `place` [`anchored`].
+/// Like [`anchored`], but converts only the intervention at index `place`.
 pub fn anchored_at(scenario: &Scenario, place: usize) -> Scenario {
     Anchoring::new(scenario).anchor(&[place])
 }

@@ -1,9 +1,11 @@
-//! Determines when processes are blocked: up, in doubt, and unable to decide without another fault or a repair.
+//! Determines when processes are blocked: running, in doubt, and unable to decide without another fault or a repair.
 //!
-//! Between two interventions only the protocol acts, so the set of blocked processes can only grow. The set is computed
-//! at the end of each such interval, and its changes are located by bisection. To compute it, the world is run on
-//! without interventions twice: once with messages delivered before timers fire, and once with timers first. A process
-//! that decides in either run is not blocked.
+//! To test a point in the run, the simulation is continued from there twice, without interventions. One continuation
+//! delivers messages before firing timers, and the other fires timers first. A process that decides in either is not
+//! blocked.
+//!
+//! Between two interventions, the set of blocked processes can only grow. It is therefore computed at the end of each
+//! interval, and a binary search finds the steps at which it changed.
 
 use alloc::vec::Vec;
 use core::cell::Cell;
@@ -39,8 +41,8 @@ pub(super) fn over_time(
     Search { scenario, setup, actions, stretches, idle_rounds, spent }.run()
 }
 
-/// Follows the participants of a Lab source, which are in doubt from their YES to their decision whatever their states
-/// declare.
+/// Tracks which participants in a Lab program are in doubt. A participant is in doubt from its YES vote until it
+/// decides, regardless of what its state declares.
 #[derive(Clone, Copy)]
 struct Promises {
     undecided: ProcessSet,

@@ -74,7 +74,7 @@ impl LocalWork {
     }
 }
 
-/// Follows a world without a trace.
+/// Tracks local work when no trace is being recorded.
 impl Observer for LocalWork {
     fn watches(&self) -> bool {
         false

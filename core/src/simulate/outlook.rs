@@ -1,7 +1,7 @@
 //! Computes what could still happen after a run is cut off, if no fault or repair follows.
 //!
-//! Each process is explored by itself against a pool of inputs that only grows: any message that was ever sent may arrive
-//! any number of times, and any armed timer may fire. This covers every real schedule without enumerating their
+//! Each process is explored separately, with a growing set of possible inputs: any message that was ever sent may
+//! arrive any number of times, and any armed timer may fire. This covers every real schedule without enumerating their
 //! interleavings, so an event that is not found here is impossible.
 
 use alloc::{vec, vec::Vec};
@@ -13,7 +13,7 @@ use crate::{
     world::{Action, Node, StableLog, World},
 };
 
-/// The most pairs of a state and an input that are tried.
+/// The maximum number of (state, input) pairs to try.
 const MAX_REACTIONS: u32 = 5_000;
 
 /// Returns every change of state, note, vote and end of work that is still possible; `None` if there are too many states.

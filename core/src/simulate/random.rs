@@ -1,12 +1,12 @@
-//! Pseudo-random numbers that never change from version to version: a run that was shared must replay exactly.
+//! A pseudo-random number generator whose output is stable across versions, so that shared runs replay exactly.
 
 use crate::{
     num::{bounded, low_half},
     scenario::Latency,
 };
 
-/// xorshift32 (Marsaglia, "Xorshift RNGs", 2003), seeded through one round of a finaliser so that
-/// near seeds do not give near runs. Frozen by a test of its first outputs.
+/// An xorshift32 generator (Marsaglia, "Xorshift RNGs", 2003). The seed is hashed first, so that similar seeds give
+/// unrelated runs. A test pins the first outputs.
 #[derive(Clone, Debug)]
 pub(crate) struct Random(u32);
 

@@ -16,9 +16,9 @@ const MOST_REPAIRS: usize = 16;
 /// A repair after which blocked processes learn the outcome.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Repair {
-    /// A restart or the end of all cuts.
+    /// The repair to apply: restarting a process or healing the network.
     pub fault: Fault,
-    /// The processes that end up no longer in doubt, given no other repair or fault.
+    /// The processes that this repair alone unblocks, assuming no further faults.
     pub frees: ProcessSet,
 }
 

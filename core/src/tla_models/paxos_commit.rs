@@ -1,9 +1,10 @@
 //! Module `PaxosCommit`: an instance of Paxos consensus for every resource manager's vote.
 //!
 //! A resource manager proposes its vote in ballot 0 of its instance, and the acceptors store it. A leader may start a
-//! higher ballot in any instance. It polls the acceptors and proposes the value that a majority shows may have been
-//! chosen, or `aborted` if there is none. The transaction commits once every instance has chosen `prepared`, and aborts
-//! once any has chosen `aborted`. Leader election is unspecified, and there may be several leaders at once.
+//! higher ballot in any instance. It asks a majority of the acceptors what they have accepted, and proposes the value
+//! with the highest ballot, or `aborted` if they report none. The transaction commits once every instance has chosen
+//! `prepared`, and aborts once any has chosen `aborted`. Leader election is unspecified, and there may be several
+//! leaders at once.
 //!
 //! With 2 resource managers, 3 acceptors and ballots 0 and 1, there are 1,321,761 states and the depth is 28.
 
@@ -25,11 +26,11 @@ use crate::checker::{Invariant, Model};
 ///
 /// ```text
 /// 2 bits                rmState[rm]
-/// a bit a ballot > 0    whether phase1a with ins = rm is in msgs
+/// 1 bit per ballot > 0    whether phase1a with ins = rm is in msgs
 /// 2 bits a ballot       phase2a with ins = rm in msgs: none, "prepared" or "aborted"
-/// a cell an acceptor:
-///     a bit a ballot        whether its phase2b with ins = rm is in msgs
-///     a bit a ballot > 0    whether its phase1b with ins = rm is in msgs
+/// 1 cell per acceptor:
+///     1 bit per ballot        whether its phase2b with ins = rm is in msgs
+///     1 bit per ballot > 0    whether its phase1b with ins = rm is in msgs
 /// ```
 ///
 /// The rest of the module's state can be derived. A ballot of an instance has at most one phase2a message, which gives

@@ -4,8 +4,8 @@
 //! undecided one may abort if none has committed. Both actions read the global state, which a distributed protocol has
 //! to replace with messages.
 //!
-//! With N resource managers there are 3ᴺ + 2ᴺ − 1 states, and the depth is 2N + 1. Either each is working, prepared or
-//! aborted, or each is prepared or committed.
+//! With N resource managers there are 3ᴺ + 2ᴺ − 1 states, and the depth is 2N + 1. The count covers two cases: any mix
+//! of working, prepared and aborted, and any mix of prepared and committed.
 
 use alloc::{string::String, vec::Vec};
 use core::fmt;
@@ -26,7 +26,7 @@ pub struct TCommit {
 /// An action of a resource manager, counted from 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Action {
-    /// `Prepare(rm)`
+    /// The resource manager prepares: `Prepare(rm)`.
     Prepare(u32),
     /// `Decide(rm)`, for commit.
     Commit(u32),

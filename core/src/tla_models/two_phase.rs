@@ -43,7 +43,7 @@ const TM: u32 = 60;
 pub struct Seen {
     /// `rmState`, one for each resource manager.
     pub rm_state: Vec<RmState>,
-    /// `tmState`
+    /// The state of the transaction manager, `tmState`.
     pub tm_state: TmState,
     /// For each resource manager, whether its `Prepared` is in `msgs`.
     pub sent: Vec<bool>,
@@ -78,7 +78,7 @@ impl TmState {
 }
 
 impl Seen {
-    /// Returns the initial state of this number of resource managers.
+    /// Returns the initial state for the given number of resource managers.
     pub fn initial(resource_managers: usize) -> Self {
         Self {
             rm_state: alloc::vec![RmState::Working; resource_managers],
@@ -147,7 +147,7 @@ impl ResourceManagers for TwoPhase {
     }
 }
 
-/// `tmState`
+/// Returns the state of the transaction manager, `tmState`.
 const fn tm_state(state: u64) -> TmState {
     TmState::from_bits(state >> TM)
 }
@@ -157,7 +157,7 @@ const fn with_tm(state: u64, to: TmState) -> u64 {
     state | to.bits() << TM
 }
 
-/// `rmState[rm]`
+/// Returns the state of a resource manager, `rmState[rm]`.
 const fn rm_state(state: u64, rm: u32) -> RmState {
     RmState::from_bits(state >> (rm * PART))
 }

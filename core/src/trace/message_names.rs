@@ -7,7 +7,7 @@ use crate::{
 };
 
 impl Trace {
-    /// Compares a message name with a label. Case matters only for a Lab source, where it can distinguish two names.
+    /// Compares a message name with a label. Case matters only for a Lab program, where it can distinguish two names.
     pub(super) fn has_label(&self, name: &str, label: Label) -> bool {
         let label = label.as_str();
         name == label || self.scenario.program.is_none() && name.eq_ignore_ascii_case(label)

@@ -14,7 +14,7 @@ pub enum Action {
     Begin,
     /// A process carries out its next effect.
     Advance(ProcessId),
-    /// A message arrives; at a process that is down, or over a cut link, it is lost.
+    /// A message is delivered, or is lost if its receiver is down or the link is cut.
     Deliver(MessageId),
     /// Local work ends.
     Finish(ProcessId, Work, WorkOutcome),

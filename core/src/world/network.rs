@@ -7,7 +7,7 @@ use crate::{
     protocol::{ProcessId, ProcessSet},
 };
 
-/// The network: it may reorder, lose, duplicate and delay, but only if an action says so.
+/// The simulated network. Messages are reordered, lost, duplicated or delayed only by explicit actions.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Network<M> {
     flights: VecDeque<Flight<M>>,

@@ -33,7 +33,7 @@ pub struct Running<P: Machine> {
     pub queue: VecDeque<Effect<P::Message, P::Record>>,
     /// The local work in progress.
     pub work: Vec<Work>,
-    /// Armed timers, at most one of a kind.
+    /// The armed timers. There is at most one of each kind.
     pub timers: Vec<Timer>,
 }
 

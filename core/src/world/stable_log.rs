@@ -20,7 +20,7 @@ impl<R> StableLog<R> {
         self.stable = self.records.len();
     }
 
-    /// Writes a record that is lost in a crash as long as no forced record follows it.
+    /// Writes a record lazily. A crash loses it unless the log is forced or flushed first.
     pub fn append(&mut self, record: R) {
         self.records.push(record);
     }
@@ -50,8 +50,8 @@ impl<R> StableLog<R> {
         self.stable
     }
 
-    /// Removes each record that a later equal one hides after every crash, from a reader that looks for the latest record
-    /// of a kind.
+    /// Removes duplicate records. Looking up the latest record of a kind gives the same result as before, even after a
+    /// crash.
     pub(crate) fn remove_repeats(&mut self)
     where
         R: PartialEq,

@@ -1,4 +1,4 @@
-//! Records of a saga that contradict each other or the `steps` section.
+//! Warns about saga records that contradict each other or the `steps` section.
 
 use alloc::{format, vec, vec::Vec};
 

@@ -1,5 +1,5 @@
-//! The conditions of atomic commitment (Bernstein, Hadzilacos, Goodman, 1987, chapter 7; agreement in
-//! its uniform reading), isolation, forgetting and the release of locks.
+//! The properties of atomic commitment (Bernstein, Hadzilacos, Goodman, 1987, chapter 7), using uniform agreement.
+//! Additional properties check isolation, that decisions are forgotten safely, and that locks are released.
 
 mod observations;
 mod reason;

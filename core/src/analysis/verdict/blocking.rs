@@ -15,7 +15,7 @@ pub enum Blocking {
     Unknown,
     /// No process is blocked.
     None,
-    /// Impossible in this family: no process is ever in doubt.
+    /// Protocols of this family cannot block, because their processes are never in doubt.
     Impossible,
     /// These processes are in doubt and do not learn the outcome as the run continues.
     Blocked {
@@ -23,7 +23,7 @@ pub enum Blocking {
         processes: ProcessSet,
         /// The failure that prevents them from learning the outcome, if any.
         fault: Option<Unrepaired>,
-        /// The bound that stops a process, if any.
+        /// The configured limit that prevents a process from continuing, if any.
         bound: Option<Bound>,
     },
 }
@@ -31,7 +31,7 @@ pub enum Blocking {
 /// A limit that a process has reached, imposed by an option rather than by the protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Bound {
-    /// The process that may go no further.
+    /// The process that has reached the limit.
     pub process: ProcessId,
     /// The option that sets the bound.
     pub option: &'static OptionInfo,

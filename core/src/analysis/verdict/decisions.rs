@@ -1,4 +1,4 @@
-//! The first commit and the first abort, per process or transaction.
+//! Records when each process or transaction first committed and first aborted.
 
 use crate::protocol::Decision;
 

@@ -1,7 +1,7 @@
-//! Detects the first failure of a run, after which a protocol is free to abort.
+//! Detects the first failure of a run, after which a protocol is allowed to abort.
 //!
-//! A timeout counts as a failure only if it is early: something else could still have happened, or another timer should
-//! have fired first. Otherwise a protocol that does nothing would excuse itself by timing out.
+//! A timeout counts as a failure only if it fires early, while another event is pending or another timer is due first.
+//! If every timeout counted, a protocol could satisfy non-triviality by simply waiting and then aborting.
 
 use alloc::vec::Vec;
 
@@ -20,8 +20,8 @@ pub(super) enum Disturbance {
         /// For each process and kind of timer, the timeouts left until it is due; `None` if it is not armed.
         timers: Vec<Vec<Option<u8>>>,
     },
-    /// Something failed in `step`. `timeout` is the same step if it was an early timeout, and 0 otherwise: a flag would
-    /// split the states of a search, in which every step is 0.
+    /// A failure occurred in `step`. `timeout` equals `step` for an early timeout and is 0 otherwise. A search records
+    /// every step as 0, so unlike a flag, this encoding adds no search states.
     Since { step: u32, timeout: u32 },
 }
 

@@ -1,4 +1,4 @@
-//! Failures that have yet to be repaired, which excuse a run that does not end.
+//! Tracks unrepaired failures. A run is not required to terminate while one remains.
 
 use alloc::{format, string::String};
 
@@ -27,7 +27,7 @@ impl Faults {
         }
     }
 
-    /// Returns the failure that explains why a run does not end, preferring crashes to cuts.
+    /// Returns an unrepaired failure, if there is one. Crashes take precedence over network cuts.
     pub(super) fn unrepaired(&self) -> Option<Unrepaired> {
         match self {
             Self { down, .. } if !down.is_empty() => Some(Unrepaired::Down(*down)),

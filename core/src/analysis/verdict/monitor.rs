@@ -1,4 +1,4 @@
-//! The online property monitor, which judges both runs and the states of a search.
+//! Evaluates properties one event at a time, for both the simulator and the model checker.
 
 use alloc::vec::Vec;
 
@@ -14,11 +14,11 @@ use crate::{
     },
 };
 
-/// A summary of the events so far that is sufficient to rule on every property.
+/// A summary of the events so far, with enough information to evaluate every property.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Monitor {
     memory: Memory,
-    /// Whether the Lab source has failed; `None` for a built-in protocol.
+    /// Whether the Lab program has failed; `None` for a built-in protocol.
     program: Option<ProgramReason>,
 }
 
@@ -44,13 +44,16 @@ impl Monitor {
         Self { memory, program: setup.program.as_ref().map(|_| ProgramReason::Runs) }
     }
 
-    /// Observes the next event. Its step is not recorded, so that runs of different lengths can give equal monitors.
+    /// Updates the monitor with the next event. Step numbers are not recorded, so monitors from runs of different
+    /// lengths can compare equal.
     pub fn see(&mut self, setup: &Setup, event: &Event) {
         self.observe(setup, event, 0);
     }
 
-    /// Lets time pass until the next timer is due. Call this before a timeout if nothing but a timeout could happen;
-    /// otherwise the timeout counts as early, which excuses an abort.
+    /// Advances the monitor's clock until the next timer is due.
+    ///
+    /// Call this before reporting a timeout that fired while the system was idle. Otherwise the monitor treats the
+    /// timeout as a failure and no longer requires the transaction to commit.
     pub fn wait(&mut self) {
         match &mut self.memory {
             Memory::AtomicCommit(observed) => observed.disturbance.wait(),
@@ -59,7 +62,7 @@ impl Monitor {
         }
     }
 
-    /// Returns whether any property may depend on an event. Runs and searches both skip the others.
+    /// Returns whether an event can affect any property. The monitor ignores events that cannot.
     pub(crate) const fn depends_on(event: &Event) -> bool {
         !matches!(
             event,
@@ -74,8 +77,8 @@ impl Monitor {
         )
     }
 
-    /// Returns whether work that always ends with this outcome counts as an unrepaired failure. A built-in saga treats a
-    /// refusal after its pivot as one; a Lab source that retries a refused step forever is at fault itself.
+    /// Returns whether work that always has this outcome counts as an unrepaired failure. In a built-in saga, this
+    /// includes a step that is refused after the pivot. In a Lab program, retrying a refused step forever is a bug.
     pub(crate) fn is_lasting_failure(setup: &Setup, id: ProcessId, outcome: WorkOutcome) -> bool {
         let is_service = setup.processes[id.index()].role == Role::Service;
         outcome == WorkOutcome::Failed
@@ -160,7 +163,7 @@ impl Monitor {
         self.properties().get(first).map(|(info, _)| info.id)
     }
 
-    /// Forgets everything about an atomic commitment but its votes, decisions and failures.
+    /// Discards all observations except votes, decisions and failures. Affects only atomic commitment protocols.
     #[cfg(feature = "reference-model")]
     pub fn forget_states(&mut self) {
         if let Memory::AtomicCommit(observed) = &mut self.memory {
@@ -189,8 +192,9 @@ impl Monitor {
         }
     }
 
-    /// Returns whether something has begun and not ended, although every failure is repaired. In atomic commitment that is
-    /// a coordinator that waits for acknowledgements; participants are blocked while they are in doubt.
+    /// Returns whether work remains unfinished although every failure has been repaired. In atomic commitment, this
+    /// means that a coordinator is waiting for acknowledgements. Participants in doubt are handled separately, as
+    /// blocking.
     pub fn waits(&self) -> bool {
         let unfinished = match &self.memory {
             Memory::AtomicCommit(observed) => observed.unacknowledged(),
@@ -200,8 +204,8 @@ impl Monitor {
         unfinished.is_some() && self.faults().unrepaired().is_none()
     }
 
-    /// Returns whether a process of an atomic commitment is undecided, although every failure is repaired. AC5 is violated
-    /// if that never changes.
+    /// Returns whether a process is still undecided although every failure has been repaired. If it never decides,
+    /// termination (AC5) is violated. Applies only to atomic commitment protocols.
     pub fn is_undecided(&self) -> bool {
         self.faults().unrepaired().is_none()
             && matches!(&self.memory, Memory::AtomicCommit(it) if !it.undecided().is_empty())

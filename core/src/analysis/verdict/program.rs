@@ -12,7 +12,7 @@ use crate::{
 pub(super) const RUNS: PropertyInfo =
     PropertyInfo { id: "RUNS", name: "the program runs without failing" };
 
-/// The reason for the ruling on a program's runtime errors. Steps are counted from 0.
+/// The result of checking a Lab program for runtime errors. Steps are counted from 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum ProgramReason {
     /// No process has had a runtime error.

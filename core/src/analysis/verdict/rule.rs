@@ -1,22 +1,23 @@
-//! The form in which a property is defined.
+//! Types for defining properties.
 
 use super::Bound;
 use crate::protocol::{ProcessSet, Setup};
 
-/// The definition of a property: a function from the observations `O` of a family to a reason `R`.
+/// The definition of a property: a function from observations `O` to a reason `R`.
 ///
-/// A rule that reports a violation under [`Future::Open`] has found a safety violation. One that reports it only under
-/// [`Future::Unchanging`] has found an obligation, which is violated if nothing that can still happen fulfils it.
+/// A violation under [`Future::Open`] is a safety violation. A violation that appears only under [`Future::Unchanging`]
+/// is an *obligation*: something that must eventually happen. The property is then violated only if no possible future
+/// event fulfils the obligation.
 pub(super) type Rule<O, R> = (PropertyKind, fn(&O, &Setup, Future) -> R);
 
-/// How a property can be violated.
+/// The classification of a property as safety, liveness or both.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum PropertyKind {
-    /// By an event.
+    /// The property is violated when a forbidden event occurs.
     Safety,
-    /// By an obligation that is never fulfilled.
+    /// The property is violated when a required event never occurs.
     Liveness,
-    /// In either way.
+    /// The property has both a safety part and a liveness part.
     Both,
 }
 

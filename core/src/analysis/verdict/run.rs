@@ -1,4 +1,4 @@
-//! Applies the rules to a recorded run.
+//! Evaluates the properties of a recorded run.
 
 use alloc::vec::Vec;
 

@@ -1,7 +1,9 @@
-//! The conditions of a saga (Garcia-Molina, Salem, 1987): it ends with all of its steps or with none, every
-//! effect comes once, and compensations come in reverse order unless they are declared independent; and
-//! isolation, which a saga does not promise, but its services may. Stability, validity and non-triviality
-//! correspond to AC2, AC3 and AC4.
+//! The properties of sagas (Garcia-Molina, Salem, 1987).
+//!
+//! A saga must either complete every step or compensate every step that took effect. No effect may occur twice.
+//! Compensations must run in reverse order unless they are declared independent. Stability, validity and non-triviality
+//! correspond to AC2, AC3 and AC4. Isolation is also checked: sagas do not guarantee it, but their services can provide
+//! it.
 
 mod isolation;
 mod observations;

@@ -1,5 +1,5 @@
-//! Termination once failures are repaired: AC5 of atomic commitment (BHG, section 7.3) and its equivalents for
-//! transactions and sagas.
+//! Checks that a run terminates once all failures are repaired. This is AC5 in atomic commitment (BHG, section 7.3);
+//! transactions and sagas have equivalent properties.
 
 use alloc::{format, string::String};
 
@@ -9,20 +9,20 @@ use crate::{protocol::ProcessSet, trace::Trace};
 /// The reason for a ruling on termination.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Termination {
-    /// Everything has ended.
+    /// All work has finished.
     Ended,
-    /// The run goes on.
+    /// Work is unfinished, but the run is still in progress.
     Pending(Unfinished),
-    /// An unrepaired failure excuses the unfinished work.
+    /// The work is not required to finish until a failure is repaired.
     WaitsForRepair {
-        /// The failure.
+        /// The failure that has not been repaired.
         fault: Unrepaired,
         /// The unfinished work.
         unfinished: Unfinished,
     },
-    /// A process is stopped by a bound that comes from an option, not from the protocol.
+    /// A process has reached a configured limit, although the protocol itself would let it continue.
     BoundReached {
-        /// The bound.
+        /// The limit that was reached.
         bound: Bound,
         /// The unfinished work.
         unfinished: Unfinished,
@@ -40,7 +40,7 @@ pub enum Unfinished {
     Undecided(ProcessSet),
     /// These processes hold locks.
     KeepsLocks(ProcessSet),
-    /// This saga, counted from 0.
+    /// The saga with this zero-based index has not ended.
     Saga(u8),
     /// These coordinators keep resending a decision until it is acknowledged.
     AwaitsAcknowledgements(ProcessSet),

@@ -9,10 +9,10 @@ use super::{Budget, FaultClass, Goal};
 pub enum SearchBounds {
     /// No restrictions.
     Whole,
-    /// For quorum protocols, in which election numbers multiply the state space.
+    /// Restrictions for quorum protocols, whose election numbers multiply the state space.
     Quorums,
-    /// For Paxos Commit, in which two leaders with a ballot each and three acceptors have too many interleavings to
-    /// search.
+    /// Restrictions for Paxos Commit. Even two leaders with one ballot each and three acceptors produce too many
+    /// interleavings to search.
     Ballots,
 }
 

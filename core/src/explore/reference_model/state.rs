@@ -12,7 +12,7 @@ use crate::{
     world::{Node, unobserved},
 };
 
-/// An untimed world and the remaining fault budget.
+/// A state of the reference model: the processes, the network and the remaining fault budget. It has no clock.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct State<P: Protocol> {
     /// Every process, in the order of the setup.
@@ -36,8 +36,8 @@ impl<P: Protocol> State<P> {
         Self { nodes, flights, monitor, left, cut: None, lost, crashed: ProcessSet::EMPTY }
     }
 
-    /// Clears the statuses reported to observers. They affect no transition, but the search distinguishes states by
-    /// them.
+    /// Clears the status that each process reports, so that states that differ only in status compare equal. Statuses
+    /// do not affect transitions.
     #[must_use]
     pub fn unobserved(mut self) -> Self {
         for node in &mut self.nodes {
@@ -95,7 +95,7 @@ impl Hasher for Fnv {
     }
 }
 
-/// Forgets the attempts of timers beyond their horizons, and the order in which timers were armed.
+/// Normalises timers by discarding their order and capping attempt counts where later attempts behave identically.
 pub(super) fn forget_attempts<P: Protocol>(node: &mut Node<P>, horizons: &AttemptHorizons) {
     if let Some(running) = &mut node.running {
         running.cap_attempts(horizons);

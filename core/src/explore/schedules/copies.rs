@@ -4,7 +4,7 @@ use alloc::{boxed::Box, collections::BTreeSet, vec::Vec};
 
 use super::{INEXACT, NETWORK, Row, Schedules, interner::Memo};
 
-/// The most identical messages in flight that a search counts exactly.
+/// The maximum number of identical messages in flight that a search counts exactly.
 pub(crate) const MAX_COPIES: usize = 4;
 
 /// How a pass of a search treats identical messages.
@@ -15,7 +15,7 @@ pub(in crate::explore) struct Copies {
     pub(in crate::explore) is_unlimited: bool,
     /// Whether this pass has added to `exceeded`.
     pub(in crate::explore) grew: bool,
-    /// The messages of a Lab source that have exceeded the cap in any state.
+    /// The messages of a Lab program that have exceeded the cap in any state.
     exceeded: BTreeSet<u32>,
 }
 
@@ -45,7 +45,7 @@ impl Schedules {
         self.begin();
     }
 
-    /// Takes a message out of the network of a state, and adds those that a change of a process sends.
+    /// Removes the message `taken` from the network and adds the messages that `change` sends.
     pub(super) fn exchange(&mut self, state: &mut Row, taken: Option<u32>, change: u32) {
         let took = taken.map_or(0, |envelope| envelope + 1);
         let (known, new) = self.deliveries.place([state[NETWORK], took, change]);

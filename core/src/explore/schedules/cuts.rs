@@ -1,4 +1,4 @@
-//! The ways in which a search may cut the network.
+//! Enumerates the network cuts that a search may inject.
 
 use alloc::{vec, vec::Vec};
 
@@ -8,9 +8,9 @@ use crate::{
     protocol::{ProcessId, ProcessSet, Setup},
 };
 
-/// Among more machines than this, a partition only separates one machine from all others.
+/// The maximum number of machines for which all partitions are tried. Beyond it, only single machines are isolated.
 pub(crate) const MAX_SPLIT_MACHINES: usize = 8;
-/// The most machines among which partial cuts are searched; six have 903 of them.
+/// The maximum number of machines in a search with partial cuts. Six machines already allow 903 cuts.
 const MAX_PARTIAL_MACHINES: usize = 6;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

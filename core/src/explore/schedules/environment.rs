@@ -60,11 +60,11 @@ impl EnvironmentStep {
 /// Cached facts about an environment.
 #[derive(Clone, Copy)]
 pub(super) struct Facts {
-    /// As [`Monitor::violated`].
+    /// See [`Monitor::violated`].
     pub(super) violated: PropertySet,
-    /// As [`Monitor::unfulfilled`].
+    /// See [`Monitor::unfulfilled`].
     pub(super) unfulfilled: PropertySet,
-    /// As [`Monitor::excused`].
+    /// See [`Monitor::excused`].
     pub(super) excused: PropertySet,
     /// Whether something is unfinished although every failure is repaired.
     pub(super) waits: bool,

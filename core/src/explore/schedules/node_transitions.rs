@@ -47,7 +47,7 @@ impl NodeTransitions {
         }
     }
 
-    /// As [`Processes::begin`].
+    /// See [`Processes::begin`].
     pub(super) fn begin(&mut self, setup: &Setup) -> (Vec<u32>, Vec<Event>) {
         let begun = self.processes.begin(setup);
         self.view_new();
@@ -112,19 +112,19 @@ impl NodeTransitions {
         Some(self.memo.learn(number))
     }
 
-    /// As [`Processes::awaits`].
+    /// See [`Processes::awaits`].
     pub(super) fn awaits(&self, setup: &Setup, id: ProcessId, node: u32, kind: u8) -> ProcessSet {
         self.processes.awaits(setup, id, node, kind)
     }
 
-    /// As [`Processes::renamed_node`].
+    /// See [`Processes::renamed_node`].
     pub(super) fn renamed_node(&mut self, node: u32, names: &Names) -> u32 {
         let renamed = self.processes.renamed_node(node, names);
         self.view_new();
         renamed
     }
 
-    /// As [`Processes::renamed_envelope`].
+    /// See [`Processes::renamed_envelope`].
     pub(super) fn renamed_envelope(&mut self, envelope: u32, names: &Names) -> u32 {
         let renamed = self.processes.renamed_envelope(envelope, names);
         self.view_new();

@@ -1,4 +1,4 @@
-//! The open obligations of a state, from which the backward pass starts.
+//! Computes the obligations of a state: the things that must still happen. They are the input of the liveness check.
 
 use super::{Move, NETWORK, REST, Row, ScheduleStep, Schedules, processes::Activity};
 use crate::{
@@ -106,7 +106,7 @@ impl Schedules {
             || (self.rest(state).left.timeouts == Some(0) && !node.timers.is_empty())
     }
 
-    /// Returns the obligations that may not be fulfilled by way of this step.
+    /// Returns the obligations that a protocol cannot rely on this step to fulfil.
     pub(super) fn unhelped_by(
         &self,
         Move { step, is_exact }: Move,

@@ -40,12 +40,12 @@ impl<const W: usize> Packed<W> {
         self.0.left_out.push((without_flush(fault), place));
     }
 
-    /// As [`Schedules::obligations`].
+    /// See [`Schedules::obligations`].
     pub(in crate::explore) fn obligations(&self, state: &[u32; W]) -> Obligations {
         self.0.obligations(&unpacked(state))
     }
 
-    /// As [`Schedules::unhelped_by`].
+    /// See [`Schedules::unhelped_by`].
     pub(in crate::explore) fn unhelped_by(
         &self,
         step: Move,
@@ -55,7 +55,7 @@ impl<const W: usize> Packed<W> {
         self.0.unhelped_by(step, &unpacked(before), &unpacked(after))
     }
 
-    /// As [`Schedules::is_stuck_at_goal`].
+    /// See [`Schedules::is_stuck_at_goal`].
     pub(in crate::explore) fn is_stuck_at_goal(
         &self,
         state: &[u32; W],
@@ -64,7 +64,7 @@ impl<const W: usize> Packed<W> {
         self.0.is_stuck_at_goal(&unpacked(state), stuck)
     }
 
-    /// As [`Schedules::reaches_goal_with`].
+    /// See [`Schedules::reaches_goal_with`].
     pub(in crate::explore) fn reaches_goal_with(
         &self,
         state: &[u32; W],

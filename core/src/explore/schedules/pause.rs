@@ -1,8 +1,8 @@
-//! Decides where other processes may act in the middle of a handler of a Lab source.
+//! Determines where other processes may interleave with a handler in a Lab program.
 //!
-//! No process can observe whether another handler ran without interruption, but a property can: after `send DONE` and
-//! before `force did`, the orchestrator may already complete the saga. A handler is therefore split wherever it has done
-//! something visible and still has something to do whose order a property depends on.
+//! Processes cannot detect such interleaving, but it can affect a property. For example, the orchestrator may complete
+//! a saga between a service's `send DONE` and its `force did`. A handler therefore pauses after a visible effect if the
+//! timing of a remaining effect matters to a property.
 
 use crate::{
     event::Event,

@@ -17,7 +17,7 @@ use crate::{
     world::{Action, Node, World},
 };
 
-/// A message without an identity: envelopes with the same sender, receiver and content are equal.
+/// A message in flight. Two envelopes are equal if they have the same sender, receiver and content.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Envelope<M> {
     /// The sender.
@@ -81,7 +81,7 @@ pub(super) struct NodeView {
     pub(super) survivors: Vec<u8>,
     /// The kinds of the armed timers that are not backing off.
     pub(super) steady: Vec<u8>,
-    /// `None` unless its next effect is a write.
+    /// Whether the next write is forced, or `None` if the next effect is not a write.
     pub(super) next_write_is_forced: Option<bool>,
     /// The number of records in the log.
     pub(super) records: usize,
@@ -177,7 +177,7 @@ pub(super) struct ProcessesOf<P: Protocol> {
     /// The size of the logs and pending work of all states, which a protocol may let grow without a bound.
     log_bytes: u64,
     horizons: AttemptHorizons,
-    /// Whether repeated records are invisible: a Lab source reads only the latest of each kind, unless its log is set back.
+    /// Whether duplicate records can be dropped. Unless its log is rolled back, a Lab program reads only the latest.
     removes_repeats: bool,
     envelopes: Interner<Envelope<P::Message>>,
     reached: Reached,

@@ -245,7 +245,7 @@ impl Schedules {
         }
     }
 
-    /// Returns whether some process would never have crashed, if the budget requires one.
+    /// Returns whether `machine` may crash. Unless the budget allows total failure, one process must never crash.
     fn is_survived(&self, state: &Row, machine: ProcessSet) -> bool {
         let crashed = self.rest(state).crashed.union(machine);
         let everybody: ProcessSet = self.setup.ids().collect();

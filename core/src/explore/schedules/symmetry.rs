@@ -1,4 +1,4 @@
-//! Symmetry reduction: keeps one of all states that differ only in the names of equivalent participants.
+//! Symmetry reduction, which merges states that differ only in the names of equivalent participants.
 
 use alloc::{boxed::Box, vec, vec::Vec};
 

@@ -1,8 +1,9 @@
 //! Decides when a timer may fire.
 //!
-//! Synchronous timing assumes that a timeout is longer than any chain of messages and local work. A built-in protocol states
-//! whom each timer awaits, and is trusted. A Lab source may state it wrongly, so it is searched a second time with a rule that
-//! ignores `awaits`. A wrong `awaits` can therefore add schedules, but hides none.
+//! Synchronous timing assumes that a timeout is longer than any chain of messages and local work. Each protocol
+//! declares which processes a timer waits for (`awaits`). The search trusts this for built-in protocols. A Lab program
+//! may get it wrong, so it is searched again with `awaits` ignored. An incorrect declaration can therefore add
+//! schedules, but cannot hide any.
 
 use super::{
     MAX_COPIES, NETWORK, Row, Schedules,
@@ -72,7 +73,7 @@ impl Schedules {
         self.networks.value(state[NETWORK]).is_empty() && self.is_quiet(state, &[])
     }
 
-    /// Returns whether this pass relies on the `awaits` of a Lab source, and so proves nothing.
+    /// Returns whether this pass relies on the `awaits` of a Lab program, and so proves nothing.
     pub(in crate::explore) fn trusts_awaits(&self) -> bool {
         self.setup.program.is_some() && self.timer_rule == TimerRule::Awaited
     }

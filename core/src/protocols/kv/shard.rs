@@ -1,4 +1,4 @@
-//! A shard: keeps keys, grants locks, votes, and after a YES waits for the decision, however long that takes.
+//! A shard, which stores keys, grants locks and votes. After voting YES, it waits indefinitely for the decision.
 
 use alloc::{vec, vec::Vec};
 

@@ -1,4 +1,5 @@
-//! The values of a shard's keys. A value is just its writer, which is all that the reads-from relation needs.
+//! The values of a shard's keys. Each value records only the transaction that wrote it, which is enough to determine
+//! which transaction read from which.
 
 use alloc::{vec, vec::Vec};
 

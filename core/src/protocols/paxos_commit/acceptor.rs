@@ -16,8 +16,8 @@ pub struct Acceptor {
     pub mbal: u8,
     /// The last accepted ballot and values (`bal` and `val`).
     pub accepted: Accepted,
-    /// Ballot 0 values that were received but await the rest of their batch. In the paper's terms, they are still in
-    /// flight.
+    /// The ballot 0 votes that are buffered until the batch is complete. In the paper's model, these messages are still
+    /// in flight.
     pub waiting: Values,
 }
 

@@ -1,5 +1,5 @@
-//! A leader, which starts the commit and observes ballot 0. In its own ballots, it finds the values that may have been
-//! chosen and proposes them to the acceptors.
+//! A leader, which starts the commit and waits for the result of ballot 0. If it has to start a new ballot, it first
+//! asks the acceptors which values may already have been chosen, and proposes those.
 
 use alloc::{vec, vec::Vec};
 
@@ -32,7 +32,7 @@ pub enum Leading {
     Standby,
     /// Waits for the initiator.
     Initial,
-    /// Has asked the participants to prepare, and listens to ballot 0.
+    /// Has asked the participants to prepare, and waits for the result of ballot 0.
     Voting,
     /// Asks the acceptors for their promise, and for what they have accepted.
     Phase1,

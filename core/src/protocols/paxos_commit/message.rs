@@ -8,7 +8,7 @@ use crate::protocol::{Decision, MessageInfo, Phase, Purpose, RecordInfo, WorkOut
 /// The messages of the protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Message {
-    /// The initiator has prepared, and asks the leader to go on with the others.
+    /// The initiator has prepared, and asks the leader to request the other votes.
     BeginCommit,
     /// `BeginCommit`, combined with the initiator's 2a to the acceptor on the leader's machine.
     BeginCommitAnd2a,
@@ -16,7 +16,7 @@ pub enum Message {
     Prepare,
     /// A participant has aborted unilaterally (the abort shortcut).
     Aborted,
-    /// The leader of a ballot begins it in every instance.
+    /// A leader starts a new ballot in every instance.
     Phase1a {
         /// The ballot, above 0.
         ballot: u8,
@@ -32,7 +32,7 @@ pub enum Message {
     Phase2a(Accepted),
     /// An acceptor has accepted.
     Phase2b(Accepted),
-    /// An acceptor takes part in no ballot below this one.
+    /// An acceptor rejects a request because it has seen a higher ballot.
     Rejected {
         /// The highest ballot that the acceptor has seen.
         mbal: u8,
@@ -48,15 +48,15 @@ pub enum Message {
 /// The log records of the protocol.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Record {
-    /// Participant: is able to commit or abort, even after a crash.
+    /// A participant has prepared, and can commit or abort even after a crash.
     Prepared,
-    /// Participant: the outcome.
+    /// A participant has learned the outcome.
     Outcome(Decision),
-    /// Acceptor: has accepted these values, so `mbal` is at least their ballot.
+    /// An acceptor has accepted these values, which also rules out any lower ballot.
     Accepted(Accepted),
-    /// Acceptor: has promised to take part in no lower ballot (`mbal`).
+    /// An acceptor has promised to reject ballots below this one (`mbal`).
     Promised(u8),
-    /// Leader: it has used this ballot, and may not lead it again.
+    /// A leader has used this ballot number, and must not reuse it.
     Ballot(u8),
 }
 

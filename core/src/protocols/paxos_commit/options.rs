@@ -78,9 +78,9 @@ pub(super) const ROUNDS: OptionInfo = OptionInfo {
 choices! {
     /// The recipients of the acceptors' 2b messages in ballot 0.
     pub enum Learners {
-        /// To the leader, which announces the outcome.
+        /// Acceptors reply to the leader, which announces the outcome.
         Leader: "leader", "the leader";
-        /// To every participant.
+        /// Acceptors reply directly to every participant.
         Participants: "participants", "the participants (Faster Paxos Commit)";
     }
 }
@@ -88,9 +88,9 @@ choices! {
 choices! {
     /// The placement of processes on machines.
     pub enum Machines {
-        /// The leader and the first acceptor.
+        /// The leader shares a machine with the first acceptor.
         Shared: "shared", "the leader with acceptor a1";
-        /// GL06's co-location.
+        /// As in GL06, the leader shares a machine with p1, and each active acceptor shares one with a participant.
         Colocated: "colocated",
             "the leader with p1, and each active acceptor with a participant";
         /// Every process has a machine of its own.
@@ -101,9 +101,9 @@ choices! {
 choices! {
     /// The processes that a participant notifies of a unilateral abort.
     pub enum Aborting {
-        /// The leader, which announces it without the acceptors.
+        /// The participant notifies the leader, which announces the abort without consulting the acceptors.
         ShortCut: "leader", "the leader (faster abort)";
-        /// The acceptors, as with every other vote.
+        /// The participant sends its abort to the acceptors, like any other vote.
         Acceptors: "acceptors", "the acceptors";
     }
 }
@@ -157,8 +157,8 @@ impl Config {
         Ok(())
     }
 
-    /// Sets the options for a convention. Gray and Lamport assume that a participant initiates; the others, a
-    /// coordinator.
+    /// Sets the options for a convention. Gray and Lamport assume that a participant initiates; the other conventions
+    /// assume that the coordinator does.
     pub(super) fn describe(&mut self, described: Described) {
         self.initiator = Initiator::of_convention(described.convention);
         self.machines = if described.colocated { Machines::Colocated } else { Machines::Shared };

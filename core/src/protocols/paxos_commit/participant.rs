@@ -23,8 +23,8 @@ pub struct Participant {
 /// The states of an RM.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum RmState {
-    /// Knows of no transaction: none has begun, or a crash lost it, in which case it has proposed nothing and has
-    /// aborted.
+    /// Has no record of the transaction, either because it has not begun or because the RM crashed before voting. Such
+    /// a crash counts as an abort.
     Unknown,
     /// Has done its part of the work; may still abort by itself.
     Working,

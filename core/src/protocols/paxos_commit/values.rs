@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use super::Cx;
 use crate::protocol::{Decision, ProcessId, ProcessSet};
 
-/// The values of the instances, each named by its RM. An instance in neither set has none.
+/// The value of each consensus instance, keyed by its RM. An instance that is in neither set has no value yet.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Values {
     /// Instances with the value `prepared`.

@@ -13,7 +13,7 @@ options! {
             kind: Rules::CHOICES,
             default: 0,
         };
-        /// The number of extra elections, beyond the number of sites minus one.
+        /// The number of elections allowed in addition to one per participant.
         elections: u8 = ELECTIONS;
     }
 }
@@ -33,7 +33,7 @@ choices! {
     pub enum Rules {
         /// Sk82: a site never switches between PC and PA.
         Q3pc: "q3pc", "Q3PC: pre-commit and pre-abort are final (Skeen)";
-        /// KD98: the latest attempt counts.
+        /// KD98: the most recent PRE-COMMIT or PRE-ABORT overrides earlier ones.
         E3pc: "e3pc", "E3PC: the latest attempt wins (Keidar, Dolev)";
     }
 }

@@ -1,4 +1,4 @@
-//! A site: votes, follows an election, and takes over when it is its turn.
+//! A site, which votes and then follows the current leader, or becomes the leader if it is elected.
 
 use alloc::vec;
 
@@ -25,7 +25,7 @@ pub struct Site {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum State {
-    /// Knows of no transaction: none has begun, or a crash lost it, in which case it has not voted YES.
+    /// Has no record of the transaction: it has not begun, or the process crashed before voting YES.
     Unknown,
     /// Has done its part of the work, and waits to be asked for its vote.
     Initial,

@@ -1,5 +1,5 @@
-//! The bus, which forwards events without buffering and stores the one that ends the saga. Receipts come from the
-//! consumer, so the bus sends them only for events that it stores.
+//! The bus, which forwards events without buffering them. It stores and acknowledges only the events that end the saga.
+//! All other events are acknowledged by the service that consumes them.
 
 use alloc::vec;
 

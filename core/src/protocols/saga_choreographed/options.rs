@@ -50,9 +50,9 @@ options! {
 choices! {
     /// The route that events take.
     pub enum Delivery {
-        /// Straight to the service that reacts to them.
+        /// Events go directly to the service that handles them.
         PointToPoint: "point-to-point", "from service to service";
-        /// Published to the bus, which delivers them.
+        /// Events are published to the bus, which delivers them.
         Bus: "bus", "through the bus";
     }
 }

@@ -6,7 +6,7 @@ use crate::protocol::{OptionInfo, OptionKind, choices, mistakes, options};
 const CHECKOUT_STEPS: u8 = 3;
 
 options! {
-    /// The options of orchestrated sagas. Steps are counted from 1; 0 is none.
+    /// The options of orchestrated sagas. Step numbers start at 1, and 0 means that no step is selected.
     pub struct Config {
         /// The business domain of the services.
         business: Business = OptionInfo {
@@ -44,7 +44,7 @@ options! {
             kind: OptionKind::Number { least: 0, greatest: 8 },
             default: 0,
         };
-        /// The step after which the saga only goes forward.
+        /// The step after which the saga can no longer roll back.
         pivot: u8 = OptionInfo {
             id: "pivot",
             name: "Pivot",
@@ -53,7 +53,7 @@ options! {
             kind: OptionKind::Number { least: 0, greatest: 64 },
             default: 0,
         };
-        /// The first of the steps that always succeed eventually.
+        /// The first retriable step. This step and all later ones are retried until they succeed.
         retriable_from: u8 = OptionInfo {
             id: "retriable-from",
             name: "Retriable from",

@@ -1,4 +1,4 @@
-//! A service: carries out one step of every saga, or undoes it, in local transactions.
+//! A service, which executes or compensates one step of each saga, using local transactions.
 
 use alloc::{vec, vec::Vec};
 

@@ -1,4 +1,4 @@
-//! The coordinator: asks for votes, makes sure that no participant is uncertain, commits.
+//! The coordinator, which collects votes, sends PRE-COMMIT if all are YES, and then commits.
 
 use alloc::{vec, vec::Vec};
 

@@ -1,5 +1,5 @@
-//! BHG 7.5, election and total failure: the choice of coordinator, its knowledge of the others, and the roll call of
-//! recovered processes.
+//! Coordinator election, and recovery after all processes have crashed (BHG 7.5). Tracks the states reported to a new
+//! coordinator, and which processes have recovered.
 
 use alloc::{vec, vec::Vec};
 
@@ -68,8 +68,8 @@ impl Lead {
 
 /// The replies that a passively recovered process has received from other recovered processes.
 ///
-/// BHG 7.5, total failure: no process may decide until the last one to fail has recovered. Its identity is unknown, but
-/// once every process has recovered undecided it must be among them, and their logs determine the outcome.
+/// BHG 7.5, total failure: no process may decide until the last one to fail has recovered. The processes do not know
+/// which one that was, so they wait for all to recover. If none has decided, their logs determine the outcome.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Roll {
     undecided: ProcessSet,

@@ -58,9 +58,9 @@ choices! {
     pub enum Rule {
         /// Participants elect the next coordinator (Skeen; Bernstein, Hadzilacos, Goodman).
         Elected: "elected", "elect a new coordinator (as published)";
-        /// READY aborts and PRECOMMITTED commits, both unilaterally.
+        /// A participant decides on its own: it aborts if it is in READY, and commits if it is in PRECOMMITTED.
         Naive: "naive", "READY aborts, PRECOMMITTED commits (naive)";
-        /// PRECOMMITTED commits and tells the others, READY waits.
+        /// A participant in PRECOMMITTED commits and notifies the others. A participant in READY keeps waiting.
         Course: "course", "PRECOMMITTED commits and notifies, READY waits";
         /// Like `Course`, but a coordinator that recovers without a logged decision aborts, whatever it had sent.
         CourseAbort: "course-abort", "as above, but an undecided coordinator aborts on recovery";
@@ -80,9 +80,9 @@ choices! {
 choices! {
     /// The handling of a PRE-COMMIT by a participant that has already answered a later coordinator.
     pub enum Outdated {
-        /// The view rule.
+        /// The participant ignores the outdated message, as the view rule requires.
         Ignored: "ignored", "is ignored (the view rule)";
-        /// No view rule.
+        /// The participant accepts the outdated message, which breaks the view rule.
         Accepted: "accepted", "is accepted";
     }
 }
@@ -169,8 +169,8 @@ impl Config {
         }
     }
 
-    /// Sets the options for a convention. Gray and Lamport assume that a participant initiates; the others, a
-    /// coordinator.
+    /// Sets the options for a convention. Gray and Lamport assume that a participant initiates; the other conventions
+    /// assume that the coordinator does.
     pub(super) fn describe(&mut self, described: Described) {
         self.initiator = Initiator::of_convention(described.convention);
         self.colocated = described.colocated;

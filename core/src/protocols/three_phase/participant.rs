@@ -1,4 +1,4 @@
-//! A participant: votes, follows a coordinator, and takes over when it is its turn.
+//! A participant, which votes and then follows the coordinator, or replaces the coordinator if it is elected.
 
 use alloc::vec;
 
@@ -23,7 +23,7 @@ pub struct Participant {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum State {
-    /// Knows of no transaction: none has begun, or a crash lost it, in which case it has not voted YES.
+    /// Has no record of the transaction: it has not begun, or the process crashed before voting YES.
     Unknown,
     /// Has done its part of the work, and waits to be asked for its vote.
     Initial,

@@ -1,4 +1,4 @@
-//! The termination protocol: a participant is elected, asks for states, and decides by TR1 to TR4.
+//! The termination protocol. An elected participant collects the others' states and applies rules TR1 to TR4.
 
 use super::{
     Cx, Message, Out, View, Wait,

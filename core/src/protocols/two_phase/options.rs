@@ -58,11 +58,11 @@ options! {
 choices! {
     /// The outcome that the coordinator assumes for a transaction that is not in its log (R*).
     pub enum Presumption {
-        /// R* 2, 2P: every decision is recorded and acknowledged; an unknown transaction was aborted.
+        /// Every decision is logged and acknowledged. An unknown transaction counts as aborted (2P in R*, section 2).
         Nothing: "nothing", "presumed nothing";
-        /// R* 3, PA: aborts are neither forced nor acknowledged.
+        /// Aborts are neither forced to the log nor acknowledged (PA in R*, section 3).
         Abort: "abort", "presumed abort";
-        /// R* 4, PC: commits are not acknowledged, and the participants are recorded before they are asked.
+        /// Commits are not acknowledged, and the participant list is logged before voting (PC in R*, section 4).
         Commit: "commit", "presumed commit";
     }
 }
@@ -70,11 +70,11 @@ choices! {
 choices! {
     /// The processes that a participant in doubt asks for the decision.
     pub enum Termination {
-        /// R* 2.2: the coordinator only.
+        /// The participant asks only the coordinator (R* 2.2).
         Coordinator: "coordinator", "the coordinator only";
-        /// BHG 7.4: the coordinator and every other participant.
+        /// The participant asks the coordinator and every other participant (BHG 7.4).
         Cooperative: "cooperative", "everybody (cooperative termination)";
-        /// None, as in XA: a prepared branch waits for the transaction manager.
+        /// The participant never asks. As in XA, it waits for the transaction manager to contact it.
         Nobody: "nobody", "nobody (an XA resource manager)";
     }
 }
@@ -136,8 +136,8 @@ impl Config {
         }
     }
 
-    /// Sets the options for a convention. Gray and Lamport assume that a participant initiates; the others, a
-    /// coordinator.
+    /// Sets the options for a convention. Gray and Lamport assume that a participant initiates; the other conventions
+    /// assume that the coordinator does.
     pub(super) fn describe(&mut self, described: Described) {
         self.initiator = Initiator::of_convention(described.convention);
         self.colocated = described.colocated;

@@ -1,4 +1,4 @@
-//! A participant: votes once, and after a YES waits for the decision, however long that takes.
+//! A participant, which votes once. After voting YES, it waits indefinitely for the decision.
 
 use alloc::vec;
 
@@ -27,7 +27,7 @@ pub struct Participant {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum State {
-    /// Knows of no transaction: none has begun, or a crash lost it, in which case it has not voted YES.
+    /// Has no record of the transaction: it has not begun, or the process crashed before voting YES.
     Unknown,
     /// Has done its part of the work, and waits to be asked for its vote.
     Initial,

@@ -1,4 +1,4 @@
-//! Finds runs of the library by the words that people use in reports and questions.
+//! Keyword search over the library of runs, including terms from bug reports and questions.
 
 use alloc::vec::Vec;
 

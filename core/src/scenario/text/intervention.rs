@@ -1,4 +1,4 @@
-//! Reads an intervention as people type it.
+//! Parses handwritten interventions, allowing for variations in wording and punctuation.
 
 use alloc::{format, string::String, vec::Vec};
 

@@ -41,20 +41,20 @@ pub enum OfInstance {
 }
 
 impl PaxosCommit {
-    /// `rmState[rm]`
+    /// Returns the state of a resource manager, `rmState[rm]`.
     pub const fn rm_state(&self, state: u64, rm: u32) -> RmState {
         RmState::from_bits(state >> (rm * self.row()))
     }
 
-    /// `[rmState EXCEPT ![rm] = to]`
+    /// Returns `state` with resource manager `rm` set to `to`: `[rmState EXCEPT ![rm] = to]`.
     pub const fn with_rm_state(&self, state: u64, rm: u32, to: RmState) -> u64 {
         let place = rm * self.row();
         state & !(ones(RmState::BITS) << place) | to.bits() << place
     }
 
-    /// Returns `msgs \cup {sent}`, whether or not an action leads there, or `None` if no state of the module has these
-    /// messages. A ballot must have one value, accepted values must have been proposed, reports must match the last
-    /// accepted value, and everything must be within the instance's bounds.
+    /// Returns the state with `sent` added to `msgs`, or `None` if the messages would be inconsistent. The result need
+    /// not be reachable. A ballot must have one value, accepted values must have been proposed, reports must match the
+    /// last accepted value, and everything must be within the instance's bounds.
     pub fn with_sent(&self, state: u64, sent: Sent) -> Option<u64> {
         let (rm, said) = match sent {
             Sent::Of(rm, said) => (rm, said),

@@ -1,4 +1,4 @@
-//! The facts on which the properties of atomic commitment depend, folded from events.
+//! Collects the facts needed to check atomic commitment properties from the events of a run.
 
 use alloc::{vec, vec::Vec};
 
@@ -14,7 +14,7 @@ use crate::{
     },
 };
 
-/// Each violation is recorded with the process and the step in which it first occurred.
+/// The facts observed so far, including the process and step at which each violation first occurred.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(in super::super) struct Observations {
     pub(in super::super) decisions: Vec<DecisionTimes<u32>>,
@@ -25,7 +25,7 @@ pub(in super::super) struct Observations {
     pub(super) votes: Votes,
     /// The declared meaning of each process's state.
     standings: Vec<OutcomeStatus>,
-    /// The processes that are restarting and have not shown a state of their own yet.
+    /// The processes that are restarting and have not reported their recovered state yet.
     booting: ProcessSet,
     /// The coordinators that keep a decision until it is acknowledged. After a crash, the log determines this again.
     keeping: ProcessSet,
@@ -33,16 +33,16 @@ pub(in super::super) struct Observations {
     pub(super) locking: ProcessSet,
     /// The participants that have prepared, have not voted yet, and have since entered a state without locks.
     unprotected: ProcessSet,
-    /// One of those whose rows another transaction wrote. It must prepare again before it votes YES.
+    /// An `unprotected` participant whose rows were overwritten. It must prepare again before voting YES.
     overwritten: Option<(ProcessId, u32)>,
-    /// Whether a process aborted without an [excuse](Self::excuse). A later failure does not excuse it.
+    /// Whether a process aborted without a [valid reason](Self::excuse). Failures after the abort do not count.
     pub(super) aborted_needlessly: bool,
     pub(super) reversed: Option<(ProcessId, u32)>,
     /// A commit, and the participants that had not voted for it.
     pub(super) unfounded: Option<(ProcessId, u32, ProcessSet)>,
     /// A commit, and the participants whose votes did not match their work.
     pub(super) unprepared: Option<(ProcessId, u32, ProcessSet)>,
-    /// A process that sent READ although its local work had not ended that way.
+    /// A process that voted READ-ONLY although its local work was not read-only.
     pub(super) false_read: Option<(ProcessId, u32)>,
     pub(super) committed_lost_work: Option<(ProcessId, u32)>,
     /// A participant whose rows were written by another transaction while it was in doubt.

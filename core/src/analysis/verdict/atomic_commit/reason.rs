@@ -1,4 +1,4 @@
-//! The reasons for rulings on atomic commitment properties.
+//! Explains why each atomic commitment property holds or is violated.
 
 use alloc::{format, string::String};
 
@@ -18,7 +18,7 @@ pub enum AtomicCommitReason {
     NoneDecided,
     /// AC1: all decisions so far have this value.
     AllDecided(Decision),
-    /// AC2 is violated.
+    /// AC2 is violated: a process reversed its decision.
     Reversed { process: ProcessId, step: u32 },
     /// AC2: no decision was reversed.
     NoneReversed,
@@ -28,9 +28,9 @@ pub enum AtomicCommitReason {
     AllVotedYes,
     /// AC3: no process has committed.
     NoneCommitted,
-    /// AC4, non-triviality.
+    /// The status of non-triviality (AC4).
     NonTriviality(NonTriviality),
-    /// AC5, termination.
+    /// The status of termination (AC5).
     Termination(Termination),
     /// ISO is violated: another transaction wrote the rows of a participant in doubt.
     WrittenInDoubt { process: ProcessId, step: u32 },
@@ -40,7 +40,7 @@ pub enum AtomicCommitReason {
     ForgottenInDoubt { process: ProcessId, step: u32, in_doubt: ProcessSet },
     /// FORGET: whether a coordinator receives every acknowledgement that it waits for.
     Forgetting(Termination),
-    /// AC3 is violated: a process committed, but the local work of `unprepared` had not ended as their votes said.
+    /// AC3 is violated: a process committed, but the votes of `unprepared` did not match the results of their work.
     CommittedOnFalseVotes { process: ProcessId, step: u32, unprepared: ProcessSet },
     /// AC3 is violated: a participant committed work that it had lost in a crash.
     CommittedLostWork { process: ProcessId, step: u32 },
@@ -135,8 +135,8 @@ impl AtomicCommitReason {
     }
 }
 
-/// The reason why AC4 or S8 holds or not: without a failure, an early timeout or refused local work, the outcome is
-/// commit.
+/// The status of non-triviality (AC4 or S8). This property requires a commit unless a failure occurs, a timer fires
+/// early or local work is refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NonTriviality {
     /// Not applicable: a process or the network failed in this step.

@@ -1,4 +1,4 @@
-//! The votes that participants sent, and the facts that they have to match: how local work ended and what reached the log.
+//! Tracks each participant's vote, so that it can be checked against the participant's local work and log.
 
 use crate::{
     event::Event,

@@ -1,4 +1,4 @@
-//! The facts on which the properties of sagas depend, folded from events.
+//! Collects the facts needed to check saga properties from the events of a run.
 
 use alloc::{vec, vec::Vec};
 
@@ -16,7 +16,7 @@ use crate::{
     },
 };
 
-/// Each violation is recorded where it first occurred.
+/// The facts observed so far, including the first occurrence of each violation.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(in super::super) struct Observations {
     pub(in super::super) decisions: Vec<Option<Decision>>,
@@ -26,7 +26,7 @@ pub(in super::super) struct Observations {
     pub(super) independent: bool,
     /// The sagas that have begun, in the order of their numbers.
     pub(super) sagas: Vec<(u8, Saga)>,
-    /// Whether the orchestrator of a Lab source still knows of the request, even if nothing is logged yet.
+    /// Whether the orchestrator of a Lab program still knows of the request, even if nothing is logged yet.
     is_requested: bool,
     /// The processes that hold locks.
     pub(super) locking: ProcessSet,
@@ -36,9 +36,9 @@ pub(in super::super) struct Observations {
     contended: ProcessSet,
     /// How the local work of each step has ended.
     work: Vec<StepWork>,
-    /// For each process of a Lab source with lazy records: the steps that they changed, with the counts before.
+    /// For each Lab process with unflushed log records, the steps that those records changed and their previous counts.
     unflushed: Vec<Option<Vec<(u8, StepCounts)>>>,
-    /// Whether a saga was compensated or parked without an [excuse](Self::excuse).
+    /// Whether a saga was compensated or parked without a [valid reason](Self::excuse).
     pub(super) gave_up_needlessly: bool,
     pub(super) half_done: Option<HalfDone<u32>>,
     /// An effect that occurred a second time, and whether it was a compensation.
@@ -272,7 +272,7 @@ impl Observations {
         }
     }
 
-    /// Returns a saga, which counts as begun from now on.
+    /// Returns the state of a saga, marking it as begun if necessary.
     fn saga(&mut self, setup: &Setup, saga: u8) -> &mut Saga {
         let begun = self.sagas.binary_search_by_key(&saga, |(id, _)| *id);
         let place = begun.unwrap_or_else(|place| {

@@ -1,4 +1,4 @@
-//! The reasons for rulings on saga properties.
+//! Explains why each saga property holds or is violated.
 
 use alloc::{borrow::Cow, format, string::String, vec::Vec};
 
@@ -12,11 +12,11 @@ use crate::{
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(missing_docs, reason = "the fields are what the variant is about")]
 pub enum SagaReason {
-    /// S1 is violated: a saga had ended, and a step was neither done once nor undone.
+    /// S1 is violated: the effects of a step do not match the outcome of its saga.
     HalfDone(HalfDone<u32>),
     /// S1: no saga has ended.
     NoneEnded,
-    /// S1: every saga that has ended did all of its steps, or compensated all that it did.
+    /// S1: every finished saga either completed all steps or compensated those that took effect.
     AllOrNone,
     /// S2 is violated: a step, or its compensation, took effect a second time.
     Repeated { place: Place<u32>, compensation: bool },
@@ -37,7 +37,7 @@ pub enum SagaReason {
     NoneBegun,
     /// S5: this saga was parked for an operator, which counts as ending.
     Parked(u8),
-    /// S5, termination.
+    /// The status of termination (S5).
     Termination(Termination),
     /// ISO is violated. Each tuple holds two sagas and the step in which the first accessed the data of the second.
     Interference { dirty_read: Option<(u8, u8, u32)>, lost_update: Option<(u8, u8, u32)> },
@@ -51,7 +51,7 @@ pub enum SagaReason {
     Unfounded { place: Place<u32>, compensation: bool },
     /// S7: only work that succeeded was counted.
     Founded,
-    /// S8, non-triviality.
+    /// The status of non-triviality (S8).
     NonTriviality(NonTriviality),
     /// RELEASE: whether every reservation and lock is released in the end.
     Release(Termination),

@@ -1,10 +1,10 @@
-//! The effects of the steps of one saga.
+//! Counts how often each step of a saga was applied and compensated.
 
 use alloc::vec::Vec;
 
 use crate::protocol::{Decision, Setup};
 
-/// An effect of a step, or of its compensation.
+/// A saga step, and the point in the run at which it or its compensation took effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Place<At> {
     /// The saga, counted from 0.
@@ -15,14 +15,14 @@ pub struct Place<At> {
     pub at: At,
 }
 
-/// A step that was neither done once nor compensated, although its saga had ended.
+/// A step whose effects do not match the outcome of its finished saga.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct HalfDone<At> {
     /// The step, and when the violation was detected.
     pub place: Place<At>,
     /// The outcome of the saga.
     pub decision: Decision,
-    /// The effects up to that step.
+    /// The number of times that the step had been applied and compensated at that point.
     pub counts: StepCounts,
 }
 
@@ -48,7 +48,7 @@ pub struct StepCounts {
 }
 
 impl Saga {
-    /// Returns the counts of a step. A step beyond the last service is counted too, so that its effect cannot escape.
+    /// Returns the counts of a step. Out-of-range steps are tracked too, so that their effects are still checked.
     pub(super) fn step(&mut self, step: u8) -> &mut StepCounts {
         let place = usize::from(step);
         if place >= self.steps.len() {

@@ -32,7 +32,7 @@ pub struct Conflict {
     pub after: ProcessId,
     /// The index of the key in the script.
     pub key: u8,
-    /// Whether the first access was a write, else a read.
+    /// Whether the first access was a write.
     pub wrote_before: bool,
     /// Whether the later access was a write.
     pub wrote_after: bool,

@@ -1,4 +1,4 @@
-//! The facts on which the properties of concurrent transactions depend, folded from events. A transaction is identified
+//! Collects the facts needed to check concurrent transactions from the events of a run. Each transaction is identified
 //! by its client.
 
 use alloc::{vec, vec::Vec};

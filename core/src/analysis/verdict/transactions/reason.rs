@@ -1,4 +1,4 @@
-//! The reasons for rulings on the properties of concurrent transactions.
+//! Explains why each property of concurrent transactions holds or is violated.
 
 use alloc::{format, string::String, vec::Vec};
 
@@ -18,20 +18,20 @@ pub enum TransactionReason {
     Diverged { transaction: ProcessId, commit: (ProcessId, u32), abort: (ProcessId, u32) },
     /// AC1: every transaction has one outcome.
     Agreed,
-    /// SER is violated: a shortest cycle of the conflict graph.
+    /// SER is violated. Contains a shortest cycle in the conflict graph.
     Cycle(Vec<Conflict>),
-    /// SER: an equivalent serial order of the committed transactions.
+    /// SER holds. Contains an equivalent serial order of the committed transactions.
     SerialOrder(Vec<ProcessId>),
     /// DIRTY is violated: `reader` committed after reading a value of `key` from the undecided `writer`. `end` is the
     /// writer's outcome so far.
     DirtyRead { reader: ProcessId, key: u8, writer: ProcessId, end: Option<Decision>, step: u32 },
     /// DIRTY: committed transactions read only committed data.
     NoDirtyRead,
-    /// RYW is violated.
+    /// RYW is violated: `reader` did not see its own write to `key`.
     OwnWriteUnseen { reader: ProcessId, key: u8 },
     /// RYW: every committed transaction read its own writes.
     OwnWritesSeen,
-    /// AC5, termination.
+    /// The status of termination (AC5).
     Termination(Termination),
 }
 
