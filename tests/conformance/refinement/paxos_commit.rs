@@ -378,11 +378,17 @@ fn the_short_cut_is_no_action_of_the_module() {
 fn a_mistake_is_no_refinement() {
     for (mistake, acceptors, faults, strays, to) in [
         // M10: ballot 1 is promised, and ballot 0 accepted in.
-        (1, 1, faults(0, 0, 0, 1), "Advance(ProcessId(2))", "r1 ballot 0: prepared, taken by {"),
+        (1, 1, faults(0, 0, 0, 1), "Advance(ProcessId(2))", "r1 ballot 0: prepared, accepted by {"),
         // M11: what was said to be accepted is forgotten in a crash, and a promise tells nothing of it.
         (2, 0, faults(1, 1, 0, 1), "Advance(ProcessId(2))", NOTHING),
         // M12: the leader proposes what nobody has accepted.
-        (3, 1, faults(0, 0, 0, 1), "Advance(ProcessId(0))", "r1 ballot 1: prepared, taken by {}"),
+        (
+            3,
+            1,
+            faults(0, 0, 0, 1),
+            "Advance(ProcessId(0))",
+            "r1 ballot 1: prepared, accepted by {}",
+        ),
     ] {
         let draft = run_by_the_module(NORMAL, acceptors, &[YES]).with_option("mistake", mistake);
         let stray = followed(draft, faults).stray.expect("it is no refinement");
