@@ -55,7 +55,7 @@ With --assert, the exit status ignores the verdict: it is 0 if every assertion h
 names the first condition that fails and the step where it fails.";
 
 const RUN: &str = "\
-The verdict normally describes the end of the run. If the link or name selects a step, it describes that step \
+The verdict normally describes the end of the run. If the link or name selects a step, the verdict describes that step \
 instead. --until overrides both. EVENT is a line of a scenario file, such as 'just before C\u{27}s 1st log write: \
 crash C' or 'at tick 200: recover C'. Adding an event discards the step selected by the link.
 
@@ -69,7 +69,7 @@ step (null, or where it fails)}).";
 
 const COMPARE: &str = "\
 RUN is a SCENARIO or the id of a protocol or variant (2pc, 3pc, paxos-commit: see `coordinator list`). If an id \
-names both, the protocol is used. A protocol takes its participants, votes, timing and faults from the first \
+names both a library run and a protocol, the protocol is used. A protocol takes its participants, votes, timing and faults from the first \
 SCENARIO. Other runs keep their own faults unless --faults-of is given.
 
   coordinator compare 2pc-coordinator-crash 3pc paxos-commit
@@ -114,7 +114,7 @@ searching): `coordinator list --json | jq -r '.scenarios[].id'`.";
 
 const EXPORT: &str = "\
 The complete run is exported, even if the link selects a step. If an intervention has no effect, the json format \
-prints a warning and still writes the file so that you can fix it. The other formats report an error.
+prints a warning and still writes the file so that you can fix the intervention. The other formats report an error.
 
 The tla format exports the protocol, its participants and their votes. It omits interventions because TLC explores \
 every schedule. With --output x.tla, the module is named x and its configuration is written to x.cfg. Otherwise, \

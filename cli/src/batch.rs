@@ -234,7 +234,7 @@ fn on_every_core(batch: &Batch, seeds: Range<u32>) -> Tally {
 impl Report {
     fn text(&self) -> String {
         let Seeds { from, to } = self.seeds;
-        let mut lines = vec![format!("Seeds {from} to {}, {} runs each.", to - 1, to - from)];
+        let mut lines = vec![format!("Seeds {from} to {}, {} runs per column.", to - 1, to - from)];
         lines.extend(self.chances());
         let heads: Vec<String> = (1..)
             .zip(&self.runs)

@@ -57,7 +57,7 @@ pub enum RecordError {
     Version(u32),
     /// The record exceeds the size limits.
     #[error(
-        "the record is too large (the limits are {MOST} exercises or questions, {LONGEST} bytes per name, {MAX_ANSWER} per answer and 1 MB in total)"
+        "the record is too large (the limits for saved progress are {MOST} exercises or questions, {LONGEST} bytes per exercise or question ID, {MAX_ANSWER} bytes per answer and 1 MB in total)"
     )]
     TooLarge,
     /// A question has an invalid box number.

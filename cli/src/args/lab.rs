@@ -23,7 +23,7 @@ was found or a limit ended the search).";
 
 const WRITES: &str = "\
 Removes each log write from FILE in turn and searches every schedule again. If removing a forced write violates a \
-property, it also tries `append` in its place. Writes are tested one at a time, so it may be unsafe to remove two \
+property, the command also tries `append` in its place. Writes are tested one at a time, so it may be unsafe to remove two \
 writes that are each reported as unneeded. Unless a fault other than --work-failures is given, the budget has one \
 crash and one recovery. As in `lab check`, the defaults are every combination of votes and, for a saga, one failure \
 of local work.

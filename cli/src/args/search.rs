@@ -22,7 +22,7 @@ inconclusive.";
 
 const CHECK: &str = "\
 Searches every schedule of SCENARIO's protocol and options. The faults come from the budget, not from SCENARIO, and \
-may occur at any step and in any order. One process never crashes, unless --total-failure is given.
+may occur at any step and in any order. At least one process never crashes, unless --total-failure is given.
 
 A protocol name or a Lab source is searched with every combination of votes. A library run, a link or a scenario \
 file keeps its own votes. --votes overrides both. A saga written in the Lab has --work-failures 1 by default, as in \

@@ -63,7 +63,7 @@ pub fn details(trace: &Trace, cursor: u32) -> Vec<String> {
         sentences.push(format!("{} {verb}.", setup.names(down)));
     }
     if up.is_empty() && down.is_empty() {
-        sentences.push("No process knows the outcome, and no log has it.".into());
+        sentences.push("No process knows the outcome, and no log records it.".into());
     }
     sentences
 }

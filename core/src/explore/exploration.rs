@@ -84,7 +84,7 @@ impl fmt::Display for QueryLimit {
             Self::Engine => "this engine does not search every schedule of a Lab source. Use the default engine",
             Self::Memory => "out of memory",
             Self::Interventions => "the run that was found needs more interventions than a scenario can hold",
-            Self::Bound => "some runs reach the limit on timeouts, ballots or elections before they finish. The goal `safety` does not depend on that",
+            Self::Bound => "some runs reach the limit on timeouts, ballots or elections before they finish. The goal `safety` does not depend on runs finishing",
             Self::Copies => {
                 return write!(f, "the result may depend on more than {MAX_COPIES} identical messages in flight");
             }

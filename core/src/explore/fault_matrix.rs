@@ -79,7 +79,7 @@ impl FaultClass {
             }
             Self::CrashStop => "One or two crashes at any point. Crashed processes stay down.",
             Self::CrashRecovery => {
-                "One crash and one recovery, or two of each. One process never crashes."
+                "One crash and one recovery, or two of each. At least one process never crashes."
             }
             Self::Omission => "One or two lost messages.",
             Self::Partition => "One network partition, which is either permanent or heals later.",

@@ -158,7 +158,7 @@ impl OptionInfo {
         id: "initiator",
         name: "Who initiates",
         about: "Either a separate coordinator starts the transaction, or a participant does. In the second case, \
-            its first message to the coordinator is counted.",
+            the participant's first message to the coordinator is counted.",
         kind: Initiator::CHOICES,
         default: 0,
     };

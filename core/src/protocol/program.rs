@@ -50,7 +50,7 @@ pub(crate) const ANY_PROGRAM: ProtocolInfo = ProtocolInfo {
     source: "The source included in this run.",
     assumptions: "Processes crash and restart from stable storage; messages may be lost, repeated, \
                   delayed and reordered.",
-    how_it_fails: "Run a search to find out how it can fail.",
+    how_it_fails: "Run a search to find out how this protocol can fail.",
     family: ProtocolFamily::AtomicCommit,
     independent: |_| false,
     options: &[],

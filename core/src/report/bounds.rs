@@ -50,7 +50,7 @@ pub(super) fn bounds(check: &Check) -> Vec<BoundReport> {
         (
             "Fairness",
             is_about_ending
-                .then(|| "a run is assumed to finish if finishing always remains possible".into()),
+                .then(|| "a run is assumed to finish unless it reaches a state from which it cannot finish".into()),
         ),
         ("Never ran", never_ran(check)),
         ("Given run", own_run),

@@ -136,7 +136,7 @@ fn untested(Query { scenario, budget, .. }: &Query, id: &str) -> Option<&'static
     let refuses = |it: &WorkOutcome| matches!(it, WorkOutcome::Refused | WorkOutcome::Failed);
     match (id, scenario.info().family) {
         ("ISO", ProtocolFamily::AtomicCommit) if budget.rivals == 0 => {
-            Some("The fault budget has no rival transaction.")
+            Some("The fault budget has no rival transaction (one that competes for the same rows).")
         }
         ("ISO", ProtocolFamily::Saga) if scenario.setup().leaders().len() < 2 => {
             Some("Only one saga runs.")

@@ -147,7 +147,7 @@ impl Schedules {
         let because = self.query.goal.to_string();
         let why = format!(
             "With {}, no schedule reaches the goal “{because}”. The protocol has to work with both two and \
-             three. The run shown has no faults.",
+             three participants. The run shown has no faults.",
             self.size()
         );
         let run = Link::new(self.query.scenario.clone()).shareable();

@@ -20,14 +20,14 @@ pub(super) fn costs(case: &Case) -> Costs {
         );
     }
     if case.no_votes + case.read_only > 0 {
-        return Costs::without("Gray and Lamport count commits only.");
+        return Costs::without("Gray and Lamport count costs only for transactions that commit.");
     }
     let by_participant = config.initiator == Initiator::Participant;
     let mut costs = writes(case, config);
     if !by_participant {
         costs.remark = Some(
             "Gray and Lamport count messages only for runs that a participant starts. When \
-             all participants prepare at once, as here, they give two write delays.",
+             all participants prepare at once, as here, their paper gives two write delays.",
         );
     } else if config.machines == Machines::Separate {
         costs.remark =

@@ -12,7 +12,7 @@ options! {
         learners: Learners = OptionInfo {
             id: "learners",
             name: "Acceptors tell",
-            about: "Where acceptors send their 2b messages. Normally they go to the leader, \
+            about: "Where acceptors send their 2b messages, which report the votes they have accepted. Normally they go to the leader, \
                     which announces the outcome. Sending them to every participant saves one \
                     message delay but takes more messages.",
             kind: Learners::CHOICES,

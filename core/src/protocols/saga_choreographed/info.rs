@@ -13,7 +13,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     id: "saga-choreographed",
     name: "Saga, choreographed",
     about: "There is no central coordinator. Each service runs its step in response to the previous service's \
-        event, and undoes it if the next service fails.",
+        event, and undoes that step if the next service fails.",
     source: "Garcia-Molina, Salem, SIGMOD 1987; Richardson, Microservices Patterns, 2018, chapters \
              3 and 4",
     assumptions: "Processes crash and restart from stable storage; messages may be lost, repeated, delayed and \

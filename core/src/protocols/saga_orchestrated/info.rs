@@ -13,7 +13,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     id: "saga-orchestrated",
     name: "Saga, orchestrated",
     about: "An orchestrator asks each service in turn to run a local transaction. If a step \
-            fails, it compensates the completed steps in reverse order.",
+            fails, the orchestrator compensates the completed steps in reverse order.",
     source: "Garcia-Molina, Salem, SIGMOD 1987; Richardson, Microservices Patterns, 2018, chapter 4",
     assumptions: "Processes crash and restart from stable storage; messages may be lost, \
                   repeated, delayed and reordered. There are no timing assumptions. Each \

@@ -115,7 +115,7 @@ mistakes! {
         id: "M16",
         choice: "m16",
         name: "The key is stored after the effect (M16)",
-        about: "The key is stored after the effect, not with it.",
+        about: "The key is stored after the effect, in a separate transaction.",
         breaks: "S2",
         scenario: "m16-key-after-effect",
     }
@@ -123,7 +123,7 @@ mistakes! {
         id: "M17",
         choice: "m17",
         name: "No tombstone (M17)",
-        about: "A compensation that finds nothing to undo leaves no tombstone for the late step.",
+        about: "A compensation that finds nothing to undo leaves no tombstone for the step, so the step still runs if it arrives late.",
         breaks: "S4",
         scenario: "m17-no-tombstone",
     }

@@ -12,7 +12,7 @@ use crate::protocol::{
 pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     id: "3pc",
     name: "Three-phase commit",
-    about: "Before committing, the coordinator tells every participant that all votes were YES. If it then crashes, \
+    about: "Before committing, the coordinator tells every participant that all votes were YES. If the coordinator then crashes, \
         the survivors can decide without it.",
     source: "Skeen, SIGMOD 1981; Bernstein, Hadzilacos, Goodman, 1987, chapter 7; Skeen, Stonebraker, \
              IEEE TSE 9(3), 1983",

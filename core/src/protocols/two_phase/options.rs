@@ -34,7 +34,7 @@ options! {
             id: "start-record",
             name: "Start record",
             about: "Whether the coordinator writes an unforced record when it requests votes, so that it can send \
-                ABORT after a crash. Presumed commit forces its own record instead.",
+                ABORT after a crash. Presumed commit forces a record listing the participants instead.",
             kind: OptionKind::Choice(&[
                 Choice { id: "no", name: "none" },
                 Choice { id: "yes", name: "written, not forced" },
@@ -48,7 +48,7 @@ options! {
             id: "recovery",
             name: "After restarting in doubt",
             about: "Whether a participant loads its in-doubt transactions from the log before accepting messages. \
-                If not, it replies with an error until recovery finishes.",
+                If not, the participant replies with an error until recovery finishes.",
             kind: Recovery::CHOICES,
             default: 0,
         };

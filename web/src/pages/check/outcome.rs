@@ -42,7 +42,7 @@ pub(crate) fn outcome(
                 }
                 if !is_current {
                     <p class="about">
-                        { "The form has changed since this search started. Stop and restart it to use the new settings." }
+                        { "The form has changed since this search started. Stop and restart the search to use the new settings." }
                     </p>
                 }
                 <h2 class="answer">
@@ -100,7 +100,7 @@ fn idle() -> Html {
                 { ": all orderings of messages, log writes and timeouts, with faults injected at each step, up to the fault budget." }
             </p>
             <p>
-                { "Choose a question to start. If the checker finds a problem, it gives you a short run to replay. If it finds none, the result applies only within the bounds listed with it." }
+                { "Choose a question to start. If the checker finds a problem, it gives you a short run to replay. If it finds none, the result applies only within the bounds listed with the result." }
             </p>
         </>
     }

@@ -96,11 +96,11 @@ fn why_unreported(checked: &Checked, id: &str, is_same_run: bool) -> &'static st
         checked.properties.iter().any(|it| it.id == id && it.result == PropertyResult::Holds);
     match (holds, is_same_run) {
         (false, _) => {
-            "This check does not cover that property. Look for “a violated property” to check it."
+            "This check does not cover that property. To check it, set “Look for” to “a violated property”."
         }
-        (true, false) => "The run has changed since this check. Allow its faults and check again.",
+        (true, false) => "The run has changed since this check. Select its faults and recheck.",
         (true, true) => {
-            "The run is outside the bounds of this check. Allow its faults, or asynchronous timing, and check again."
+            "The run is outside the bounds of this check. Add the run’s faults to the check settings or choose asynchronous timing, then check again."
         }
     }
 }

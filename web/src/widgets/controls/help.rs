@@ -127,7 +127,7 @@ pub fn Help() -> Html {
                 </li>
             </ul>
             <p class="about">
-                { "In Play, the URL always points to the current run and step. Copy it to share them." }
+                { "In Play, the URL always points to the current run and step. Copy the URL to share what you see." }
             </p>
         </dialog>
     }

@@ -207,7 +207,7 @@ fn flush(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Entry {
         view.log.iter().filter(|it| !it.stable).map(|it| it.name.as_ref()).collect();
     let why = match (view.up, lazy.is_empty()) {
         (false, _) => Some(format!("{} is down", around.name(id))),
-        (true, true) => Some("All its log records are already on disk".into()),
+        (true, true) => Some("All of this process’s log records are already on disk".into()),
         (true, false) => None,
     };
     Entry::now("flush", "Flush its lazy writes to disk", Fault::Flush(id))

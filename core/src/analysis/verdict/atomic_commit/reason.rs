@@ -116,12 +116,13 @@ impl AtomicCommitReason {
                 reason.sentence(trace, "Every process that needs to decide has decided.")
             }
             Self::WrittenInDoubt { process, step } => format!(
-                "Another transaction wrote the rows of {} in step {}, while it was in doubt.",
+                "Another transaction wrote the rows of {} in step {}, while that participant was in doubt.",
                 name(process),
                 step + 1,
             ),
             Self::NoneWrittenInDoubt => {
-                "No other transaction wrote the rows of a participant in doubt.".into()
+                "No other transaction wrote the rows of a participant in doubt about the outcome."
+                    .into()
             }
             Self::ForgottenInDoubt { process, step, in_doubt } => format!(
                 "{}, while {} still in doubt. An inquiry would return the opposite outcome.",

@@ -229,7 +229,7 @@ fn key(curves: &[Curve], run: &Run, here: Option<&Here>) -> Html {
                 { "Lines show the published formulas, and points show simulated failure-free runs. " }
                 { match here {
                     Some(Here { value: Some(_), .. }) => "The diamond marks this run.",
-                    Some(_) => "This run is not directly comparable, so only its number of participants is marked.",
+                    Some(_) => "This run is not directly comparable, so the chart marks only the number of participants.",
                     None => "This run uses a different kind of protocol and is not shown.",
                 } }
             </li>
