@@ -41,7 +41,7 @@ impl Configuration for NoOptions {
     }
 }
 
-/// A message or log record, with its observable description.
+/// A message or log record, with its name, kind and source line.
 #[derive(Clone, Debug)]
 pub struct Described<T, K> {
     value: T,
