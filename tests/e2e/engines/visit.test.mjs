@@ -73,8 +73,8 @@ for (const { name, start } of ENGINES) {
     });
     screen('two protocols are compared', 'compare.html', () => visit.sees('aborted'));
     screen('the Lab checks a program', 'lab.html', async () => {
-      await visit.click('main button', 'Check');
-      await visit.sees('No safety property can be violated');
+      await visit.click('button', 'Check');
+      await visit.sees('No property can be violated');
     });
   });
 }
