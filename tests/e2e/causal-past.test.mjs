@@ -5,7 +5,7 @@ import { eventually, settled } from './harness/patience.mjs';
 import { button, choose, panelButton, process } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
-const words = (page) => page.getByText(/^\w+ (cannot know|could have heard) /);
+const words = (page) => page.getByText(/^\w+ (cannot yet know|could have heard) /);
 const tells = (page, expected) => eventually(async () => assert.equal(await words(page).textContent(), expected));
 /** The step at which a decision is made and no participant has heard of it. */
 const DECIDED = '#/play/2pc-commit@23';
