@@ -74,7 +74,7 @@ fn links() {
     say(&["run", "#/check/2pc"]).is_refused_with(&["must contain `#/play/`"]);
     say(&["run", "2pc-commit@five"]).is_refused_with(&["`five` after the `@`"]);
     say(&["shrink", "2pc"])
-        .is_refused_with(&["`2pc` is a protocol, not a run", "called `2pc-commit`"]);
+        .is_refused_with(&["`2pc` is a protocol, not a run", "library run `2pc-commit`"]);
     for name in ["NOSUCHNAME", "nope", "@5"] {
         say(&["run", name]).is_refused_with(&["or anything similar"]);
     }
