@@ -134,5 +134,5 @@ fn a_budget_that_cannot_test_a_property_is_pointed_out() {
     assert!(repairs.search.sentence.contains("without faults"));
     let rows = report(&query(library("m21"), "crashes=1")).properties;
     let why = rows.into_iter().find(|it| it.id == "S5").and_then(|it| it.why);
-    assert!(why.expect("it has a caveat").contains("no recovery"));
+    assert!(why.expect("it has a caveat").contains("no recoveries"));
 }
