@@ -24,6 +24,22 @@ suite('every schedule', (test) => {
     assert.equal(await answer(page).getByText(/^The form has changed/).count(), 0);
   });
 
+  test('a defect outside the bounds of a quick check is never shown as a pass', async ({ page, open }) => {
+    await open('#/check/m7');
+    await page.getByRole('button', { name: 'Is it safe?' }).click();
+    const headline = answer(page).getByRole('heading', { name: /^No safety property/ });
+    assert.equal(await headline.getAttribute('class'), 'answer limit');
+    await answer(page).getByText(/^The current run violates “Isolation \(ISO\)”/).waitFor();
+
+    // The same mistake, in a run without the faults that expose it.
+    await page.goto('about:blank');
+    await open('#/check/2pc');
+    await page.getByRole('combobox', { name: /mistake/i }).selectOption({ label: await page.locator('option', { hasText: '(M7)' }).textContent() });
+    await page.getByRole('button', { name: 'Is it safe?' }).click();
+    await answer(page).getByText(/^A known mistake is enabled/).waitFor();
+    assert.equal(await headline.getAttribute('class'), 'answer limit');
+  });
+
   test('a crash that blocks two-phase commit is found, and opens in Play', async ({ page, open }) => {
     await open('#/play/2pc-commit');
     await link(page, 'Check').click();

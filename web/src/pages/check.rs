@@ -82,7 +82,7 @@ pub fn Check(props: &CheckProps) -> Html {
                 } else {
                     { questions::questions(state, &quick_search, &dispatch) }
                     <section ref={result} class="check-zone check-outcome" aria-label="Result" tabindex="-1">
-                        { outcome(check, is_current(check, state.run.scenario(), &settings), smaller.as_ref(), &dispatch) }
+                        { outcome(check, &state.run, is_current(check, state.run.scenario(), &settings), smaller.as_ref(), &dispatch) }
                     </section>
                     <section class="check-zone check-form" aria-label="Query">
                         <CheckForm run={state.run.clone()} settings={settings.clone()} code={code.clone()}

@@ -1,5 +1,6 @@
 //! Displays the progress or result of a search, with its bounds.
 
+use coordinator_core::{analysis::verdict::Verdict, explore::Goal, report::SearchResult};
 use coordinator_worker::messages::{Checked, SmallerCase};
 use yew::prelude::*;
 
@@ -12,6 +13,7 @@ use crate::{
     run::{
         model::{
             labels,
+            run::Run,
             search_state::{SearchState, Stage, differences},
         },
         store::Dispatch,
@@ -29,6 +31,7 @@ use crate::{
 /// alternative to offer if it takes too long.
 pub(crate) fn outcome(
     search: &SearchHandle,
+    run: &Run,
     is_current: bool,
     smaller: Option<&SmallerCase>,
     dispatch: &Dispatch,
@@ -66,7 +69,7 @@ pub(crate) fn outcome(
         },
         Stage::Done(checked) => html! {
             <>
-                { done(search, checked, is_current, smaller, dispatch) }
+                { done(search, run, checked, is_current, smaller, dispatch) }
                 { figures(&checked.figures) }
             </>
         },
@@ -117,6 +120,7 @@ fn answer(class: &'static str, shape: Icon, sentence: &str) -> Html {
 
 fn done(
     search: &SearchHandle,
+    run: &Run,
     checked: &Checked,
     is_current: bool,
     smaller: Option<&SmallerCase>,
@@ -125,12 +129,17 @@ fn done(
     let report = &checked.report;
     let skips = search.state.searched.as_ref().is_some_and(|(_, settings)| settings.skip > 0);
     let is_partial = search.state.holds_for_less() || (skips && report.link.is_none());
-    let (class, shape) = if is_current && !is_partial { headline_style(report) } else { UNSETTLED };
+    let defect = is_current.then(|| undetected_defect(run, checked)).flatten();
+    let is_settled = is_current && !is_partial && defect.is_none();
+    let (class, shape) = if is_settled { headline_style(report) } else { UNSETTLED };
     let runs = Counterexamples { url: use_address::of_link, play: play(dispatch) };
     let table = verdict_table(checked, &runs);
     html! {
         <>
             { answer(class, shape, &report.sentence) }
+            if let Some(defect) = defect {
+                <p class="scope">{ defect }{ " To search for it, change the faults, timing or goal in the form." }</p>
+            }
             if !is_current {
                 <p class="scope">{ "The form has changed since this check. Press Start to check again." }</p>
             }
@@ -144,6 +153,24 @@ fn done(
             <p class="covered about">{ &report.covered }</p>
         </>
     }
+}
+
+/// Describes a known defect that lies outside the bounds of a passing search, which must then not look like a pass.
+fn undetected_defect(run: &Run, checked: &Checked) -> Option<String> {
+    let report = &checked.report;
+    if report.result != SearchResult::None || !matches!(report.goal, Goal::Safety | Goal::Violated)
+    {
+        return None;
+    }
+    if let Some(property) = Verdict::at(&run.trace, run.end()).violated() {
+        let title = property.title();
+        return Some(format!(
+            "The current run violates “{title}”, but this check does not cover that violation."
+        ));
+    }
+    let scenario = run.scenario();
+    (scenario.options.get(scenario.info().option("mistake")?) != 0)
+        .then(|| "A known mistake is enabled, but this check did not expose it.".into())
 }
 
 /// Renders the differences between the smaller case, if any, and the original query.
