@@ -203,7 +203,7 @@ pub(crate) fn mark_links(document: &Document) {
                 if let Ok(mark) = document.create_element("span") {
                     mark.set_class_name(MARK);
                     mark.set_text_content(Some(&label));
-                    // A link stands in the page, so that there is a place after it.
+                    // The link has a parent, so inserting after it cannot fail.
                     let _ = element.after_with_node_1(&mark);
                 }
             }

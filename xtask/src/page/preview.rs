@@ -54,7 +54,7 @@ fn write_pages(
         wasm::write_loader(name, folder)?;
     }
     fs::write(folder.join("style.css"), html::styles()?)?;
-    // Otherwise a browser that has cached a release build at this URL would show that one for ever.
+    // Otherwise a browser that has cached a release build at this URL would show that one forever.
     fs::write(folder.join("sw.js"), source("web/offline/retired.js")?)?;
     let (stylesheet, start) =
         (html::link("stylesheet", "style.css"), html::script("app_loader.js"));

@@ -1,6 +1,6 @@
 //! `cargo xtask build`: the site for a static host, split, minified, prerendered and usable offline.
 //!
-//! The application's files share one folder whose name has a hash of them all. They can therefore be cached for ever,
+//! The application's files share one folder whose name has a hash of them all. They can therefore be cached forever,
 //! and the references between them stay as the tools wrote them.
 use std::fs;
 use std::path::Path;
