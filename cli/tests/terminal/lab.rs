@@ -145,8 +145,15 @@ fn writes_that_no_property_misses_are_found() {
         let line = heard.out.lines().find(|line| line.contains(write));
         line.unwrap_or_else(|| panic!("{write} is not in {}", heard.out))
     };
-    assert!(line("force prepare").contains("Needed: with `append`, "), "{}", heard.out);
-    assert!(line("force abort").ends_with("Not needed: without it no property is violated."));
+    assert!(
+        line("force prepare").contains("Needed: if this write uses `append`, "),
+        "{}",
+        heard.out
+    );
+    assert!(
+        line("force abort")
+            .ends_with("Not needed: removing this write does not violate any property.")
+    );
 
     let writes = lab(&[&budget[..], &["--json"]].concat(), &template("2pc")).json();
     let writes = writes["writes"].as_array().expect("they are listed").clone();

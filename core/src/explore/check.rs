@@ -96,7 +96,8 @@ impl Check {
         let target = query.target()?;
         let is_commit = query.scenario.info().family == ProtocolFamily::AtomicCommit;
         if is_commit && query.budget.rivals == 0 && target == Target::Properties(["ISO"].into()) {
-            let why = "only a rival transaction can violate ISO: set `rivals` to 1 or more";
+            let why =
+                "checking isolation (ISO) needs a competing transaction: set `rivals` to 1 or more";
             return Err(QueryError::GoalNotApplicable(why.into()));
         }
         let (mut properties, mut violated_by_run, mut is_run_in_budget) =

@@ -84,13 +84,13 @@ impl fmt::Display for QueryLimit {
             Self::Engine => "this engine does not search every schedule of a Lab source. Use the default engine",
             Self::Memory => "out of memory",
             Self::Interventions => "the run that was found needs more interventions than a scenario can hold",
-            Self::Bound => "some runs reach the limit on timeouts, ballots or elections before they finish. The goal `safety` does not depend on runs finishing",
+            Self::Bound => "some runs reach the limit on timeouts, ballots or elections before they finish. Try the goal `safety`, which does not require runs to finish",
             Self::Copies => {
                 return write!(f, "the result may depend on more than {MAX_COPIES} identical messages in flight");
             }
-            Self::Timing => "processes can stay busy forever, so synchronous timing does not determine when a timer fires. Use asynchronous timing",
-            Self::Replay => "the search found a possible violation, such as a livelock, that a single run cannot confirm",
-            Self::Run => "the given run violates a property, and its faults fit the budget, but it is outside the other bounds. Try asynchronous timing, partial cuts or total failure",
+            Self::Timing => "processes can exchange messages forever, which stops a timer from firing under synchronous timing. Use asynchronous timing",
+            Self::Replay => "the search found a possible violation, such as a livelock, but could not reproduce it in a single run",
+            Self::Run => "the given run violates a property, but the search settings exclude that run even though they allow its faults. Try asynchronous timing, partial cuts or total failure",
         })
     }
 }

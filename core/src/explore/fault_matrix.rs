@@ -75,7 +75,7 @@ impl FaultClass {
     pub const fn about(self) -> &'static str {
         match self {
             Self::None => {
-                "Events occur in any order. A timer fires only if the expected message is missing."
+                "Events occur in any order. A timer fires only if the expected message cannot arrive."
             }
             Self::CrashStop => "One or two crashes at any point. Crashed processes stay down.",
             Self::CrashRecovery => {

@@ -124,7 +124,7 @@ pub enum QueryError {
     )]
     Votes(usize),
     /// The number of machines exceeds this limit for partial cuts.
-    #[error("partial cuts can be searched among at most {0} machines: use fewer participants")]
+    #[error("a search with partial cuts supports at most {0} machines: use fewer participants")]
     PartialCuts(usize),
 }
 

@@ -30,7 +30,7 @@ pub(super) fn bounds(check: &Check) -> Vec<BoundReport> {
     let is_found = matches!(check.result, QueryResult::Found(_));
     let own_run = (!is_found && !check.violated_by_run.is_empty()).then(|| {
         let properties = super::search::property_labels(query, &check.violated_by_run);
-        format!("violates {properties} in a schedule that was not searched")
+        format!("violates {properties} with an order of events that this search did not cover")
     });
     let is_about_ending = check.target.is_about_liveness() || check.target.is_about_blocking();
     let bounds = [
@@ -42,15 +42,14 @@ pub(super) fn bounds(check: &Check) -> Vec<BoundReport> {
         ("Timing", Some(timing(query))),
         (
             "Retries",
-            scenario
-                .program
-                .is_none()
-                .then(|| "a message that is resent while still in flight counts once".into()),
+            scenario.program.is_none().then(|| {
+                "a message that is resent while still in flight is treated as one message".into()
+            }),
         ),
         (
             "Fairness",
             is_about_ending
-                .then(|| "a run is assumed to finish unless it reaches a state from which it cannot finish".into()),
+                .then(|| "a run that can still finish is assumed to finish eventually".into()),
         ),
         ("Never ran", never_ran(check)),
         ("Given run", own_run),
@@ -113,7 +112,7 @@ fn searched_votes(check: &Check) -> String {
         scenario.info().outcomes.iter().map(|it| vote(scenario, it.outcome)).collect();
     let mut words = format!("every combination of {}", outcomes.join(" / "));
     if let QueryResult::Found(run) = &check.result {
-        words.extend(["; the run found has ", &votes(&run.scenario)]);
+        words.extend(["; the example run uses ", &votes(&run.scenario)]);
     }
     words
 }
@@ -150,12 +149,12 @@ fn faults(Query { scenario, budget, grain, .. }: &Query) -> String {
     if budget.cuts > 0 {
         parts.push(match machines {
             _ if budget.partial_cuts => "cuts may be partial, one-way and overlapping",
-            ..=MAX_SPLIT_MACHINES => "one partition at a time splits the whole network in two",
-            _ => "one partition at a time isolates a single machine",
+            ..=MAX_SPLIT_MACHINES => "partitions occur one at a time and split the network in two",
+            _ => "partitions occur one at a time and isolate a single machine",
         });
     }
     if budget.log_losses.max(budget.log_restores) > 0 && !budget.halts() {
-        parts.push("no log is affected, because no process can crash");
+        parts.push("log faults cannot occur, because no process can crash");
     }
     parts.join("; ")
 }
@@ -163,7 +162,7 @@ fn faults(Query { scenario, budget, grain, .. }: &Query) -> String {
 fn timing(query: &Query) -> String {
     let mut words = String::from(match query.timing {
         Timing::Synchronous => {
-            "synchronous: a timeout outlasts any chain of messages and local work"
+            "synchronous: timeouts are longer than any sequence of messages and local work"
         }
         Timing::Asynchronous => "asynchronous: a timer may fire at any time",
     });

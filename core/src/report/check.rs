@@ -107,18 +107,18 @@ impl PropertyReport {
             }
             Finding::Inconclusive(limit) => &format!("Inconclusive: {limit}."),
             Finding::NotAsked if is_safety => {
-                "A safety search does not cover runs that never finish."
+                "This search checks safety only, not whether every run finishes."
             }
             Finding::NotAsked => "This search checks a different property.",
             Finding::Open if check.query.skip > 0 => {
-                "Some faults were left out to find another run."
+                "This search skipped some faults in order to find a different run."
             }
             Finding::Open if check.result == QueryResult::Unfinished => "The search was stopped.",
             Finding::Open => "The search ended early because another property is violated.",
             Finding::Holds => match untested(&check.query, info.id) {
                 Some(why) => why,
                 None if is_safety && *kind == PropertyKind::Both => {
-                    "No finite run violates it, but runs that never finish were not searched."
+                    "No finite run violates this property, but runs that never finish were not searched."
                 }
                 None => {
                     let caveat =
@@ -135,15 +135,15 @@ impl PropertyReport {
 fn untested(Query { scenario, budget, .. }: &Query, id: &str) -> Option<&'static str> {
     let refuses = |it: &WorkOutcome| matches!(it, WorkOutcome::Refused | WorkOutcome::Failed);
     match (id, scenario.info().family) {
-        ("ISO", ProtocolFamily::AtomicCommit) if budget.rivals == 0 => {
-            Some("The fault budget has no rival transaction (one that competes for the same rows).")
-        }
+        ("ISO", ProtocolFamily::AtomicCommit) if budget.rivals == 0 => Some(
+            "Testing isolation needs a rival transaction that competes for the same rows, and this search has none.",
+        ),
         ("ISO", ProtocolFamily::Saga) if scenario.setup().leaders().len() < 2 => {
-            Some("Only one saga runs.")
+            Some("Testing isolation needs at least two sagas, and this search has only one.")
         }
-        ("AC4" | "S8", _) if !budget.all_votes && scenario.votes.iter().any(refuses) => {
-            Some("With these votes, some local work never succeeds.")
-        }
+        ("AC4" | "S8", _) if !budget.all_votes && scenario.votes.iter().any(refuses) => Some(
+            "This property applies only if every participant succeeds, and the chosen votes rule that out.",
+        ),
         _ => None,
     }
 }
@@ -151,10 +151,12 @@ fn untested(Query { scenario, budget, .. }: &Query, id: &str) -> Option<&'static
 /// Returns a caveat if the budget has a fault without its repair: a run with that fault need not finish.
 fn unrepaired(Query { budget, .. }: &Query) -> Option<&'static str> {
     if budget.halts() && budget.recoveries == 0 {
-        Some("Not tested after a crash: the fault budget allows no recoveries.")
+        Some(
+            "Runs with a crash were not checked for this property, because this search allows no recoveries.",
+        )
     } else {
         (budget.cuts > 0 && budget.heals == 0).then_some(
-            "Not tested after a partition: the fault budget does not let the network heal.",
+            "Runs with a partition were not checked for this property, because this search never heals the network.",
         )
     }
 }

@@ -149,7 +149,7 @@ fn sentence(query: &Query, result: SearchResult, limit: Option<QueryLimit>) -> S
     let is_found = match result {
         SearchResult::Found => true,
         SearchResult::None if query.skip > 0 => {
-            return "No other run was found: every run that reaches this goal needs one of the excluded faults.".into();
+            return "No other run was found: the goal cannot be reached without one of the excluded faults.".into();
         }
         SearchResult::None => false,
         SearchResult::Stopped => return "Inconclusive: the search was stopped early.".into(),
@@ -330,7 +330,7 @@ impl ShrinkReport {
         let (many, few) = (before.interventions.len(), least.interventions.len());
         let counted = |it: &Scenario| Counted::from_iter(&it.interventions);
         let sentence = match few {
-            0 => "The outcome is the same without any intervention.".into(),
+            0 => "The run has the same outcome with every intervention removed.".into(),
             _ if few == many => {
                 "Every intervention is needed: removing any of them changes the outcome.".into()
             }

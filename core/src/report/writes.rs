@@ -51,7 +51,11 @@ impl WritesReport {
         let text = program.map_or("", |program| program.text());
         let states = search.states();
         let restarts = query.budget.halts() && query.budget.recoveries > 0;
-        let caveat = if restarts { "" } else { " No process restarts, so no log is ever read." };
+        let caveat = if restarts {
+            ""
+        } else {
+            " No process restarts in this search, so the logs are never read."
+        };
         Self {
             writes: search.writes().iter().map(|it| WriteReport::new(text, it)).collect(),
             states,
@@ -64,19 +68,27 @@ impl WriteReport {
     fn new(text: &str, (write, need): &(Write, Need)) -> Self {
         let Write { forced, span, .. } = write;
         let (id, sentence, run) = match need {
-            Need::Unreached => ("unreached", "No schedule reaches this write.".into(), None),
-            Need::Unneeded => {
-                ("unneeded", "Not needed: without it no property is violated.".into(), None)
-            }
+            Need::Unreached => (
+                "unreached",
+                "This write is never executed in any of the runs searched.".into(),
+                None,
+            ),
+            Need::Unneeded => (
+                "unneeded",
+                "Not needed: removing this write does not violate any property.".into(),
+                None,
+            ),
             Need::Lazy => {
                 let sentence =
-                    "`append` is enough: no property is violated if the process does not wait.";
+                    "This write need not be forced: using `append` does not violate any property.";
                 ("lazy", sentence.into(), None)
             }
             Need::Needed(run) => ("needed", needed(*forced, run), Some(run)),
-            Need::Unknown => {
-                ("unknown", "Inconclusive: the search without it reached a limit.".into(), None)
-            }
+            Need::Unknown => (
+                "unknown",
+                "Inconclusive: the search reached a limit while testing this write.".into(),
+                None,
+            ),
         };
         Self {
             line: span.at.line,
@@ -92,7 +104,7 @@ impl WriteReport {
 }
 
 fn needed(forced: bool, run: &Witness) -> String {
-    let without = if forced { "with `append`" } else { "without it" };
+    let without = if forced { "if this write uses `append`" } else { "if this write is removed" };
     match run.property {
         Some(id) => {
             let property = run.scenario.info().family.property_label(id);
