@@ -26,11 +26,15 @@ pub fn expected(trace: &Trace, convention: Convention) -> Costs {
     let turned =
         scenario.votes.iter().find(|it| matches!(it, WorkOutcome::Refused | WorkOutcome::Failed));
     let remark = if !scenario.is_undisturbed() {
-        Some("The formulas apply to failure-free runs, but this run has injected events.")
+        Some(
+            "The formulas apply to failure-free runs, but this run has injected faults or other interventions.",
+        )
     } else if trace.events.iter().any(unforeseen) {
         Some("The formulas apply to failure-free runs, but this run has a timeout.")
     } else if turned == Some(&WorkOutcome::Failed) {
-        Some("The formulas cover steps that succeed or are refused, but a step fails in this run.")
+        Some(
+            "The formulas assume that each step succeeds or is refused, but a step in this run fails with an error.",
+        )
     } else {
         None
     };

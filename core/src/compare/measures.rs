@@ -92,10 +92,10 @@ pub(crate) fn measures_of(runs: &[Run<'_>]) -> Vec<Measure> {
             if known { Value::Count(run.total.delays) } else { words("not known".into()) }
         }),
         row("forced_writes", "Forced writes", &|run| Value::Count(run.total.forced_writes)),
-        row("doubt_ticks", "Time in doubt, ticks", &|run| {
+        row("doubt_ticks", "Time in doubt (ticks)", &|run| {
             run.ticks(run.total.doubt_ticks, |run| run.any(ProcessView::in_doubt))
         }),
-        row("lock_ticks", "Time holding locks, ticks", &|run| {
+        row("lock_ticks", "Time holding locks (ticks)", &|run| {
             run.ticks(run.total.lock_ticks, |run| run.any(|view| view.up && view.status.locks))
         }),
         row("blocked_ticks", "Time blocked, ticks", &|run| {
@@ -105,7 +105,7 @@ pub(crate) fn measures_of(runs: &[Run<'_>]) -> Vec<Measure> {
     if runs.iter().any(|run| run.family().info().has_steps) {
         rows.push(row(
             "semantic_lock_ticks",
-            "Time while steps can still be undone, ticks",
+            "Time during which steps can be undone (ticks)",
             &|run| run.ticks(run.total.semantic_lock_ticks, |run| !run.has_ended()),
         ));
     }

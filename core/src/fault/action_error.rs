@@ -66,7 +66,7 @@ pub enum ActionError {
     #[error("already has a rival transaction for these rows")]
     Wanted(ProcessId),
     /// The log has too few records.
-    #[error("has no log records beyond that length")]
+    #[error("has no log records to lose, because its log is already that short")]
     ShortLog(ProcessId),
     /// The process is not about to force a record.
     #[error("is not about to force a record at that point")]

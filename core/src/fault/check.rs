@@ -86,7 +86,7 @@ pub(crate) fn bounded(found: u32, least: u32, greatest: u32, what: &str) -> Resu
 
 fn cuts_something(setup: &Setup, from: ProcessSet, to: ProcessSet) -> Result<(), String> {
     if from.is_empty() || to.is_empty() {
-        return Err("a cut needs a process on each side".into());
+        return Err("a partition needs at least one process on each side".into());
     }
     let mut pairs = from.into_iter().flat_map(|a| to.into_iter().map(move |b| (a, b)));
     if pairs.all(|(a, b)| setup.share_host(a, b)) {

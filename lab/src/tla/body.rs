@@ -144,7 +144,7 @@ impl Body {
         let mut both = outside.locals.iter().zip(&scope.locals);
         if let Some(((name, _), _)) = both.find(|(old, new)| old.1.text != new.1.text) {
             let message = format!(
-                "`{name}` changes within a block, and a value in TLA+ never changes: declare it with `var`."
+                "`{name}` is reassigned inside a block, which TLA+ does not allow: declare it with `var`."
             );
             return Err(Diagnostic::error(span, message));
         }

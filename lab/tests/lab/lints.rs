@@ -76,7 +76,7 @@ fn a_variable_that_a_crash_empties() {
     warns(
         &[("    silent = participants\n    repeat COMMIT", "    repeat COMMIT")],
         &[
-            "87:3: A crash resets `silent`, but line 67 reads it in `COMMIT`. Restore its value here.",
+            "87:3: A crash resets `silent`, but line 67 reads it in state `COMMIT`. Restore its value here.",
         ],
     );
 }

@@ -57,7 +57,7 @@ fn what_tla_cannot_say_is_refused_with_its_place() {
         ),
         (
             with("let n = 1\nif yes == {} { n = 2 }\n"),
-            "38:1: `n` changes within a block, and a value in TLA+ never changes: declare it with `var`.",
+            "38:1: `n` is reassigned inside a block, which TLA+ does not allow: declare it with `var`.",
         ),
         (
             changed(&[("judge commit", "judge commit\nlast resource last(participants)")]),

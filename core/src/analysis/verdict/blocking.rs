@@ -83,7 +83,7 @@ impl Blocking {
     pub(super) fn sentence(self, trace: &Trace, prepared: &str) -> String {
         let (processes, fault, bound) = match self {
             Self::Unknown => {
-                return "Not computed: with this many interventions, finding blocked processes would take too long.".into();
+                return "This run has too many interventions to check for blocked processes in reasonable time.".into();
             }
             Self::None => return "No process is blocked.".into(),
             Self::Impossible => {

@@ -44,8 +44,7 @@ options! {
         machines: Machines = OptionInfo {
             id: "machines",
             name: "Machines",
-            about: "Which processes share a machine: messages between them cost nothing, and they crash \
-                    together.",
+            about: "Which processes share a machine. Such processes crash together, and messages between them are not counted.",
             kind: Machines::CHOICES,
             default: Machines::Shared as u8,
         };

@@ -123,7 +123,7 @@ mistakes! {
         id: "M17",
         choice: "m17",
         name: "No tombstone (M17)",
-        about: "A compensation that finds nothing to undo leaves no tombstone for the step, so the step still runs if it arrives late.",
+        about: "A compensation with nothing to undo does not record that the step was cancelled, so the step still runs if it arrives late.",
         breaks: "S4",
         scenario: "m17-no-tombstone",
     }

@@ -19,8 +19,7 @@ options! {
         recovered: Recovered = OptionInfo {
             id: "recovered",
             name: "A recovered participant",
-            about: "Whether a participant that restarts in READY or PRECOMMITTED may answer an elected coordinator \
-                or become one.",
+            about: "Whether a participant that restarts in state READY or PRECOMMITTED may reply to a newly elected coordinator, or be elected itself.",
             kind: Recovered::CHOICES,
             default: 0,
         };
