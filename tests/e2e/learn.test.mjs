@@ -285,7 +285,7 @@ suite('the interview drill', (test) => {
     await open('learn/interview/index.html');
     const drill = page.getByRole('region', { name: 'Drill' });
     const questions = await page.locator('.pages a').count();
-    await drill.getByText(`${questions} of ${questions} questions due.`).waitFor();
+    await drill.getByText(`${questions} of ${questions} questions left to review.`).waitFor();
     const focused = () => page.evaluate(() => document.activeElement.textContent);
     const asked = async () => {
       const words = await drill.getByRole('heading', { level: 3 }).first().textContent();
@@ -301,25 +301,25 @@ suite('the interview drill', (test) => {
     await drill.getByRole('button', { name: /^▶ Play/ }).first().waitFor();
     await assertAccessible(page);
     await button(drill, 'I missed it').press('Enter');
-    await drill.getByText('This question stays due.').waitFor();
-    await drill.getByText(`${questions} of ${questions} questions due.`).waitFor();
+    await drill.getByText('You will see this question again after the others.').waitFor();
+    await drill.getByText(`${questions} of ${questions} questions left to review.`).waitFor();
     await button(drill, 'Next question').press('Enter');
     const second = await asked();
     assert.notEqual(second, first);
     await button(drill, 'Show the answer').press('Enter');
     await button(drill, 'I knew it').press('Enter');
-    await drill.getByText('This question returns in 2 days.').waitFor();
+    await drill.getByText('You will see this question again in 2 days.').waitFor();
 
     await page.clock.setSystemTime(new Date('2026-03-02T12:00:00'));
     await page.reload();
-    await drill.getByText(`${questions - 1} of ${questions} questions due.`).waitFor();
+    await drill.getByText(`${questions - 1} of ${questions} questions left to review.`).waitFor();
     await page.clock.setSystemTime(new Date('2026-03-03T00:01:00'));
     await page.reload();
-    await drill.getByText(`${questions} of ${questions} questions due.`).waitFor();
+    await drill.getByText(`${questions} of ${questions} questions left to review.`).waitFor();
 
     const sagas = await page.locator('a[data-topic=Sagas]').allTextContents();
     await drill.getByLabel('Topic').selectOption('Sagas');
-    await drill.getByText(`${sagas.length} of ${sagas.length} questions due.`).waitFor();
+    await drill.getByText(`${sagas.length} of ${sagas.length} questions left to review.`).waitFor();
     await button(drill, 'Ask me a question').press('Enter');
     assert.equal(await asked(), sagas[0]);
   }, STILL);
@@ -333,10 +333,10 @@ suite('the interview drill', (test) => {
     await page.evaluate((text) => localStorage.setItem('coordinator-learn', text), JSON.stringify({ version: 1, solved: [], cards }));
     await page.reload();
     const drill = page.getByRole('region', { name: 'Drill' });
-    await drill.getByText('Nothing is due for 7 days').waitFor();
+    await drill.getByText('Your next review is in 7 days').waitFor();
     await button(drill, 'Ask me a question').click();
     await button(drill, 'Show the answer').click();
     await button(drill, 'I knew it').click();
-    await drill.getByText('This question returns in 7 days.').waitFor();
+    await drill.getByText('You will see this question again in 7 days.').waitFor();
   }, STILL);
 });

@@ -68,7 +68,7 @@ pub(super) fn Drill() -> Html {
     html! {
         <section class="drill block" aria-labelledby="drill-title">
             <h2 id="drill-title">{ "Drill" }</h2>
-            <p>{ "The drill starts with the basics. A question stays due until you know the answer, then returns after 2, 4, 8 and 16 days." }</p>
+            <p>{ "Practise with flash cards, starting with the basics. Each question is repeated until you know the answer, and then reviewed after 2, 4, 8 and 16 days." }</p>
             <p class="player-row">
                 <label for="drill-topic">{ "Topic" }</label>
                 <select id="drill-topic" {onchange}>
@@ -140,9 +140,9 @@ fn Round(RoundProps { questions }: &RoundProps) -> Html {
 
 fn state_of(deck: &Deck, all: usize) -> String {
     match deck.days_to_next {
-        None => format!("{} of {all} questions due.", deck.due.len()),
-        Some(1) => "Nothing is due until tomorrow, but you can keep practising.".into(),
-        Some(days) => format!("Nothing is due for {days} days, but you can keep practising."),
+        None => format!("{} of {all} questions left to review.", deck.due.len()),
+        Some(1) => "Your next review is tomorrow, but you can keep practising.".into(),
+        Some(days) => format!("Your next review is in {days} days, but you can keep practising."),
     }
 }
 
@@ -206,10 +206,11 @@ fn answered(
 fn rated(record: &Record, name: &str) -> String {
     let card = record.cards().get(name);
     match card.map(|card| card.due().saturating_sub(today())) {
-        Some(0) => "This question stays due. You will see it again after the others.".into(),
-        Some(1) => "This question returns tomorrow.".into(),
-        Some(days) => format!("This question returns in {days} days."),
-        None => "This answer was not saved because your progress record is full.".into(),
+        Some(0) => "You will see this question again after the others.".into(),
+        Some(1) => "You will see this question again tomorrow.".into(),
+        Some(days) => format!("You will see this question again in {days} days."),
+        None => "This answer was not saved because your saved progress has reached its size limit."
+            .into(),
     }
 }
 
