@@ -46,7 +46,7 @@ impl Prove {
         rows.push((label, format!("{} ({which})", votes.len())));
         rows.push(("Faults", if budget.has_faults() { budget.to_string() } else { "none".into() }));
         if query.grain == Grain::Step {
-            rows.push(("Crashes", "only between one input and the next".into()));
+            rows.push(("Crashes", "only between input handlers, never partway through one".into()));
         }
         if query.timing == Timing::Asynchronous {
             rows.push(("Timing", "a timeout can fire while a message is still in flight".into()));

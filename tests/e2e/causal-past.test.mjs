@@ -13,7 +13,7 @@ const DECIDED = '#/play/2pc-commit@23';
 suite('what a process can know', (test) => {
   test('is asked for in its menu, and stays while the run goes on', async ({ page, open }) => {
     await open(DECIDED);
-    await choose(page, process(page, 'p2'), 'Show the events it can know about');
+    await choose(page, process(page, 'p2'), 'Show only the events it could know about');
     await tells(page, 'p2 cannot yet know that C decided to commit or that p1 and p3 voted YES.');
     await settled(page);
     await assertAccessible(page);
@@ -33,7 +33,7 @@ suite('what a process can know', (test) => {
 
   test('brings the diagram to the front on a phone', async ({ page, open }) => {
     await open(DECIDED);
-    await choose(page, process(page, 'p2'), 'Show the events it can know about');
+    await choose(page, process(page, 'p2'), 'Show only the events it could know about');
     await words(page).waitFor({ state: 'visible' });
     await eventually(async () => assert.equal(await panelButton(page, 'Diagram').getAttribute('aria-pressed'), 'true'));
     await button(page, 'Show all events').click();

@@ -65,7 +65,7 @@ pub(crate) fn TruthTable(props: &TruthTableProps) -> Html {
     html! {
         <>
             <p class="about">
-                { "Each cell checks every schedule under one " }
+                { "Each cell checks every order of events under one " }
                 { term("fault-class", "class of faults") }
                 { ", with one or two participants. The checks run in your browser, and their results are compared with published ones. " }
                 { "“Safe” means that the " }{ term("safety-vs-liveness", "safety properties") }

@@ -47,7 +47,7 @@ fn counting(state: &State) -> Html {
     let is_paxos = |pane: &Pane| pane.state.run.scenario().info().id == "paxos-commit";
     html! {
         <p class="about">
-            { format!("All runs are counted by the {} convention: {}.", CONVENTION.name(), CONVENTION.about()) }
+            { format!("Costs in all runs are counted using the {} convention: {}.", CONVENTION.name(), CONVENTION.about()) }
             if state.panes.iter().any(is_paxos) && !state.panes.iter().all(is_paxos) {
                 { " This favours Paxos Commit, which is modelled without final ACKs or forced commit records. " }
                 <a href={routes::learn::page("reference", "comparison")}>{ "Counted without them" }</a>
@@ -103,7 +103,7 @@ fn differences(state: &State, differ: &[&Measure]) -> Html {
                 <p class="about">{ "All runs have the same outcome and the same costs." }</p>
             }
             if unended {
-                <p class="about">{ "A + marks a duration that was still growing when the simulation stopped." }</p>
+                <p class="about">{ "A plus sign (+) marks a duration that was still growing when the simulation stopped." }</p>
             }
             if state.parted.is_none() {
                 <p class="about">{ "Each process has the same outcome in every run." }</p>

@@ -104,7 +104,7 @@ fn timing(state: &UseReducerHandle<Autosaved>) -> Html {
         settings.timing = TIMINGS.get(place).map_or(Timing::Synchronous, |(timing, _)| *timing);
     });
     html! {
-        <div class="asked timing" title="With asynchronous timing, a timer may fire while the other process is merely slow">
+        <div class="asked timing" title="With asynchronous timing, a timeout can occur when a process is slow but has not crashed">
             <label for="lab-timing">{ "Timing" }</label>
             <SelectField id="lab-timing" {choices} chosen={timing_place(state)} {onchange} />
         </div>

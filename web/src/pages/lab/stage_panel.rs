@@ -210,7 +210,7 @@ fn still_violated(state: &State) -> Option<String> {
     let verdict = Verdict::at(trace, trace.len());
     let property = verdict.violated().filter(|_| state.is_followed())?;
     Some(format!(
-        "Your run still violates “{}” ({}): {} This violation is outside the sizes, faults or properties that this stage checks.",
+        "Your run still violates “{}” ({}): {} This stage does not detect the violation because it checks different sizes, faults or properties.",
         property.name, property.id, property.why
     ))
 }

@@ -44,7 +44,7 @@ pub(super) fn verdict(
                     <Headline state={state.clone()} checked={checked.clone()} {is_same_run} />
                 } else {
                     <p class="about">
-                        { "The checker tries every order of events and every combination of votes, injecting these faults at each step. Any run it finds opens in the player." }
+                        { "The checker tries every order of events and every combination of votes, injecting these faults at each step. If it finds a matching run, the run opens in the player." }
                     </p>
                 }
             </div>
@@ -98,7 +98,9 @@ fn why_unreported(checked: &Checked, id: &str, is_same_run: bool) -> &'static st
         (false, _) => {
             "This check does not cover that property. To check it, set “Look for” to “a violated property”."
         }
-        (true, false) => "The run has changed since this check. Select its faults and recheck.",
+        (true, false) => {
+            "The run has changed since this check. Add its faults to the check settings and check again."
+        }
         (true, true) => {
             "The run is outside the bounds of this check. Add the run’s faults to the check settings or choose asynchronous timing, then check again."
         }

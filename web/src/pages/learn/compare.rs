@@ -45,7 +45,7 @@ pub(super) fn CompareRows(props: &CompareRowsProps) -> Html {
     html! {
         <>
             <fieldset class="picks">
-                <legend>{ "Choose two to four to compare" }</legend>
+                <legend>{ "Choose two to four protocols to compare" }</legend>
                 { for compare.names().map(choice) }
             </fieldset>
             <p class="visually-hidden" role="status">{ format!("Differences: {}. Identical rows: {}.", different.len(), equal.len()) }</p>

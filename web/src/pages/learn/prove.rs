@@ -34,7 +34,7 @@ pub(super) struct ProveItProps {
 }
 
 /// The predictions to choose from. The first one says that the search finds a run.
-const PREDICTIONS: [&str; 2] = ["Yes, in at least one schedule", "No, in none of them"];
+const PREDICTIONS: [&str; 2] = ["Yes, in at least one run", "No, not in any run"];
 
 const fn is_correct(prove: &Prove, guess: usize) -> bool {
     (guess == 0) == prove.finds

@@ -109,7 +109,7 @@ pub fn Help() -> Html {
                 }
             </dl>
             { pictures() }
-            <h3>{ "Key events above the slider" }</h3>
+            <h3>{ "Event markers on the timeline" }</h3>
             <ul class="legend">
                 for (kind, words) in MARKS {
                     <li key={words}>

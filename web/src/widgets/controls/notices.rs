@@ -101,7 +101,7 @@ pub fn invitation(dispatch: &Dispatch) -> Html {
     html! {
         <section class="invitation" aria-label="What next">
             <p>
-                <strong>{ "That was a commit. Now break it: " }</strong>
+                <strong>{ "The transaction committed. Now break it: " }</strong>
                 { "click a process, a message or a link." }
             </p>
             <div class="actions">

@@ -49,7 +49,8 @@ fn look(around: &Around<'_>, id: ProcessId) -> Vec<Entry> {
     let select = Action::Select(Selection::Process(id));
     let is_shown = around.past_of == Some(id);
     let past = Action::ShowPast((!is_shown).then_some(id));
-    let label = if is_shown { "Show all events" } else { "Show the events it can know about" };
+    let label =
+        if is_shown { "Show all events" } else { "Show only the events it could know about" };
     vec![Entry::act("select", "Show its state and log", select), Entry::act("past", label, past)]
 }
 
@@ -229,7 +230,7 @@ fn disk(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Vec<Entry> {
                     Entry::plan(info.id, label, trigger, fault).with_note(Some(record))
                 }
                 None => Entry::now(info.id, label, fault)
-                    .unless(Some("This process has no forced writes left".into())),
+                    .unless(Some("This process makes no more forced writes in this run".into())),
             }),
             _ => None,
         }

@@ -148,7 +148,7 @@ fn row(
             if let Some((at, go)) = at.zip(go) {
                 <button type="button" class="plain" onclick={go}>{ format!("Step {at}") }</button>
             } else {
-                <span class="remark" title="The event that this note refers to does not occur in this run">{ "not shown" }</span>
+                <span class="remark" title="This note is attached to an event that does not occur in this run">{ "not shown" }</span>
             }
             <p>{ &text }</p>
             <IconButton icon={Icon::Cross} name={format!("Remove: {text}")} onclick={remove} />

@@ -140,7 +140,7 @@ fn details(at: &AtCursor, dispatch: &Dispatch) -> Html {
                 }
             </ul>
             if repairs.is_empty() {
-                <p>{ "No single repair unblocks these processes." }</p>
+                <p>{ "Repairing just one failure is not enough to unblock these processes." }</p>
             } else {
                 <ul class="repairs">{ for repairs.iter().map(repair) }</ul>
             }

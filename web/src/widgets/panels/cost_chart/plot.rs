@@ -221,7 +221,7 @@ fn key(curves: &[Curve], run: &Run, here: Option<&Here>) -> Html {
                     if let Some(expression) = curve.expression {
                         <span class="expression">{ expression }</span>
                     } else {
-                        <span class="nothing">{ "no formula: points only" }</span>
+                        <span class="nothing">{ "measured only (no formula)" }</span>
                     }
                 </li>
             }
@@ -229,7 +229,7 @@ fn key(curves: &[Curve], run: &Run, here: Option<&Here>) -> Html {
                 { "Lines show the published formulas, and points show simulated failure-free runs. " }
                 { match here {
                     Some(Here { value: Some(_), .. }) => "The diamond marks this run.",
-                    Some(_) => "This run is not directly comparable, so the chart marks only the number of participants.",
+                    Some(_) => "This run’s cost cannot be compared with the formulas, so the chart marks only its number of participants.",
                     None => "This run uses a different kind of protocol and is not shown.",
                 } }
             </li>
