@@ -126,7 +126,9 @@ impl Checker<'_> {
             if seen.len() == MAX_DECLARATIONS + 1 {
                 self.complain(
                     name.span,
-                    format!("This {what} exceeds the limit of {MAX_DECLARATIONS}."),
+                    format!(
+                        "This {what} is one too many: at most {MAX_DECLARATIONS} can be declared."
+                    ),
                 );
                 return;
             }
@@ -245,8 +247,7 @@ impl Checker<'_> {
         // A new scope has no variables, so it does not matter which role it belongs to.
         let process = Body::new(self, &Scope::new(role, 0)).process(named);
         if process.any(&|part| matches!(part, Expression::Me | Expression::Attempt)) {
-            let message =
-                "The last resource is fixed for the whole run: name it without `me` or `attempt`.";
+            let message = "The last resource must be the same process for the whole run: do not use `me` or `attempt`.";
             self.complain(named.span, message);
         }
         Design { last_resource: Some((named.span, process)), ..design }

@@ -101,8 +101,8 @@ suite('runs beside each other', (test) => {
 
   test('says in a pane why a fault does not happen there', async ({ page, open }) => {
     await open('compare.html#/compare/2pc-coordinator-crash,saga-choreographed');
-    await pane(page, 1).getByText(/Not applied to this run:.*has no C here/).waitFor();
-    await page.getByRole('columnheader', { name: /choreographed.*1 of 1 faults not applied/ }).waitFor();
+    await pane(page, 1).getByText(/Not applied to this run:.*has no process C/).waitFor();
+    await page.getByRole('columnheader', { name: /choreographed.*1 of 1 faults skipped/ }).waitFor();
   });
 
   test('is all in its link', async ({ page, open, browserContext }) => {

@@ -42,7 +42,7 @@ fn a_fault_that_does_not_happen_says_why() {
     let fault = |run: usize| heard["runs"][run]["faults"][0].clone();
     assert!(fault(0)["step"].is_u64() && fault(0)["why"].is_null());
     let words = "just before C's 1st log write: crash C";
-    let why = "Saga, choreographed has no C here";
+    let why = "Saga, choreographed has no process C";
     assert_eq!(fault(1), json!({ "words": words, "step": null, "why": why }));
 }
 

@@ -173,7 +173,9 @@ fn work_ended(name: &str, work: Work, outcome: WorkOutcome) -> String {
         WorkOutcome::Done => format!("{name} has {did} step {number}."),
         WorkOutcome::Refused => format!("{name} refuses to {does} step {number}."),
         WorkOutcome::ReadOnly => format!("{name} has nothing to do for step {number}."),
-        WorkOutcome::Failed => format!("{name} fails to {does} step {number}: no effect."),
+        WorkOutcome::Failed => {
+            format!("{name} fails to {does} step {number}, and nothing changes.")
+        }
     }
 }
 
@@ -328,7 +330,9 @@ pub fn left_out(before: &Scenario, after: &Scenario, left_out: &[LeftOut]) -> Op
 /// Explains in a clause why an intervention does not apply to another protocol. `before` is the original setup.
 pub fn no_place(before: &Setup, info: &ProtocolInfo, why: &NoPlace) -> String {
     match why {
-        NoPlace::Process(process) => format!("{} has no {} here", info.name, before.name(*process)),
+        NoPlace::Process(process) => {
+            format!("{} has no process {}", info.name, before.name(*process))
+        }
         NoPlace::Timer => format!("{} uses different timers", info.name),
         NoPlace::Senseless(why) => why.clone(),
     }
@@ -352,6 +356,6 @@ pub fn end(trace: &Trace) -> String {
         End::Patience => {
             format!("The run is cut off: retries made no progress for {patience} ticks.")
         }
-        End::StepLimit => "The run is cut off at the maximum number of steps.".into(),
+        End::StepLimit => "The run is cut off because it reached the step limit.".into(),
     }
 }

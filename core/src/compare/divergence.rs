@@ -170,7 +170,8 @@ fn sentence(trace: &Trace, who: ProcessSet, turn: Option<Turn>) -> String {
     match turn {
         Some(Turn::Blocked) => format!("{names} {is} blocked."),
         Some(Turn::Decided(decision)) if family.info().has_steps => {
-            format!("For {names} the saga is {}.", decision.past_tense(family))
+            let considers = if one { "considers" } else { "consider" };
+            format!("{names} {considers} the saga {}.", decision.past_tense(family))
         }
         Some(Turn::Decided(decision)) => format!("{names} {has} {}.", decision.past_tense(family)),
         Some(Turn::Applied) => format!("{names} {has} executed a step."),
@@ -183,7 +184,7 @@ fn sentence(trace: &Trace, who: ProcessSet, turn: Option<Turn>) -> String {
             } else if views().any(|view| view.status.outcome_status.is_open()) {
                 format!("{names} {does} not decide.")
             } else {
-                format!("Nothing more happens at {names}.")
+                format!("{names} {does} nothing more.")
             }
         }
     }

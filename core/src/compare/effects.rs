@@ -148,9 +148,12 @@ impl Strand<'_> {
         let does = match other {
             _ if !is_up => "is down".into(),
             Effect::Send(..) => {
-                format!("sends nothing new to {}", self.towards.unwrap_or("others"))
+                format!(
+                    "sends no more messages to {}, other than retries",
+                    self.towards.unwrap_or("others")
+                )
             }
-            Effect::Write(..) => "writes nothing new to its log".into(),
+            Effect::Write(..) => "adds no new records to its log".into(),
             Effect::Work(_) => "does not begin this work".into(),
             Effect::Decide(..) => "does not decide".into(),
         };
@@ -238,6 +241,6 @@ mod tests {
         let calm = Draft { interventions: vec![], ..orphaned.draft() };
         let traces = [simulate(&orphaned), simulate(&calm.build().expect("it is valid"))];
         let parted = first_other_effect(&traces.each_ref()).expect("one decides");
-        assert_eq!(parted[0].sentence, "p1 writes nothing new to its log.");
+        assert_eq!(parted[0].sentence, "p1 adds no new records to its log.");
     }
 }

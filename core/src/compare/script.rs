@@ -205,7 +205,7 @@ mod tests {
     fn a_fault_without_a_place_says_why() {
         let saga = under("2pc-coordinator-recovers", "saga-choreographed").expect("it goes");
         assert_eq!(saga.scenario.interventions, []);
-        let why = "Saga, choreographed has no C here";
+        let why = "Saga, choreographed has no process C";
         let absent = FaultFate::Absent(why.into());
         assert_eq!(fates(&saga), vec![absent.clone(), absent]);
         assert_eq!(saga.faults[0].words, "just before C's 1st log write: crash C");

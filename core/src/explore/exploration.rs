@@ -90,7 +90,7 @@ impl fmt::Display for QueryLimit {
             }
             Self::Timing => "processes can exchange messages forever, which stops a timer from firing under synchronous timing. Use asynchronous timing",
             Self::Replay => "the search found a possible violation, such as a livelock, but could not reproduce it in a single run",
-            Self::Run => "the given run violates a property, but the search settings exclude that run even though they allow its faults. Try asynchronous timing, partial cuts or total failure",
+            Self::Run => "the given run violates a property, but this search does not cover that run, although it allows the same faults. Try asynchronous timing, partial cuts or total failure",
         })
     }
 }

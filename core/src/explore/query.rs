@@ -80,7 +80,7 @@ pub enum QueryError {
     GoalNotApplicable(String),
     /// The goal is neither a named goal nor a valid expression for the run.
     #[error(
-        "goal `{text}`: {why} (a goal is an expression, one of {}, or `state:NAME`)",
+        "goal `{text}`: {why} (a goal is either an expression, `state:NAME`, or one of these built-in goals: {})",
         presets()
     )]
     NoGoal {
@@ -111,8 +111,7 @@ pub enum QueryError {
     SymmetryWithCrashes,
     /// Symmetry reduction was requested in a search for blocked processes.
     #[error(
-        "symmetry reduction cannot be combined with a search for blocked processes, because it discards process \
-            names"
+        "symmetry reduction cannot be combined with a search for blocked processes, because the reduction discards process names"
     )]
     SymmetryWithBlocked,
     /// Symmetry reduction was requested, but the goal names specific processes.

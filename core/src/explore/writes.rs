@@ -38,7 +38,7 @@ pub enum Unjudged {
     #[error(transparent)]
     Query(#[from] QueryError),
     /// The unchanged program can violate a property.
-    #[error("the protocol already violates a property, so fix that before analysing its writes: {}", .0.why)]
+    #[error("the protocol already violates a property; fix the violation before analysing its log writes: {}", .0.why)]
     Violated(Box<Witness>),
     /// The search of the unchanged program reached a limit.
     #[error(

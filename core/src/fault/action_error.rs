@@ -57,16 +57,16 @@ pub enum ActionError {
     #[error("is not doing local work at that point")]
     NoWork(ProcessId),
     /// The process is doing different local work.
-    #[error("is not doing that work at that point")]
+    #[error("is not doing the specified local work at that point")]
     OtherWork(ProcessId),
     /// The timer is not armed.
     #[error("does not have that timer running at that point")]
     NotArmed(ProcessId),
     /// A rival transaction has already requested the rows of the process.
-    #[error("already has a rival transaction for these rows")]
+    #[error("already has a rival transaction competing for its rows")]
     Wanted(ProcessId),
     /// The log has too few records.
-    #[error("has no log records to lose, because its log is already that short")]
+    #[error("has too few log records at that point to lose any")]
     ShortLog(ProcessId),
     /// The process is not about to force a record.
     #[error("is not about to force a record at that point")]

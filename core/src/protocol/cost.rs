@@ -58,16 +58,14 @@ impl Convention {
     pub const fn about(self) -> &'static str {
         match self {
             Self::GrayLamport => {
-                "a participant starts the transaction and its first message is counted; final ACKs are not, and \
-                    only the prepare and decision writes are (Gray and Lamport 2006)"
+                "a participant starts the transaction; its first message and the prepare and decision writes are counted, but final ACKs and other writes are not (Gray and Lamport 2006)"
             }
             Self::RStar => {
                 "the coordinator is a separate process, and final ACKs and all forced writes are counted (Mohan, \
                     Lindsay and Obermarck 1986)"
             }
             Self::Bernstein => {
-                "the coordinator is a separate process and final ACKs are not counted; all forced writes are, \
-                    although the book gives no formula for them (Bernstein, Hadzilacos and Goodman 1987)"
+                "the coordinator is a separate process and final ACKs are not counted; all forced writes are counted, although the book gives no formula for them (Bernstein, Hadzilacos and Goodman 1987)"
             }
         }
     }

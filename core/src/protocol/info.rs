@@ -167,8 +167,7 @@ impl OptionInfo {
     pub const COLOCATED: Self = Self {
         id: "colocated",
         name: "Coordinator's machine",
-        about: "Whether the coordinator shares a machine with p1. If it does, messages between them are not counted \
-            and they crash together.",
+        about: "Whether the coordinator shares a machine with p1. If it does, the two crash together, and messages between them are not counted.",
         kind: OptionKind::Choice(&[
             Choice { id: "no", name: "a separate machine" },
             Choice { id: "yes", name: "shared with p1" },

@@ -43,7 +43,7 @@ pub(super) fn bounds(check: &Check) -> Vec<BoundReport> {
         (
             "Retries",
             scenario.program.is_none().then(|| {
-                "a message that is resent while still in flight is treated as one message".into()
+                "a retry is merged with the original message if that is still in flight".into()
             }),
         ),
         (

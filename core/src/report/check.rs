@@ -118,7 +118,7 @@ impl PropertyReport {
             Finding::Holds => match untested(&check.query, info.id) {
                 Some(why) => why,
                 None if is_safety && *kind == PropertyKind::Both => {
-                    "No finite run violates this property, but runs that never finish were not searched."
+                    "Only partly checked: no finite run violates this property, but runs that never finish were not searched."
                 }
                 None => {
                     let caveat =

@@ -330,7 +330,7 @@ impl ShrinkReport {
         let (many, few) = (before.interventions.len(), least.interventions.len());
         let counted = |it: &Scenario| Counted::from_iter(&it.interventions);
         let sentence = match few {
-            0 => "The run has the same outcome with every intervention removed.".into(),
+            0 => "The run has the same outcome without any of its interventions.".into(),
             _ if few == many => {
                 "Every intervention is needed: removing any of them changes the outcome.".into()
             }

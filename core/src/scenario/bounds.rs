@@ -67,7 +67,7 @@ impl Trigger {
                 counted(*nth)
             }
             Self::Received(MessageRef { copy: 1.., .. }) => {
-                Err("a trigger must refer to the original message, not a copy".into())
+                Err("a fault cannot be triggered by the arrival of a duplicate: use the original message as the trigger".into())
             }
             Self::Sent(message) | Self::Received(message) => message.check(setup),
         }

@@ -74,7 +74,7 @@ pub enum LinkError {
     /// The format version is unknown.
     #[error(
         "this link uses format version `{version}`, but only version `1` is supported: open \
-         it on the site that created it, or update Coordinator (received length: {length})"
+         it on the site that created it, or update Coordinator (its code has {length} characters)"
     )]
     Version {
         /// The version's character.
@@ -85,7 +85,7 @@ pub enum LinkError {
     /// The code contains an invalid character.
     #[error(
         "this link has an invalid character `{found}` at position {place}: copy the whole \
-         link again (received length: {length})"
+         link again (its code has {length} characters)"
     )]
     Character {
         /// The first invalid character.
@@ -97,8 +97,7 @@ pub enum LinkError {
     },
     /// The checksum is wrong.
     #[error(
-        "this link is incomplete or was changed (its checksum is wrong): ask for the link \
-         again (received length: {length})"
+        "this link is incomplete or was changed (its checksum is wrong): ask for the link again (its code has {length} characters)"
     )]
     Damaged {
         /// The length of the code.
@@ -107,14 +106,14 @@ pub enum LinkError {
     /// The checksum is correct, but this version cannot decode the fields.
     #[error(
         "this link needs a newer version of Coordinator: reload the page, or open the link on \
-         the site that created it (received length: {length})"
+         the site that created it (its code has {length} characters)"
     )]
     Newer {
         /// The length of the code.
         length: usize,
     },
     /// The checksum is correct, but the fields contradict each other.
-    #[error("this link is invalid: its contents are inconsistent")]
+    #[error("this link is invalid because its contents are inconsistent: ask for a new link")]
     Malformed,
     /// The text is a URL that does not refer to a run.
     #[error("this URL does not point to a run: expected `#/play/` followed by a code")]

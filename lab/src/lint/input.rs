@@ -49,7 +49,7 @@ impl Lints<'_, '_> {
             let event = Event::Finished(WorkKind::Prepare, outcome);
             if !handlers.iter().any(|handler| handler.events.contains(&event)) {
                 let message = format!(
-                    "One result of this work is not handled: add `on prepare {word} {{ … }}`."
+                    "One possible result of `prepare` is not handled: add `on prepare {word} {{ … }}`."
                 );
                 self.warn(prepares, message, "vote");
             }

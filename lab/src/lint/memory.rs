@@ -54,7 +54,7 @@ impl Lints<'_, '_> {
             let Some(reader) = reader else { continue };
             let variable = (reader.read_first() & missing).trailing_zeros() as usize;
             let message = format!(
-                "A crash resets `{}`, but line {} reads it in state `{}`. Restore its value here.",
+                "A crash resets `{}`, but line {} reads that variable in state `{}`. Restore its value in this handler.",
                 self.info.variables[variable].name,
                 reader.handler.span.at.line,
                 self.info.states[usize::from(state)].name,

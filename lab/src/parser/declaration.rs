@@ -77,7 +77,7 @@ impl<'a> Parser<'a> {
             "protocol" | "judge" => {
                 return self.fail(Diagnostic::error(
                     word.span,
-                    "This is already declared: remove the duplicate.",
+                    "This declaration appears twice: remove one.",
                 ));
             }
             "messages" => self.declarations(|this| this.message(&mut protocol.messages))?,
@@ -296,7 +296,9 @@ impl<'a> Parser<'a> {
             // None is as wrong as too many.
             let number = u8::try_from(self.number()?).unwrap_or(0);
             if !(1..=MAX_TIMEOUTS).contains(&number) {
-                let message = format!("A timer's duration must be 1 to {MAX_TIMEOUTS} timeouts.");
+                let message = format!(
+                    "A timer's duration must be 1 to {MAX_TIMEOUTS} times the run's timeout."
+                );
                 return self.fail(Diagnostic::error(span, message));
             }
             timeouts = number;

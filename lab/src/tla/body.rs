@@ -93,7 +93,7 @@ impl Body {
             }
             StatementKind::Perform { work: WorkKind::Prepare, .. } => format!("Prepare({state})"),
             StatementKind::Perform { .. } => {
-                let message = "The steps of a saga are not written in TLA+.";
+                let message = "The TLA+ export does not support saga steps.";
                 return Err(Diagnostic::error(statement.span, message));
             }
             StatementKind::Arm { timer, again } => {

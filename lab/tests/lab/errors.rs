@@ -46,11 +46,7 @@ const MISTAKES: &[(&str, &str, &str)] = &[
         "",
         "Missing `judge commit` line: add it to choose the properties to check, or use `judge saga` for a saga.",
     ),
-    (
-        "judge commit\n",
-        "judge commit\njudge saga\n",
-        "This is already declared: remove the duplicate.",
-    ),
+    ("judge commit\n", "judge commit\njudge saga\n", "This declaration appears twice: remove one."),
     ("judge commit", "judge commits", "Unknown judge `commits`. Did you mean `commit`?"),
     ("to participants\n", "participants\n", "Expected `to`, found `participants`."),
     ("lab 1", "lab 2", "Unsupported language version: only version 1 is supported."),
@@ -293,5 +289,8 @@ fn a_text_has_bounds() {
     assert_eq!(errors(&many).len(), Program::MAX_DIAGNOSTICS);
     let names: Vec<String> = (0..100).map(|place| format!("  M{place}: recovery\n")).collect();
     let declared = changed(&[("  ACK: ack", &format!("{}  ACK: ack", names.concat()))]);
-    assert_eq!(errors(&declared)[0].message, "This message exceeds the limit of 64.");
+    assert_eq!(
+        errors(&declared)[0].message,
+        "This message is one too many: at most 64 can be declared."
+    );
 }

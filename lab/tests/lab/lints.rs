@@ -76,7 +76,7 @@ fn a_variable_that_a_crash_empties() {
     warns(
         &[("    silent = participants\n    repeat COMMIT", "    repeat COMMIT")],
         &[
-            "87:3: A crash resets `silent`, but line 67 reads it in state `COMMIT`. Restore its value here.",
+            "87:3: A crash resets `silent`, but line 67 reads that variable in state `COMMIT`. Restore its value in this handler.",
         ],
     );
 }
@@ -166,7 +166,7 @@ fn a_message_that_nothing_answers() {
             ("  on prepare no in PREPARING { abort(); send NO to coordinator }\n", ""),
             ("prepare yes, prepare no", "prepare yes"),
         ],
-        &["116:60: One result of this work is not handled: add `on prepare no { … }`."],
+        &["116:60: One possible result of `prepare` is not handled: add `on prepare no { … }`."],
     );
 }
 

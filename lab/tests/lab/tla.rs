@@ -63,7 +63,7 @@ fn what_tla_cannot_say_is_refused_with_its_place() {
             changed(&[("judge commit", "judge commit\nlast resource last(participants)")]),
             "6:15: The TLA+ export does not support a last resource: use `coordinator lab check` instead.",
         ),
-        (with("perform step(1)\n"), "37:1: The steps of a saga are not written in TLA+."),
+        (with("perform step(1)\n"), "37:1: The TLA+ export does not support saga steps."),
     ] {
         assert_eq!(refusal(&text), expected);
     }

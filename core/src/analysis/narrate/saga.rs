@@ -37,10 +37,10 @@ pub(super) fn noted(trace: &Trace, note: Note) -> Option<String> {
             format!("Step {} releases its reservation.", u16::from(step) + 1)
         }
         Note::Marked { saga, .. } if several => {
-            format!("Its semantic lock excludes other sagas until saga {} has ended.", saga + 1)
+            format!("A semantic lock keeps other sagas out until saga {} has ended.", saga + 1)
         }
         Note::Marked { .. } => {
-            "Its semantic lock excludes other sagas until the saga has ended.".into()
+            "A semantic lock keeps other sagas out until this saga has ended.".into()
         }
         Note::Unmarked { saga, step } => {
             format!("The semantic lock of step {}{} is released.", u16::from(step) + 1, of(saga))

@@ -26,8 +26,7 @@ pub(super) fn costs(case: &Case) -> Costs {
     let mut costs = writes(case, config);
     if !by_participant {
         costs.remark = Some(
-            "Gray and Lamport count messages only for runs that a participant starts. When \
-             all participants prepare at once, as here, their paper gives two write delays.",
+            "Gray and Lamport count messages only for runs that a participant starts. In this run all participants prepare at once; for that case, the paper gives only a delay of two writes.",
         );
     } else if config.machines == Machines::Separate {
         costs.remark =

@@ -10,8 +10,7 @@ use crate::protocol::{ProtocolFamily, ProtocolInfo, Variant, WorkOutcomeInfo, st
 pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     id: "3pc-quorum",
     name: "Quorum-based three-phase commit",
-    about: "A variant of three-phase commit that requires a majority of all sites to be ready for a decision, \
-        instead of relying on the sites that appear to be up.",
+    about: "A variant of three-phase commit that decides only when a majority of all sites is ready, not just the sites that appear to be up.",
     source: "Skeen, 6th Berkeley Workshop, 1982; Keidar, Dolev, JCSS 57(3), 1998",
     assumptions: "Processes crash and restart from stable storage; messages may be lost, repeated, delayed and \
         reordered, and the network may split. Safety does not depend on timing. To decide, a majority of sites must \

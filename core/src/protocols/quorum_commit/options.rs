@@ -22,8 +22,7 @@ options! {
 pub(super) const ELECTIONS: OptionInfo = OptionInfo {
     id: "elections",
     name: "Elections",
-    about: "A limit of 1 lets each site be elected once, and raising the limit by 1 allows one more election. The limit keeps the \
-        number of states finite.",
+    about: "Limits elections so that a search can finish. At 1, each site can be elected once; each increase allows one more election.",
     kind: OptionKind::Number { least: 1, greatest: 8 },
     default: 1,
 };

@@ -5,14 +5,12 @@ use alloc::format;
 use super::options::{Config, Delivery, Failure};
 use crate::protocol::{Case, Configuration, Costs, Formula};
 
-const POINT_TO_POINT: &str = "Every convention counts only events, because receipts belong to the transport layer. \
+const POINT_TO_POINT: &str = "Only events are counted, not their transport-level acknowledgements. \
 A bus would add one delivery for every event except the last.";
-const PUBLISHED: &str = "Every convention counts publications and deliveries, but not receipts, which belong to the \
-transport layer. The last event is published but has no subscriber.";
+const PUBLISHED: &str = "Publications and deliveries are counted, but not their transport-level acknowledgements. The last event is published but has no subscriber.";
 
 const FAN_OUT: &str = "The published formula counts only the k events up to the failure. Here the failure goes to \
-the k−1 earlier services and to the bus, and k−1 more events report the compensations to the bus. No convention \
-counts receipts, which belong to the transport layer.";
+the k−1 earlier services and to the bus, and k−1 more events report the compensations to the bus. Transport-level acknowledgements are not counted.";
 
 /// Returns the formulas that apply to a case.
 pub(super) fn costs(case: &Case) -> Costs {

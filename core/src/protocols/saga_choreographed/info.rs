@@ -18,7 +18,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
              3 and 4",
     assumptions: "Processes crash and restart from stable storage; messages may be lost, repeated, delayed and \
         reordered. There are no timing assumptions. Compensations eventually succeed.",
-    how_it_fails: "Like any saga, it has no isolation and stays half finished while a service is down. No process \
+    how_it_fails: "A choreographed saga has no isolation and stays half finished while a service is down. No process \
         tracks overall progress. A service that is waiting for a crashed one can only time out and cancel the next \
         step, and that cancellation must also reach the crashed service.",
     family: ProtocolFamily::Saga,

@@ -24,9 +24,9 @@ pub(super) fn costs(case: &Case) -> Costs {
     let declined = (checkout && config.declined == 1).then_some(2);
     let refused_at = [case.refused_at, out_of_stock, declined].into_iter().flatten().min();
     match refused_at {
-        Some(k) if (1..=k).contains(&u32::from(config.retriable_from)) => {
-            Costs::without("A retriable step that is refused is retried forever.")
-        }
+        Some(k) if (1..=k).contains(&u32::from(config.retriable_from)) => Costs::without(
+            "No formula applies, because a retriable step that is refused is retried forever.",
+        ),
         Some(k) => refused(k),
         None => completed(case.participants, lock),
     }
@@ -40,7 +40,7 @@ fn completed(n: u32, lock: bool) -> Costs {
         forced_writes: Some(writes()),
         write_delays: Some(writes()),
         remark: Some(
-            "All counting conventions agree on sagas: there are no final acknowledgements, \
+            "The counting convention makes no difference, because a saga has no final acknowledgements \
              and every forced write is needed to reach the outcome.",
         ),
     };
@@ -52,7 +52,7 @@ fn completed(n: u32, lock: bool) -> Costs {
         forced_writes: Some(Formula::new("n + (n+1) + 1", format!("{n} + ({n}+1) + 1"), 2 * n + 2)),
         remark: Some(
             "Releasing the semantic lock adds a command, a reply and a local transaction \
-             after the saga completes. All counting conventions agree on this.",
+             after the saga completes. These are counted under every convention.",
         ),
         ..plain
     }
@@ -64,8 +64,7 @@ fn refused(k: u32) -> Costs {
         messages: Some(messages()),
         delays: Some(messages()),
         remark: Some(
-            "There is no published formula for the writes of a saga that rolls back. All \
-             counting conventions agree on its messages.",
+            "There is no published formula for the writes of a saga that rolls back. The message count is the same under every convention.",
         ),
         ..Costs::default()
     }

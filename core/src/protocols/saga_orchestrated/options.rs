@@ -48,8 +48,7 @@ options! {
         pivot: u8 = OptionInfo {
             id: "pivot",
             name: "Pivot",
-            about: "The step that cannot be undone. Once it succeeds, the saga can only go \
-                    forward. Use 0 for no pivot.",
+            about: "The step that cannot be undone. Once that step succeeds, the saga can no longer roll back. Use 0 for no pivot.",
             kind: OptionKind::Number { least: 0, greatest: 64 },
             default: 0,
         };
@@ -57,7 +56,7 @@ options! {
         retriable_from: u8 = OptionInfo {
             id: "retriable-from",
             name: "Retriable from",
-            about: "This step and all later steps are retried until they succeed. Use 0 for \
+            about: "The first retriable step. It and all later steps are retried until they succeed. Use 0 for \
                     no retriable steps.",
             kind: OptionKind::Number { least: 0, greatest: 64 },
             default: 0,
@@ -97,7 +96,7 @@ mistakes! {
     NoKeys {
         id: "M14",
         choice: "m14",
-        name: "Commands have no key (M14)",
+        name: "Commands have no idempotency key (M14)",
         about: "Steps and compensations are not idempotent: a repeated command takes effect again.",
         breaks: "S2",
         scenario: "m14-refunded-twice",
@@ -227,23 +226,22 @@ impl Config {
         }
         if checkout && (1..CHECKOUT_STEPS).contains(&retriable) {
             return Err(
-                "in a checkout only the shipment can be retriable: set `retriable-from` to 3 or to 0",
+                "in a checkout, only shipping can be retriable: set `retriable-from` to 3 (the shipping step) or 0 (no retriable steps)",
             );
         }
         if pivot > participants {
             return Err(
-                "the pivot is a step: it cannot be greater than the number of participants",
+                "the pivot must be a step number no higher than the number of participants",
             );
         }
         if retriable > participants {
             return Err(
-                "`retriable-from` is a step: it cannot be greater than the number of participants",
+                "`retriable-from` must be a step number no higher than the number of participants",
             );
         }
         if retriable != 0 && pivot > retriable {
             return Err(
-                "the pivot cannot come after a retriable step: a step that is retried until \
-                 it succeeds already commits the saga to going forward",
+                "the pivot cannot come after a retriable step, because the saga cannot roll back from there: set `pivot` no higher than `retriable-from`",
             );
         }
         if pivot != 0 && pivot < participants && !(1..=pivot + 1).contains(&retriable) {

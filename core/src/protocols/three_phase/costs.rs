@@ -38,7 +38,7 @@ pub(super) fn costs(case: &Case) -> Costs {
     Costs {
         forced_writes: None,
         remark: Some(
-            "Courses that teach this rule omit one necessary write: the coordinator must log that it has started \
+            "The usual classroom version of this timeout rule omits a necessary write: the coordinator must log that it has started \
                 sending PRE-COMMIT.",
         ),
         ..costs

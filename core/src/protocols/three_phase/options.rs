@@ -62,7 +62,7 @@ choices! {
         /// A participant in PRECOMMITTED commits and notifies the others. A participant in READY keeps waiting.
         Course: "course", "PRECOMMITTED commits and notifies, READY waits";
         /// Like `Course`, but a coordinator that recovers without a logged decision aborts, whatever it had sent.
-        CourseAbort: "course-abort", "as above, but an undecided coordinator aborts on recovery";
+        CourseAbort: "course-abort", "READY waits, and an undecided coordinator aborts on recovery";
     }
 }
 
@@ -154,14 +154,13 @@ impl Config {
         }
         match self.mistake {
             Some(TimeoutsAreTruth | HeedsOldCoordinator | FreshVoter) => Err(
-                "mistakes M8, M10 and M13 apply only to elected termination: set the rule to elected",
+                "mistakes M8, M10 and M13 apply only when a new coordinator is elected: set `rule` to `elected`",
             ),
             None | Some(AbortsWithoutAcks)
                 if self.recovered != Recovered::Asks || self.outdated != Outdated::Ignored =>
             {
                 Err(
-                    "the options for recovered participants and the view rule apply only to elected termination: \
-                        set the rule to elected",
+                    "the options for recovered participants and the view rule apply only when a new coordinator is elected: set `rule` to `elected`",
                 )
             }
             None | Some(AbortsWithoutAcks) => Ok(()),

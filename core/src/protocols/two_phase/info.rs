@@ -20,8 +20,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
         reordered. Safety does not depend on timing. To reach a decision, the coordinator must eventually be up and \
         reachable.",
     how_it_fails: "The protocol is always safe, but it can block, because a participant that has voted YES cannot \
-        decide alone. If the coordinator is down and every reachable participant is also in doubt, it must hold its \
-        locks until the coordinator recovers.",
+        decide alone. If the coordinator is down and every reachable participant is also in doubt, the participant must hold its locks until the coordinator recovers.",
     family: ProtocolFamily::AtomicCommit,
     independent: |_| false,
     options: Config::TABLE,

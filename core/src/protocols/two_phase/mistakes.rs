@@ -31,7 +31,7 @@ mistakes! {
         id: "M3",
         choice: "m3",
         name: "A commit is forgotten before all ACKs arrive (M3)",
-        about: "The coordinator forgets a commit while ACKs are missing, then presumes abort.",
+        about: "The coordinator forgets a committed transaction before all ACKs arrive, then presumes that it aborted.",
         breaks: "FORGET",
         scenario: "m3-forgets-commit",
     }
@@ -70,7 +70,7 @@ mistakes! {
     PresumesWhileCounting {
         id: "M24",
         choice: "m24",
-        name: "The outcome is presumed during voting (M24)",
+        name: "The coordinator presumes the outcome too early (M24)",
         about: "The coordinator answers an inquiry with the presumed outcome while it is still collecting votes.",
         breaks: "AC1",
         scenario: "m24-presumes-while-counting",

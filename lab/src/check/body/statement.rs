@@ -127,7 +127,12 @@ impl Body<'_, '_, '_, '_> {
             new = Expression::Binary { operator, left, right: Box::new(new) };
         }
         if kind != value_kind {
-            let message = format!("`{}` is {}, not {}.", name.text, kind.name(), value_kind.name());
+            let message = format!(
+                "`{}` holds {}, but this value is {}.",
+                name.text,
+                kind.name(),
+                value_kind.name()
+            );
             return Err(self.complain(value.span, message));
         }
         Ok(Code::Assign { place, value: new })

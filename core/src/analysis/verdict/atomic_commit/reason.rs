@@ -82,7 +82,7 @@ impl AtomicCommitReason {
         let committed = |id, step| did(id, "decided commit", step);
         match *self {
             Self::Diverged { commit: (one, commit), abort: (other, abort) } => {
-                format!("{}, {}.", committed(one, commit), did(other, "decided abort", abort))
+                format!("{}, but {}.", committed(one, commit), did(other, "decided abort", abort))
             }
             Self::NoneDecided => "No process has decided yet.".into(),
             Self::AllDecided(it) => format!("Every decision so far is {}.", it.name()),
@@ -125,7 +125,7 @@ impl AtomicCommitReason {
                     .into()
             }
             Self::ForgottenInDoubt { process, step, in_doubt } => format!(
-                "{}, while {} still in doubt. An inquiry would return the opposite outcome.",
+                "{}, while {} still in doubt. It would now answer an inquiry with the opposite outcome.",
                 did(process, "forgot its decision", step),
                 subject(trace, in_doubt, "was", "were"),
             ),

@@ -97,7 +97,7 @@ impl SagaReason {
             }
             Self::Repeated { place, compensation } => {
                 let effect = names.effect(place, compensation);
-                format!("{effect} took effect again in step {}.", place.at + 1)
+                format!("{effect} took effect again at step {} of the run.", place.at + 1)
             }
             Self::NoneRepeated => "No step and no compensation took effect more than once.".into(),
             Self::OutOfOrder { place, later } => {
@@ -114,7 +114,7 @@ impl SagaReason {
             Self::Late(place) => {
                 let (forward, backward) = names.step(place.step);
                 format!(
-                    "{forward}{} took effect in step {}, after its service had acknowledged {backward}.",
+                    "{forward}{} took effect at step {} of the run, after its service had acknowledged {backward}.",
                     names.of_saga(place.saga),
                     place.at + 1,
                 )
@@ -132,11 +132,11 @@ impl SagaReason {
             }
             Self::Isolated => "No saga read or overwrote the data of an unfinished saga.".into(),
             Self::Reversed { saga, step } => {
-                format!("{} changed its outcome in step {}.", names.saga(saga), step + 1)
+                format!("{} changed its outcome at step {} of the run.", names.saga(saga), step + 1)
             }
             Self::NoneReversed => "No saga changed its outcome.".into(),
             Self::Unfounded { place, compensation } => format!(
-                "{} counted as done in step {}, but its local work had not succeeded.",
+                "{} was counted as done at step {} of the run, although its local work had not succeeded.",
                 names.effect(place, compensation),
                 place.at + 1,
             ),
@@ -162,7 +162,7 @@ impl Names<'_> {
     fn half_done(self, HalfDone { place, decision, counts }: HalfDone<u32>) -> String {
         let (forward, backward) = self.step(place.step);
         format!(
-            "{} ended as {}, but by step {}, {forward} had {} and {backward} had {}.",
+            "{} ended as {}, but by step {} of the run, {forward} had {} and {backward} had {}.",
             self.saga(place.saga),
             decision.past_tense(self.trace.scenario.info().family),
             place.at + 1,
@@ -173,7 +173,7 @@ impl Names<'_> {
 
     fn out_of_order(self, place: Place<u32>, later: u8) -> String {
         format!(
-            "{}{} took effect in step {}, before the later step {} had been compensated",
+            "{}{} took effect at step {} of the run, before the later saga step {} had been compensated",
             self.step(place.step).1,
             self.of_saga(place.saga),
             place.at + 1,
@@ -187,7 +187,7 @@ impl Names<'_> {
     ) -> String {
         let dirty_read = dirty_read.map(|(reader, writer, at)| {
             format!(
-                "Dirty read: in step {}, saga {} read a value that saga {} had written and \
+                "Dirty read: at step {} of the run, saga {} read a value that saga {} had written and \
                  could still undo.",
                 at + 1,
                 reader + 1,
@@ -196,7 +196,7 @@ impl Names<'_> {
         });
         let lost_update = lost_update.map(|(writer, other, at)| {
             format!(
-                "Lost update: in step {}, saga {} overwrote a change by saga {} that it had not seen.",
+                "Lost update: at step {} of the run, saga {} overwrote a change by saga {} that it had not seen.",
                 at + 1,
                 writer + 1,
                 other + 1,

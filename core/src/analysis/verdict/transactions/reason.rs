@@ -64,7 +64,7 @@ impl TransactionReason {
                     abort + 1,
                 )
             }
-            Self::Agreed => "Every transaction has one outcome at all processes.".into(),
+            Self::Agreed => "All processes agree on the outcome of each transaction.".into(),
             Self::Cycle(cycle) => {
                 let conflicts: Vec<String> = cycle.iter().map(|it| clause(trace, *it)).collect();
                 format!("Not serialisable: {}.", conflicts.join(", and "))
@@ -74,7 +74,7 @@ impl TransactionReason {
                 [one] => format!("Only {} has committed.", name(one)),
                 _ => {
                     let names: Vec<&str> = order.iter().map(|id| name(*id)).collect();
-                    format!("Equivalent to the serial order {}.", names.join(", "))
+                    format!("The run is equivalent to the serial order {}.", names.join(", "))
                 }
             },
             Self::DirtyRead { reader, key: at, writer, end, step } => {

@@ -16,7 +16,7 @@ fn another_protocol_says_which_faults_it_has_no_place_for() {
     assert!(
         said(&left).is_some_and(|words| {
             words.starts_with(
-            "1 fault from the previous run is left out: crash C (Saga, choreographed has no C here).",
+            "1 fault from the previous run is left out: crash C (Saga, choreographed has no process C).",
         )
         }),
         "{:?}",
