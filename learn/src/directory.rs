@@ -92,7 +92,10 @@ fn missing(Found { texts, unknown, mentioned }: &Found) -> Option<String> {
         sentences.push(format!("No results for {}.", quoted(unknown)));
     }
     if !mentioned.is_empty() && !texts.is_empty() {
-        sentences.push(format!("No page is about {}, but these mention it.", quoted(mentioned)));
+        sentences.push(format!(
+            "No page has {} as its main topic, but the pages below mention it.",
+            quoted(mentioned)
+        ));
     }
     (!sentences.is_empty()).then(|| sentences.join(" "))
 }
@@ -124,6 +127,9 @@ mod tests {
         let missing = |query: &str| directory.find(query).missing.unwrap_or_default();
         assert_eq!(missing("why block"), "");
         assert_eq!(missing("block zebra"), "No results for “zebra”.");
-        assert_eq!(missing("raft"), "No page is about “raft”, but these mention it.");
+        assert_eq!(
+            missing("raft"),
+            "No page has “raft” as its main topic, but the pages below mention it."
+        );
     }
 }

@@ -27,7 +27,7 @@ pub fn offer(id: &str) -> Option<&'static str> {
     }
     let info = FAULTS.iter().find(|info| info.id == id)?;
     Some(match info.kind {
-        FaultKind::Deliver => "deliver a message now",
+        FaultKind::Deliver => "choose which message arrives next",
         FaultKind::Drop => "drop a message",
         FaultKind::Duplicate => "duplicate a message",
         FaultKind::Delay => "delay a message",
@@ -36,11 +36,11 @@ pub fn offer(id: &str) -> Option<&'static str> {
         FaultKind::Fire => "fire a timer",
         FaultKind::Cut => "partition the network",
         FaultKind::Heal => "heal the network",
-        FaultKind::Rival => "request the same rows from another transaction",
+        FaultKind::Rival => "start another transaction on the same rows",
         FaultKind::Flush => "flush lazy writes to disk",
         FaultKind::Fail => "make local work fail",
-        FaultKind::Advance => "run a process’s next action now",
-        FaultKind::Finish => "finish local work now",
+        FaultKind::Advance => "choose which process acts next",
+        FaultKind::Finish => "choose when local work finishes",
         FaultKind::LoseLog => "erase a crashed process’s log",
         FaultKind::SetBackLog => "restore an older log",
         FaultKind::FailWrite => "make a forced write fail",
@@ -148,7 +148,7 @@ fn indifferent(goal: &str) -> Option<String> {
         costs.iter().filter(|(name, _)| !goal.contains(name)).map(|(_, words)| *words).collect();
     let (last, rest) = left.split_last()?;
     let rest = if rest.is_empty() { String::new() } else { format!("{} or ", rest.join(", ")) };
-    Some(format!("There is no limit on {rest}{last}."))
+    Some(format!("You can use any number of {rest}{last}."))
 }
 
 /// The cost of a solution, for comparison with other solutions.
@@ -208,20 +208,22 @@ fn against_the_rules(may: Option<&[String]>, start: &Scenario, trace: &Trace) ->
     };
     let allowed = |id: &str| may.is_none_or(|may| may.iter().any(|it| it == id));
     if (run.protocol, &run.options) != (start.protocol, &start.options) {
-        refuse("You may not change the protocol or its options here.".into());
+        refuse("This exercise does not let you change the protocol or its options.".into());
     }
     if run.votes.len() != start.votes.len() || run.script != start.script {
-        refuse("You may not change the participants or their transactions here.".into());
+        refuse(
+            "This exercise does not let you change the participants or their transactions.".into(),
+        );
     } else if run.votes != start.votes && !allowed(VOTE) {
-        refuse("You may not change the votes here.".into());
+        refuse("This exercise does not let you change the votes.".into());
     }
     if (run.environment, run.seed) != (start.environment, start.seed) {
-        refuse("You may not change the timing here.".into());
+        refuse("This exercise does not let you change the timing.".into());
     }
     for intervention in &run.interventions {
         let id = intervention.fault.kind().info().id;
         if !allowed(id) && !start.interventions.contains(intervention) {
-            refuse(format!("You may not {} here.", offer(id).unwrap_or(id)));
+            refuse(format!("This exercise does not let you {}.", offer(id).unwrap_or(id)));
         }
     }
     sentences

@@ -67,7 +67,9 @@ pub enum TaskLinkError {
     #[error("unknown fault type `{0}`")]
     Kind(String),
     /// The initial run already reaches the goal.
-    #[error("the starting run already reaches this goal. Change the goal or the run")]
+    #[error(
+        "the starting run already reaches this goal, so there is nothing to solve. Change the goal or the run"
+    )]
     Solved,
 }
 

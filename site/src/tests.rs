@@ -149,7 +149,7 @@ fn a_task_is_tried_from_three_sides() {
         (
             "may = [\"crash\"]",
             "may = [\"drop\"]",
-            "the solution: You may not crash a process here.",
+            "the solution: This exercise does not let you crash a process.",
         ),
         ("may = [\"crash\"]", "may = [\"crash\", \"bomb\"]", "`may`: unknown fault type `bomb`"),
         ("up(C)", "down(C)", "no hint applies at step 0"),

@@ -139,19 +139,19 @@ suite('every schedule', (test) => {
   test('a goal may be an expression, which stands in the address', async ({ page, open }) => {
     await open('#/check/2pc-commit');
     await field(page, 'Goal').selectOption('an expression');
-    await page.getByText('A state in which some process has committed, and some process is down.').waitFor();
+    await page.getByText('Looks for a state in which some process has committed, and some process is down.').waitFor();
     await field(page, 'Expression').fill('blockd(p1) and up(p2)');
     await field(page, 'Expression').press('Tab');
     await page.getByRole('alert').getByText(/unknown condition `blockd`. Did you mean `blocked`/).waitFor();
     await field(page, 'Expression').fill('blocked(p1) and up(p2)');
     await field(page, 'Expression').press('Tab');
-    await page.getByText('A state in which p1 is blocked, and p2 is up.').waitFor();
+    await page.getByText('Looks for a state in which p1 is blocked, and p2 is up.').waitFor();
     assert.equal(await page.getByRole('alert').count(), 0);
     await button(page, 'Start').click();
     await answer(page).getByRole('heading', { name: 'Reachable: p1 is blocked, and p2 is up.' }).waitFor();
     await eventually(async () => assert.match(await fragment(page), /goal=blocked\(p1\)\+and\+up\(p2\)$/));
     await page.reload();
-    await page.getByText('A state in which p1 is blocked, and p2 is up.').waitFor();
+    await page.getByText('Looks for a state in which p1 is blocked, and p2 is up.').waitFor();
     assert.equal(await field(page, 'Expression').inputValue(), 'blocked(p1) and up(p2)');
     // One that is the name of a goal is that goal.
     await field(page, 'Expression').fill('commit');
@@ -177,7 +177,7 @@ suite('every schedule', (test) => {
       assert.ok(states > 0);
       return states;
     });
-    await eventually(async () => assert.match(await said(page), /Searching, more than [\d,]+ states/));
+    await eventually(async () => assert.match(await said(page), /Searched more than [\d,]+ states/));
     await link(page, 'Play').click();
     await stage(page).waitFor();
     await link(page, 'Check a check is running').click();

@@ -101,7 +101,7 @@ suite('runs beside each other', (test) => {
 
   test('says in a pane why a fault does not happen there', async ({ page, open }) => {
     await open('compare.html#/compare/2pc-coordinator-crash,saga-choreographed');
-    await pane(page, 1).getByText(/Not applied to this run:.*has no process C/).waitFor();
+    await pane(page, 1).getByText(/Skipped: the fault .*has no process C/).waitFor();
     await page.getByRole('columnheader', { name: /choreographed.*1 of 1 faults skipped/ }).waitFor();
   });
 

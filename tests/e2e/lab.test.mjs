@@ -289,7 +289,7 @@ suite('the Lab', (test) => {
     await open('lab.html#/stage/survive-a-participant');
     await check(page).getByRole('button', { name: 'Check' }).click();
     await check(page).getByText('A check failed.').waitFor();
-    const same = button(page, 'Same faults on the model answer');
+    const same = button(page, 'Run the model answer with the same faults');
     await behind(page, 'protocol');
     await page.keyboard.press('Escape');
     await tabTo(page, same);

@@ -274,7 +274,7 @@ suite('progress in Learn', (test) => {
     assert.deepEqual(await record(page), { version: 9, stars: 3 });
     await open('learn/index.html');
     await carry(page);
-    await button(page, 'Delete it and start over').click();
+    await button(page, 'Delete saved progress and start over').click();
     await page.getByText(/^0 of \d+ exercises done$/).waitFor();
   }, STILL);
 });

@@ -143,7 +143,7 @@ suite('a run that is shown to others', (test) => {
     await write(page, 7, 'Very long. '.repeat(27).trim());
     await files(page).click();
     await button(page, 'QR code of the link').click();
-    await page.getByText(/hard to scan from a distance above 400/).waitFor();
+    await page.getByText(/more than 400 characters are hard to scan/).waitFor();
   });
 
   test('is saved as a picture in pixels', async ({ page, open }) => {

@@ -283,11 +283,11 @@ pub struct Weighed {
 pub enum Unread {
     /// The message has a different version.
     #[error(
-        "the page and its worker have different versions ({0} and {VERSION}); reload the page to update both"
+        "the page and its background worker have different versions ({0} and {VERSION}); reload the page to update both"
     )]
     Version(u32),
     /// The version matches, but the message is malformed.
-    #[error("the worker sent an invalid reply; reload the page and try again")]
+    #[error("the background worker sent an invalid reply; reload the page and try again")]
     Garbled,
 }
 

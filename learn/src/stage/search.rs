@@ -146,8 +146,8 @@ impl Schedules {
     fn missed(&self, check: usize) -> Failure {
         let because = self.query.goal.to_string();
         let why = format!(
-            "With {}, no schedule reaches the goal “{because}”. The protocol has to work with both two and \
-             three participants. The run shown has no faults.",
+            "With {}, no run reaches the goal “{because}”. The protocol must work with two participants \
+             and with three. The player shows a run without faults.",
             self.size()
         );
         let run = Link::new(self.query.scenario.clone()).shareable();
@@ -188,7 +188,7 @@ fn queries(program: &Program, check: &Check) -> Result<Vec<Query>, String> {
 fn require_judged(search: &WriteSearch) -> Result<(), String> {
     match search.writes().iter().find(|(write, need)| write.forced && *need == Need::Unknown) {
         Some((write, _)) => Err(format!(
-            "line {}: the search without `force {}` was inconclusive. Remove that write and check again \
+            "line {}: the checker could not determine whether `force {}` is needed. Remove that write and check again \
              to see why",
             write.span.at.line, write.record
         )),
@@ -206,7 +206,7 @@ fn needless(search: &WriteSearch, check: usize) -> Option<Failure> {
         Need::Lazy => {
             format!("Line {line}: this record does not need to be forced. Use `append`.")
         }
-        Need::Unreached => format!("Line {line}: `{because}` never runs in any schedule."),
+        Need::Unreached => format!("Line {line}: `{because}` is never executed in any run."),
         _ => format!("Line {line}: `{because}` is unnecessary; the check passes without it."),
     };
     Some(Failure { check, because, why, run: None, crashed: None })

@@ -165,8 +165,7 @@ pub(crate) fn is_solved(id: &str) -> bool {
 /// Returns the message for an invalid record.
 pub(crate) fn unreadable(error: &RecordError) -> String {
     format!(
-        "Your saved progress cannot be read: {error}. New answers will not be saved. On Learn’s home page you can \
-         export the data and start over."
+        "Your saved progress cannot be read: {error}. New answers will not be saved. To export the data and start over, go to the Learn home page."
     )
 }
 

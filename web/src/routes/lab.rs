@@ -53,7 +53,7 @@ pub fn parse(fragment: &str) -> Opened {
 fn stage(name: &str) -> Opened {
     let fits = |letter: char| letter.is_ascii_alphanumeric() || letter == '-';
     if name.is_empty() || !name.chars().all(fits) {
-        return Opened::Unreadable(format!("There is no stage “{name}”."));
+        return Opened::Unreadable(format!("The Lab has no stage called “{name}”. Check the URL."));
     }
     Opened::Stage(name.into())
 }

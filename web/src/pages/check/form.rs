@@ -212,7 +212,7 @@ fn expression(ask: &Asking, words: Option<GoalWords>) -> Html {
                 "Combine conditions using and, or, not and parentheses. Example: blocked(p1) and up(C)",
                 error, control) }
             if let Some(said) = said {
-                <p class="about">{ format!("A state in which {said}.") }</p>
+                <p class="about">{ format!("Looks for a state in which {said}.") }</p>
             }
         </>
     }

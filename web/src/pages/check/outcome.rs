@@ -53,7 +53,7 @@ pub(crate) fn outcome(
                         Some(figures) if figures.backwards => {
                             "Checking which waiting processes can still finish…"
                         }
-                        _ => "Searching every schedule…",
+                        _ => "Searching every order of events…",
                     } }
                 </h2>
                 { scope(&search.state) }
@@ -83,7 +83,7 @@ pub(crate) fn said(search: &SearchState) -> String {
         Stage::Running(None) => "Searching.".into(),
         Stage::Running(Some(figures)) => {
             let states = labels::grouped(rounded(figures.states).into());
-            format!("Searching, more than {states} states.")
+            format!("Searched more than {states} states so far.")
         }
         Stage::Failed(why) => labels::sentence(why),
         Stage::Done(checked) => {
@@ -103,7 +103,7 @@ fn idle() -> Html {
                 { ": all orderings of messages, log writes and timeouts, with faults injected at each step, up to the fault budget." }
             </p>
             <p>
-                { "Choose a question to start. If the checker finds a problem, it gives you a short run to replay. If it finds none, the result applies only within the bounds listed with the result." }
+                { "Choose a question to start. If the checker finds a problem, it gives you a short run to replay. If it finds none, it lists the limits of the search, and problems may still exist beyond them." }
             </p>
         </>
     }
@@ -138,7 +138,7 @@ fn done(
         <>
             { answer(class, shape, &report.sentence) }
             if let Some(defect) = defect {
-                <p class="scope">{ defect }{ " To search for it, change the faults, timing or goal in the form." }</p>
+                <p class="scope">{ defect }{ " To find the problem, change the faults, timing or goal in the form." }</p>
             }
             if !is_current {
                 <p class="scope">{ "The form has changed since this check. Press Start to check again." }</p>
@@ -165,12 +165,13 @@ fn undetected_defect(run: &Run, checked: &Checked) -> Option<String> {
     if let Some(property) = Verdict::at(&run.trace, run.end()).violated() {
         let title = property.title();
         return Some(format!(
-            "The current run violates “{title}”, but this check does not cover that violation."
+            "The current run violates “{title}”, but that run is outside the bounds of this check."
         ));
     }
     let scenario = run.scenario();
-    (scenario.options.get(scenario.info().option("mistake")?) != 0)
-        .then(|| "A known mistake is enabled, but this check did not expose it.".into())
+    (scenario.options.get(scenario.info().option("mistake")?) != 0).then(|| {
+        "A known mistake is enabled, but this check found no violation caused by it.".into()
+    })
 }
 
 /// Renders the differences between the smaller case, if any, and the original query.

@@ -129,7 +129,7 @@ pub(super) fn questions(
             { button(if scenario.info().id == "paxos-commit" { PAXOS_SAFETY } else { SAFETY }) }
             { button(if is_saga { SAGA_BLOCKING } else { BLOCKING }) }
             <p class="about">
-                { format!("Both questions check {} with N = {}, all vote combinations, a reliable network and no premature timeouts. If a search is too large, the checker switches to a smaller case.",
+                { format!("Both questions check {} (N = {}) with every combination of votes, a reliable network and no premature timeouts. If a search is too large, the checker uses a smaller case, such as fewer participants.",
                     state.run.protocol(), scenario.votes.len()) }
             </p>
         </section>

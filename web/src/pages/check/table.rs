@@ -140,7 +140,7 @@ fn legend() -> Html {
             "odd",
             Icon::Warning,
             term("inconclusive", "?"),
-            "the search reached a limit; ≠: differs from the published result",
+            "the search reached a limit (≠ marks a result that differs from the published one)",
         ),
     ];
     html! {
@@ -219,11 +219,11 @@ fn unchecked(
     });
     let title = failed.map_or_else(
         || "Check this cell".into(),
-        |why| format!("Check failed: {why}. Select to retry."),
+        |why| format!("The check failed: {why}. Select the cell to try again."),
     );
     html! {
         <button type="button" class={classes!("sign", failed.map(|_| "failed"))} {disabled} {onclick} {title}
-            aria-label={format!("{about}: not checked; check it")}>
+            aria-label={format!("{about}: not checked; select to check")}>
             if failed.is_some() { { icon(Icon::Warning) } } else { { "not checked" } }
         </button>
     }

@@ -54,7 +54,7 @@ pub(super) fn witness(
                     <p>{ why }</p>
                 }
                 if faults.is_empty() {
-                    <p class="about">{ "This happens even without faults." }</p>
+                    <p class="about">{ "This run needs no injected faults." }</p>
                 } else {
                     { listed(&faults, "Faults") }
                 }

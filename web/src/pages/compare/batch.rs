@@ -62,7 +62,7 @@ pub(super) fn ManyRuns(props: &ManyRunsProps) -> Html {
         <section class="batch" aria-labelledby="many-runs">
             <h2 id="many-runs" tabindex="-1">{ "Many runs" }</h2>
             <p class="about">
-                { "Each run uses a different seed to generate random latencies and faults. All protocols use the same seeds, and also get the faults shown above." }
+                { "Each run uses a different seed to generate random latencies and faults. Every protocol is run with the same seeds, plus the faults shown above." }
             </p>
             { form(&like[0].scenario, settings, &wrong, &dispatch) }
             <div class="batch-run">

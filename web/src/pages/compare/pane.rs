@@ -170,7 +170,7 @@ fn faults(props: &PaneProps) -> Html {
     let trace = &pane.state.run.trace;
     let fault = |(fault, fate): (&ListedFault, &FaultFate)| match fate {
         FaultFate::Absent(why) => html! {
-            <span><strong>{ "Not applied to this run: " }</strong>{ format!("{} ({why}).", fault.words) }</span>
+            <span><strong>{ "Skipped: " }</strong>{ format!("the fault “{}” does not occur in this run, because {why}.", fault.words) }</span>
         },
         FaultFate::Happens(step) => {
             let (cursor, place, dispatch) = (step + 1, *place, dispatch.clone());

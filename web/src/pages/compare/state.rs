@@ -251,7 +251,7 @@ impl State {
         self.replay(&before);
         if !lost.is_empty() {
             let words = format!(
-                "These faults do not apply to this run and were removed from all runs: {}. Use Undo to restore them.",
+                "These faults no longer apply, so they were removed from the comparison: {}. Use Undo to restore them.",
                 lost.join("; ")
             );
             self.notice = Some(Notice::that_stays(words));

@@ -50,7 +50,7 @@ fn counting(state: &State) -> Html {
             { format!("Costs in all runs are counted using the {} convention: {}.", CONVENTION.name(), CONVENTION.about()) }
             if state.panes.iter().any(is_paxos) && !state.panes.iter().all(is_paxos) {
                 { " This favours Paxos Commit, which is modelled without final ACKs or forced commit records. " }
-                <a href={routes::learn::page("reference", "comparison")}>{ "Counted without them" }</a>
+                <a href={routes::learn::page("reference", "comparison")}>{ "See the costs without those ACKs and records" }</a>
                 { ", 2PC is cheaper." }
             }
         </p>
@@ -66,7 +66,7 @@ fn head(pane: &Pane) -> Html {
         <th scope="col">
             { name_of(pane) }
             if absent > 0 {
-                <small>{ format!("{absent} of {} faults not applied", faults.len()) }</small>
+                <small>{ format!("{absent} of {} faults skipped", faults.len()) }</small>
             }
         </th>
     }
@@ -103,7 +103,7 @@ fn differences(state: &State, differ: &[&Measure]) -> Html {
                 <p class="about">{ "All runs have the same outcome and the same costs." }</p>
             }
             if unended {
-                <p class="about">{ "A plus sign (+) marks a duration that was still growing when the simulation stopped." }</p>
+                <p class="about">{ "A plus sign (+) after a duration means that the period had not ended when the simulation stopped." }</p>
             }
             if state.parted.is_none() {
                 <p class="about">{ "Each process has the same outcome in every run." }</p>

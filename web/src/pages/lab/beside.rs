@@ -32,7 +32,7 @@ pub(super) fn control_name(state: &State) -> Option<String> {
         _ => state.model().filter(|_| has_faults || run.goes_wrong())?.name,
     };
     let same = if has_faults { "faults" } else { "votes" };
-    Some(format!("Same {same} on {name}"))
+    Some(format!("Run {name} with the same {same}"))
 }
 
 /// Renders a sequence diagram with its header and overlay.
@@ -82,7 +82,7 @@ pub(super) fn model(state: &UseReducerHandle<Autosaved>) -> Html {
             for (nth, (fault, why)) in both.absent.iter().enumerate() {
                 <p class="absent" key={nth}>
                     { icon(Icon::Warning) }
-                    <span>{ format!("Not applied to {}: {fault} ({why}).", both.name) }</span>
+                    <span>{ format!("The fault “{fault}” was skipped when running {}, because {why}.", both.name) }</span>
                 </p>
             }
             <SpaceTime run={both.run.clone()} cursor={both.cursors[1]} selection={Selection::None}

@@ -180,7 +180,7 @@ pub(super) fn unanswered(
         }
         Progress::Running(figures) => {
             let states = labels::grouped(figures.states.into());
-            html! { <p>{ format!("Searching every schedule: {states} states…") }</p> }
+            html! { <p>{ format!("Searching every order of events: {states} states…") }</p> }
         }
         Progress::Failed(why) => html! { <p class="error">{ labels::sentence(why) }</p> },
         Progress::Done(_) if job.job.answer(request).is_none() => html! {

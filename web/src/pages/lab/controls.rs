@@ -90,7 +90,7 @@ fn texts(state: &UseReducerHandle<Autosaved>) -> Html {
                 <ul>{ for TEMPLATES.iter().map(|it| item(it.name.into(), String::new(), it.source.into(), true)) }</ul>
                 <h2>{ "Earlier versions" }</h2>
                 if state.stage.is_some() {
-                    <p class="about">{ "Opening a version or a file replaces this stage’s solution. To avoid that, leave the stage first." }</p>
+                    <p class="about">{ "Opening an earlier version or a file replaces your solution to this stage. To keep your solution, leave the stage first." }</p>
                 }
                 if versions.all().is_empty() {
                     <p class="about">{ "When you replace or delete a program, a backup appears here. The ten most recent are saved." }</p>
@@ -167,7 +167,7 @@ pub(super) fn from_link(state: &UseReducerHandle<Autosaved>) -> Html {
     html! {
         <div class="told">
             <p>
-                { "This shared program is read-only, but you can run and check it. If you edit a copy, your current program moves to Files." }
+                { "This shared program is read-only, but you can run and check it. If you edit a copy, it opens in the editor and your previous program is saved under Files." }
             </p>
             <div class="actions">
                 <button type="button" class="primary" onclick={adopt}>{ "Edit a copy" }</button>

@@ -95,7 +95,7 @@ pub(super) fn StagePanel(props: &StagePanelProps) -> Html {
                     (None, Some(judged)) => answer(state, stage, judged),
                     (None, None) => html! {
                         <p class="about">
-                            { format!("Each check tries every schedule and every combination of votes, with {}.", sizes(stage)) }
+                            { format!("Each check tries every order of events and every combination of votes, with {}.", sizes(stage)) }
                         </p>
                     },
                 } }
@@ -210,7 +210,7 @@ fn still_violated(state: &State) -> Option<String> {
     let verdict = Verdict::at(trace, trace.len());
     let property = verdict.violated().filter(|_| state.is_followed())?;
     Some(format!(
-        "Your run still violates “{}” ({}): {} This stage does not detect the violation because it checks different sizes, faults or properties.",
+        "Your run still violates “{}” ({}): {} This stage misses the violation because its checks use a different number of participants, or other faults or properties.",
         property.name, property.id, property.why
     ))
 }
@@ -248,7 +248,7 @@ fn texts(state: &UseReducerHandle<Autosaved>, stage: &Rc<Stage>) -> Html {
     html! {
         <details>
             <summary>{ "Start over, or see an answer" }</summary>
-            <p class="about">{ "Both buttons replace your solution. You can restore it from Files." }</p>
+            <p class="about">{ "Either button replaces your solution, but you can restore it from the Files menu." }</p>
             <div class="actions">
                 <button type="button" onclick={write(|stage| &stage.start)}>{ "Start over" }</button>
                 <button type="button" onclick={write(|stage| &stage.answer)}>{ "Show an answer" }</button>

@@ -189,7 +189,9 @@ impl State {
     /// If the source has errors or is too long.
     pub fn address(&self) -> Result<String, &'static str> {
         if self.document.program.is_none() {
-            return Err("Fix the errors to share a link, or save the program as a file.");
+            return Err(
+                "A program with errors cannot be shared as a link. Fix the errors, or save it as a file.",
+            );
         }
         let mut now = self.clone();
         now.replay();
@@ -245,7 +247,7 @@ impl State {
         let Ok(link) = Link::parse(link) else { return };
         if self.document.program.is_none() || link.scenario.program != self.document.program {
             self.notice = Some(
-                "The program has changed since this run was found. Run the check again.".into(),
+                "You have edited the program since the checker found this run. Run the check again.".into(),
             );
             return;
         }

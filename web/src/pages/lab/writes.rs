@@ -42,7 +42,7 @@ pub(super) fn writes(request: Option<&Request>, job: &JobHandle) -> Html {
 fn words(Weighed { writes, unknown, covered, remarks }: &Weighed) -> String {
     let answer = match (writes, remarks.len()) {
         (0, _) => return "The program has no log writes.".into(),
-        (_, 0) if *unknown == 0 => "Yes, all of them are needed.".into(),
+        (_, 0) if *unknown == 0 => "Yes, every log write is needed.".into(),
         (_, needless) => {
             format!(
                 "{needless} of {writes} could be removed or need not be forced. See the notes below the editor."
@@ -51,7 +51,7 @@ fn words(Weighed { writes, unknown, covered, remarks }: &Weighed) -> String {
     };
     let unknown = match unknown {
         0 => String::new(),
-        unknown => format!(" There is no result for {unknown} of the writes."),
+        unknown => format!(" The check was inconclusive for {unknown} of the writes."),
     };
     format!("{answer}{unknown} {covered}")
 }

@@ -13,7 +13,7 @@ pub(super) fn goal_card(judged: &Judged) -> Html {
     } else if judged.at_end {
         "Not reached."
     } else if open == 0 {
-        "All conditions are met so far. Play to the end to finish."
+        "All conditions are met so far. Play the run to its end to complete the exercise."
     } else {
         "The goal is checked at the end of the run."
     };

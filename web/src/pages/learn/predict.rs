@@ -109,7 +109,7 @@ fn fields(props: &PredictionProps, value: &UseStateHandle<String>, phase: Phase)
                 <button type="submit" class="primary">{ "See what happens" }</button>
             }
             if phase == Phase::Invalid {
-                <p role="alert">{ format!("{missing} first. A guess is fine.") }</p>
+                <p role="alert">{ format!("{missing} first, even if it is only a guess.") }</p>
             }
         </>
     }

@@ -115,7 +115,7 @@ fn buttons(record: Result<&Record, &RecordError>, act: &Callback<Said>) -> Html 
             if readable {
                 <button type="button" onclick={on(reset)}>{ "Reset" }</button>
             } else {
-                <button type="button" onclick={on(start_over)}>{ "Delete it and start over" }</button>
+                <button type="button" onclick={on(start_over)}>{ "Delete saved progress and start over" }</button>
             }
             if progress::last_change().is_some() {
                 <button type="button" onclick={on(undo)}>{ "Undo" }</button>
@@ -130,7 +130,7 @@ fn save() -> Said {
     if saved {
         Said::well(format!("Saved as {FILE}."))
     } else {
-        Said::badly("The browser did not save the file.")
+        Said::badly("The browser could not save the file. Check that downloads are allowed.")
     }
 }
 
@@ -148,7 +148,7 @@ fn copy(act: &Callback<Said>) {
                 "Link copied. Open it in another browser to import your progress and answers.",
             )
         } else {
-            let words = "The browser blocked copying. Copy the link from the field below.";
+            let words = "The browser blocked clipboard access. Copy the link from the field below.";
             Said { link: Some(shown.clone()), ..Said::badly(words) }
         });
     };
@@ -198,7 +198,7 @@ fn add(from: &str, text: &str) -> Said {
     match added {
         Err(error) => Said::badly(format!("Nothing was imported from {from}: {error}.")),
         Ok((after, before)) if after == before => {
-            Said::well(format!("You already have all the progress in {from}."))
+            Said::well(format!("Nothing was imported, because {from} contains no new progress."))
         }
         Ok((after, before)) => {
             let solved =

@@ -199,7 +199,7 @@ fn made(
                     said.set(Some(if copied {
                         "Link copied."
                     } else {
-                        "The browser blocked copying. Open the task and copy its URL from the address bar."
+                        "The browser blocked clipboard access. Open the task and copy its URL from the address bar."
                     }));
                 }),
             );

@@ -100,7 +100,7 @@ impl State {
         let what = narrate::intervention(&run.trace.setup, scenario.info(), &done);
         let now = step <= self.cursor.max(1);
         let cursor = if now { step + 1 } else { self.cursor };
-        let planned = format!("Scheduled for step {}, {what}.", step + 1);
+        let planned = format!("Scheduled for step {} ({what}).", step + 1);
         self.fork(run, cursor);
         let without_effect = without_effect(&scenario, &self.run, &[]);
         if without_effect.is_some() {
@@ -147,7 +147,9 @@ impl State {
             self.edit(to, &[]);
             self.notice = Some(Notice::that_stays(words));
         } else {
-            self.refuse("The run changed while it was being minimised. Choose Minimise again.");
+            self.refuse(
+                "The run changed while its fault list was being minimised. Choose Minimise again.",
+            );
         }
     }
 

@@ -13,7 +13,10 @@ const KEYS: [(&str, &str); 15] = [
     ("Home End", "Go to the start or the end"),
     ("[ ]", "Slow down or speed up"),
     ("F", "Jump between the steps where a message is sent and received"),
-    ("K", "Highlight the events that the selected or last active process can know about"),
+    (
+        "K",
+        "Highlight the events that the selected process (or the last one to act) could know about",
+    ),
     ("R", "Restart the run"),
     ("Ctrl Z", "Undo"),
     ("Shift Ctrl Z", "Redo"),

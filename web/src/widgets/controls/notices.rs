@@ -41,7 +41,7 @@ pub fn problem_panel(problem: &Problem, dispatch: &Dispatch) -> Html {
         <section class="problem" role="alert" aria-labelledby="problem-title">
             <span class="problem-mark">{ icon(Icon::Warning) }</span>
             <div>
-                <h2 id="problem-title">{ "This could not be opened" }</h2>
+                <h2 id="problem-title">{ "The run could not be opened" }</h2>
                 <p class="problem-why">{ quoting(&labels::sentence(&legible(&problem.why))) }</p>
                 <p class="about">{ format!("Input ({length} characters):") }</p>
                 <pre class="received" tabindex="0">

@@ -7,7 +7,7 @@ pub fn ordering(count: usize, list: Html) -> Html {
     html! {
         if count > 0 {
             <details class="ordering">
-                <summary title="These choices set the order of concurrent events. They are not faults.">
+                <summary title="These choices only set the order of concurrent events and do not count as faults.">
                     { format!("Order of events ({count})") }
                 </summary>
                 { list }

@@ -48,8 +48,7 @@ pub fn QrDialog(props: &DialogProps) -> Html {
             } else {
                 <p>
                     { format!(
-                        "This link has {length} characters, but a QR code is hard to scan from a distance above \
-                 {LONGEST}. Send the link instead, or remove some notes or faults.",
+                        "This link has {length} characters. QR codes with more than {LONGEST} characters are hard to scan from a distance. Send the link instead, or remove some notes or faults.",
                     ) }
                 </p>
             }

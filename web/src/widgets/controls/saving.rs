@@ -43,7 +43,9 @@ pub fn pixels(file: String, dispatch: &Dispatch) -> Callback<Result<String, Stri
 fn told(file: &str, saved: Result<bool, String>) -> Action {
     match saved {
         Ok(true) => Action::Say(format!("Saved {file}.").into()),
-        Ok(false) => Action::Complain(format!("The browser did not save {file}.").into()),
+        Ok(false) => Action::Complain(
+            format!("The browser could not save {file}. Check that downloads are allowed.").into(),
+        ),
         Err(why) => Action::Complain(format!("Could not save {file}: {why}.").into()),
     }
 }

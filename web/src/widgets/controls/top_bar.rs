@@ -116,7 +116,7 @@ fn share(state: &UseReducerHandle<State>) {
         &address.clone(),
         Callback::from(move |copied: bool| {
             dispatch.dispatch(if copied {
-                let words = format!("Copied a link to {shown} to the clipboard ({length} characters).");
+                let words = format!("Copied a link to {shown} ({length} characters).");
                 Action::Say(words.into())
             } else {
                 let words =

@@ -47,7 +47,7 @@ pub(super) fn groups(run: &Run, cursor: u32, button: FaultButton, play: bool) ->
             "Change the run in Setup",
             Action::ShowPanel(Panel::Setup.number()),
         );
-        groups.push(Group::new("This fault does not apply here", vec![setup]));
+        groups.push(Group::new("This fault cannot occur in this run", vec![setup]));
     }
     groups
 }

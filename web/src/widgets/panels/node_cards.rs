@@ -187,10 +187,10 @@ fn volatile(run: &Run, view: &ProcessView, lost: &VecDeque<Planned>) -> Html {
 fn log(run: &Run, view: &ProcessView, lost: &[RecordView]) -> Html {
     let record = |record: &RecordView, lost: bool| {
         let how = match (lost, record.forced, record.stable) {
-            (true, ..) => "lazy, lost in the crash",
+            (true, ..) => "not forced to disk; lost in the crash",
             (_, true, _) => "forced",
-            (_, false, true) => "lazy, now on disk",
-            (_, false, false) => "lazy, not yet on disk",
+            (_, false, true) => "not forced, but now on disk",
+            (_, false, false) => "not forced, and not yet on disk",
         };
         let class = match (lost, record.stable) {
             (true, _) => "record gone",

@@ -140,7 +140,7 @@ fn details(at: &AtCursor, dispatch: &Dispatch) -> Html {
                 }
             </ul>
             if repairs.is_empty() {
-                <p>{ "Repairing just one failure is not enough to unblock these processes." }</p>
+                <p>{ "No single repair, such as one restart, is enough to unblock these processes." }</p>
             } else {
                 <ul class="repairs">{ for repairs.iter().map(repair) }</ul>
             }

@@ -229,8 +229,8 @@ fn key(curves: &[Curve], run: &Run, here: Option<&Here>) -> Html {
                 { "Lines show the published formulas, and points show simulated failure-free runs. " }
                 { match here {
                     Some(Here { value: Some(_), .. }) => "The diamond marks this run.",
-                    Some(_) => "This run’s cost cannot be compared with the formulas, so the chart marks only its number of participants.",
-                    None => "This run uses a different kind of protocol and is not shown.",
+                    Some(_) => "The formulas do not apply to this run, so the chart marks its number of participants but not its cost.",
+                    None => "The chart does not show this run, because it uses a different kind of protocol.",
                 } }
             </li>
         </ul>
