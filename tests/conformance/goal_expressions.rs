@@ -204,7 +204,7 @@ fn what_a_search_cannot_know_is_refused_with_its_sentence() {
             "faults = 1",
             "goal: `faults` cannot be used in a search goal: set the fault budget instead",
         ),
-        ("N = 2", "goal: a comparison of constants"),
+        ("N = 2", "goal: a comparison of two constants"),
         (
             "ever blocked(p1)",
             "goal: a search already tests every state of every run: remove `ever`",

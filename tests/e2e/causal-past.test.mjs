@@ -5,7 +5,7 @@ import { eventually, settled } from './harness/patience.mjs';
 import { button, choose, panelButton, process } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
-const words = (page) => page.getByText(/^\w+ (cannot yet know|could have heard) /);
+const words = (page) => page.getByText(/^\w+ (cannot yet know|could already know) /);
 const tells = (page, expected) => eventually(async () => assert.equal(await words(page).textContent(), expected));
 /** The step at which a decision is made and no participant has heard of it. */
 const DECIDED = '#/play/2pc-commit@23';
@@ -26,7 +26,7 @@ suite('what a process can know', (test) => {
   test('is shown and closed by a key', async ({ page, open }) => {
     await open(DECIDED);
     await page.keyboard.press('k');
-    await tells(page, 'C could have heard about every decision and crash so far.');
+    await tells(page, 'C could already know about every decision and crash so far.');
     await page.keyboard.press('k');
     await words(page).waitFor({ state: 'detached' });
   });

@@ -44,7 +44,7 @@ suite('runs beside each other', (test) => {
 
   test('show what a process can know, in each', async ({ page, open }) => {
     await open(CRASH);
-    const words = page.getByText(/^\w+ (cannot know|could have heard) /);
+    const words = page.getByText(/^\w+ (cannot know|could already know) /);
     await page.keyboard.press('k');
     await eventually(async () => assert.equal(await words.count(), 3));
     await page.keyboard.press('Escape');

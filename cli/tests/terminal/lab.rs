@@ -151,8 +151,7 @@ fn writes_that_no_property_misses_are_found() {
         heard.out
     );
     assert!(
-        line("force abort")
-            .ends_with("Not needed: removing this write does not violate any property.")
+        line("force abort").ends_with("Not needed: every property still holds without this write.")
     );
 
     let writes = lab(&[&budget[..], &["--json"]].concat(), &template("2pc")).json();

@@ -98,7 +98,7 @@ pub(crate) fn measures_of(runs: &[Run<'_>]) -> Vec<Measure> {
         row("lock_ticks", "Time holding locks (ticks)", &|run| {
             run.ticks(run.total.lock_ticks, |run| run.any(|view| view.up && view.status.locks))
         }),
-        row("blocked_ticks", "Time blocked, ticks", &|run| {
+        row("blocked_ticks", "Time blocked (ticks)", &|run| {
             run.ticks(run.total.blocked_ticks, |run| !run.verdict.blocked.is_empty())
         }),
     ];

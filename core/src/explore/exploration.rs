@@ -81,16 +81,16 @@ impl fmt::Display for QueryLimit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Self::States => "too many states",
-            Self::Engine => "this engine does not search every schedule of a Lab source. Use the default engine",
+            Self::Engine => "this engine cannot search every order of events for a Lab program. Use the default engine",
             Self::Memory => "out of memory",
             Self::Interventions => "the run that was found needs more interventions than a scenario can hold",
             Self::Bound => "some runs reach the limit on timeouts, ballots or elections before they finish. Try the goal `safety`, which does not require runs to finish",
             Self::Copies => {
                 return write!(f, "the result may depend on more than {MAX_COPIES} identical messages in flight");
             }
-            Self::Timing => "processes can exchange messages forever, which stops a timer from firing under synchronous timing. Use asynchronous timing",
+            Self::Timing => "under synchronous timing, a timer may never fire, because processes can exchange messages forever. Use asynchronous timing",
             Self::Replay => "the search found a possible violation, such as a livelock, but could not reproduce it in a single run",
-            Self::Run => "the given run violates a property, but this search does not cover that run, although it allows the same faults. Try asynchronous timing, partial cuts or total failure",
+            Self::Run => "the given run violates a property, but its faults occur in a way that this search does not cover. Try asynchronous timing, partial cuts or total failure",
         })
     }
 }

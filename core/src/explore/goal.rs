@@ -167,7 +167,7 @@ impl Goal {
             Self::Violated => "a violated property",
             Self::Safety => "a violated safety property",
             Self::Blocked => "a blocked process",
-            Self::Undecided => "a process that never decides although every failure is repaired",
+            Self::Undecided => "a process that never decides, even after every failure is repaired",
             Self::Decided(Decision::Commit) => "a decision to commit",
             Self::Decided(Decision::Abort) => "a decision to abort",
             Self::Reached(Condition::EverybodyKnows) => "all processes know the outcome",

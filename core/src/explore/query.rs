@@ -94,8 +94,7 @@ pub enum QueryError {
     NotSearchable(NotSearchable),
     /// The goal expression refers to blocked processes, but the processes of a saga never block.
     #[error(
-        "saga processes are never in doubt, so none of them can be blocked: use the goal `blocked` on its own to \
-            find sagas that cannot finish"
+        "a goal expression cannot test for blocked processes in a saga, because they are never in doubt: to find sagas that cannot finish, use `blocked` as the whole goal"
     )]
     NoneBlocked,
     /// Symmetry reduction was requested, but the participants are not interchangeable.
@@ -105,8 +104,7 @@ pub enum QueryError {
     NotInterchangeable,
     /// Symmetry reduction was requested, but a crash during a broadcast would affect participants differently.
     #[error(
-        "symmetry reduction cannot be combined with crashes during a broadcast, which affect participants \
-            differently: allow crashes between inputs only"
+        "symmetry reduction cannot be used if a process may crash partway through sending a message to all participants: allow crashes between inputs only"
     )]
     SymmetryWithCrashes,
     /// Symmetry reduction was requested in a search for blocked processes.

@@ -63,10 +63,10 @@ pub enum ActionError {
     #[error("does not have that timer running at that point")]
     NotArmed(ProcessId),
     /// A rival transaction has already requested the rows of the process.
-    #[error("already has a rival transaction competing for its rows")]
+    #[error("already has another transaction competing for its rows")]
     Wanted(ProcessId),
     /// The log has too few records.
-    #[error("has too few log records at that point to lose any")]
+    #[error("has no log records at that point that this fault would remove")]
     ShortLog(ProcessId),
     /// The process is not about to force a record.
     #[error("is not about to force a record at that point")]

@@ -103,7 +103,7 @@ pub const FAULTS: [FaultInfo; FaultKind::COUNT] = {
             .budgeted(
                 "work-failures",
                 ["work failure", "work failures"],
-                "Attempts at local work that fail without an effect",
+                "Attempts at local work that fail and change nothing",
             )
             .keyed("work_failures"),
         row(K::Advance, "advance", Order, Process),

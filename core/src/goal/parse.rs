@@ -31,7 +31,7 @@ impl Expression {
         let expression = parser.or(0)?;
         match parser.scanner.peek() {
             Token::End => Ok(expression),
-            _ => Err(parser.scanner.expected("`and`, `or` or the end")),
+            _ => Err(parser.scanner.expected("`and`, `or` or the end of the expression")),
         }
     }
 }
@@ -46,7 +46,7 @@ impl Number {
         let number = parser.number(0)?;
         match parser.scanner.peek() {
             Token::End => Ok(number),
-            _ => Err(parser.scanner.expected("`+`, `-`, `*` or the end")),
+            _ => Err(parser.scanner.expected("`+`, `-`, `*` or the end of the expression")),
         }
     }
 }

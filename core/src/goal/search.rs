@@ -15,7 +15,7 @@ pub enum NotSearchable {
     #[error("`faults` cannot be used in a search goal: set the fault budget instead")]
     Faults,
     /// A comparison of constants.
-    #[error("a comparison of constants is the same in every state: remove it")]
+    #[error("a comparison of two constants has the same result in every state: remove it")]
     Constants,
     /// The `ever` operator.
     #[error("a search already tests every state of every run: remove `ever`")]

@@ -159,12 +159,15 @@ fn an_error_says_where_and_what_is_near() {
             "column 7: `AC9` is not one of AC1, AC2, AC3, AC4, AC5, ISO, FORGET, RELEASE",
         ),
         ("up(C", "column 5: expected `)`; found the end of the expression"),
-        ("up(C) up(p1)", "column 7: expected `and`, `or` or the end; found `up`"),
+        ("up(C) up(p1)", "column 7: expected `and`, `or` or the end of the expression; found `up`"),
         ("messages 4", "column 10: expected a comparison: =, !=, <, <=, > or >=; found `4`"),
         ("messages = 99999999999", "column 12: 99999999999 is larger than 4294967295"),
         ("steps(p1) = 2", "column 1: `steps` applies to the whole run and does not take a process"),
         ("state(p1, p2) = READY", "column 1: `state` takes exactly one process"),
-        ("up(C) & up(p1)", "column 7: expected `and`, `or` or the end; found `&`"),
+        (
+            "up(C) & up(p1)",
+            "column 7: expected `and`, `or` or the end of the expression; found `&`",
+        ),
         ("ever ever up", "column 6: `ever` cannot be nested"),
     ] {
         assert_eq!(Expression::parse(text, &run).expect_err(text).to_string(), error, "{text}");

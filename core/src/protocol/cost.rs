@@ -58,7 +58,7 @@ impl Convention {
     pub const fn about(self) -> &'static str {
         match self {
             Self::GrayLamport => {
-                "a participant starts the transaction; its first message and the prepare and decision writes are counted, but final ACKs and other writes are not (Gray and Lamport 2006)"
+                "a participant starts the transaction, and its first message is counted; final ACKs are not counted, and the only writes counted are prepare and decision records (Gray and Lamport 2006)"
             }
             Self::RStar => {
                 "the coordinator is a separate process, and final ACKs and all forced writes are counted (Mohan, \

@@ -43,13 +43,14 @@ pub(super) fn bounds(check: &Check) -> Vec<BoundReport> {
         (
             "Retries",
             scenario.program.is_none().then(|| {
-                "a retry is merged with the original message if that is still in flight".into()
+                "a retry and its original count as one message while both are in flight".into()
             }),
         ),
         (
             "Fairness",
-            is_about_ending
-                .then(|| "a run that can still finish is assumed to finish eventually".into()),
+            is_about_ending.then(|| {
+                "if a run can still finish, the search assumes that it eventually does".into()
+            }),
         ),
         ("Never ran", never_ran(check)),
         ("Given run", own_run),
@@ -144,11 +145,11 @@ fn faults(Query { scenario, budget, grain, .. }: &Query) -> String {
     }
     let halts = [budget.crashes, budget.failed_writes, budget.uncertain_writes].map(usize::from);
     if halts.iter().sum::<usize>() >= machines && !budget.total_failure {
-        parts.push("one process never crashes");
+        parts.push("at least one process never crashes");
     }
     if budget.cuts > 0 {
         parts.push(match machines {
-            _ if budget.partial_cuts => "cuts may be partial, one-way and overlapping",
+            _ if budget.partial_cuts => "partitions may affect only some links, block only one direction, and overlap in time",
             ..=MAX_SPLIT_MACHINES => "partitions occur one at a time and split the network in two",
             _ => "partitions occur one at a time and isolate a single machine",
         });

@@ -118,7 +118,7 @@ impl PropertyReport {
             Finding::Holds => match untested(&check.query, info.id) {
                 Some(why) => why,
                 None if is_safety && *kind == PropertyKind::Both => {
-                    "Only partly checked: no finite run violates this property, but runs that never finish were not searched."
+                    "Only partly checked: this property holds in every finite run, but endless runs were not searched."
                 }
                 None => {
                     let caveat =
@@ -142,7 +142,7 @@ fn untested(Query { scenario, budget, .. }: &Query, id: &str) -> Option<&'static
             Some("Testing isolation needs at least two sagas, and this search has only one.")
         }
         ("AC4" | "S8", _) if !budget.all_votes && scenario.votes.iter().any(refuses) => Some(
-            "This property applies only if every participant succeeds, and the chosen votes rule that out.",
+            "This property applies only if every participant succeeds, but with the chosen votes at least one does not.",
         ),
         _ => None,
     }

@@ -149,7 +149,7 @@ fn sentence(query: &Query, result: SearchResult, limit: Option<QueryLimit>) -> S
     let is_found = match result {
         SearchResult::Found => true,
         SearchResult::None if query.skip > 0 => {
-            return "No other run was found: the goal cannot be reached without one of the excluded faults.".into();
+            return "No other run was found: every run that reaches the goal uses one of the excluded faults.".into();
         }
         SearchResult::None => false,
         SearchResult::Stopped => return "Inconclusive: the search was stopped early.".into(),

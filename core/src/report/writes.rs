@@ -75,12 +75,11 @@ impl WriteReport {
             ),
             Need::Unneeded => (
                 "unneeded",
-                "Not needed: removing this write does not violate any property.".into(),
+                "Not needed: every property still holds without this write.".into(),
                 None,
             ),
             Need::Lazy => {
-                let sentence =
-                    "This write need not be forced: using `append` does not violate any property.";
+                let sentence = "This write need not be forced: every property still holds if it uses `append`.";
                 ("lazy", sentence.into(), None)
             }
             Need::Needed(run) => ("needed", needed(*forced, run), Some(run)),

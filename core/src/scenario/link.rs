@@ -73,8 +73,7 @@ pub enum LinkError {
     Step(String),
     /// The format version is unknown.
     #[error(
-        "this link uses format version `{version}`, but only version `1` is supported: open \
-         it on the site that created it, or update Coordinator (its code has {length} characters)"
+        "the {length}-character code in this link uses format version `{version}`, but only version `1` is supported: open the link on the site that created it, or update Coordinator"
     )]
     Version {
         /// The version's character.
@@ -84,8 +83,7 @@ pub enum LinkError {
     },
     /// The code contains an invalid character.
     #[error(
-        "this link has an invalid character `{found}` at position {place}: copy the whole \
-         link again (its code has {length} characters)"
+        "this link has an invalid character `{found}` at position {place} of its {length}-character code: copy the whole link again"
     )]
     Character {
         /// The first invalid character.
@@ -97,7 +95,7 @@ pub enum LinkError {
     },
     /// The checksum is wrong.
     #[error(
-        "this link is incomplete or was changed (its checksum is wrong): ask for the link again (its code has {length} characters)"
+        "this link is incomplete or was changed (its {length}-character code has the wrong checksum): ask for the link again"
     )]
     Damaged {
         /// The length of the code.
@@ -105,8 +103,7 @@ pub enum LinkError {
     },
     /// The checksum is correct, but this version cannot decode the fields.
     #[error(
-        "this link needs a newer version of Coordinator: reload the page, or open the link on \
-         the site that created it (its code has {length} characters)"
+        "this link needs a newer version of Coordinator to read its {length}-character code: reload the page, or open the link on the site that created it"
     )]
     Newer {
         /// The length of the code.

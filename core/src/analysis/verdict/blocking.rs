@@ -51,9 +51,9 @@ impl Bound {
 
     pub(super) fn clause(self, trace: &Trace) -> String {
         format!(
-            "the option “{}” stops {} here, although the real protocol has no such limit",
-            self.option.name,
+            "{} stopped at the limit set by “{}”; the real protocol would keep trying",
             trace.setup.name(self.process),
+            self.option.name,
         )
     }
 }
@@ -87,22 +87,23 @@ impl Blocking {
             }
             Self::None => return "No process is blocked.".into(),
             Self::Impossible => {
-                return "No process can be blocked: no service is ever in doubt, and no lock outlives \
-                        a local transaction."
+                return "No process can be blocked: services are never in doubt, and they hold locks only during a local transaction."
                     .into();
             }
             Self::Blocked { processes, fault, bound } => (processes, fault, bound),
         };
-        let brings = if fault.is_none() && bound.is_none() {
-            "no remaining event will reveal the outcome"
+        let brings = if fault.is_none() {
+            "No remaining event will reveal the outcome"
+        } else if processes.len() == 1 {
+            "It must wait until a failure is repaired"
         } else {
-            "cannot learn the outcome until a failure is repaired"
+            "They must wait until a failure is repaired"
         };
         let who = subject(trace, processes, "has", "have");
-        let mut why = format!("{who} {prepared}, and {brings}");
+        let mut why = format!("{who} {prepared}. {brings}");
         for (separator, clause) in [
             (": ", fault.map(|fault| fault.clause(trace))),
-            ("; ", bound.map(|bound| bound.clause(trace))),
+            (". ", bound.map(|bound| bound.clause(trace))),
         ] {
             why.extend(clause.iter().flat_map(|clause| [separator, clause.as_str()]));
         }

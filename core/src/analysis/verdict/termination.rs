@@ -83,15 +83,18 @@ impl Termination {
                 format!("{}, and {}.", fault.clause(trace), unfinished.clause(trace))
             }
             Self::BoundReached { bound, unfinished } => format!(
-                "Every failure was repaired, yet {}. However, {}.",
+                "Every failure was repaired, but {}. {}.",
                 unfinished.clause(trace),
                 bound.clause(trace)
             ),
             Self::Never(Unfinished::Saga(_)) if trace.setup.leaders().len() <= 1 => {
                 "The saga never finishes, even though every failure was repaired.".into()
             }
+            Self::Never(Unfinished::Saga(saga)) => {
+                format!("Saga {} never finishes, even though every failure was repaired.", saga + 1)
+            }
             Self::Never(it) => {
-                format!("Even though every failure was repaired, {} forever.", it.clause(trace))
+                format!("Every failure was repaired, but {} forever.", it.clause(trace))
             }
             Self::CutOff(it) => {
                 format!("The run was cut off, and {}.", it.clause(trace))

@@ -26,11 +26,12 @@ pub(super) fn costs(case: &Case) -> Costs {
     let mut costs = writes(case, config);
     if !by_participant {
         costs.remark = Some(
-            "Gray and Lamport count messages only for runs that a participant starts. In this run all participants prepare at once; for that case, the paper gives only a delay of two writes.",
+            "Gray and Lamport count messages only when one participant starts the commit. When all participants prepare at once, as they do here, the paper gives only the write delays (two).",
         );
     } else if config.machines == Machines::Separate {
-        costs.remark =
-            Some("Gray and Lamport assume that the leader shares a machine with an acceptor.");
+        costs.remark = Some(
+            "Gray and Lamport's formulas apply only when the leader shares a machine with an acceptor.",
+        );
     } else {
         costs.messages = Some(messages(case, config));
         costs.delays = Some(delays(case, config));

@@ -20,8 +20,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
                   decide, F+1 of the 2F+1 acceptors must be up and connected to a leader.",
     how_it_fails: "Paxos Commit is always safe, but it stalls while no leader can reach F+1 \
                    acceptors. A participant that is cut off from every leader waits for the \
-                   network to heal. Competing leaders can also keep interrupting each other, \
-                   which only timing assumptions can rule out.",
+                   network to heal. Without timing assumptions, two leaders can also interrupt each other forever.",
     family: ProtocolFamily::AtomicCommit,
     independent: |_| false,
     options: Config::TABLE,

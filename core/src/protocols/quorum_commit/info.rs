@@ -17,7 +17,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
         be up and connected.",
     how_it_fails: "The protocol is always safe, but a site that cannot reach a majority is blocked. After several \
         failures, Q3PC can block even a connected majority if one site is pre-committed and another is pre-aborted. \
-        E3PC avoids this as long as a site can still call an election.",
+        E3PC does not block a connected majority unless the limit on elections is reached.",
     family: ProtocolFamily::AtomicCommit,
     independent: |_| false,
     options: Config::TABLE,

@@ -22,7 +22,7 @@ options! {
 pub(super) const ELECTIONS: OptionInfo = OptionInfo {
     id: "elections",
     name: "Elections",
-    about: "Limits elections so that a search can finish. At 1, each site can be elected once; each increase allows one more election.",
+    about: "Limits the number of elections so that a search can finish. A value of 1 lets each site be elected once, and each higher value allows one more election.",
     kind: OptionKind::Number { least: 1, greatest: 8 },
     default: 1,
 };

@@ -6,11 +6,10 @@ use super::options::{Config, Delivery, Failure};
 use crate::protocol::{Case, Configuration, Costs, Formula};
 
 const POINT_TO_POINT: &str = "Only events are counted, not their transport-level acknowledgements. \
-A bus would add one delivery for every event except the last.";
-const PUBLISHED: &str = "Publications and deliveries are counted, but not their transport-level acknowledgements. The last event is published but has no subscriber.";
+Sending events through a bus would add one message for every event except the last.";
+const PUBLISHED: &str = "Each event counts as one message to the bus and one to its subscriber, except the last event, which has no subscriber. Transport-level acknowledgements are not counted.";
 
-const FAN_OUT: &str = "The published formula counts only the k events up to the failure. Here the failure goes to \
-the k−1 earlier services and to the bus, and k−1 more events report the compensations to the bus. Transport-level acknowledgements are not counted.";
+const FAN_OUT: &str = "When step k fails, the published formula counts only the k events up to the failure. This run also sends the failure to the k−1 earlier services and the bus, and reports k−1 compensations to the bus. Transport-level acknowledgements are not counted.";
 
 /// Returns the formulas that apply to a case.
 pub(super) fn costs(case: &Case) -> Costs {

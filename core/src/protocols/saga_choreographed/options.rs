@@ -27,8 +27,7 @@ options! {
         stuck: u8 = OptionInfo {
             id: "stuck",
             name: "Attempts before cancelling",
-            about: "How many times a service tries to reach the next one before cancelling that step. The step may \
-                already have run, so the saga rolls back only once that service confirms the cancellation. Use 0 to \
+            about: "How many times a service tries to reach the next service before cancelling that service's step. The step may already have run, so the rollback waits until the next service confirms the cancellation. Use 0 to \
                 retry forever.",
             kind: OptionKind::Number { least: 0, greatest: 8 },
             default: 0,

@@ -25,7 +25,7 @@ pub(super) fn costs(case: &Case) -> Costs {
     let refused_at = [case.refused_at, out_of_stock, declined].into_iter().flatten().min();
     match refused_at {
         Some(k) if (1..=k).contains(&u32::from(config.retriable_from)) => Costs::without(
-            "No formula applies, because a retriable step that is refused is retried forever.",
+            "No formula applies, because a service refuses a retriable step and the orchestrator retries it forever.",
         ),
         Some(k) => refused(k),
         None => completed(case.participants, lock),
@@ -40,8 +40,7 @@ fn completed(n: u32, lock: bool) -> Costs {
         forced_writes: Some(writes()),
         write_delays: Some(writes()),
         remark: Some(
-            "The counting convention makes no difference, because a saga has no final acknowledgements \
-             and every forced write is needed to reach the outcome.",
+            "A saga costs the same under every counting convention, because it has no final acknowledgements and needs all its forced writes to reach the outcome.",
         ),
     };
     if !lock {

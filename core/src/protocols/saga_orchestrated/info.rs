@@ -19,8 +19,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
                   repeated, delayed and reordered. There are no timing assumptions. Each \
                   compensation eventually succeeds or is escalated to an operator.",
     how_it_fails: "There is no isolation: each step is visible immediately, so others can \
-                   read data that is later undone. No lock outlives a local transaction and no \
-                   process is ever blocked, but the saga stays half done while the \
+                   read data that is later undone. Locks are held only during a local transaction, so processes never block, but the saga stays half done while the \
                    orchestrator or a service is down.",
     family: ProtocolFamily::Saga,
     independent: |_| false,

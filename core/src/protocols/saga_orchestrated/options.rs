@@ -114,7 +114,7 @@ mistakes! {
         id: "M16",
         choice: "m16",
         name: "The key is stored after the effect (M16)",
-        about: "The key is stored after the effect, in a separate transaction.",
+        about: "The idempotency key is stored in a separate transaction, after the step takes effect.",
         breaks: "S2",
         scenario: "m16-key-after-effect",
     }
@@ -122,7 +122,7 @@ mistakes! {
         id: "M17",
         choice: "m17",
         name: "No tombstone (M17)",
-        about: "A compensation with nothing to undo does not record that the step was cancelled, so the step still runs if it arrives late.",
+        about: "A compensation that arrives before its step does not record the cancellation, so the step still runs when it arrives.",
         breaks: "S4",
         scenario: "m17-no-tombstone",
     }
@@ -162,7 +162,7 @@ mistakes! {
         id: "M23",
         choice: "m23",
         name: "Steps after the pivot are not retried (M23)",
-        about: "Work after the pivot is not retried.",
+        about: "Steps after the pivot (the step that cannot be undone) are not retried.",
         breaks: "S1",
         scenario: "m23-after-the-pivot",
     }
@@ -241,7 +241,7 @@ impl Config {
         }
         if retriable != 0 && pivot > retriable {
             return Err(
-                "the pivot cannot come after a retriable step, because the saga cannot roll back from there: set `pivot` no higher than `retriable-from`",
+                "the pivot cannot come after a retriable step, because a saga never rolls back once it reaches a retriable step: set `pivot` no higher than `retriable-from`",
             );
         }
         if pivot != 0 && pivot < participants && !(1..=pivot + 1).contains(&retriable) {

@@ -26,7 +26,7 @@ pub(super) fn costs(case: &Case) -> Costs {
         ),
         Convention::RStar | Convention::Bernstein if by_participant || config.colocated => {
             Costs::without(
-                "This convention assumes that the coordinator runs on a separate machine.",
+                "The formulas of this counting convention apply only when the coordinator has its own machine.",
             )
         }
         Convention::RStar => r_star(case, config),
@@ -38,8 +38,7 @@ pub(super) fn costs(case: &Case) -> Costs {
     Costs {
         forced_writes: None,
         remark: Some(
-            "The usual classroom version of this timeout rule omits a necessary write: the coordinator must log that it has started \
-                sending PRE-COMMIT.",
+            "No formula is shown for forced writes. This timeout rule is usually taught without a write that it needs: the coordinator must log that it has started sending PRE-COMMIT.",
         ),
         ..costs
     }

@@ -44,7 +44,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
         },
         Variant {
             id: "3pc-recovered-vote",
-            name: "3PC, recovered participants join termination (a mistake)",
+            name: "3PC, recovered participants help to decide (a mistake)",
             set: &[("recovered", Recovered::TakesPart as u8)],
         },
         Variant {

@@ -27,7 +27,7 @@ options! {
         outdated: Outdated = OptionInfo {
             id: "view-rule",
             name: "PRE-COMMIT from an earlier coordinator",
-            about: "How a participant handles this message after it has answered a newer coordinator.",
+            about: "How a participant handles PRE-COMMIT from the old coordinator after it has answered a newly elected one.",
             kind: Outdated::CHOICES,
             default: 0,
         };
@@ -72,7 +72,7 @@ choices! {
         /// Passive recovery: the participant only asks for the decision.
         Asks: "asks", "only asks for the decision";
         /// The participant answers an elected coordinator, and may become one.
-        TakesPart: "takes-part", "takes part in termination";
+        TakesPart: "takes-part", "helps to decide the outcome";
     }
 }
 
@@ -114,8 +114,8 @@ mistakes! {
     FreshVoter {
         id: "M13",
         choice: "m13",
-        name: "A recovered participant joins termination (M13)",
-        about: "A recovered participant takes part in termination as if it had never crashed.",
+        name: "A recovered participant helps to decide the outcome (M13)",
+        about: "A recovered participant helps to decide the outcome after a coordinator failure, as if it had never crashed itself.",
         breaks: "AC1",
         scenario: "m13-fresh-voter",
     }

@@ -23,7 +23,7 @@ pub(super) fn costs(case: &Case) -> Costs {
             "Gray and Lamport assume that a participant starts the transaction, but here the coordinator does.",
         ),
         Convention::RStar | Convention::Bernstein if by_participant || colocated => Costs::without(
-            "This convention assumes that the coordinator runs on a separate machine.",
+            "The formulas of this counting convention apply only when the coordinator has its own machine.",
         ),
         Convention::RStar => r_star(case, presumption),
         Convention::Bernstein => bernstein(case, presumption),
@@ -55,8 +55,7 @@ fn gray_lamport(case: &Case, presumption: Presumption, colocated: bool) -> Costs
         forced_writes: Some(Formula::new("N+1", format!("{n}+1"), n + 1)),
         write_delays: Some(Formula::constant(writes)),
         remark: (n == 1).then_some(
-            "With a single participant there is nobody else to ask, which saves the two delays for the request and \
-                its reply. The paper does not cover this case.",
+            "The only participant starts the commit itself, so the coordinator requests no votes, which saves two message delays. Gray and Lamport do not cover this case.",
         ),
     }
 }

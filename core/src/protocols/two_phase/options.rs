@@ -34,7 +34,7 @@ options! {
             id: "start-record",
             name: "Start record",
             about: "Whether the coordinator writes an unforced record when it requests votes, so that it can send \
-                ABORT after a crash. Presumed commit forces a record listing the participants instead.",
+                ABORT after a crash. Under presumed commit, the coordinator always forces a record that lists the participants instead.",
             kind: OptionKind::Choice(&[
                 Choice { id: "no", name: "none" },
                 Choice { id: "yes", name: "written, not forced" },

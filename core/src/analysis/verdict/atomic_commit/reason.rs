@@ -97,7 +97,7 @@ impl AtomicCommitReason {
                 "Every participant had voted YES or READ-ONLY before the first commit.".into()
             }
             Self::CommittedOnFalseVotes { process, step, unprepared } => format!(
-                "{}, but {} had voted YES without being prepared.",
+                "{}, but {} had voted YES without preparing its work.",
                 committed(process, step),
                 trace.setup.names(unprepared),
             ),
@@ -116,16 +116,16 @@ impl AtomicCommitReason {
                 reason.sentence(trace, "Every process that needs to decide has decided.")
             }
             Self::WrittenInDoubt { process, step } => format!(
-                "Another transaction wrote the rows of {} in step {}, while that participant was in doubt.",
+                "Another transaction changed rows at {} in step {}, while that participant was in doubt.",
                 name(process),
                 step + 1,
             ),
             Self::NoneWrittenInDoubt => {
-                "No other transaction wrote the rows of a participant in doubt about the outcome."
+                "No other transaction changed a participant's rows while that participant was in doubt."
                     .into()
             }
             Self::ForgottenInDoubt { process, step, in_doubt } => format!(
-                "{}, while {} still in doubt. It would now answer an inquiry with the opposite outcome.",
+                "{}, while {} still in doubt. If asked now, it would report the opposite outcome.",
                 did(process, "forgot its decision", step),
                 subject(trace, in_doubt, "was", "were"),
             ),
@@ -179,11 +179,11 @@ impl NonTriviality {
             }
             Self::VotedNo(no) => format!("{} voted NO.", trace.setup.names(no)),
             Self::Aborted => {
-                "No failure occurred and no participant failed to prepare, but the transaction aborted."
+                "No failure occurred and every participant was able to prepare, but the transaction aborted."
                     .into()
             }
             Self::EndedUndecided => {
-                "No failure occurred and no participant failed to prepare, but nothing was decided.".into()
+                "No failure occurred and every participant was able to prepare, but nothing was decided.".into()
             }
             Self::Committed => {
                 "No failure occurred, no participant voted NO, and the transaction commits.".into()

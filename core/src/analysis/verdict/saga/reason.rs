@@ -107,9 +107,7 @@ impl SagaReason {
             Self::Independent(first) => {
                 let first = first.map(|(place, later)| names.out_of_order(place, later));
                 let detail = first.map_or_else(String::new, |first| format!(": {first}"));
-                format!(
-                    "The compensations are declared independent, so any order is allowed{detail}."
-                )
+                format!("This saga allows its compensations to run in any order{detail}.")
             }
             Self::Late(place) => {
                 let (forward, backward) = names.step(place.step);
@@ -136,11 +134,11 @@ impl SagaReason {
             }
             Self::NoneReversed => "No saga changed its outcome.".into(),
             Self::Unfounded { place, compensation } => format!(
-                "{} was counted as done at step {} of the run, although its local work had not succeeded.",
+                "{} was recorded as successful at step {} of the run, but its local work had not succeeded.",
                 names.effect(place, compensation),
                 place.at + 1,
             ),
-            Self::Founded => "Only local work that succeeded was counted as done.".into(),
+            Self::Founded => "No failed work was recorded as successful.".into(),
             Self::NonTriviality(reason) => non_triviality(trace, reason),
             Self::Release(reason) => reason.sentence(trace, "No reservation or lock is held."),
         }
