@@ -12,7 +12,8 @@ use std::cell::{Cell, RefCell};
 use js_sys::{Array, Object, Reflect};
 use wasm_bindgen::JsValue;
 use web_sys::{
-    Animation, AnimationPlayState, Element, FillMode, KeyframeEffect, KeyframeEffectOptions,
+    Animation, AnimationPlayState, DomRect, Element, FillMode, KeyframeEffect,
+    KeyframeEffectOptions,
 };
 use yew::NodeRef;
 
@@ -88,8 +89,16 @@ impl Choreography {
     /// Synchronises every message with the playback state.
     pub(super) fn sync(&self) {
         let beat = self.beat.get();
-        for dancer in self.dancers.borrow_mut().iter_mut() {
+        let mut dancers = self.dancers.borrow_mut();
+        for dancer in dancers.iter_mut() {
             dancer.follow(beat);
+        }
+        // A pause may catch two messages as they cross. Their static positions never overlap.
+        let is_frozen = !beat.playing && dancers.iter().any(|it| it.animation.is_some());
+        if is_frozen && labels_overlap(&dancers) {
+            for animation in dancers.iter_mut().filter_map(|it| it.animation.take()) {
+                animation.cancel();
+            }
         }
     }
 
@@ -154,6 +163,25 @@ impl Dancer {
             let _ = animation.play();
         }
     }
+}
+
+/// Returns whether one message covers part of another. This forces a layout, so playback must not call it.
+fn labels_overlap(dancers: &[Dancer]) -> bool {
+    let mut seen: Vec<DomRect> = Vec::new();
+    for label in dancers.iter().filter_map(|it| it.element.first_element_child()) {
+        let a = label.get_bounding_client_rect();
+        let overlaps = |b: &DomRect| {
+            a.left() < b.right()
+                && b.left() < a.right()
+                && a.top() < b.bottom()
+                && b.top() < a.bottom()
+        };
+        if seen.iter().any(overlaps) {
+            return true;
+        }
+        seen.push(a);
+    }
+    false
 }
 
 /// Sets a speed at which a message arrives in time.
