@@ -1,15 +1,51 @@
 // Everybody can use the page: light or dark, on a desktop or a phone, with or without motion.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
+import { live } from './harness/learn.mjs';
 import { eventually, settled } from './harness/patience.mjs';
-import { button, invitation, link, menu, playToEnd, problem, process, seek, step, showPanel, told } from './harness/play.mjs';
+import {
+  button, firstRunPlayed, invitation, library, link, menu, playToEnd, problem, process, seek, step, showPanel, told,
+} from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const DEVICES = {
   desktop: { viewport: { width: 1440, height: 900 } },
   phone: { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true },
 };
+const SIZES = { ...DEVICES, laptop: { viewport: { width: 1280, height: 720 } } };
 const PANELS = ['Events', 'Processes', 'Verdict', 'Cost', 'Cost by N', 'Setup'];
+
+/** Returns the text of each element that does not fit its box. */
+const clipped = (elements) =>
+  elements.evaluateAll((all) =>
+    all.filter((it) => it.scrollWidth > it.clientWidth || it.scrollHeight > it.clientHeight + 2).map((it) => it.textContent));
+
+/** Returns the texts of each pair of overlapping elements. */
+const overlapping = (elements) =>
+  elements.evaluateAll((all) => {
+    const overlap = (a, b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+    return all.flatMap((one, index) =>
+      all
+        .slice(0, index)
+        .filter((other) => overlap(one.getBoundingClientRect(), other.getBoundingClientRect()))
+        .map((other) => [other.textContent, one.textContent]));
+  });
+
+const hasScrollHint = (element) =>
+  element.evaluate((it) => {
+    const { content, display } = getComputedStyle(it, '::before');
+    return content.includes('Scroll sideways') && display !== 'none';
+  });
+
+/** Returns the brightness of an element's top left corner as painted, from 0 to 255. */
+async function brightness(page, element) {
+  const png = [...(await element.screenshot())];
+  return page.evaluate(async (bytes) => {
+    const canvas = new OffscreenCanvas(8, 8).getContext('2d');
+    canvas.drawImage(await createImageBitmap(new Blob([new Uint8Array(bytes)])), 0, 0);
+    return Math.max(...canvas.getImageData(6, 6, 1, 1).data.slice(0, 3));
+  }, png);
+}
 
 suite('the page in every appearance', (test) => {
   for (const [device, options] of Object.entries(DEVICES)) {
@@ -153,4 +189,115 @@ suite('the page in every appearance', (test) => {
     await playToEnd(page);
     await invitation(page).waitFor();
   }, { reducedMotion: 'reduce' });
+});
+
+suite('labels', (test) => {
+  for (const [device, options] of Object.entries(SIZES)) {
+    test(`a ${device} shows the longest run title in full`, async ({ page, open }) => {
+      await open('#/play/2pc-cooperative');
+      await page.getByRole('button', { name: /^Run:.*unblocks the rest/ }).waitFor();
+      await settled(page);
+      assert.deepEqual(await clipped(page.locator('.picker-run > *')), []);
+    }, options);
+
+    test(`a ${device} shows the longest steps in full, in the event list and above the transport`, async ({ page, open }) => {
+      for (const [run, cursor] of [['paxos-commit-partition', 31], ['checkout-last-item', 33]]) {
+        await page.goto('about:blank');
+        await open(`#/play/${run}@${cursor}`);
+        await page.locator(`#event-${cursor - 1}.current`).waitFor();
+        await settled(page);
+        assert.deepEqual(await clipped(page.locator('.event-row, .event-words, .now-words')), []);
+        await seek(page, cursor + 1);
+        assert.deepEqual(await clipped(page.locator('.event-row, .event-words')), []);
+      }
+    }, options);
+
+    test(`a ${device} does not split the names and states in the saga table`, async ({ page, open }) => {
+      await open('#/play/checkout-last-item@30');
+      await showPanel(page, 'Saga');
+      await page.locator('.saga-name').first().waitFor();
+      for (const cursor of [30, 36, 60]) {
+        await seek(page, cursor);
+        const split = await page.locator('.saga-name, .saga-state').evaluateAll((all) =>
+          all
+            .filter((it) => !it.textContent.includes(' ') && it.clientHeight > 1.5 * parseFloat(getComputedStyle(it).lineHeight))
+            .map((it) => it.textContent));
+        assert.deepEqual(split, []);
+        assert.deepEqual(await clipped(page.locator('.sagas section')), []);
+      }
+    }, options);
+
+    test(`on a ${device} the tip after the first run covers no process`, async ({ page, open }) => {
+      await firstRunPlayed(page, open);
+      await eventually(async () => assert.deepEqual(await overlapping(page.locator('.node, .invitation')), []));
+    }, options);
+  }
+
+  test('pausing separates messages that overlap', async ({ page, open }) => {
+    await page.clock.install();
+    await open('#/play/2pc-commit@4');
+    await page.locator('.flight').nth(2).waitFor();
+    await page.clock.pauseAt(await page.evaluate(() => Date.now() + 3_600_000));
+    await button(page, 'Play').click();
+    // Holds the three requests at their sender, where they overlap.
+    await eventually(async () => {
+      await page.clock.runFor(1);
+      await page.locator('.flight').evaluateAll((all) => {
+        for (const animation of all.flatMap((it) => it.getAnimations())) {
+          animation.playbackRate = 0;
+          animation.currentTime = 0;
+        }
+      });
+      assert.notDeepEqual(await overlapping(page.locator('.flight .pill')), []);
+    });
+    await button(page, 'Pause').click();
+    await page.clock.runFor(1);
+    await button(page, 'Play').waitFor();
+    await eventually(async () => assert.deepEqual(await overlapping(page.locator('.flight .pill')), []));
+  }, DEVICES.phone);
+
+  test('a wide figure says that it scrolls, and scrolls with the keyboard', async ({ page, open }) => {
+    await open('learn/concepts/network-partition.html');
+    await live(page);
+    const figures = page.getByRole('group', { name: 'Sequence diagram' });
+    const figure = figures.filter({ has: page.locator('img[src$="paxos-commit-partition.svg"]') });
+    await eventually(async () => assert.ok(await hasScrollHint(figure), 'the hint is shown'));
+    await figure.press('ArrowRight');
+    await eventually(async () => assert.ok(await figure.evaluate((it) => it.scrollLeft > 0)));
+    await open('learn/concepts/blocking.html');
+    await live(page);
+    assert.ok(!(await hasScrollHint(figures.first())), 'a figure that fits has no hint');
+  }, { ...DEVICES.phone, reducedMotion: 'reduce' });
+
+  test('the fault matrix says that it scrolls only while columns are hidden', async ({ page, open }) => {
+    await open('#/table/2pc-commit');
+    const cells = page.getByRole('region', { name: 'Cells' });
+    await eventually(async () => assert.ok(await hasScrollHint(cells), 'the hint is shown'));
+    await page.setViewportSize(DEVICES.desktop.viewport);
+    await eventually(async () => assert.ok(!(await hasScrollHint(cells)), 'the hint is hidden'));
+  }, { viewport: DEVICES.phone.viewport });
+
+  test("on a phone the library's filters scroll out of the way", async ({ page, open }) => {
+    await open('#/play/2pc-commit');
+    await library(page).click();
+    await page.locator('.library li button').last().scrollIntoViewIfNeeded();
+    await settled(page);
+    const { y, height } = await page.locator('.library-head').boundingBox();
+    assert.ok(y + height <= 0, `the filters end at ${y + height} px`);
+  }, DEVICES.phone);
+
+  test("a figure follows the system's theme and the reader's", async ({ page, open }) => {
+    await open('learn/concepts/blocking.html');
+    await live(page);
+    const image = page.getByRole('group', { name: 'Sequence diagram' }).first().locator('img');
+    await image.scrollIntoViewIfNeeded();
+    await eventually(async () => assert.ok(await image.evaluate((it) => it.complete)));
+    const isDark = (wanted) => eventually(async () => assert.equal((await brightness(page, image)) < 128, wanted));
+    await isDark(true);
+    await page.getByRole('button', { name: /^Theme: system/ }).click();
+    await isDark(false);
+    await page.emulateMedia({ colorScheme: 'light' });
+    await page.getByRole('button', { name: /^Theme: light/ }).click();
+    await isDark(true);
+  }, { ...DEVICES.desktop, colorScheme: 'dark', reducedMotion: 'reduce' });
 });
