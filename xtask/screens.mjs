@@ -1,5 +1,5 @@
 // Pictures of the built page, to look at: `node xtask/screens.mjs all target/screens` takes many, in light
-// and dark, on a desktop and a phone, among them every protocol of the registry with few and with many
+// and dark, on a desktop, a laptop and a phone, among them every protocol of the registry with few and with many
 // participants; a third word takes only those whose names hold it. `node xtask/screens.mjs readme
 // docs/screenshot.png` takes the README's.
 import { mkdirSync } from 'node:fs';
@@ -12,6 +12,7 @@ import { serve } from '../tests/e2e/harness/server.mjs';
 const DIST = fileURLToPath(new URL('../dist', import.meta.url));
 const DEVICES = {
   desktop: { viewport: { width: 1440, height: 900 } },
+  laptop: { viewport: { width: 1280, height: 720 } },
   phone: { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true, deviceScaleFactor: 2 },
 };
 const openMenu = (name) => async (page) => {
@@ -45,17 +46,35 @@ const startSearch = async (page) => {
 };
 const search = async (page) => {
   await page.getByRole('button', { name: 'Start' }).click();
-  await page.getByText(/ states were searched/).first().waitFor();
+  await page.getByRole('region', { name: 'Result' }).locator('.covered').first().waitFor();
 };
 const fillTable = async (page) => {
   await page.getByRole('button', { name: 'Check all' }).click();
   await page.getByRole('button', { name: 'Check again' }).waitFor({ timeout: 120_000 });
 };
 
+const showLabRun = async (page) => {
+  // A phone shows one part of the Lab at a time.
+  if (page.viewportSize().width === DEVICES.phone.viewport.width) await page.getByRole('button', { name: 'Run', exact: true }).click();
+  await seekTo(0.5)(page);
+};
+
 const playMany = async (page) => {
   await page.getByRole('button', { name: /^Simulate [\d,]+ runs of each$/ }).click();
   await page.getByText(/runs completed/).waitFor({ state: 'attached' });
   await page.getByText('Simulation results').scrollIntoViewIfNeeded();
+};
+
+const learnLoaded = (page) => page.locator('html[data-live]').waitFor();
+const showLiveBlock = (selector) => async (page) => {
+  const block = page.locator(selector).first();
+  await block.scrollIntoViewIfNeeded();
+  await block.and(page.locator('[data-live]')).waitFor();
+  await block.evaluate((it) => it.scrollIntoView());
+};
+const showAnswer = async (page) => {
+  await learnLoaded(page);
+  await page.locator('.interview-answer > summary').click();
 };
 
 /** A name, an address, and what to do before the picture is taken. */
@@ -74,14 +93,15 @@ const SCENES = [
   ['compare-diagrams', 'compare.html#/compare/saga-refused-late,saga-choreographed?at=30&view=diagram'],
   ['many-runs', 'compare.html#/compare/2pc-commit,3pc,paxos-commit?runs=1000&latency=exponential-10&crash=50', playMany],
   ['many-runs-of-one', 'compare.html#/compare/2pc-partition?runs=1000&latency=exponential-10&crash=50'],
-  ['lab', 'lab.html', seekTo(0.5)],
+  ['lab', 'lab.html', showLabRun],
   ['lab-states', 'lab.html', async (page) => {
-    await seekTo(0.5)(page);
+    await showLabRun(page);
     await page.getByRole('button', { name: 'States' }).dispatchEvent('click');
   }],
   ['lab-checked', 'lab.html', async (page) => {
-    await page.getByRole('button', { name: 'Check', exact: true }).last().dispatchEvent('click');
-    await page.getByText(/^No safety property can be violated/).waitFor();
+    await page.locator('.lab-front button', { hasText: 'Check' }).dispatchEvent('click');
+    await page.locator('.lab-check').getByRole('button', { name: 'Check', exact: true }).click();
+    await page.getByText(/^No property can be violated/).waitFor();
     await page.getByRole('button', { name: 'Is each log write needed?' }).dispatchEvent('click');
     await page.getByText(/could be removed/).waitFor();
   }],
@@ -102,6 +122,15 @@ const SCENES = [
   ['cost-by-n-of-sagas', '#/play/saga-refused', showCostByN],
   ['saga', '#/play/saga-refused@22', showTab('Saga')],
   ['checkout', '#/play/checkout-last-item@30', showTab('Saga')],
+  ['embed', 'embed.html#/embed/2pc-coordinator-crash?from=20', (page) => page.locator('.node').first().waitFor()],
+  ['learn', 'learn/', learnLoaded],
+  ['learn-task', 'learn/tasks/two-phase-commit.html', learnLoaded],
+  ['learn-figure', 'learn/tasks/paxos-commit.html', showLiveBlock('.block.run')],
+  ['learn-exercise', 'learn/tasks/two-phase-commit.html', showLiveBlock('[data-block]:not(.run)')],
+  ['learn-mistakes', 'learn/reference/common-mistakes.html', learnLoaded],
+  ['learn-comparison', 'learn/reference/comparison.html', learnLoaded],
+  ['learn-interview', 'learn/interview/', learnLoaded],
+  ['learn-interview-answer', 'learn/interview/when-does-2pc-block.html', showAnswer],
   ...['Diagram', 'Processes', 'Verdict', 'Cost', 'Setup'].map((tab) => [
     `panel-${tab.toLowerCase()}`,
     '#/play/2pc-coordinator-crash@30',
