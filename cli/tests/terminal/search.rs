@@ -103,7 +103,7 @@ fn a_limit_is_inconclusive_and_says_so() {
     assert_eq!(limit["result"], "limit");
     let heard = say(&["check", "2pc-commit", "--crashes", "2", "--memory", "1"]);
     assert!(heard.out.contains("Inconclusive: out of memory."), "{}", heard.out);
-    let changes = "with crashes between inputs only, participants reduced from 3 to 2";
+    let changes = "with no crashes while handling an event, participants reduced from 3 to 2";
     assert!(heard.err.contains(changes), "{}", heard.err);
     let (_, rest) = heard.err.split_once("`coordinator check ").expect("it names a smaller case");
     let (code, _) = rest.split_once(" --grain step`").expect("it says how to search it");

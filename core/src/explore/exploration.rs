@@ -86,7 +86,7 @@ impl fmt::Display for QueryLimit {
             Self::Interventions => "the run that was found needs more interventions than a scenario can hold",
             Self::Bound => "some runs reach the limit on timeouts, ballots or elections before they finish. Try the goal `safety`, which does not require runs to finish",
             Self::Copies => {
-                return write!(f, "the result may depend on more than {MAX_COPIES} identical messages in flight");
+                return write!(f, "the search tracks at most {MAX_COPIES} identical messages in flight, and more could change the result");
             }
             Self::Timing => "under synchronous timing, a timer may never fire, because processes can exchange messages forever. Use asynchronous timing",
             Self::Replay => "the search found a possible violation, such as a livelock, but could not reproduce it in a single run",

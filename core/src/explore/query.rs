@@ -104,7 +104,7 @@ pub enum QueryError {
     NotInterchangeable,
     /// Symmetry reduction was requested, but a crash during a broadcast would affect participants differently.
     #[error(
-        "symmetry reduction cannot be used if a process may crash partway through sending a message to all participants: allow crashes between inputs only"
+        "symmetry reduction cannot be used if a process may crash partway through sending a message to all participants: allow crashes only between events"
     )]
     SymmetryWithCrashes,
     /// Symmetry reduction was requested in a search for blocked processes.
@@ -270,7 +270,7 @@ impl Display for Query {
         })?;
         f.write_str(match self.grain {
             Grain::Effect => ", crashes between any two effects",
-            Grain::Step => ", crashes between inputs only",
+            Grain::Step => ", no crashes while handling an event",
         })?;
         f.write_str(if self.symmetry { ", symmetry reduction" } else { "" })?;
         match self.skip {

@@ -60,7 +60,7 @@ impl Change {
 impl Display for Change {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Grain => f.write_str("crashes between inputs only"),
+            Self::Grain => f.write_str("no crashes while handling an event"),
             Self::Value { name, now, before } => write!(f, "{name} reduced from {before} to {now}"),
         }
     }
@@ -160,7 +160,7 @@ mod tests {
             changes,
             [
                 "ballots per leader reduced from 3 to 1",
-                "crashes between inputs only",
+                "no crashes while handling an event",
                 "participants reduced from 3 to 2"
             ]
         );

@@ -66,7 +66,7 @@ pub enum ActionError {
     #[error("already has another transaction competing for its rows")]
     Wanted(ProcessId),
     /// The log has too few records.
-    #[error("has no log records at that point that this fault would remove")]
+    #[error("has nothing in its log for this fault to remove")]
     ShortLog(ProcessId),
     /// The process is not about to force a record.
     #[error("is not about to force a record at that point")]

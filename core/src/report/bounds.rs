@@ -140,7 +140,7 @@ fn faults(Query { scenario, budget, grain, .. }: &Query) -> String {
     if budget.crashes > 0 {
         parts.push(match grain {
             Grain::Effect => "crashes between any two effects",
-            Grain::Step => "crashes between inputs only",
+            Grain::Step => "no crashes while handling an event",
         });
     }
     let halts = [budget.crashes, budget.failed_writes, budget.uncertain_writes].map(usize::from);

@@ -66,7 +66,7 @@ fn a_wrong_declaration_gives_one_error_at_its_position() {
         (saga(last, ""), "2:15: Only a commit protocol has"),
         (commit("steps { read-only 0 }", ""), "2:9: Only a saga has steps"),
         (commit("last resource", ""), "2:14: Expected a participant"),
-        (commit("last resource me", ""), "2:15: The last resource is fixed"),
+        (commit("last resource me", ""), "2:15: The last resource must be the same"),
         (commit("last resource v", "var v = me"), "2:15: Unknown value `v`"),
         (commit("last resource participants", ""), "2:15: Expected a process"),
         (commit("last resource first(all)", ""), "2:15: The last resource must be a participant"),

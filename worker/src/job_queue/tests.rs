@@ -270,7 +270,7 @@ fn a_search_that_takes_too_long_has_a_smaller_case() {
     };
     let first = case(code("2pc-commit"), Grain::Effect).expect("it has three participants");
     let changes: Vec<String> = first.changes.iter().map(Change::to_string).collect();
-    assert_eq!(changes, ["crashes between inputs only", "participants reduced from 3 to 2"]);
+    assert_eq!(changes, ["no crashes while handling an event", "participants reduced from 3 to 2"]);
     assert_eq!(first.grain, Grain::Step);
     let covered = checked(first.link.clone(), SearchSettings::default()).report.covered;
     assert!(covered.contains("with N = 2"), "{covered}");

@@ -93,7 +93,7 @@ impl Blocking {
             Self::Blocked { processes, fault, bound } => (processes, fault, bound),
         };
         let brings = if fault.is_none() {
-            "No remaining event will reveal the outcome"
+            "The outcome cannot be learned in the rest of this run"
         } else if processes.len() == 1 {
             "It must wait until a failure is repaired"
         } else {

@@ -32,7 +32,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
         },
         Variant {
             id: "saga-choreographed-fan-out",
-            name: "Saga, choreographed, failure fanned out",
+            name: "Saga, choreographed, parallel compensation",
             set: &[("failure", Failure::FannedOut as u8)],
         },
     ],

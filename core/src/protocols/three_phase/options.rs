@@ -80,7 +80,7 @@ choices! {
     /// The handling of a PRE-COMMIT by a participant that has already answered a later coordinator.
     pub enum Outdated {
         /// The participant ignores the outdated message, as the view rule requires.
-        Ignored: "ignored", "is ignored (the view rule)";
+        Ignored: "ignored", "is ignored (only the newest coordinator counts)";
         /// The participant accepts the outdated message, which breaks the view rule.
         Accepted: "accepted", "is accepted";
     }

@@ -50,7 +50,7 @@ fn counting(state: &State) -> Html {
             { format!("Costs in all runs are counted using the {} convention: {}.", CONVENTION.name(), CONVENTION.about()) }
             if state.panes.iter().any(is_paxos) && !state.panes.iter().all(is_paxos) {
                 { " This favours Paxos Commit, which is modelled without final ACKs or forced commit records. " }
-                <a href={routes::learn::page("reference", "comparison")}>{ "See the costs without those ACKs and records" }</a>
+                <a href={routes::learn::page("reference", "comparison")}>{ "Without those ACKs and records" }</a>
                 { ", 2PC is cheaper." }
             }
         </p>

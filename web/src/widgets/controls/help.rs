@@ -100,7 +100,7 @@ pub fn Help() -> Html {
             </form>
             <h2 id="help-title">{ "How to use Coordinator" }</h2>
             <p>
-                { "Coordinator simulates distributed transactions one message at a time. Take the course in \
+                { "This site simulates distributed transactions one message at a time. Take the course in \
                  Learn, experiment in Play, search for bugs in Check, see protocols side by side in \
                  Compare, or write your own in the Lab. To inject a fault in Play, use Crash, Drop, Delay \
                  or Partition. For more choices, click a process, a message or a link." }
