@@ -4,6 +4,7 @@
 //! before sending a message, put the record first. A crash may occur between any two effects. A restart is not a
 //! special case: [`Machine::boot`] always receives the stable log, which is empty on the first start.
 
+mod compaction;
 mod config;
 mod cost;
 mod declarations;
@@ -22,6 +23,7 @@ mod timer;
 use alloc::{borrow::Cow, format, string::String, vec::Vec};
 use core::{fmt::Debug, hash::Hash};
 
+pub(crate) use compaction::{compacted, recover};
 pub use config::{Configuration, Configured, Initiator, OptionValue};
 pub(crate) use config::{choices, mistakes, options};
 pub use cost::{Case, Convention, Costs, Described, Formula};
@@ -67,7 +69,8 @@ pub trait Machine: Copy + Debug + Eq + Hash + Send + Sync + 'static {
         setup.config.get()
     }
 
-    /// Starts a process from its stable log, which is empty on the first start.
+    /// Starts a process from its stable log, which is empty on the first start. The log omits
+    /// [superseded](RecordInfo::supersedes) records.
     fn boot(cx: Context<'_, Self>, log: &[Self::Record], out: &mut Outbox<Self>) -> Self::Node;
 
     /// Consumes one input. Pure: no clock, no randomness, no I/O.
@@ -87,6 +90,11 @@ pub trait Machine: Copy + Debug + Eq + Hash + Send + Sync + 'static {
 
     /// Renames the processes in a volatile state.
     fn rename_node(_node: &mut Self::Node, _names: &Names) {}
+
+    /// Removes from a volatile state whatever is only kept for display, so that a search has fewer states.
+    ///
+    /// The result must react to every input as the original does, and its status may differ only in its facts.
+    fn forget_display(_node: &mut Self::Node) {}
 
     /// Returns the parts of a Lab program that [`Self::boot`] executes. Empty for a built-in protocol.
     fn reached_by_boot(_cx: Context<'_, Self>, _log: &[Self::Record]) -> Reached {

@@ -113,7 +113,7 @@ impl<M: Machine> Operations for Of<M> {
     fn boot(&self, cx: AnyContext<'_>, log: &[AnyRecord], out: &mut AnyOutbox) -> AnyNode {
         let log: Vec<M::Record> = log.iter().map(|record| known::<M::Record>(&*record.0)).collect();
         let mut own = Outbox::<M>::default();
-        let node = M::boot(known_context(cx), &log, &mut own);
+        let node = super::recover(known_context(cx), &log, &mut own);
         out.effects.extend(own.effects.into_iter().map(erase::<M>));
         AnyNode(Box::new(node))
     }

@@ -30,6 +30,14 @@ pub trait RecordInfo {
     fn line(&self) -> Option<u32> {
         None
     }
+    /// Returns whether this record makes an `earlier` one obsolete. A restarting process is not given obsolete records,
+    /// so a search can treat logs that differ only in them as equal.
+    fn supersedes(&self, _earlier: &Self) -> bool
+    where
+        Self: Sized,
+    {
+        false
+    }
 }
 
 /// The protocol phase that a message belongs to. Costs are reported per phase.

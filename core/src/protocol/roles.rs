@@ -18,6 +18,9 @@ pub trait RoleMachine<M: Machine>: Sized {
 
     /// As [`Machine::rename_node`].
     fn rename(&mut self, _names: &Names) {}
+
+    /// As [`Machine::forget_display`].
+    fn forget_display(&mut self) {}
 }
 
 /// Implements [`Machine`] for a protocol with roles. `Message`, `Record`, `Config` and `Wait` must be in scope.
@@ -71,6 +74,11 @@ macro_rules! roles {
             ) -> $crate::protocol::ProcessSet {
                 use $crate::protocol::RoleMachine;
                 match node { $(Node::$part(part) => part.awaits(cx, timer)),+ }
+            }
+
+            fn forget_display(node: &mut Node) {
+                use $crate::protocol::RoleMachine;
+                match node { $(Node::$part(part) => RoleMachine::<Self>::forget_display(part)),+ }
             }
 
             fn rename_node(node: &mut Node, names: &$crate::protocol::Names) {

@@ -65,8 +65,8 @@ use options::{Aborting, Machines};
 use crate::{
     num::bounded,
     protocol::{
-        Context, Outbox, Process, ProcessId, ProcessSet, Protocol, ProtocolInfo, Role, Setup,
-        roles, timers,
+        Context, Names, Outbox, Process, ProcessId, ProcessSet, Protocol, ProtocolInfo, Role,
+        Setup, roles, timers,
     },
 };
 
@@ -132,6 +132,10 @@ impl Protocol for PaxosCommit {
             .chain([("L2".into(), Role::Coordinator, participants + acceptors + 1)])
             .map(|(name, role, host)| Process { name: name.into(), role, host })
             .collect()
+    }
+
+    fn rename_message(message: &mut Message, names: &Names) {
+        message.rename(names);
     }
 }
 

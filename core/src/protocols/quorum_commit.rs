@@ -280,4 +280,13 @@ impl RecordInfo for Record {
             Self::Commit | Self::Abort => Purpose::Decision,
         }
     }
+
+    fn supersedes(&self, earlier: &Self) -> bool {
+        match (self, earlier) {
+            (Self::Commit | Self::Abort, _) | (Self::Leaning(..), Self::Prepared) => true,
+            (Self::Leaning(_, now), Self::Leaning(_, before) | Self::Elected(before))
+            | (Self::Elected(now), Self::Elected(before)) => now >= before,
+            _ => false,
+        }
+    }
 }

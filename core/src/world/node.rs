@@ -6,7 +6,7 @@ use super::stable_log::StableLog;
 use crate::{
     protocol::{
         AttemptHorizons, Context, Effect, Machine, Outbox, ProcessId, ProcessSet, Setup, Status,
-        Timer, Work,
+        Timer, Work, recover,
     },
     snapshot::Rival,
 };
@@ -53,7 +53,7 @@ impl<P: Machine> Running<P> {
     /// Starts a process from its log.
     pub(super) fn boot(cx: Context<'_, P>, log: &[P::Record]) -> Self {
         let mut outbox = Outbox::default();
-        let state = P::boot(cx, log, &mut outbox);
+        let state = recover(cx, log, &mut outbox);
         Self { state, queue: outbox.drain().collect(), work: Vec::new(), timers: Vec::new() }
     }
 

@@ -1,7 +1,7 @@
 //! Direct access to a world, for computing single-process transitions. The search needs this because it stores
 //! processes and messages separately.
 
-use super::{Flight, Node, World};
+use super::{Flight, Network, Node, World};
 use crate::{
     event::MessageId,
     protocol::{Effect, FactValue, Machine, Names, ProcessId, Protocol},
@@ -11,12 +11,17 @@ impl<P: Machine> World<P> {
     /// Creates a world that has begun, with these processes and nothing in flight.
     #[cfg(feature = "reference-model")]
     pub(crate) fn of(nodes: alloc::vec::Vec<Node<P>>) -> Self {
-        Self { nodes, network: super::Network::default(), begun: true }
+        Self { nodes, network: Network::default(), begun: true }
     }
 
-    /// Replaces the state of a process.
-    pub(crate) fn put(&mut self, id: ProcessId, node: Node<P>) {
-        self.nodes[id.index()] = node;
+    /// Replaces the state of a process, and returns the previous one.
+    pub(crate) fn put(&mut self, id: ProcessId, node: Node<P>) -> Node<P> {
+        core::mem::replace(&mut self.nodes[id.index()], node)
+    }
+
+    /// Replaces the network with an empty one, and returns it.
+    pub(crate) fn take_network(&mut self) -> Network<P::Message> {
+        core::mem::take(&mut self.network)
     }
 
     /// Marks a process as down, as if it had never run.

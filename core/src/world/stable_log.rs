@@ -1,5 +1,7 @@
 //! The log of a process, and its behaviour in a crash.
 
+use crate::protocol::{RecordInfo, compacted};
+
 /// Records in the order in which they were written.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct StableLog<R> {
@@ -65,6 +67,17 @@ impl<R> StableLog<R> {
         }
         self.stable = self.records.len();
         self.records.append(&mut lazy);
+    }
+
+    /// Removes the stable records that later stable records supersede.
+    pub(crate) fn compact(&mut self)
+    where
+        R: RecordInfo + Clone,
+    {
+        let mut records = compacted(&self.records[..self.stable]);
+        let stable = core::mem::replace(&mut self.stable, records.len());
+        records.extend(self.records.drain(stable..));
+        self.records = records;
     }
 
     /// Changes every record.

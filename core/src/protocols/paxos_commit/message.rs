@@ -3,7 +3,7 @@
 use alloc::{borrow::Cow, format};
 
 use super::{Accepted, Values};
-use crate::protocol::{Decision, MessageInfo, Phase, Purpose, RecordInfo, WorkOutcome};
+use crate::protocol::{Decision, MessageInfo, Names, Phase, Purpose, RecordInfo, WorkOutcome};
 
 /// The messages of the protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -65,6 +65,16 @@ impl Message {
         match decision {
             Decision::Commit => Self::Commit,
             Decision::Abort => Self::Abort,
+        }
+    }
+
+    /// Renames the participants whose votes the message carries.
+    pub(super) fn rename(&mut self, names: &Names) {
+        if let Self::Phase1b { accepted, .. } | Self::Phase2a(accepted) | Self::Phase2b(accepted) =
+            self
+        {
+            let Values { prepared, aborted } = &mut accepted.values;
+            (*prepared, *aborted) = (names.of_all(*prepared), names.of_all(*aborted));
         }
     }
 
@@ -140,5 +150,15 @@ impl RecordInfo for Record {
             Self::Accepted(_) => Purpose::Accept,
             Self::Promised(_) | Self::Ballot(_) => Purpose::Promise,
         }
+    }
+
+    fn supersedes(&self, earlier: &Self) -> bool {
+        matches!(
+            (self, earlier),
+            (Self::Accepted(_), Self::Accepted(_) | Self::Promised(_))
+                | (Self::Promised(_), Self::Promised(_))
+                | (Self::Ballot(_), Self::Ballot(_))
+                | (Self::Outcome(_), Self::Prepared | Self::Outcome(_))
+        )
     }
 }

@@ -159,6 +159,13 @@ impl Coordinator {
         };
     }
 
+    /// Removes and returns the votes if the voting is over, after which they are only displayed.
+    fn take_settled_votes(&mut self) -> Option<[ProcessSet; 4]> {
+        let Self { state, asked, yes, no, read, .. } = self;
+        matches!(state, State::Decided(_) | State::End(_))
+            .then(|| [asked, yes, no, read].map(|set| core::mem::replace(set, ProcessSet::EMPTY)))
+    }
+
     fn voted(&self) -> ProcessSet {
         self.yes.union(self.no).union(self.read)
     }
@@ -269,10 +276,19 @@ impl RoleMachine<TwoPhase> for Coordinator {
     }
 
     fn step(&mut self, cx: Cx<'_>, input: Input<Message, Wait>, out: &mut Out) {
+        // Hiding the votes from the rules guarantees the contract of `forget_display`.
+        let votes = self.take_settled_votes();
         match cx.config.mistake {
             None => self.rule(cx, input, out),
             Some(mistake) => self.rule_with(mistake, cx, input, out),
         }
+        if let Some(votes) = votes {
+            [self.asked, self.yes, self.no, self.read] = votes;
+        }
+    }
+
+    fn forget_display(&mut self) {
+        self.take_settled_votes();
     }
 
     fn status(&self, _cx: Cx<'_>) -> Status {
