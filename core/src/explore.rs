@@ -9,8 +9,11 @@ mod check;
 mod exploration;
 pub mod fault_matrix;
 mod goal;
+mod growth;
+mod monotonic;
 mod queries;
 mod query;
+mod reduction;
 #[cfg(feature = "reference-model")]
 pub mod reference_model;
 mod refinement;
@@ -19,6 +22,7 @@ mod schedules;
 mod search_settings;
 mod shrink;
 mod smaller_case;
+mod strategy;
 mod sweep;
 mod votes;
 mod witness;
@@ -26,8 +30,9 @@ pub mod writes;
 
 pub use check::Check;
 pub(crate) use check::Finding;
-pub use exploration::{Exploration, QueryLimit, QueryResult, explore};
+pub use exploration::{Exploration, QueryLimit, QueryResult, explore, explore_with};
 pub use goal::{Condition, Goal, Target};
+pub(crate) use monotonic::Claim;
 pub use queries::Queries;
 pub use query::{Grain, Query, QueryError, Timing};
 pub(crate) use schedules::MAX_SPLIT_MACHINES;
@@ -35,6 +40,7 @@ pub use schedules::{Envelope, ScheduleStep};
 pub use search_settings::{SearchSettings, SettingsError, WrongSetting};
 pub use shrink::{Symptom, shrink};
 pub use smaller_case::{Change, SmallerCase};
+pub use strategy::Method;
 pub use votes::every_vote;
 pub use witness::Witness;
 

@@ -4,13 +4,14 @@
 mod bounds;
 mod check;
 mod comparison;
+mod fault_matrix;
 mod search;
 mod writes;
 
 use alloc::{format, string::String, vec::Vec};
 
 pub use bounds::BoundReport;
-pub use check::{CheckReport, PropertyReport, PropertyResult};
+pub use check::{CaseReport, CheckReport, PropertyReport, PropertyResult};
 pub use comparison::Comparison;
 pub use search::{
     CellReport, EVERY_VOTE, SearchReport, SearchResult, ShrinkReport, goal_in_words, grouped,

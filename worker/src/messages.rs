@@ -236,7 +236,7 @@ pub struct Checked {
 impl Checked {
     /// Creates the reply for a report.
     pub fn new(report: CheckReport, figures: Figures, remarks: Vec<Remark>) -> Self {
-        let CheckReport { search, properties, bounds } = report;
+        let CheckReport { search, properties, bounds, .. } = report;
         Self { report: search, properties, bounds, figures, remarks }
     }
 }

@@ -13,6 +13,7 @@ mod program;
 mod rule;
 mod run;
 mod saga;
+mod summary;
 mod termination;
 mod transactions;
 
@@ -25,6 +26,7 @@ pub use monitor::Monitor;
 pub use program::ProgramReason;
 pub(crate) use rule::{PropertyKind, PropertySet};
 pub use saga::{HalfDone, Place, SagaReason, StepCounts};
+pub(crate) use summary::{Conflicts, Summary};
 pub use termination::{Termination, Unfinished};
 pub use transactions::{Conflict, TransactionReason};
 

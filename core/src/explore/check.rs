@@ -3,8 +3,8 @@
 use alloc::{boxed::Box, vec::Vec};
 
 use super::{
-    Budget, Exploration, Query, QueryError, QueryLimit, QueryResult, Target, Witness,
-    queries::NO_PROGRESS, votes::EveryVote, witness::violations,
+    Budget, Claim, Exploration, Method, Query, QueryError, QueryLimit, QueryResult, Target,
+    Witness, growth::Growth, queries::NO_PROGRESS, strategy::Strategy, witness::violations,
 };
 use crate::{
     analysis::verdict::{Monitor, PropertyKind, PropertySet, Verdict},
@@ -15,14 +15,19 @@ use crate::{
     trace::Trace,
 };
 
-/// The state limit for the extra searches: the fault-free search, and those that follow the first violation.
-const EXTRA_STATES: u64 = 200_000;
+/// The limit on the work, in states, of the extra searches: the fault-free search, and those that follow the first violation.
+const EXTRA_STATES: u64 = 300_000;
+/// The work, in states, after which the main search waits for the smaller cases.
+const LARGE: u64 = 40_000;
 
 /// A search that produces a result for each property. Use [`CheckReport`](crate::report::CheckReport) to display it.
 ///
 /// Fault-free runs are searched first, because they give the simplest counterexamples. Once a violation is found, the
 /// remaining properties are searched for a limited number of states. The scenario is also simulated as given. If that
 /// run violates a property within the fault budget, the property is never reported to hold.
+///
+/// A large search first answers the same query for fewer participants and retries. If it then reaches a limit, a
+/// monotonic proof is still attempted for the safety properties.
 pub struct Check {
     pub(crate) query: Query,
     pub(crate) target: Target,
@@ -31,12 +36,16 @@ pub struct Check {
     /// The properties that the scenario's own run violates.
     pub(crate) violated_by_run: Vec<&'static str>,
     is_run_in_budget: bool,
+    method: Method,
     /// The result of the main search.
     pub(crate) result: QueryResult,
     pub(crate) progress: Progress,
     /// The searches that have not finished, last first.
-    searches: Vec<(Phase, EveryVote)>,
-    /// The states of the finished searches in [`Phase::Others`].
+    searches: Vec<(Phase, Strategy)>,
+    growth: Growth,
+    /// The claim that a monotonic search has proved, and the ids of the properties that hold because of it.
+    pub(crate) proof: Option<(Claim, Vec<&'static str>)>,
+    /// The work of the finished searches in [`Phase::Others`].
     spent: u64,
     reached: Reached,
 }
@@ -58,6 +67,8 @@ enum Phase {
     WithoutFaults,
     Query,
     Others,
+    /// The proof of the safety properties after the main search has reached a limit.
+    Salvage,
 }
 
 impl Check {
@@ -66,13 +77,27 @@ impl Check {
     /// # Errors
     /// Fails in the same cases as [`explore`](super::explore).
     pub fn new(query: &Query) -> Result<Self, QueryError> {
-        let mut check = Self::unsearched(query)?;
-        check.searches.push((Phase::Query, EveryVote::new(query, check.target.clone())?));
-        if check.target.is_about_properties() && query.budget.can_fail() && query.skip == 0 {
+        Self::with_method(query, Method::Automatic)
+    }
+
+    /// Starts a check that uses a chosen method.
+    ///
+    /// # Errors
+    /// Fails in the same cases as [`explore_with`](super::explore_with).
+    pub fn with_method(query: &Query, method: Method) -> Result<Self, QueryError> {
+        let mut check = Self { method, ..Self::unsearched(query)? };
+        check.growth = Growth::new(query, &check.target, method);
+        check.searches.push((Phase::Query, Strategy::new(query, check.target.clone(), method)?));
+        let is_budgeted = !query.budget.unbounded && method != Method::Monotonic;
+        if check.target.is_about_properties()
+            && query.budget.can_fail()
+            && query.skip == 0
+            && is_budgeted
+        {
             let calm = Query { budget: query.budget.without_faults(), ..query.clone() };
             check
                 .searches
-                .push((Phase::WithoutFaults, EveryVote::new(&calm, check.target.clone())?));
+                .push((Phase::WithoutFaults, Strategy::new(&calm, check.target.clone(), method)?));
         }
         Ok(check)
     }
@@ -106,7 +131,7 @@ impl Check {
             let trace = simulate(&query.scenario);
             let verdict = Verdict::at(&trace, trace.len());
             violated_by_run.extend(violations(&target, &trace, &verdict).iter().map(|it| it.id));
-            is_run_in_budget = fits(&trace, query.budget);
+            is_run_in_budget = fits(&trace, query.budget.with_counts());
             for (info, kind) in Monitor::at(&trace, 0).properties() {
                 let is_asked = target.covers(info.id)
                     && (target != Target::Safety || kind != PropertyKind::Liveness);
@@ -119,10 +144,13 @@ impl Check {
         }
         Ok(Self {
             query: query.clone(),
+            growth: Growth::new(query, &target, Method::Exact),
+            proof: None,
             target,
             properties,
             violated_by_run,
             is_run_in_budget,
+            method: Method::Automatic,
             result: QueryResult::Unfinished,
             progress: NO_PROGRESS,
             searches: Vec::new(),
@@ -133,6 +161,11 @@ impl Check {
 
     pub(crate) const fn is_finished(&self) -> bool {
         self.searches.is_empty()
+    }
+
+    /// Returns the smaller cases that have been answered, the smallest first.
+    pub(crate) fn smaller_cases(&self) -> &[(Query, QueryResult, Progress)] {
+        &self.growth.answered
     }
 
     /// Records the result of a search for the open properties. Returns it, unless the scenario's own run contradicts it.
@@ -165,7 +198,7 @@ impl Check {
     }
 
     /// Returns the search for the properties that are still open.
-    fn search_others(&self) -> Option<EveryVote> {
+    fn search_others(&self) -> Option<Strategy> {
         let open = self.properties.iter().filter(|(_, kind, finding)| {
             *finding == Finding::Open
                 && (self.target != Target::Safety || *kind == PropertyKind::Safety)
@@ -174,34 +207,86 @@ impl Check {
         if open.is_empty() || self.query.skip > 0 {
             return None;
         }
-        EveryVote::new(&self.query, Target::Properties(open)).ok()
+        Strategy::new(&self.query, Target::Properties(open), self.method).ok()
+    }
+
+    /// Returns the ids of the safety properties that the main search has left inconclusive.
+    fn unproved_safety(&self) -> Vec<&'static str> {
+        let unproved = self.properties.iter().filter(|(_, kind, finding)| {
+            *kind == PropertyKind::Safety && matches!(finding, Finding::Inconclusive(_))
+        });
+        unproved.map(|(info, ..)| info.id).collect()
+    }
+
+    /// Returns the proof to attempt after the main search was too large. A safety search has attempted it already.
+    fn salvage(&self) -> Option<Strategy> {
+        let is_too_large =
+            matches!(self.result, QueryResult::Limit(QueryLimit::States | QueryLimit::Memory));
+        let (ids, is_tried) =
+            (self.unproved_safety(), Claim::of(&self.query, &self.target).is_some());
+        if !is_too_large || is_tried || ids.is_empty() || self.method != Method::Automatic {
+            return None;
+        }
+        Strategy::new(&self.query, Target::Properties(ids), Method::Monotonic).ok()
+    }
+
+    /// Records the result of a finished search, and starts the next one.
+    fn conclude(&mut self, phase: Phase, search: &Strategy, answer: QueryResult) {
+        if phase == Phase::Salvage {
+            if answer != QueryResult::None {
+                return;
+            }
+            let ids = self.unproved_safety();
+            let proved = self.properties.iter_mut().filter(|it| ids.contains(&it.0.id));
+            proved.for_each(|it| it.2 = Finding::Open);
+        }
+        if let Some(claim) = search.proved {
+            let proved = self
+                .properties
+                .iter()
+                .filter(|it| it.1 == PropertyKind::Safety && it.2 == Finding::Open);
+            self.proof = Some((claim, proved.map(|it| it.0.id).collect()));
+        }
+        let is_found = matches!(answer, QueryResult::Found(_));
+        let result = self.record(answer, search.unproved);
+        match phase {
+            Phase::WithoutFaults | Phase::Query => self.result = result,
+            Phase::Others => self.spent += search.work(),
+            Phase::Salvage => {}
+        }
+        let next = match phase {
+            _ if is_found => self.search_others().map(|search| (Phase::Others, search)),
+            Phase::Query => self.salvage().map(|search| (Phase::Salvage, search)),
+            _ => None,
+        };
+        self.searches = Vec::from_iter(next);
     }
 }
 
 impl Exploration for Check {
     fn advance(&mut self, states: u32) -> Progress {
         let Some((phase, mut search)) = self.searches.pop() else { return self.progress };
-        let progress =
-            search.advance(if phase == Phase::Query { states } else { states.min(10_000) });
+        // Small slices let the smaller cases begin, and the extra searches end, in time.
+        let states = states.min(10_000);
+        if phase == Phase::Query
+            && search.work() > LARGE
+            && let Some(progress) = self.growth.advance(states)
+        {
+            self.searches.push((phase, search));
+            return Progress { bytes: progress.bytes + self.progress.bytes, ..progress };
+        }
+        let progress = search.advance(states);
         let answer = search.answer();
-        let is_found = matches!(answer, QueryResult::Found(_));
-        if phase != Phase::Others {
+        if matches!(phase, Phase::WithoutFaults | Phase::Query) {
             self.progress = progress;
             self.reached.extend(search.reached());
         }
-        if answer == QueryResult::Unfinished {
-            if phase == Phase::Query || self.spent + progress.states <= EXTRA_STATES {
-                self.searches.push((phase, search));
-            }
-        } else if phase != Phase::WithoutFaults || is_found {
-            let result = self.record(answer, search.unproved);
-            if phase == Phase::Others {
-                self.spent += progress.states;
-            } else {
-                self.result = result;
-            }
-            let others = if is_found { self.search_others() } else { None };
-            self.searches = Vec::from_iter(others.map(|search| (Phase::Others, search)));
+        let is_extra = matches!(phase, Phase::WithoutFaults | Phase::Others);
+        match answer {
+            QueryResult::Unfinished if is_extra && self.spent + search.work() > EXTRA_STATES => {}
+            QueryResult::Unfinished => self.searches.push((phase, search)),
+            QueryResult::None | QueryResult::Limit(_) if phase == Phase::WithoutFaults => {}
+            answer => self.conclude(phase, &search, answer),
         }
         self.progress
     }

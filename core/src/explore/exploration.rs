@@ -5,7 +5,7 @@ use core::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Query, QueryError, Witness, schedules::MAX_COPIES, votes::EveryVote};
+use super::{Method, Query, QueryError, Witness, schedules::MAX_COPIES, strategy::Strategy};
 use crate::{
     checker::{Limit, Progress},
     protocol::Reached,
@@ -13,7 +13,7 @@ use crate::{
 
 /// An incremental search for the goal of a [`Query`].
 pub trait Exploration {
-    /// Searches up to `states` more states and returns the progress.
+    /// Searches about `states` more states and returns the progress.
     fn advance(&mut self, states: u32) -> Progress;
     /// Returns the result so far.
     fn answer(&mut self) -> QueryResult;
@@ -42,7 +42,8 @@ pub enum QueryResult {
     Unfinished,
     /// The search found a run that reaches the goal. If the goal is a decision or a condition, a fault-free run is
     /// preferred. Otherwise the run is as short as possible, where effects that no crash can interrupt count as one
-    /// step.
+    /// step and messages that a reduction has discarded do not count. The run of an unbounded search has as few faults
+    /// as [shrinking](super::shrink) can achieve.
     Found(Box<Witness>),
     /// No schedule within the budget reaches the goal.
     None,
@@ -125,5 +126,13 @@ impl From<Limit> for QueryLimit {
 /// # Errors
 /// If the run has too many processes, or the budget and the goal contradict each other.
 pub fn explore(query: &Query) -> Result<Box<dyn Exploration>, QueryError> {
-    Ok(Box::new(EveryVote::new(query, query.target()?)?))
+    explore_with(query, Method::Automatic)
+}
+
+/// Starts the search for a query with a chosen method.
+///
+/// # Errors
+/// Fails in the same cases as [`explore`], and if the method cannot answer the query.
+pub fn explore_with(query: &Query, method: Method) -> Result<Box<dyn Exploration>, QueryError> {
+    Ok(Box::new(Strategy::new(query, query.target()?, method)?))
 }

@@ -1,17 +1,19 @@
 //! The fault matrix: safety and blocking by protocol and fault class. Each cell is searched within stated budgets and
 //! compared with the published result.
 
+mod cell;
 mod search_bounds;
 
-use alloc::{boxed::Box, vec::Vec};
+use alloc::vec::Vec;
 
+pub use cell::{Cell, CellSearch};
 pub use search_bounds::SearchBounds;
 
-use super::{Budget, Exploration, Goal, Query, QueryError, QueryResult, Timing, Witness, explore};
+use super::{Budget, Goal, Query, Timing};
 use crate::{
-    checker::{Limits, Progress},
+    checker::Limits,
     protocols::ProtocolId,
-    scenario::Draft,
+    scenario::{Draft, Scenario},
 };
 
 /// A class of faults that an adversary may inject.
@@ -92,31 +94,26 @@ impl FaultClass {
         }
     }
 
-    /// Returns the queries that test whether a protocol can reach `goal`, in order of increasing budget.
+    /// Returns the queries that test whether a protocol can reach `goal`, the smallest first.
     /// [`Goal::Violated`] is replaced by [`Goal::Safety`], because the matrix reports blocking separately.
     ///
     /// # Panics
     /// If `row` does not describe a valid protocol variant. All built-in rows are valid.
     pub fn queries(self, row: &Row, goal: Goal, limits: Limits) -> Vec<Query> {
-        let (protocol, variant) =
-            ProtocolId::variant(row.variant).expect("the table names variants of the registry");
         let goal = if goal == Goal::Violated { Goal::Safety } else { goal };
-        let extent = row.extent;
-        let participants = extent.participants(row.participants, self, &goal);
-        let options = protocol.info().options_of(variant);
-        let draft = Draft { options, ..Draft::new(protocol, participants) };
-        let options = extent.options().iter();
-        let draft = options.fold(draft, |draft, (id, value)| draft.with_option(id, *value));
-        let scenario = draft.build().expect("a variant is valid");
-        let (mut budgets, timing) = self.budgets();
-        let published = row.published(self);
-        if goal == Goal::Blocked && !published.safe && published.blocking.is_none() {
-            // Of a protocol that is unsafe nobody says more, and it is the longest of all searches.
-            budgets.clear();
-        }
-        let budgets = extent.restrict(self, &goal, budgets);
-        let query = Query { timing, goal, limits, ..Query::new(scenario) };
-        budgets.into_iter().map(|budget| Query { budget, ..query.clone() }).collect()
+        let query = |(participants, budget, timing)| Query {
+            goal: goal.clone(),
+            budget,
+            timing,
+            limits,
+            ..Query::new(row.scenario(participants))
+        };
+        search_bounds::cases(row, self, &goal).into_iter().map(query).collect()
+    }
+
+    /// Explains how the searches of a cell differ from the rest of its column, if they do.
+    pub fn exception(self, row: &Row) -> Option<&'static str> {
+        search_bounds::exception(row, self).map(|it| it.why)
     }
 
     /// Returns the budgets that are searched, and the timing.
@@ -144,7 +141,7 @@ impl FaultClass {
 pub struct Row {
     /// The id of the variant.
     pub variant: &'static str,
-    /// The number of participants to search.
+    /// The number of participants with which every budget is searched.
     pub participants: u8,
     /// The published result for each class, in the order of [`FaultClass::ALL`].
     pub published: [Published; 7],
@@ -156,6 +153,30 @@ impl Row {
     /// Returns the published result for a class.
     pub const fn published(&self, class: FaultClass) -> Published {
         self.published[class as usize]
+    }
+
+    /// Returns the unbounded query that proves the safety of every cell at once, if the protocol is known to be safe under
+    /// every class.
+    ///
+    /// # Panics
+    /// If the row does not describe a valid protocol variant.
+    pub fn proof(&self, limits: Limits) -> Option<Query> {
+        self.published.iter().all(|it| it.safe).then(|| Query {
+            budget: Budget { unbounded: true, all_votes: true, ..Budget::NONE },
+            goal: Goal::Safety,
+            limits,
+            ..Query::new(self.scenario(self.participants.max(search_bounds::REALISTIC)))
+        })
+    }
+
+    fn scenario(&self, participants: u8) -> Scenario {
+        let (protocol, variant) =
+            ProtocolId::variant(self.variant).expect("the table names variants of the registry");
+        let options = protocol.info().options_of(variant);
+        let draft = Draft { options, ..Draft::new(protocol, participants) };
+        let options = self.extent.options().iter();
+        let draft = options.fold(draft, |draft, (id, value)| draft.with_option(id, *value));
+        draft.build().expect("a variant is valid")
     }
 }
 
@@ -188,7 +209,7 @@ const fn quorums(variant: &'static str, published: [Published; 7]) -> Row {
 }
 
 const fn ballots(variant: &'static str, published: [Published; 7]) -> Row {
-    Row { participants: 1, extent: SearchBounds::Ballots, ..row(variant, published) }
+    Row { extent: SearchBounds::Ballots, ..row(variant, published) }
 }
 
 /// The rows of the fault matrix. The published results come from the sources cited by each protocol.
@@ -211,113 +232,3 @@ pub const ROWS: &[Row] = &[
     row("saga-orchestrated", [SN; 7]),
     row("saga-choreographed", [SN; 7]),
 ];
-
-impl Cell {
-    /// Returns whether the protocol is safe, or `None` if the search was inconclusive.
-    pub const fn safe(&self) -> Option<bool> {
-        match self {
-            Self { unsafe_run: Some(_), .. } => Some(false),
-            Self { limited: true, .. } => None,
-            Self { .. } => Some(true),
-        }
-    }
-
-    /// Returns whether a process can block, or `None` if the search was skipped or inconclusive.
-    pub const fn blocking(&self) -> Option<bool> {
-        match self {
-            Self { blocked_run: Some(_), .. } => Some(true),
-            Self { limited: true, .. } | Self { asked_who_blocks: false, .. } => None,
-            Self { .. } => Some(false),
-        }
-    }
-}
-
-/// An incremental search that computes one cell of the fault matrix.
-pub struct CellSearch {
-    /// The remaining queries, in reverse order.
-    queries: Vec<Query>,
-    current: Option<(Goal, Box<dyn Exploration>)>,
-    cell: Cell,
-}
-
-/// The results found so far for one cell of the fault matrix.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Cell {
-    /// Whether every query was answered.
-    pub done: bool,
-    /// A run that violates a safety property.
-    pub unsafe_run: Option<Witness>,
-    /// A run in which a process is blocked.
-    pub blocked_run: Option<Witness>,
-    /// Whether any query looked for blocking.
-    pub asked_who_blocks: bool,
-    /// Whether a search reached a limit, in which case the absence of a witness proves nothing.
-    pub limited: bool,
-    /// The total number of states searched.
-    pub states: u64,
-}
-
-impl CellSearch {
-    /// Starts the search for a cell.
-    ///
-    /// # Errors
-    /// If the variant has too many processes for a search.
-    pub fn new(row: &Row, class: FaultClass, limits: Limits) -> Result<Self, QueryError> {
-        let mut queries = class.queries(row, Goal::Safety, limits);
-        let about_blocking = class.queries(row, Goal::Blocked, limits);
-        let cell = Cell { asked_who_blocks: !about_blocking.is_empty(), ..Cell::default() };
-        queries.extend(about_blocking);
-        queries.reverse();
-        let mut search = Self { queries, current: None, cell };
-        search.next()?;
-        Ok(search)
-    }
-
-    /// Searches at most `states` more states.
-    ///
-    /// # Errors
-    /// If a query is invalid.
-    pub fn advance(&mut self, states: u32) -> Result<Option<Progress>, QueryError> {
-        let Some((goal, exploration)) = &mut self.current else {
-            return Ok(None);
-        };
-        let progress = exploration.advance(states);
-        let goal = goal.clone();
-        match exploration.answer() {
-            QueryResult::Unfinished => return Ok(Some(progress)),
-            QueryResult::None => {}
-            QueryResult::Limit(_) => self.cell.limited = true,
-            QueryResult::Found(finding) => {
-                // The budgets grow: the first run found is the plainest, and enough.
-                self.queries.retain(|query| query.goal != goal);
-                let place = match goal {
-                    Goal::Blocked => &mut self.cell.blocked_run,
-                    Goal::Violated
-                    | Goal::Safety
-                    | Goal::Undecided
-                    | Goal::Decided(_)
-                    | Goal::Reached(_)
-                    | Goal::Expression(_) => &mut self.cell.unsafe_run,
-                };
-                *place = Some(*finding);
-            }
-        }
-        self.cell.states += progress.states;
-        self.next()?;
-        Ok(Some(progress))
-    }
-
-    /// Returns the results so far.
-    pub const fn cell(&self) -> &Cell {
-        &self.cell
-    }
-
-    fn next(&mut self) -> Result<(), QueryError> {
-        self.current = match self.queries.pop() {
-            Some(query) => Some((query.goal.clone(), explore(&query)?)),
-            None => None,
-        };
-        self.cell.done = self.current.is_none();
-        Ok(())
-    }
-}

@@ -6,12 +6,13 @@ use core::fmt;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::{
-    analysis::verdict::{Monitor, PropertySet},
+    analysis::verdict::{Monitor, PropertyKind, PropertySet},
     goal::{Expression, StateView},
     protocol::{
         Decision, OutcomeStatus, ProcessId, ProcessSet, ProtocolFamily, ProtocolInfo, Setup, Status,
     },
     protocols::ProtocolId,
+    scenario::Scenario,
 };
 
 /// The condition that a search looks for. Its text form is an id (`violated`, `blocked`, `commit`, `none-knows`,
@@ -249,6 +250,14 @@ impl Target {
     /// Returns whether the target includes liveness violations.
     pub(crate) const fn is_about_liveness(&self) -> bool {
         matches!(self, Self::Violated | Self::Properties(_) | Self::Undecided)
+    }
+
+    /// Returns whether the target is a violation, and every run that shows it does so after finitely many steps.
+    pub(super) fn is_about_safety_only(&self, scenario: &Scenario) -> bool {
+        let properties = Monitor::new(scenario.info(), &scenario.setup()).properties();
+        let mut asked = properties.iter().filter(|(info, _)| self.covers(info.id));
+        *self == Self::Safety
+            || matches!(self, Self::Properties(_)) && asked.all(|it| it.1 == PropertyKind::Safety)
     }
 
     /// Returns whether a state satisfies the target.

@@ -11,7 +11,7 @@ use crate::{
     checker::Limits,
     fault::Budget,
     goal::{Atom, Expression, NotSearchable, ParseError},
-    protocol::{ProtocolFamily, ProtocolInfo},
+    protocol::{ProcessId, ProtocolFamily, ProtocolInfo, Setup, Work, WorkOutcome},
     scenario::Scenario,
 };
 
@@ -157,6 +157,9 @@ impl Query {
     /// If the goal does not apply to the protocol, or conflicts with the budget or with symmetry reduction.
     pub fn check(&self) -> core::result::Result<(), QueryError> {
         let target = self.target()?;
+        if self.budget.unbounded {
+            return self.check_unbounded(&target);
+        }
         let is_about_blocking = target.is_about_blocking();
         if is_about_blocking && self.budget.timeouts.is_some() {
             return Err(QueryError::BlockedWithTimeouts);
@@ -176,6 +179,17 @@ impl Query {
         Ok(())
     }
 
+    fn check_unbounded(&self, target: &Target) -> core::result::Result<(), QueryError> {
+        let why = if !target.is_about_safety_only(&self.scenario) {
+            "an unbounded search checks only safety: use the goal `safety`, or name one safety property"
+        } else if self.skip > 0 {
+            "an unbounded search cannot skip counterexamples"
+        } else {
+            return Ok(());
+        };
+        Err(QueryError::GoalNotApplicable(why.into()))
+    }
+
     /// Resolves the goal against the processes and states of the run.
     ///
     /// # Errors
@@ -189,6 +203,7 @@ impl Query {
             return Err(QueryError::GoalNotApplicable(not_applicable(&self.goal, info)));
         }
         Ok(match &self.goal {
+            Goal::Violated if self.budget.unbounded => Target::Safety,
             Goal::Violated => Target::Violated,
             Goal::Safety => Target::Safety,
             Goal::Blocked => Target::Blocked,
@@ -242,6 +257,16 @@ impl Query {
         (asks && budget != self.budget).then(|| Self { budget, ..self.clone() })
     }
 
+    /// Returns the results that the local work of a process may have, without a fault.
+    pub(super) fn possible_votes(&self, setup: &Setup, id: ProcessId) -> Vec<WorkOutcome> {
+        let mut voters = setup.workers().into_iter().take(self.scenario.votes.len());
+        if self.budget.all_votes && voters.any(|it| it == id) {
+            self.scenario.info().outcomes.iter().map(|it| it.outcome).collect()
+        } else {
+            Vec::from([self.scenario.work_outcomes(setup).of(id, Work::Prepare)])
+        }
+    }
+
     /// Returns whether the effects of one input form a single step, given the remaining budget. They do if nothing can
     /// interrupt them and the goal ignores intermediate states.
     pub(super) fn is_fused(&self, left: &Budget) -> bool {
@@ -258,6 +283,9 @@ impl Display for Query {
         f.write_str(if self.budget.all_votes { ", every combination of votes" } else { "" })?;
         if self.budget.has_faults() {
             write!(f, ", {}", self.budget)?;
+        }
+        if self.budget.unbounded {
+            return Ok(());
         }
         f.write_str(if self.budget.total_failure { ", total failure allowed" } else { "" })?;
         f.write_str(if self.budget.partial_cuts { ", partial cuts allowed" } else { "" })?;

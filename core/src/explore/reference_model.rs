@@ -108,7 +108,11 @@ impl<P: Protocol> ReferenceModel<P> {
     /// # Errors
     /// If the steps need more interventions than a scenario allows.
     pub fn scenario(&self, steps: impl IntoIterator<Item = Step<P>>) -> Result<Scenario, Invalid> {
-        replay::scenario::<P>(&self.query, false, steps)
+        let steps = steps.into_iter().map(replay::Planned::Step).collect();
+        replay::scenario::<P>(
+            &self.query,
+            &replay::Plan { steps, may_pause: false, is_exact: true },
+        )
     }
 
     /// Returns every enabled step with its resulting state.

@@ -15,7 +15,7 @@ use alloc::{boxed::Box, vec::Vec};
 use super::{
     Exploration, Query, QueryLimit, QueryResult, Target, Witness,
     queries::{NO_PROGRESS, together},
-    schedules::{Copies, MAX_COPIES, MakeSchedules, Obligations, Packed},
+    schedules::{Copies, MAX_COPIES, Obligations, Packed, Recipe, Schedules},
     sweep::Sweep,
 };
 use crate::{
@@ -41,14 +41,14 @@ pub(super) trait OneSearch: Exploration {
     fn unproved(&self) -> PropertySet;
 }
 
-pub(super) fn start(query: Query, target: Target, make: MakeSchedules) -> Box<dyn OneSearch> {
+pub(super) fn start(query: Query, target: Target, recipe: Recipe) -> Box<dyn OneSearch> {
     let processes = query.scenario.setup().processes.len();
     if processes <= Packed::<8>::PROCESSES {
-        Box::new(Refinement::<8>::new(query, target, make))
+        Box::new(Refinement::<8>::new(query, target, recipe))
     } else if processes <= Packed::<16>::PROCESSES {
-        Box::new(Refinement::<16>::new(query, target, make))
+        Box::new(Refinement::<16>::new(query, target, recipe))
     } else {
-        Box::new(Refinement::<32>::new(query, target, make))
+        Box::new(Refinement::<32>::new(query, target, recipe))
     }
 }
 
@@ -63,7 +63,7 @@ enum Postponed {
 struct Refinement<const W: usize> {
     query: Query,
     target: Target,
-    make_schedules: MakeSchedules,
+    recipe: Recipe,
     /// The original query, deferred until its fault-free version has been searched.
     later: Option<Query>,
     search: Search<Packed<W>>,
@@ -80,17 +80,20 @@ struct Refinement<const W: usize> {
 }
 
 impl<const W: usize> Refinement<W> {
-    fn new(query: Query, target: Target, make_schedules: MakeSchedules) -> Self {
+    fn new(query: Query, target: Target, recipe: Recipe) -> Self {
         let (query, later) = match query.without_faults() {
             Some(first) => (first, Some(query)),
             None => (query, None),
         };
         Self {
-            search: Search::new(Packed(make_schedules(&query, target.clone())), query.limits),
+            search: Search::new(
+                Packed(Schedules::new(&query, target.clone(), &recipe)),
+                query.limits,
+            ),
             skip: query.skip,
             query,
             target,
-            make_schedules,
+            recipe,
             later,
             sweep: Sweep::default(),
             earlier: NO_PROGRESS,
@@ -173,7 +176,7 @@ impl<const W: usize> Refinement<W> {
             SearchOutcome::Violated(_) => self.confirm(&[self.search.found() - 1]),
             SearchOutcome::Holds => {
                 if let Some(query) = self.later.take() {
-                    let model = Packed((self.make_schedules)(&query, self.target.clone()));
+                    let model = Packed(Schedules::new(&query, self.target.clone(), &self.recipe));
                     self.postponed = Postponed::Never;
                     (self.search, self.query) = (Search::new(model, query.limits), query);
                     return QueryResult::Unfinished;
@@ -274,10 +277,9 @@ impl<const W: usize> Refinement<W> {
     /// Returns `None` if the run needs more interventions than a scenario may have.
     fn witness(&mut self, number: u32) -> Option<Witness> {
         let path = self.search.path_to(number).expect("a world follows its rules again");
-        let steps: Vec<_> = path.steps.iter().map(|(it, _)| it.step).collect();
         let model = self.search.model();
-        let scenario = model.0.scenario(&self.query, &steps).ok()?;
-        Some(Witness::of(&self.target, scenario, bounded(steps.len())))
+        let scenario = model.0.scenario(&model.plan(&path)).ok()?;
+        Some(Witness::of(&self.target, scenario, bounded(path.steps.len())))
     }
 }
 

@@ -15,19 +15,44 @@ use crate::{
     world::{Action, World},
 };
 
-/// Returns a scenario that replays these steps and then continues normally. `may_pause` is whether the model lets
-/// processes [pause](pauses).
+/// The steps of a run that a search has found. `L` identifies a message.
+pub(super) struct Plan<L = u32> {
+    pub(super) steps: Vec<Planned<L>>,
+    /// Whether the model lets processes [pause](pauses).
+    pub(super) may_pause: bool,
+    /// Whether every step is known to be possible. Otherwise the plan lists every effect as a step, ignores the fault
+    /// budget, and impossible steps are skipped.
+    pub(super) is_exact: bool,
+}
+
+pub(super) enum Planned<L> {
+    Step(ScheduleStep<L>),
+    /// Delivers any copies in flight of a message that the model has discarded.
+    Discard(L),
+}
+
+impl<L> Plan<L> {
+    /// Converts the references to messages.
+    pub(super) fn map_message<N>(&self, message: impl Fn(&L) -> N) -> Plan<N> {
+        let steps = self.steps.iter().map(|planned| match planned {
+            Planned::Step(step) => Planned::Step(step.map_message(&message)),
+            Planned::Discard(it) => Planned::Discard(message(it)),
+        });
+        Plan { steps: steps.collect(), may_pause: self.may_pause, is_exact: self.is_exact }
+    }
+}
+
+/// Returns a scenario that follows a plan and then continues normally.
 pub(super) fn scenario<P: Protocol>(
     query: &Query,
-    may_pause: bool,
-    steps: impl IntoIterator<Item = ScheduleStep<Envelope<P::Message>>>,
+    plan: &Plan<Envelope<P::Message>>,
 ) -> Result<Scenario, Invalid> {
     let setup = query.scenario.setup();
     let mut replay = Replay::<P> {
         outcomes: query.scenario.work_outcomes(&setup),
         world: World::new(&setup),
         actions: Vec::new(),
-        may_pause,
+        plan,
         paused: ProcessSet::EMPTY,
         begun: Vec::new(),
         left: query.budget,
@@ -36,8 +61,11 @@ pub(super) fn scenario<P: Protocol>(
     };
     replay.take(Action::Begin);
     replay.settle();
-    for step in steps {
-        replay.make(&step);
+    for planned in &plan.steps {
+        match planned {
+            Planned::Step(step) => replay.make(step),
+            Planned::Discard(envelope) => replay.discard(envelope),
+        }
         replay.settle();
     }
     steer(&query.scenario, &replay.actions)
@@ -51,7 +79,7 @@ struct Replay<'a, P: Protocol> {
     left: Budget,
     world: World<P>,
     actions: Vec<Action>,
-    may_pause: bool,
+    plan: &'a Plan<Envelope<P::Message>>,
     paused: ProcessSet,
     /// The local work in progress, oldest first, each with the index of the action that began it.
     begun: Vec<(ProcessId, Work, usize)>,
@@ -61,7 +89,7 @@ impl<P: Protocol> Replay<'_, P> {
     fn take(&mut self, action: Action) {
         let mut events = Vec::new();
         let done = self.world.apply(&self.setup, &action, &mut events);
-        debug_assert!(done.is_ok(), "the world goes where its model went: {action:?}, {done:?}");
+        debug_assert!(done.is_ok() || !self.plan.is_exact, "the model allows {action:?}: {done:?}");
         if done.is_err() {
             return;
         }
@@ -84,7 +112,7 @@ impl<P: Protocol> Replay<'_, P> {
         if !matches!(action, Action::Begin | Action::Fault(Fault::Rival(_) | Fault::Flush(_)))
             && let Some(id) = events.iter().find_map(Event::process)
         {
-            self.paused.set(id, self.may_pause && pauses(&events, self.world.node(id)));
+            self.paused.set(id, self.plan.may_pause && pauses(&events, self.world.node(id)));
         }
         self.actions.push(action);
     }
@@ -100,7 +128,7 @@ impl<P: Protocol> Replay<'_, P> {
 
     /// Executes the effects that the model treated as one step.
     fn settle(&mut self) {
-        while self.query.is_fused(&self.left) {
+        while self.plan.is_exact && self.query.is_fused(&self.left) {
             let busy = self.setup.ids().find(|id| {
                 self.world.node(*id).next_effect().is_some() && !self.paused.contains(*id)
             });
@@ -143,19 +171,34 @@ impl<P: Protocol> Replay<'_, P> {
                 self.take(Action::Fault(Fault::Crash(*id)));
             }
         }
-        if let Some(kind) = step.fault().filter(|kind| *kind != FaultKind::Flush) {
+        if let Some(kind) = step.fault().filter(|kind| *kind != FaultKind::Flush)
+            && self.plan.is_exact
+        {
             self.left.spend(kind);
         }
     }
 
-    /// Finds a message in flight that matches `envelope`.
+    fn discard(&mut self, envelope: &Envelope<P::Message>) {
+        while self.world.node(envelope.to).next_effect().is_none()
+            && let Some(message) = self.in_flight(envelope)
+        {
+            self.take(Action::Deliver(message));
+        }
+    }
+
+    /// Finds the message that a step refers to.
     fn message(&self, envelope: &Envelope<P::Message>) -> Option<MessageId> {
+        let message = self.in_flight(envelope);
+        debug_assert!(message.is_some() || !self.plan.is_exact, "the model has it in flight");
+        message
+    }
+
+    fn in_flight(&self, envelope: &Envelope<P::Message>) -> Option<MessageId> {
         let flights = self.world.network().flights();
         let flight = flights.iter().find(|flight| {
             (flight.from, flight.to) == (envelope.from, envelope.to)
                 && flight.message == envelope.message
         });
-        debug_assert!(flight.is_some(), "the world goes where its model went");
         flight.map(|flight| flight.id)
     }
 }

@@ -9,6 +9,8 @@
 //! - A process that is alone on its machine finishes its pending effects, or crashes, before any other process acts (a
 //!   persistent set, Godefroid 1996). The exception is where the interleaving could affect a property ([`pauses`]).
 //! - Identical messages in flight are counted only up to a cap ([`Copies`]).
+//!
+//! A [`Reduction`] can shrink it further.
 
 mod copies;
 mod cuts;
@@ -19,37 +21,46 @@ mod obligations;
 mod packed;
 mod pause;
 mod processes;
+mod protocol_processes;
+mod reduced;
 mod searched;
 mod successors;
 mod symmetry;
 mod timing;
+mod undeliverable;
 
 use alloc::{boxed::Box, vec::Vec};
 use core::{convert::Infallible, fmt};
 
 use environment::{EnvironmentState, EnvironmentStep, EnvironmentTable};
-use interner::{Interner, Memo};
 use node_transitions::{Change, NodeTransitions};
-use processes::{Activity, NodeView, ProcessesOf, Stimulus};
 use searched::Searched;
 use symmetry::Symmetry;
 
 pub(super) use copies::Copies;
 pub(crate) use copies::MAX_COPIES;
 pub(crate) use cuts::MAX_SPLIT_MACHINES;
+pub(super) use interner::{Interner, Memo};
 pub(super) use obligations::Obligations;
 pub(super) use packed::{Move, Packed};
 pub(super) use pause::pauses;
 pub use processes::Envelope;
+pub(super) use processes::{
+    Activity, Beginning, Detail, MakeProcesses, NodeView, Processes, SharedProcesses, Stimulus,
+};
+pub(super) use protocol_processes::ProcessesOf;
+pub(super) use reduced::Reduction;
 
 use super::{
     goal::Target,
     query::{Query, QueryError},
+    replay::Plan,
 };
 use crate::{
     analysis::verdict::{Monitor, PropertySet},
     fault::{Budget, Fault, FaultKind},
     protocol::{ProcessId, ProcessSet, Protocol, Reached, Setup, Work},
+    protocols::Visit,
     scenario::{Invalid, Scenario, WorkOutcomes},
 };
 
@@ -62,19 +73,41 @@ const FIRST: usize = 2;
 const INEXACT: usize = 32;
 
 /// The longest log that a search extends. Each reaction copies the log, so an endless one would take hours to fill memory.
-const MAX_RECORDS: usize = 128;
+pub(super) const MAX_RECORDS: usize = 128;
 
 /// An unpacked state, wide enough for the largest supported run. The search stores states in [packed](Packed) form.
 type Row = [u32; INEXACT + 1];
 
-/// A pointer to [`Schedules::new`], instantiated for one protocol.
-pub(super) type MakeSchedules = fn(&Query, Target) -> Schedules;
+/// The choices from which a model is built, apart from the query.
+#[derive(Clone)]
+pub(super) struct Recipe {
+    pub(super) make_processes: MakeProcesses,
+    pub(super) reduction: Reduction,
+    /// Whether a run ends as soon as it can no longer violate non-triviality.
+    pub(super) ends_at_failure: bool,
+}
+
+impl Recipe {
+    /// Returns the recipe for the exact model of a scenario's protocol.
+    pub(super) fn exact(scenario: &Scenario) -> Self {
+        struct Make;
+        impl Visit for Make {
+            type Out = MakeProcesses;
+            fn visit<P: Protocol>(self) -> MakeProcesses {
+                ProcessesOf::<P>::shared
+            }
+        }
+        let make_processes = scenario.protocol.with(Make);
+        Self { make_processes, reduction: Reduction::None, ends_at_failure: false }
+    }
+}
 
 /// The model of all schedules that a query allows.
 pub(super) struct Schedules {
     setup: Setup,
     query: Query,
     target: Target,
+    recipe: Recipe,
     /// The properties whose violation the target asks about.
     covered: PropertySet,
     pub(super) copies: Copies,
@@ -125,7 +158,7 @@ impl<L> ScheduleStep<L> {
     }
 
     /// Converts the step's message reference.
-    fn map_message<N>(&self, message: impl Fn(&L) -> N) -> ScheduleStep<N> {
+    pub(super) fn map_message<N>(&self, message: impl Fn(&L) -> N) -> ScheduleStep<N> {
         match self {
             Self::Advance(id) => ScheduleStep::Advance(*id),
             Self::Deliver(it) => ScheduleStep::Deliver(message(it)),
@@ -149,9 +182,15 @@ impl<L: fmt::Debug> fmt::Display for ScheduleStep<L> {
 }
 
 impl Schedules {
-    /// Creates the model for a query and its [target](Query::target). The scenario must use protocol `P`.
-    pub(super) fn new<P: Protocol>(query: &Query, target: Target) -> Self {
+    /// Creates the model for a query and its [target](Query::target).
+    pub(super) fn new(query: &Query, target: Target, recipe: &Recipe) -> Self {
         let setup = query.scenario.setup();
+        let make = |detail| (recipe.make_processes)(&setup, &query.budget, detail);
+        let processes = match &recipe.reduction {
+            Reduction::None => make(Detail::Full),
+            Reduction::Undeliverable => make(Detail::Relevant),
+            Reduction::Tables(tables) => tables.processes.clone(),
+        };
         let outcomes = query.scenario.work_outcomes(&setup);
         let mut schedules = Self {
             symmetry: if query.symmetry {
@@ -162,10 +201,8 @@ impl Schedules {
             outcomes,
             is_truncated: false,
             initial: [0; _],
-            transitions: NodeTransitions::new(Box::new(ProcessesOf::<P>::new(
-                &setup,
-                &query.budget,
-            ))),
+            transitions: NodeTransitions::new(processes),
+            recipe: recipe.clone(),
             networks: Interner::new(),
             deliveries: Memo::new(),
             environments: EnvironmentTable::new(query.timing.into()),
@@ -190,7 +227,8 @@ impl Schedules {
         self.initial[REST] = self.environments.begin(&self.setup, &self.query, &events);
         self.initial[FIRST..FIRST + nodes.len()].copy_from_slice(&nodes);
         let settled = self.settled(self.initial);
-        self.initial = self.with_overdue_timers(settled);
+        let marked = self.with_overdue_timers(settled);
+        self.initial = self.reduced(marked);
     }
 
     fn node(&self, state: &Row, id: ProcessId) -> &NodeView {
@@ -297,21 +335,17 @@ impl Schedules {
         cuts::check_size(setup, budget)
     }
 
-    /// Returns a scenario that replays these steps and then continues normally.
+    /// Returns a scenario that follows a plan and then continues normally.
     ///
     /// # Errors
-    /// If the steps need more interventions than a scenario allows.
-    pub(super) fn scenario(
-        &self,
-        query: &Query,
-        steps: &[ScheduleStep],
-    ) -> Result<Scenario, Invalid> {
-        self.transitions.processes().scenario(query, steps)
+    /// If the plan needs more interventions than a scenario allows.
+    pub(super) fn scenario(&self, plan: &Plan) -> Result<Scenario, Invalid> {
+        self.transitions.processes.borrow().scenario(&self.query, plan)
     }
 
     /// Returns the coverage of the Lab program so far.
-    pub(super) fn reached(&self) -> &Reached {
-        self.transitions.processes().reached()
+    pub(super) const fn reached(&self) -> &Reached {
+        &self.transitions.reached
     }
 
     /// Returns whether a state reaches the goal, given its blocked processes.

@@ -143,6 +143,7 @@ impl SearchSettings {
         for (is_so, word) in [
             (self.budget.total_failure, "total-failure"),
             (self.budget.partial_cuts, "partial-cuts"),
+            (self.budget.unbounded, "unbounded"),
             (self.budget.all_votes, "votes=all"),
             (self.timing == Timing::Asynchronous, "async"),
             (self.grain == Grain::Step, "step"),
@@ -188,6 +189,7 @@ impl SearchSettings {
         match (name.to_ascii_lowercase().as_str(), value) {
             ("total-failure", None) => self.budget.total_failure = true,
             ("partial-cuts", None) => self.budget.partial_cuts = true,
+            ("unbounded", None) => self.budget.unbounded = true,
             ("votes", Some(votes)) if votes.eq_ignore_ascii_case("all") => {
                 self.budget.all_votes = true;
             }
@@ -250,6 +252,7 @@ mod tests {
                 total_failure: true,
                 all_votes: true,
                 partial_cuts: true,
+                unbounded: true,
                 work_failures: 2,
                 ..Budget::default()
             },

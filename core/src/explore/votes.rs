@@ -6,7 +6,7 @@ use super::{
     Exploration, Goal, Grain, Query, QueryError, QueryLimit, QueryResult, Target,
     queries::{NO_PROGRESS, together},
     refinement::{self, OneSearch},
-    schedules::{MakeSchedules, Schedules},
+    schedules::{Recipe, Schedules},
 };
 use crate::{
     analysis::verdict::PropertySet,
@@ -53,7 +53,7 @@ fn combinations(scenario: &Scenario, alike: bool, most: usize) -> Option<Vec<Sce
 /// The search of a whole query. Only one combination of votes is in memory at a time.
 pub(super) struct EveryVote {
     target: Target,
-    make_schedules: MakeSchedules,
+    recipe: Recipe,
     /// The queries that have not been started, last first.
     waiting: Vec<Query>,
     current: Option<Box<dyn OneSearch>>,
@@ -65,17 +65,17 @@ pub(super) struct EveryVote {
 }
 
 impl EveryVote {
-    pub(super) fn new(query: &Query, target: Target) -> Result<Self, QueryError> {
+    pub(super) fn new(query: &Query, target: Target, recipe: Recipe) -> Result<Self, QueryError> {
         struct Ask<'a>(&'a Setup);
         impl Visit for Ask<'_> {
-            type Out = (MakeSchedules, bool);
+            type Out = bool;
             fn visit<P: Protocol>(self) -> Self::Out {
-                (Schedules::new::<P>, P::interchangeable(self.0))
+                P::interchangeable(self.0)
             }
         }
         query.check()?;
         let setup = query.scenario.setup();
-        let (make_schedules, interchangeable) = query.scenario.protocol.with(Ask(&setup));
+        let interchangeable = query.scenario.protocol.with(Ask(&setup));
         if query.symmetry && !interchangeable {
             return Err(QueryError::NotInterchangeable);
         }
@@ -96,7 +96,7 @@ impl EveryVote {
         Ok(Self {
             waiting: scenarios.into_iter().rev().map(voted).collect(),
             target,
-            make_schedules,
+            recipe,
             current: None,
             answer: QueryResult::None,
             unproved: 0,
@@ -110,7 +110,7 @@ impl Exploration for EveryVote {
     fn advance(&mut self, states: u32) -> Progress {
         let search = self.current.take().or_else(|| {
             let query = self.waiting.pop()?;
-            Some(refinement::start(query, self.target.clone(), self.make_schedules))
+            Some(refinement::start(query, self.target.clone(), self.recipe.clone()))
         });
         let Some(mut search) = search else { return self.progress };
         let progress = together(&self.progress, search.advance(states));

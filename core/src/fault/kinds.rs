@@ -241,6 +241,10 @@ pub struct Budget {
     /// splits the whole network in two.
     #[serde(default)]
     pub partial_cuts: bool,
+    /// Whether any number of crashes, recoveries, lost and duplicated messages, partitions and timeouts may occur, under
+    /// asynchronous timing. Any other kind of fault is unlimited if its count is not 0. Only safety can be checked.
+    #[serde(default)]
+    pub unbounded: bool,
 }
 
 impl Default for Budget {
@@ -268,6 +272,7 @@ impl Budget {
         work_failures: 0,
         all_votes: false,
         partial_cuts: false,
+        unbounded: false,
     };
 
     /// Returns the limit for a kind, or 0 if the kind is not budgeted.
@@ -305,12 +310,13 @@ impl Budget {
 
     /// Returns whether the budget allows a fault that stops a machine.
     pub fn halts(&self) -> bool {
-        BUDGET_KINDS.iter().any(|info| info.kind.info().halts && self.count(info.kind) > 0)
+        self.unbounded
+            || BUDGET_KINDS.iter().any(|info| info.kind.info().halts && self.count(info.kind) > 0)
     }
 
     /// Returns whether the budget allows any fault or repair.
     pub fn has_faults(&self) -> bool {
-        BUDGET_KINDS.iter().any(|info| self.count(info.kind) > 0)
+        self.unbounded || BUDGET_KINDS.iter().any(|info| self.count(info.kind) > 0)
     }
 
     /// Returns whether the budget can cause a failure. Ignores repairs, and log faults because they require a crash.
@@ -322,6 +328,22 @@ impl Budget {
     pub(crate) const fn without_faults(self) -> Self {
         let Self { timeouts, total_failure, all_votes, partial_cuts, .. } = self;
         Self { timeouts, total_failure, all_votes, partial_cuts, ..Self::NONE }
+    }
+
+    /// Returns the budget with the largest count for every kind that is [unbounded](Self::unbounded).
+    #[must_use]
+    pub fn with_counts(mut self) -> Self {
+        if self.unbounded {
+            [self.crashes, self.recoveries, self.losses, self.duplicates, self.cuts, self.heals] =
+                [1; 6];
+            for info in BUDGET_KINDS {
+                if let Some(count @ 1..) = self.count_mut(info.kind) {
+                    *count = u8::MAX;
+                }
+            }
+            (self.timeouts, self.total_failure, self.partial_cuts) = (None, true, true);
+        }
+        Self { unbounded: false, ..self }
     }
 
     /// Deducts one fault of this kind.
@@ -340,6 +362,15 @@ impl Budget {
 /// Formats the non-zero counts, if any: `at most 1 crash, at most 2 lost messages`.
 impl core::fmt::Display for Budget {
     fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
+        if self.unbounded {
+            f.write_str("any number of ")?;
+            let counts = self.with_counts();
+            let kinds = BUDGET_KINDS.iter().filter(|info| counts.count(info.kind) > 0);
+            for (place, info) in kinds.enumerate() {
+                write!(f, "{}{}", if place == 0 { "" } else { ", " }, info.many)?;
+            }
+            return f.write_str(" and timeouts");
+        }
         let mut separator = "";
         for info in BUDGET_KINDS {
             let count = self.count(info.kind);

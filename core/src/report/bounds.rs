@@ -10,7 +10,7 @@ use alloc::{
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    explore::{Check, Exploration, Grain, MAX_SPLIT_MACHINES, Query, QueryResult, Timing},
+    explore::{Check, Claim, Exploration, Grain, MAX_SPLIT_MACHINES, Query, QueryResult, Timing},
     protocol::{MistakeInfo, OptionKind, ProtocolFamily, WorkOutcome},
     scenario::Scenario,
 };
@@ -33,6 +33,8 @@ pub(super) fn bounds(check: &Check) -> Vec<BoundReport> {
         format!("violates {properties} with an order of events that this search did not cover")
     });
     let is_about_ending = check.target.is_about_liveness() || check.target.is_about_blocking();
+    let is_answered_by_proof =
+        query.budget.unbounded || (check.proof.is_some() && check.result == QueryResult::None);
     let bounds = [
         ("Protocol", Some(protocol(scenario))),
         ("Mistake", mistake(scenario).map(|it| format!("{}: {}", it.id, it.about))),
@@ -40,9 +42,10 @@ pub(super) fn bounds(check: &Check) -> Vec<BoundReport> {
         ("Votes", Some(searched_votes(check))),
         ("Faults", Some(faults(query))),
         ("Timing", Some(timing(query))),
+        ("Proof", proof(check)),
         (
             "Retries",
-            scenario.program.is_none().then(|| {
+            (scenario.program.is_none() && !is_answered_by_proof).then(|| {
                 "a retry and its original count as one message while both are in flight".into()
             }),
         ),
@@ -127,6 +130,39 @@ fn size(scenario: &Scenario) -> String {
     counted(scenario.votes.len(), noun)
 }
 
+/// Returns the size, with the options that bound the retries.
+pub(super) fn size_and_retries(scenario: &Scenario) -> String {
+    let (info, mut words) = (scenario.info(), size(scenario));
+    for place in info.small_search.iter().filter_map(|(id, _)| info.option(id)) {
+        let (name, value) = (info.options[place].name.to_lowercase(), scenario.options.get(place));
+        words.extend([", ", &name, ": ", &value.to_string()]);
+    }
+    words
+}
+
+/// Describes how far a monotonic proof goes beyond the fault budget.
+fn proof(Check { query: Query { budget, .. }, proof, .. }: &Check) -> Option<String> {
+    let (claim, ids) = proof.as_ref().filter(|_| !budget.unbounded)?;
+    let subject = match (claim, &ids[..]) {
+        (Claim::NonBlocking, _) => {
+            return Some(
+                "the result also holds with any number of lost and duplicated messages".into(),
+            );
+        }
+        (Claim::Safety, []) => return None,
+        (Claim::Safety, [id]) => format!("{id} also holds"),
+        (Claim::Safety, ids) => format!("{} also hold", ids.join(", ")),
+    };
+    let crashes = match (budget.crashes, budget.recoveries) {
+        (0, _) => "",
+        (_, 0) => "crashes, ",
+        _ => "crashes, recoveries, ",
+    };
+    Some(format!(
+        "{subject} with any number of {crashes}lost messages, duplicates and partitions, under any timing"
+    ))
+}
+
 fn counted(count: usize, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
@@ -134,6 +170,9 @@ fn counted(count: usize, noun: &str) -> String {
 fn faults(Query { scenario, budget, grain, .. }: &Query) -> String {
     if !budget.can_fail() {
         return "none".into();
+    }
+    if budget.unbounded {
+        return budget.to_string();
     }
     let (counts, machines) = (budget.to_string(), scenario.setup().machines().len());
     let mut parts = vec![counts.as_str()];
@@ -161,13 +200,15 @@ fn faults(Query { scenario, budget, grain, .. }: &Query) -> String {
 }
 
 fn timing(query: &Query) -> String {
-    let mut words = String::from(match query.timing {
+    let Query { budget, timing, .. } = query;
+    let timing = if budget.unbounded { Timing::Asynchronous } else { *timing };
+    let mut words = String::from(match timing {
         Timing::Synchronous => {
             "synchronous: timeouts are longer than any sequence of messages and local work"
         }
         Timing::Asynchronous => "asynchronous: a timer may fire at any time",
     });
-    if let Some(timeouts) = query.budget.timeouts {
+    if let Some(timeouts) = budget.with_counts().timeouts {
         words.extend(["; at most ", &counted(timeouts.into(), "timeout")]);
     }
     words

@@ -4,7 +4,11 @@ use alloc::{format, string::String, vec::Vec};
 
 use serde::{Deserialize, Serialize};
 
-use super::{BoundReport, SearchReport, bounds::bounds, interventions};
+use super::{
+    BoundReport, SearchReport, SearchResult,
+    bounds::{bounds, size_and_retries},
+    interventions,
+};
 use crate::{
     analysis::verdict::PropertyKind,
     explore::{Check, Finding, Query, QueryResult, Target},
@@ -22,6 +26,37 @@ pub struct CheckReport {
     pub properties: Vec<PropertyReport>,
     /// The assumptions under which the results hold.
     pub bounds: Vec<BoundReport>,
+    /// The results for fewer participants or retries, the smallest first. Empty if the check itself is conclusive.
+    #[serde(default)]
+    pub smaller_cases: Vec<CaseReport>,
+}
+
+/// The result for a smaller case of a check, with the same goal, faults and timing.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(tsify::Tsify), tsify(missing_as_null))]
+pub struct CaseReport {
+    /// The size of the case, such as `3 participants, ballots per leader: 1`.
+    pub size: String,
+    /// Either `found` or `none`.
+    pub result: SearchResult,
+    /// The result as a sentence.
+    pub sentence: String,
+    /// A sentence explaining the witness.
+    pub why: Option<String>,
+    /// A link to the witness, if there is one and its program fits in a link.
+    pub link: Option<String>,
+}
+
+impl CaseReport {
+    /// Reports the smaller cases that a check has answered so far, the smallest first.
+    pub fn all(check: &Check) -> Vec<Self> {
+        let cases = check.smaller_cases().iter().filter_map(|(query, result, progress)| {
+            let SearchReport { result, sentence, why, link, .. } =
+                SearchReport::new(query, result, progress)?;
+            Some(Self { size: size_and_retries(&query.scenario), result, sentence, why, link })
+        });
+        cases.collect()
+    }
 }
 
 /// A row of the verdict table.
@@ -81,6 +116,10 @@ impl CheckReport {
             search: search.unwrap_or_else(|| SearchReport::stopped(query, progress)),
             properties: check.properties.iter().map(|it| PropertyReport::new(check, it)).collect(),
             bounds: bounds(check),
+            smaller_cases: match result {
+                QueryResult::Found(_) | QueryResult::None => Vec::new(),
+                QueryResult::Unfinished | QueryResult::Limit(_) => CaseReport::all(check),
+            },
         }
     }
 }

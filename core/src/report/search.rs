@@ -189,6 +189,9 @@ pub(super) fn property_labels(query: &Query, ids: &[&str]) -> String {
 fn scope(query: &Query, is_found: bool) -> String {
     let mut scope = String::from(match (query.budget.can_fail(), is_found) {
         (false, _) => " without faults",
+        (true, false) if query.budget.unbounded => {
+            " with any number of faults, within these bounds"
+        }
         (true, false) => " within these bounds",
         (true, true) => "",
     });
@@ -206,7 +209,9 @@ fn covered(query: &Query, result: SearchResult, progress: &Progress) -> String {
         SearchResult::None => {
             format!("{searched}: all {states} states explored, in every order of events.")
         }
-        SearchResult::Limit | SearchResult::Stopped if progress.outcome == SearchOutcome::Holds => {
+        SearchResult::Limit | SearchResult::Stopped
+            if progress.outcome == SearchOutcome::Holds || progress.complete_depth == 0 =>
+        {
             format!("{searched}: {states} states explored, without a conclusion.")
         }
         SearchResult::Limit | SearchResult::Stopped => format!(

@@ -3,14 +3,14 @@
 use alloc::vec::Vec;
 
 use super::{
-    ProgramReason, PropertyKind, PropertySet, Reason, Ruling, atomic_commit, faults::Faults,
-    program::RUNS, rule::Future, saga, transactions,
+    ProgramReason, PropertyKind, PropertySet, Reason, Ruling, Summary, atomic_commit,
+    faults::Faults, program::RUNS, rule::Future, saga, transactions,
 };
 use crate::{
-    event::Event,
+    event::{Event, Loss, MessageId},
     protocol::{
-        Decision, Names, ProcessId, ProcessSet, PropertyInfo, ProtocolFamily, ProtocolInfo, Role,
-        Setup, WorkOutcome,
+        Decision, Names, OutcomeStatus, ProcessId, ProcessSet, PropertyInfo, ProtocolFamily,
+        ProtocolInfo, Purpose, Role, Setup, WorkOutcome,
     },
 };
 
@@ -75,6 +75,56 @@ impl Monitor {
                 | Event::WorkBegan { .. }
                 | Event::RivalWaits { .. }
         )
+    }
+
+    /// Returns an event with the same effect on every monitor, but without the details that no rule reads.
+    pub(crate) fn essence(mut event: Event) -> Event {
+        match &mut event {
+            Event::Changed { status, was, .. } => {
+                (status.facts, *was) = (Vec::new(), OutcomeStatus::Undecided);
+            }
+            Event::Sent { message, name, again, .. } => {
+                (*message, *name, *again) = (MessageId(0), "".into(), false);
+            }
+            Event::Wrote { name, purpose, .. } => (*name, *purpose) = ("".into(), Purpose::Prepare),
+            Event::Armed { timer, .. } | Event::TimedOut { timer, .. } => timer.attempt = 0,
+            Event::Crashed { lost_records, .. } => *lost_records = 0,
+            _ => {}
+        }
+        event
+    }
+
+    /// Creates a monitor for runs in which something has already failed. It never reports a violation of
+    /// non-triviality, and judges every other safety property as usual.
+    pub(crate) fn after_failure(info: &ProtocolInfo, setup: &Setup) -> Self {
+        let mut monitor = Self::new(info, setup);
+        monitor.see(setup, &Event::Lost { message: MessageId(0), why: Loss::Dropped });
+        monitor
+    }
+
+    /// Returns a copy that is to see only the events of one process, or `None` if the family's rules depend on the
+    /// order of events at different processes. See [`Summary`].
+    pub(crate) fn isolated(&self, setup: &Setup, id: ProcessId) -> Option<Self> {
+        let mut monitor = self.clone();
+        let Memory::AtomicCommit(observed) = &mut monitor.memory else { return None };
+        observed.isolate(setup, id);
+        Some(monitor)
+    }
+
+    /// Returns the summary of an [isolated](Self::isolated) process.
+    pub(crate) fn summary(mut self, setup: &Setup, id: ProcessId) -> Summary {
+        let Memory::AtomicCommit(observed) = &mut self.memory else { return Summary::default() };
+        let facts = observed.summarise(setup, id);
+        Summary { violated: self.violated(setup), facts }
+    }
+
+    /// Returns whether non-triviality can no longer be violated, because of a failure or a refusal.
+    pub(crate) const fn may_give_up(&self) -> bool {
+        match &self.memory {
+            Memory::AtomicCommit(observed) => observed.excuse().is_some(),
+            Memory::Saga(observed) => observed.excuse().is_some(),
+            Memory::Transactions(_) => true,
+        }
     }
 
     /// Returns whether work that always has this outcome counts as an unrepaired failure. In a built-in saga, this

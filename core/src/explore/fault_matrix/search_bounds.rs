@@ -1,40 +1,34 @@
-//! Reduced fault budgets for protocols whose state space is too large to search in full.
+//! The sizes and fault budgets of each cell of the fault matrix.
 
-use alloc::{vec, vec::Vec};
+use alloc::vec::Vec;
 
-use super::{Budget, FaultClass, Goal};
+use super::{Budget, FaultClass, Goal, Row, Timing};
 
-/// The restrictions on a row's searches. They only exclude runs, so any witness remains valid.
+/// The number of participants with which a protocol is checked wherever that is feasible.
+pub(super) const REALISTIC: u8 = 3;
+
+/// A number of participants, a fault budget and a timing assumption.
+pub(super) type Case = (u8, Budget, Timing);
+
+/// The kind of protocol in a row, which determines where its searches differ from those of the other rows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SearchBounds {
-    /// No restrictions.
+    /// A protocol that needs no special options.
     Whole,
-    /// Restrictions for quorum protocols, whose election numbers multiply the state space.
+    /// A quorum protocol, whose election numbers multiply the state space.
     Quorums,
-    /// Restrictions for Paxos Commit. Even two leaders with one ballot each and three acceptors produce too many
-    /// interleavings to search.
+    /// Paxos Commit, whose ballots multiply the state space.
     Ballots,
 }
 
 impl SearchBounds {
-    /// Describes how the search differs from [`FaultClass::about`].
+    /// Describes a restriction that applies to every cell of the row. See also [`FaultClass::exception`].
     pub const fn restriction(self) -> Option<&'static str> {
         match self {
-            Self::Whole => None,
-            Self::Quorums => Some(
-                "The full search has too many states, so smaller bounds apply. Safety is checked with one crash and \
-                    recovery in F2, one permanent partition in F4, and two timeouts in F5 and F6. Blocking is \
-                    checked in F2 with one crash and recovery and with two permanent crashes, and in F5 and F6 with \
-                    one participant.",
-            ),
-            Self::Ballots => Some(
-                "The full search has too many states, so smaller bounds apply: one participant, F = 1, a separate \
-                    machine per process, and one ballot for each of the two leaders. The leader starts the \
-                    transaction, and at most one process recovers. Safety is checked with unlimited timeouts in F0 \
-                    and for a single crash in F1, with no timeouts when a process recovers, and with one timeout \
-                    otherwise. Blocking is checked with one crash in F1 and one permanent partition in F4. It is \
-                    not checked in F2, F3, F5 or F6.",
-            ),
+            Self::Whole | Self::Quorums => None,
+            Self::Ballots => {
+                Some("There are three acceptors, and each of the two leaders may start one ballot.")
+            }
         }
     }
 
@@ -42,87 +36,86 @@ impl SearchBounds {
     pub(super) const fn options(self) -> &'static [(&'static str, u8)] {
         match self {
             Self::Whole | Self::Quorums => &[],
-            Self::Ballots => &[("faults", 1), ("initiator", 0), ("machines", 2), ("rounds", 1)],
-        }
-    }
-
-    /// Returns the number of participants to search, for a row with `of` participants.
-    pub(super) const fn participants(self, of: u8, class: FaultClass, goal: &Goal) -> u8 {
-        match (self, class, goal) {
-            (
-                Self::Quorums,
-                FaultClass::Asynchrony | FaultClass::AsynchronyAndCrash,
-                Goal::Blocked,
-            ) => 1,
-            _ => of,
-        }
-    }
-
-    /// Returns the reduced budgets of a class.
-    pub(super) fn restrict(
-        self,
-        class: FaultClass,
-        goal: &Goal,
-        budgets: Vec<Budget>,
-    ) -> Vec<Budget> {
-        match (self, goal) {
-            (Self::Whole, _) => budgets,
-            (Self::Quorums, Goal::Blocked) => blocked_quorums(class, budgets),
-            (Self::Quorums, _) => safe_quorums(class, budgets),
-            (Self::Ballots, Goal::Blocked) => blocked_ballots(class, budgets),
-            (Self::Ballots, _) => safe_ballots(class, budgets),
+            Self::Ballots => &[("rounds", 1)],
         }
     }
 }
 
-fn blocked_quorums(class: FaultClass, mut budgets: Vec<Budget>) -> Vec<Budget> {
-    if class == FaultClass::CrashRecovery {
-        for budget in budgets.iter_mut().skip(1) {
-            budget.recoveries = 0;
+/// A cell whose searches differ from the rest of its column.
+pub(super) struct Exception {
+    pub(super) why: &'static str,
+    /// The cases that replace the usual ones, for safety and for blocking.
+    safety: Option<&'static [Case]>,
+    blocking: Option<&'static [Case]>,
+}
+
+const fn crashes(participants: u8, crashes: u8, recoveries: u8) -> Case {
+    (participants, Budget { crashes, recoveries, ..Budget::NONE }, Timing::Synchronous)
+}
+
+const fn blocking(why: &'static str, cases: &'static [Case]) -> Exception {
+    Exception { why, safety: None, blocking: Some(cases) }
+}
+
+const QUORUM_RECOVERY: Exception = blocking(
+    "Blocking is searched with two permanent crashes instead of two crashes and two recoveries.",
+    &[crashes(2, 1, 1), crashes(2, 2, 0)],
+);
+const QUORUM_ASYNCHRONY: Exception = blocking(
+    "Blocking is searched with two permanent crashes and synchronous timing, because one crash leaves a quorum.",
+    &[crashes(2, 2, 0)],
+);
+const MINORITY_CRASH: Exception = blocking(
+    "Blocking is searched with one crash, because Paxos Commit with three acceptors tolerates only one.",
+    &[crashes(2, 1, 0), crashes(REALISTIC, 1, 0)],
+);
+const COMPETING_BALLOTS: Exception =
+    blocking("Blocking is not searched, because competing ballots produce too many states.", &[]);
+const ELECTED_RECOVERY: Exception = Exception {
+    why: "Only two participants are searched, because three produce too many states.",
+    safety: Some(&[crashes(2, 1, 1), crashes(2, 2, 2)]),
+    blocking: None,
+};
+const FALSE_SUSPICION: Exception = Exception {
+    why: "With three participants and two crashes, a search finds a disagreement. In that run one participant times out \
+        twice before another times out once, and so wrongly suspects it. The published result assumes that this cannot \
+        happen.",
+    safety: None,
+    blocking: None,
+};
+
+pub(super) fn exception(row: &Row, class: FaultClass) -> Option<&'static Exception> {
+    use FaultClass::{AsynchronyAndCrash, CrashRecovery, CrashStop, Omission};
+    Some(match (row.extent, row.variant, class) {
+        (SearchBounds::Quorums, _, CrashRecovery) => &QUORUM_RECOVERY,
+        (SearchBounds::Quorums, _, AsynchronyAndCrash) => &QUORUM_ASYNCHRONY,
+        (SearchBounds::Ballots, _, CrashStop) => &MINORITY_CRASH,
+        (SearchBounds::Ballots, _, CrashRecovery | Omission | AsynchronyAndCrash) => {
+            &COMPETING_BALLOTS
         }
-    }
-    budgets
+        (_, "3pc", CrashRecovery) => &ELECTED_RECOVERY,
+        (_, "3pc" | "3pc-recovered-vote", CrashStop) => &FALSE_SUSPICION,
+        _ => return None,
+    })
 }
 
-fn safe_quorums(class: FaultClass, mut budgets: Vec<Budget>) -> Vec<Budget> {
-    match class {
-        FaultClass::Asynchrony | FaultClass::AsynchronyAndCrash => {
-            for budget in &mut budgets {
-                budget.timeouts = Some(2);
-            }
-        }
-        FaultClass::CrashRecovery | FaultClass::Partition => budgets.truncate(1),
-        FaultClass::None | FaultClass::CrashStop | FaultClass::Omission => {}
+/// Returns the cases of a cell, the smallest first: every budget of the class with the row's participants, and then the
+/// smallest budget with [`REALISTIC`] participants.
+pub(super) fn cases(row: &Row, class: FaultClass, goal: &Goal) -> Vec<Case> {
+    let (is_blocking, published) = (*goal == Goal::Blocked, row.published(class));
+    if is_blocking && !published.safe && published.blocking.is_none() {
+        // Nothing is published about blocking where a protocol is unsafe, and these searches are the largest.
+        return Vec::new();
     }
-    budgets
-}
-
-/// Restricts the budgets for blocking, which needs unlimited timeouts. Skips cases in which both leaders then start
-/// ballots in every order, or in which the ballot limit would cause the blocking.
-fn blocked_ballots(class: FaultClass, mut budgets: Vec<Budget>) -> Vec<Budget> {
-    match class {
-        FaultClass::None => {}
-        FaultClass::CrashStop | FaultClass::Partition => budgets.truncate(1),
-        _ => budgets.clear(),
+    if let Some(cases) =
+        exception(row, class).and_then(|it| if is_blocking { it.blocking } else { it.safety })
+    {
+        return cases.into();
     }
-    budgets
-}
-
-/// Restricts the budgets for safety. A timeout, or a request from a recovered participant, lets a leader start a ballot
-/// that competes with ballot 0.
-fn safe_ballots(class: FaultClass, budgets: Vec<Budget>) -> Vec<Budget> {
-    let whole = |budget: Budget| vec![budget];
-    let stays = |budget: Budget| vec![Budget { recoveries: 0, timeouts: Some(1), ..budget }];
-    let returns = |budget: Budget| vec![Budget { recoveries: 1, timeouts: Some(0), ..budget }];
-    let left = |budget: Budget| match class {
-        FaultClass::None => whole(budget),
-        FaultClass::CrashStop if budget.crashes == 1 => whole(budget),
-        FaultClass::CrashStop
-        | FaultClass::Omission
-        | FaultClass::Partition
-        | FaultClass::Asynchrony => stays(budget),
-        FaultClass::CrashRecovery => returns(budget),
-        FaultClass::AsynchronyAndCrash => [stays(budget), returns(budget)].concat(),
-    };
-    budgets.into_iter().flat_map(left).collect()
+    let (budgets, timing) = class.budgets();
+    // A search for blocking cannot stop early, and no monotonic proof applies to the other classes.
+    let grows = !is_blocking
+        || matches!(class, FaultClass::None | FaultClass::CrashStop | FaultClass::Asynchrony);
+    let larger = (grows && row.participants < REALISTIC).then_some((REALISTIC, budgets[0], timing));
+    budgets.iter().map(|budget| (row.participants, *budget, timing)).chain(larger).collect()
 }

@@ -48,6 +48,8 @@ pub(super) enum EnvironmentStep {
     Heal,
     /// A timer fires; `is_idle` if nothing else could happen.
     Timeout { is_idle: bool },
+    /// The facts that can no longer affect a run are discarded. Holds the processes that are down forever.
+    Forget(ProcessSet),
 }
 
 impl EnvironmentStep {
@@ -221,6 +223,14 @@ impl EnvironmentState {
                 self.left.spend(FaultKind::Heal);
                 self.cuts.clear();
                 self.monitor.see(setup, &Event::Healed);
+            }
+            EnvironmentStep::Forget(gone) => {
+                let mut lost = core::mem::take(&mut self.lost);
+                lost.retain(|(from, to)| !self.is_severed(gone, *from, *to));
+                self.lost = lost;
+                if !self.left.halts() {
+                    self.crashed = ProcessSet::EMPTY;
+                }
             }
             EnvironmentStep::Timeout { is_idle } => {
                 if is_idle {

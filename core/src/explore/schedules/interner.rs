@@ -6,7 +6,8 @@ use core::hash::{Hash, Hasher};
 use crate::num::{bounded, low_half};
 
 /// A set of values, numbered from zero.
-pub(super) struct Interner<T> {
+#[derive(Clone)]
+pub(in crate::explore) struct Interner<T> {
     values: Vec<T>,
     hashes: Vec<u32>,
     /// An open-addressing table. Each slot holds an id plus one, or 0 if it is empty.
@@ -14,22 +15,42 @@ pub(super) struct Interner<T> {
 }
 
 impl<T: Eq + Hash> Interner<T> {
-    pub(super) fn new() -> Self {
+    pub(in crate::explore) fn new() -> Self {
         Self { values: Vec::new(), hashes: Vec::new(), slots: alloc::vec![0; 16] }
     }
 
-    /// Returns the id of a value, interning it if necessary.
-    pub(super) fn number(&mut self, value: T) -> u32 {
-        let hash = hash(&value);
-        let hash = low_half(hash ^ (hash >> 32));
+    /// Creates a set in which `first` has the id 0.
+    pub(in crate::explore) fn starting_with(first: T) -> Self {
+        let mut set = Self::new();
+        set.number(first);
+        set
+    }
+
+    /// Returns the id of a value, or `None` if it has not been interned.
+    pub(in crate::explore) fn find(&self, value: &T) -> Option<u32> {
+        self.lookup(value, hash(value)).ok()
+    }
+
+    /// Returns the id of a value, or else the empty slot for it.
+    fn lookup(&self, value: &T, hash: u32) -> Result<u32, usize> {
         let mut slot = hash as usize & (self.slots.len() - 1);
         while let Some(place) = self.slots[slot].checked_sub(1) {
             let index = place as usize;
-            if self.hashes[index] == hash && self.values[index] == value {
-                return place;
+            if self.hashes[index] == hash && self.values[index] == *value {
+                return Ok(place);
             }
             slot = (slot + 1) & (self.slots.len() - 1);
         }
+        Err(slot)
+    }
+
+    /// Returns the id of a value, interning it if necessary.
+    pub(in crate::explore) fn number(&mut self, value: T) -> u32 {
+        let hash = hash(&value);
+        let slot = match self.lookup(&value, hash) {
+            Ok(number) => return number,
+            Err(slot) => slot,
+        };
         let number = bounded(self.values.len());
         self.slots[slot] = number + 1;
         self.values.push(value);
@@ -40,22 +61,27 @@ impl<T: Eq + Hash> Interner<T> {
         number
     }
 
-    pub(super) const fn len(&self) -> usize {
+    pub(in crate::explore) const fn len(&self) -> usize {
         self.values.len()
     }
 
     /// Returns the value of an id, which must have been assigned.
-    pub(super) fn value(&self, number: u32) -> &T {
+    pub(in crate::explore) fn value(&self, number: u32) -> &T {
         &self.values[number as usize]
     }
 
+    /// Returns all values, in the order of their ids.
+    pub(in crate::explore) fn values(&self) -> &[T] {
+        &self.values
+    }
+
     /// Returns the value of an id, or `None` if it is unassigned.
-    pub(super) fn get(&self, number: usize) -> Option<&T> {
+    pub(in crate::explore) fn get(&self, number: usize) -> Option<&T> {
         self.values.get(number)
     }
 
     /// Returns the approximate memory use in bytes, excluding the values' own allocations.
-    pub(super) fn bytes(&self) -> u64 {
+    pub(in crate::explore) fn bytes(&self) -> u64 {
         let each = self.values.capacity() * size_of::<T>();
         (each + (self.hashes.capacity() + self.slots.capacity()) * size_of::<u32>()) as u64
     }
@@ -74,43 +100,44 @@ impl<T: Eq + Hash> Interner<T> {
 }
 
 /// A memoisation table from tuples of ids to an id.
-pub(super) struct Memo {
+pub(in crate::explore) struct Memo {
     keys: Interner<[u32; 3]>,
     results: Vec<u32>,
 }
 
 impl Memo {
-    pub(super) fn new() -> Self {
+    pub(in crate::explore) fn new() -> Self {
         Self { keys: Interner::new(), results: Vec::new() }
     }
 
     /// Returns the result slot for a key, and whether it still has to be filled by [`Memo::learn`].
-    pub(super) fn place(&mut self, key: [u32; 3]) -> (usize, bool) {
+    pub(in crate::explore) fn place(&mut self, key: [u32; 3]) -> (usize, bool) {
         let place = self.keys.number(key) as usize;
         (place, place >= self.results.len())
     }
 
     /// Returns the result in a filled slot.
-    pub(super) fn result(&self, place: usize) -> u32 {
+    pub(in crate::explore) fn result(&self, place: usize) -> u32 {
         self.results[place]
     }
 
     /// Remembers the result of the newest key.
-    pub(super) fn learn(&mut self, result: u32) -> u32 {
+    pub(in crate::explore) fn learn(&mut self, result: u32) -> u32 {
         self.results.push(result);
         result
     }
 
-    pub(super) fn bytes(&self) -> u64 {
+    pub(in crate::explore) fn bytes(&self) -> u64 {
         self.keys.bytes() + (self.results.capacity() * size_of::<u32>()) as u64
     }
 }
 
 /// Computes a platform-independent hash. Lengths are widened; all other values have a fixed width.
-fn hash<T: Hash>(value: &T) -> u64 {
+fn hash<T: Hash>(value: &T) -> u32 {
     let mut hasher = Mixer(0);
     value.hash(&mut hasher);
-    hasher.finish()
+    let hash = hasher.finish();
+    low_half(hash ^ (hash >> 32))
 }
 
 /// A word-at-a-time multiplicative hash, like rustc's.

@@ -4,12 +4,12 @@ use alloc::{boxed::Box, vec::Vec};
 
 use super::{
     interner::{Interner, Memo},
-    processes::{NodeView, Processes, Reaction, Stimulus},
+    processes::{Beginning, NodeView, Reaction, SharedProcesses, Stimulus},
 };
 use crate::{
     analysis::verdict::Monitor,
     event::Event,
-    protocol::{Names, ProcessId, ProcessSet, Setup, Work, WorkOutcome},
+    protocol::{Names, ProcessId, ProcessSet, Reached, Setup},
 };
 
 /// A transition of one process and its visible effects.
@@ -24,8 +24,11 @@ pub(super) struct Change {
 
 /// The interned process states and messages, and their memoised transitions.
 pub(super) struct NodeTransitions {
-    processes: Box<dyn Processes>,
-    nodes: Vec<NodeView>,
+    pub(super) processes: SharedProcesses,
+    /// The coverage of the Lab program by the transitions so far.
+    pub(super) reached: Reached,
+    /// The states that this search has met. Shared processes may know many more.
+    nodes: Vec<Option<Box<NodeView>>>,
     /// The sender and receiver of each message.
     ends: Vec<(ProcessId, ProcessId)>,
     happenings: Interner<Vec<Event>>,
@@ -34,11 +37,12 @@ pub(super) struct NodeTransitions {
 }
 
 impl NodeTransitions {
-    pub(super) fn new(processes: Box<dyn Processes>) -> Self {
+    pub(super) fn new(processes: SharedProcesses) -> Self {
         let mut happenings = Interner::new();
         happenings.number(Vec::new());
         Self {
             processes,
+            reached: Reached::new(),
             nodes: Vec::new(),
             ends: Vec::new(),
             happenings,
@@ -47,29 +51,36 @@ impl NodeTransitions {
         }
     }
 
-    /// See [`Processes::begin`].
+    /// Begins the transaction, and returns the state id of each process and the resulting events.
     pub(super) fn begin(&mut self, setup: &Setup) -> (Vec<u32>, Vec<Event>) {
-        let begun = self.processes.begin(setup);
-        self.view_new();
-        begun
+        let Beginning { nodes, events, reached } = self.processes.borrow_mut().begin(setup);
+        self.reached.extend(reached);
+        (nodes.into_iter().map(|node| self.cached(node)).collect(), events)
     }
 
-    /// Caches views of the states and messages interned since the last call.
-    fn view_new(&mut self) {
-        while let Some(node) = self.processes.node(self.nodes.len()) {
-            self.nodes.push(node);
+    /// Caches the view of a state for [`Self::node`], and returns its id.
+    pub(super) fn cached(&mut self, node: u32) -> u32 {
+        let place = node as usize;
+        if place >= self.nodes.len() {
+            self.nodes.resize_with(place + 1, || None);
         }
-        while let Some(ends) = self.processes.ends(self.ends.len()) {
+        self.nodes[place].get_or_insert_with(|| Box::new(self.processes.borrow().node(node)));
+        node
+    }
+
+    fn cache_envelopes(&mut self) {
+        while let Some(ends) = self.processes.borrow().ends(self.ends.len()) {
             self.ends.push(ends);
         }
     }
 
-    pub(super) fn processes(&self) -> &dyn Processes {
-        &*self.processes
+    pub(super) fn node(&self, number: u32) -> &NodeView {
+        self.nodes[number as usize].as_ref().expect("every state in a row is cached")
     }
 
-    pub(super) fn node(&self, number: u32) -> &NodeView {
-        &self.nodes[number as usize]
+    /// Returns the ids of all messages so far.
+    pub(super) fn envelopes(&self) -> core::ops::Range<u32> {
+        0..crate::num::bounded(self.ends.len())
     }
 
     /// Returns the sender and receiver of a message.
@@ -94,16 +105,18 @@ impl NodeTransitions {
         node: u32,
         stimulus: Stimulus,
     ) -> Option<u32> {
-        let (place, new) = self.memo.place([u32::from(id.0), node, code(stimulus)]);
+        let (place, new) = self.memo.place([u32::from(id.0), node, stimulus.code()]);
         if !new {
             return Some(self.memo.result(place)).filter(|number| *number != IMPOSSIBLE);
         }
-        let Some(reaction) = self.processes.react(setup, id, node, stimulus) else {
+        let Some(reaction) = self.processes.borrow_mut().react(setup, id, node, stimulus) else {
             self.memo.learn(IMPOSSIBLE);
             return None;
         };
-        self.view_new();
-        let Reaction { node, mut sent, mut events } = reaction;
+        let Reaction { node, mut sent, mut events, reached, .. } = reaction;
+        self.cached(node);
+        self.cache_envelopes();
+        self.reached.extend(reached);
         sent.sort_unstable();
         events.retain(Monitor::depends_on);
         let happening = self.happenings.number(events);
@@ -112,31 +125,30 @@ impl NodeTransitions {
         Some(self.memo.learn(number))
     }
 
-    /// See [`Processes::awaits`].
+    /// See [`Processes::awaits`](super::Processes::awaits).
     pub(super) fn awaits(&self, setup: &Setup, id: ProcessId, node: u32, kind: u8) -> ProcessSet {
-        self.processes.awaits(setup, id, node, kind)
+        self.processes.borrow().awaits(setup, id, node, kind)
     }
 
-    /// See [`Processes::renamed_node`].
+    /// See [`Processes::renamed_node`](super::Processes::renamed_node).
     pub(super) fn renamed_node(&mut self, node: u32, names: &Names) -> u32 {
-        let renamed = self.processes.renamed_node(node, names);
-        self.view_new();
-        renamed
+        let renamed = self.processes.borrow_mut().renamed_node(node, names);
+        self.cached(renamed)
     }
 
-    /// See [`Processes::renamed_envelope`].
+    /// See [`Processes::renamed_envelope`](super::Processes::renamed_envelope).
     pub(super) fn renamed_envelope(&mut self, envelope: u32, names: &Names) -> u32 {
-        let renamed = self.processes.renamed_envelope(envelope, names);
-        self.view_new();
+        let renamed = self.processes.borrow_mut().renamed_envelope(envelope, names);
+        self.cache_envelopes();
         renamed
     }
 
     /// Returns the approximate memory use in bytes.
     pub(super) fn bytes(&self) -> u64 {
         // What these two point to is taken to be as much again.
-        let nodes = self.nodes.capacity() * size_of::<NodeView>();
+        let nodes = self.nodes.len() * size_of::<NodeView>();
         let changes = self.changes.capacity() * size_of::<Change>();
-        self.processes.bytes()
+        self.processes.borrow().bytes()
             + 2 * (nodes + changes) as u64
             + self.happenings.bytes()
             + self.memo.bytes()
@@ -145,35 +157,3 @@ impl NodeTransitions {
 
 /// The memo entry for an impossible transition.
 const IMPOSSIBLE: u32 = u32::MAX;
-
-/// Encodes a stimulus as a unique number. Three bits hold the kind, and all eight values are in use.
-fn code(stimulus: Stimulus) -> u32 {
-    let (kind, more) = match stimulus {
-        Stimulus::Advance => (0, 0),
-        Stimulus::Receive(envelope) => (1, envelope),
-        Stimulus::Finish(work, outcome) => {
-            let work = match work {
-                Work::Prepare => 0,
-                Work::Step(step) => 0x100 + u32::from(step),
-                Work::Compensate(step) => 0x200 + u32::from(step),
-            };
-            let outcome = match outcome {
-                WorkOutcome::Done => 0,
-                WorkOutcome::Refused => 1,
-                WorkOutcome::ReadOnly => 2,
-                WorkOutcome::Failed => 3,
-            };
-            (2, work << 2 | outcome)
-        }
-        Stimulus::Fire(kind) => (3, u32::from(kind)),
-        Stimulus::Stop { kept } => (4, u32::from(kept)),
-        Stimulus::Restart => (5, 0),
-        Stimulus::Rival => (6, 0),
-        Stimulus::Flush => (6, 1),
-        Stimulus::Wait => (6, 2),
-        Stimulus::Disk(fault) => {
-            (7, fault.number().unwrap_or_default() << 8 | u32::from(fault.kind() as u8))
-        }
-    };
-    more << 3 | kind
-}

@@ -7,7 +7,8 @@ use super::{
     EnvironmentStep, FIRST, INEXACT, Obligations, Row, ScheduleStep, Schedules, Stimulus, node,
 };
 use crate::{
-    checker::{Invariant, Model},
+    checker::{Invariant, Model, Path},
+    explore::replay::{Plan, Planned},
     fault::Fault,
     protocol::ProcessSet,
 };
@@ -38,6 +39,20 @@ impl<const W: usize> Packed<W> {
     pub(in crate::explore) fn leave_out(&mut self, fault: ScheduleStep, state: &[u32; W]) {
         let place = self.0.place(&fault, &unpacked(state));
         self.0.left_out.push((without_flush(fault), place));
+    }
+
+    /// Returns the plan that replays a path in the simulator.
+    pub(in crate::explore) fn plan(&self, path: &Path<[u32; W], Move>) -> Plan {
+        let (mut steps, mut before) = (Vec::new(), &path.initial);
+        for (Move { step, .. }, after) in &path.steps {
+            // A message that is still in flight would make the timeout premature.
+            if matches!(step, ScheduleStep::Fire(..)) {
+                steps.extend(self.0.discarded(&unpacked(before)).into_iter().map(Planned::Discard));
+            }
+            steps.push(Planned::Step(*step));
+            before = after;
+        }
+        Plan { steps, may_pause: self.0.setup.program.is_some(), is_exact: true }
     }
 
     /// See [`Schedules::obligations`].

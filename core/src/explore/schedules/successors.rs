@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use super::{
-    INEXACT, MAX_RECORDS, NETWORK, Row, ScheduleStep, Schedules,
+    INEXACT, MAX_RECORDS, NETWORK, Reduction, Row, ScheduleStep, Schedules,
     cuts::Cut,
     environment::EnvironmentStep,
     node,
@@ -30,13 +30,17 @@ impl Schedules {
             self.is_truncated = true;
             return;
         }
-        if !self.tracks_overdue_timers() {
+        if self.recipe.ends_at_failure && self.rest(&state).monitor.may_give_up() {
+            return;
+        }
+        if !self.tracks_overdue_timers() && matches!(self.recipe.reduction, Reduction::None) {
             return self.steps(state, found);
         }
         let mut steps = Vec::new();
         self.steps(state, &mut |step, after| steps.push((step, after)));
         for (step, after) in steps {
-            found(step, self.with_overdue_timers(after));
+            let marked = self.with_overdue_timers(after);
+            found(step, self.reduced(marked));
         }
     }
 

@@ -128,15 +128,22 @@ mod tests {
     use super::*;
     use crate::{
         checker::{Model, Search, SearchOutcome},
-        explore::{Budget, Grain, Query, Timing, schedules::Packed},
+        explore::{
+            Budget, Grain, Query, Timing,
+            schedules::{Packed, Recipe},
+        },
         protocol::WorkOutcome,
-        protocols::{ProtocolId, two_phase::TwoPhase},
+        protocols::ProtocolId,
         scenario::Draft,
     };
 
     /// In rows as wide as those that are renamed.
     fn schedules(query: &Query) -> Packed<33> {
-        Packed(Schedules::new::<TwoPhase>(query, query.target().expect("it can be asked")))
+        Packed(Schedules::new(
+            query,
+            query.target().expect("it can be asked"),
+            &Recipe::exact(&query.scenario),
+        ))
     }
 
     fn query(refused: usize) -> Query {

@@ -5,7 +5,7 @@ use alloc::{vec, vec::Vec};
 use super::{NonTriviality, votes::Votes};
 use crate::{
     analysis::verdict::{
-        Unfinished, decisions::DecisionTimes, disturbance::Disturbance, faults::Faults,
+        Summary, Unfinished, decisions::DecisionTimes, disturbance::Disturbance, faults::Faults,
     },
     event::Event,
     protocol::{
@@ -15,6 +15,8 @@ use crate::{
 };
 
 /// The facts observed so far, including the process and step at which each violation first occurred.
+///
+/// A violation that depends on more than one process must also be added to [`Summary`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(in super::super) struct Observations {
     pub(in super::super) decisions: Vec<DecisionTimes<u32>>,
@@ -204,8 +206,32 @@ impl Observations {
     }
 
     /// Returns the reason why the transaction need not commit, if there is one.
-    pub(super) fn excuse(&self) -> Option<NonTriviality> {
+    pub(in super::super) const fn excuse(&self) -> Option<NonTriviality> {
         self.disturbance.excuse_with(self.votes.refused)
+    }
+
+    /// Assumes that every process but `id` is in doubt. See [`Summary`].
+    pub(in super::super) fn isolate(&mut self, setup: &Setup, id: ProcessId) {
+        self.promised = setup.ids().filter(|other| *other != id).collect();
+    }
+
+    /// Returns the [`Summary`] facts of an [isolated](Self::isolate) process, and removes the violations that were
+    /// recorded only because of the assumptions about the others.
+    pub(in super::super) fn summarise(&mut self, setup: &Setup, id: ProcessId) -> u8 {
+        let has_voted = self.votes.yes.union(self.votes.read).without(self.votes.untrue());
+        let lacks_vote = setup.with_role(Role::Participant).without(has_voted).contains(id);
+        let facts = [
+            (Summary::COMMITTED, self.decisions[id.index()].commit.is_some()),
+            (Summary::ABORTED, self.decisions[id.index()].abort.is_some()),
+            (Summary::LACKS_VOTE, lacks_vote),
+            (Summary::FORGOT, self.forgotten.is_some()),
+            (Summary::IN_DOUBT, self.in_doubt().contains(id)),
+            (Summary::KEEPS, self.keeping.contains(id)),
+        ];
+        for violation in [&mut self.unfounded, &mut self.unprepared, &mut self.forgotten] {
+            violation.take_if(|(_, _, culprits)| !culprits.contains(id));
+        }
+        facts.iter().filter(|(_, is_so)| *is_so).map(|(fact, _)| fact).sum()
     }
 
     #[cfg(feature = "reference-model")]

@@ -293,7 +293,7 @@ impl Observations {
     }
 
     /// Returns the reason why the sagas need not complete, if there is one.
-    pub(super) const fn excuse(&self) -> Option<NonTriviality> {
+    pub(in super::super) const fn excuse(&self) -> Option<NonTriviality> {
         self.disturbance.excuse_with(self.refused)
     }
 

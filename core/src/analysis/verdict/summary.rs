@@ -1,0 +1,74 @@
+//! Judges the safety of atomic commitment from what each process has done by itself.
+//!
+//! Each process has its own [`Monitor`], which sees only that process's events and assumes the worst of the others: none
+//! has voted, and all are in doubt. Three rules compare different processes. Agreement compares their decisions, commit
+//! validity compares a commit with the votes, and FORGET compares a forgotten decision with the processes in doubt. A
+//! [`Summary`] records both sides of each comparison. Whenever a run violates one of these rules, the summaries at that
+//! moment report it. They may also report it when the two sides were true at different times, so a report is only a
+//! suspicion, to be confirmed by the simulator.
+
+use super::{Monitor, PropertySet};
+
+/// The facts about one or more processes on which the safety of atomic commitment depends.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub(crate) struct Summary {
+    /// The properties that a process has violated, whatever the others did.
+    pub(super) violated: PropertySet,
+    pub(super) facts: u8,
+}
+
+impl Summary {
+    pub(super) const COMMITTED: u8 = 1;
+    pub(super) const ABORTED: u8 = 1 << 1;
+    /// A participant has not voted to commit, or its vote does not match its work.
+    pub(super) const LACKS_VOTE: u8 = 1 << 2;
+    /// A coordinator has forgotten a decision other than its presumption.
+    pub(super) const FORGOT: u8 = 1 << 3;
+    pub(super) const IN_DOUBT: u8 = 1 << 4;
+    /// A coordinator is waiting for acknowledgements.
+    pub(super) const KEEPS: u8 = 1 << 5;
+
+    /// Returns the summary of both groups of processes.
+    pub(crate) const fn union(self, other: Self) -> Self {
+        Self { violated: self.violated | other.violated, facts: self.facts | other.facts }
+    }
+
+    /// Removes the facts that cannot contribute to a violation, given the union of every summary that can occur.
+    pub(crate) const fn for_safety(self, possible: Self) -> Self {
+        let doubt = if possible.facts & Self::FORGOT == 0 { Self::IN_DOUBT } else { 0 };
+        Self { facts: self.facts & !(doubt | Self::KEEPS), ..self }
+    }
+
+    /// Removes everything but the facts that [`Self::is_waiting`] reads.
+    pub(crate) const fn for_blocking(self) -> Self {
+        Self { violated: 0, facts: self.facts & (Self::IN_DOUBT | Self::KEEPS) }
+    }
+
+    /// Returns whether a process is in doubt or waiting for acknowledgements.
+    pub(crate) const fn is_waiting(self) -> bool {
+        self.for_blocking().facts != 0
+    }
+}
+
+/// The pairs of facts that violate a property.
+#[derive(Clone, Copy)]
+pub(crate) struct Conflicts([(u8, PropertySet); 3]);
+
+impl Conflicts {
+    /// Returns the conflicts, with properties numbered as in `monitor`.
+    pub(crate) fn of(monitor: &Monitor) -> Self {
+        let properties = monitor.properties();
+        let set = |id| properties.iter().position(|it| it.0.id == id).map_or(0, |bit| 1 << bit);
+        Self([
+            (Summary::COMMITTED | Summary::ABORTED, set("AC1")),
+            (Summary::COMMITTED | Summary::LACKS_VOTE, set("AC3")),
+            (Summary::FORGOT | Summary::IN_DOUBT, set("FORGET")),
+        ])
+    }
+
+    /// Returns the properties that may be violated, given the union of the summaries of all processes.
+    pub(crate) fn suspected(self, all: Summary) -> PropertySet {
+        let conflicts = self.0.iter().filter(|(pair, _)| all.facts & pair == *pair);
+        conflicts.fold(all.violated, |set, (_, property)| set | property)
+    }
+}

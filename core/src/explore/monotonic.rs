@@ -1,0 +1,165 @@
+//! Proofs that need no fault budget, by a search over a monotonic network.
+//!
+//! In a monotonic network, a message that has been sent can be delivered any number of times, or never. Timers fire at
+//! any time, and each process crashes and restarts by itself as often as it likes. Every real run is also a run of this
+//! model, whatever its losses, duplicates, partitions and timing. A safety property that holds in the model therefore
+//! holds for any number of those faults. The converse is false, so a violation counts only after the simulator has
+//! reproduced it.
+//!
+//! | Module | Content |
+//! | --- | --- |
+//! | [`graph`] | Combines the effects of an input into one move |
+//! | [`minimise`] | Merges equivalent states and messages, and removes redundant moves |
+//! | [`symmetry`] | Finds and verifies the permutations of equivalent processes |
+//! | [`model`] | Computes successors, postponing the moves that no other process can notice |
+//! | [`cover`] | Stores only the states with the most messages |
+//! | [`search`] | Explores the model |
+//! | [`counterexample`] | Turns a path into a scenario |
+//! | [`way_out`] | Proves that no process is ever blocked |
+//!
+//! Non-triviality is the one safety rule that the model cannot judge, because it applies only while nothing has failed.
+//! Those runs are few, and the schedule model searches them first.
+
+mod counterexample;
+mod cover;
+mod graph;
+mod minimise;
+mod model;
+mod search;
+mod symmetry;
+mod way_out;
+
+use alloc::{boxed::Box, rc::Rc, vec::Vec};
+
+use search::MonotonicSearch;
+
+use super::{
+    Budget, Exploration, Grain, Query, QueryLimit, QueryResult, Target, Timing,
+    queries::{NO_PROGRESS, together},
+    reduction::Tables,
+    schedules::{Recipe, Reduction},
+    votes::EveryVote,
+};
+use crate::{
+    checker::{Limits, Progress},
+    protocol::{ProtocolFamily, Reached},
+};
+
+/// A statement that the monotonic search can prove.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Claim {
+    /// No safety property of the target is violated.
+    Safety,
+    /// No process is ever blocked.
+    NonBlocking,
+}
+
+impl Claim {
+    /// Returns the claim that would show that no run reaches the target, if there is one.
+    pub(super) fn of(query: &Query, target: &Target) -> Option<Self> {
+        let Query { scenario, budget, timing, .. } = query;
+        let may_block = budget.halts() || budget.cuts > 0 || *timing == Timing::Synchronous;
+        let is_commit = scenario.info().family == ProtocolFamily::AtomicCommit;
+        match target {
+            _ if query.skip > 0 => None,
+            Target::Blocked if is_commit && !may_block => Some(Self::NonBlocking),
+            target => target.is_about_safety_only(scenario).then_some(Self::Safety),
+        }
+    }
+}
+
+/// The limit on the states of each search for a short counterexample.
+const PROBE_STATES: u32 = 30_000;
+
+/// An incremental attempt to prove a [`Claim`]. The result is [`QueryResult::None`] if it succeeds.
+pub(super) struct Proof {
+    /// Brief searches with few faults, last first. They prove nothing, but their counterexamples are the shortest.
+    probes: Vec<EveryVote>,
+    /// The search of the runs in which nothing fails, until it has finished.
+    calm: Option<EveryVote>,
+    calm_progress: Progress,
+    search: Box<MonotonicSearch>,
+    answer: QueryResult,
+    reached: Reached,
+}
+
+impl Proof {
+    /// Starts a proof. Unless it `confirms` violations, it ends as inconclusive at the first one that it suspects.
+    pub(super) fn new(
+        query: &Query,
+        target: &Target,
+        claim: Claim,
+        tables: &Rc<Tables>,
+        confirms: bool,
+    ) -> Self {
+        let search = |budget, limits, ends_at_failure| {
+            let (timing, grain) = (Timing::Asynchronous, Grain::Effect);
+            let query = Query { budget, limits, timing, grain, symmetry: false, ..query.clone() };
+            let reduction = Reduction::Tables(tables.clone());
+            let recipe = Recipe { reduction, ends_at_failure, ..Recipe::exact(&query.scenario) };
+            EveryVote::new(&query, target.clone(), recipe).ok()
+        };
+        let Budget { duplicates, all_votes, unbounded, .. } = query.budget;
+        let calm = Budget { duplicates, all_votes, ..Budget::NONE };
+        let calm = (*target == Target::Safety).then(|| search(calm, query.limits, true));
+        let few = [(1, 1), (0, 0)].map(|(crashes, duplicates)| Budget {
+            crashes,
+            recoveries: crashes,
+            duplicates,
+            all_votes,
+            ..Budget::NONE
+        });
+        let brief = Limits { states: PROBE_STATES.min(query.limits.states), ..query.limits };
+        Self {
+            probes: few
+                .into_iter()
+                .filter(|_| unbounded)
+                .filter_map(|it| search(it, brief, false))
+                .collect(),
+            answer: match calm {
+                // There are too many combinations of votes.
+                Some(None) => QueryResult::Limit(QueryLimit::States),
+                _ => QueryResult::Unfinished,
+            },
+            calm: calm.flatten(),
+            calm_progress: NO_PROGRESS,
+            search: Box::new(MonotonicSearch::new(query, target, claim, tables.clone(), confirms)),
+            reached: tables.labels.values().iter().flat_map(|it| &it.reached).copied().collect(),
+        }
+    }
+}
+
+impl Exploration for Proof {
+    fn advance(&mut self, states: u32) -> Progress {
+        if let Some(calm) = &mut self.calm {
+            self.calm_progress = calm.advance(states);
+            match calm.answer() {
+                QueryResult::None => self.calm = None,
+                answer => self.answer = answer,
+            }
+            return self.calm_progress;
+        }
+        if let Some(probe) = self.probes.last_mut() {
+            let progress = probe.advance(states);
+            match probe.answer() {
+                answer @ QueryResult::Found(_) => self.answer = answer,
+                QueryResult::Unfinished if progress.states <= PROBE_STATES.into() => {}
+                _ => drop(self.probes.pop()),
+            }
+            return progress;
+        }
+        if self.answer == QueryResult::Unfinished {
+            self.answer = self.search.advance(states);
+        }
+        together(&self.calm_progress, self.search.progress())
+    }
+
+    fn answer(&mut self) -> QueryResult {
+        self.answer.clone()
+    }
+
+    /// Returns every part of the program that appears in the tables, although no run may reach some of them.
+    fn reached(&self) -> &Reached {
+        &self.reached
+    }
+}

@@ -1,0 +1,182 @@
+//! Finds the permutations of processes under which the minimised graph is unchanged.
+//!
+//! A protocol does not declare its symmetry. Every exchange of two processes with the same role is tried, and is used
+//! only if it is verified: after renaming the messages, each process must have exactly the summaries and moves of the
+//! one whose place it takes. Renamed runs are then runs too, with the same union of summaries.
+//!
+//! In Paxos Commit this finds that the participants are alike, except an initiator; that the F+1 acceptors of ballot 0
+//! are alike, except one that receives the initiator's combined message; and that the other F are alike. A protocol whose
+//! [`rename_message`](crate::protocol::Protocol::rename_message) is missing or wrong only loses the reduction.
+//!
+//! A global monitor names processes in ways that the graph does not show, so it rules out symmetry.
+
+use alloc::{vec, vec::Vec};
+
+use super::{
+    graph::{Builder, Graph, Move, Vertex},
+    minimise::{Classes, equivalent_states, renamed},
+    model::State,
+};
+use crate::{
+    explore::reduction::bits,
+    num::bounded,
+    protocol::{Names, ProcessId},
+};
+
+/// The limit on the number of permutations, which is reached with six equivalent processes.
+const MAX_PERMUTATIONS: usize = 720;
+
+/// A renaming of processes, states and messages that maps the graph to itself.
+#[derive(Clone)]
+struct Permutation {
+    /// For each process, the one that takes its place.
+    sources: Vec<usize>,
+    /// For each process, the new name of each state of its source.
+    states: Vec<Vec<u32>>,
+    messages: Vec<u32>,
+}
+
+/// A group of permutations. The first is the identity.
+pub(super) struct Symmetry {
+    group: Vec<Permutation>,
+    /// The permutations that give the smallest local states; a buffer for [`Self::canonical`].
+    least: Vec<usize>,
+}
+
+impl Symmetry {
+    pub(super) fn of(builder: &Builder, graph: &mut Graph, classes: &Classes) -> Self {
+        let identity = Permutation {
+            sources: (0..graph.processes.len()).collect(),
+            states: graph.processes.iter().map(|it| (0..bounded(it.len())).collect()).collect(),
+            messages: (0..bounded(graph.messages)).collect(),
+        };
+        let (setup, mut group, mut generators) = (&builder.setup, vec![identity], vec![]);
+        let role = |id: ProcessId| setup.processes[id.index()].role;
+        for later in setup.ids().filter(|_| builder.global.is_none()) {
+            let alike = setup.ids().filter(|id| *id < later && role(*id) == role(later));
+            let mut swaps = alike.map(|id| Names::same(setup).swapped(id, later));
+            let Some(swap) = swaps.find_map(|names| verified(builder, graph, classes, &names))
+            else {
+                continue;
+            };
+            generators.push(swap);
+            let Some(larger) = generated(&group[0], &generators) else { break };
+            group = larger;
+        }
+        Self { group, least: vec![] }
+    }
+
+    /// Replaces the local states with the smallest renaming of them. Fills `networks` with the network under each
+    /// renaming that gives this result, the smallest first.
+    pub(super) fn canonical(
+        &mut self,
+        state: &State,
+        locals: &mut Vec<u32>,
+        networks: &mut Vec<u64>,
+    ) {
+        locals.clear();
+        networks.clear();
+        if self.group.len() == 1 {
+            locals.extend(&state.locals);
+            return networks.extend(&state.network);
+        }
+        self.least.clear();
+        self.least.extend(0..self.group.len());
+        for process in 0..state.locals.len() {
+            let image = |it: &usize| {
+                let Permutation { sources, states, .. } = &self.group[*it];
+                states[process][state.locals[sources[process]] as usize]
+            };
+            let least = self.least.iter().map(image).min().expect("a group is not empty");
+            self.least.retain(|it| image(it) == least);
+            locals.push(least);
+        }
+        let words = state.network.len();
+        for it in &self.least {
+            let (start, messages) = (networks.len(), &self.group[*it].messages);
+            networks.resize(start + words, 0);
+            let (earlier, image) = networks.split_at_mut(start);
+            bits::for_each(&state.network, |bit| bits::insert(image, messages[bit as usize]));
+            if earlier.chunks(words).any(|known| known == image) {
+                networks.truncate(start);
+            } else if start > 0 && *image < earlier[..words] {
+                image.swap_with_slice(&mut earlier[..words]);
+            }
+        }
+    }
+
+    #[cfg(test)]
+    pub(super) const fn len(&self) -> usize {
+        self.group.len()
+    }
+}
+
+/// Returns the permutation for an exchange of two processes, if it maps the graph to itself.
+fn verified(
+    builder: &Builder,
+    graph: &mut Graph,
+    classes: &Classes,
+    names: &Names,
+) -> Option<Permutation> {
+    let mut messages = vec![None; graph.messages];
+    for (envelope, class) in (0..).zip(&classes.messages) {
+        let image = builder.tables.processes.borrow_mut().renamed_envelope(envelope, names);
+        if let (Some(class), Some(Some(image))) = (class, classes.messages.get(image as usize)) {
+            messages[*class as usize].get_or_insert(*image);
+        }
+    }
+    let messages: Vec<u32> = messages.into_iter().collect::<Option<_>>()?;
+    if renamed(&messages, Some).len() < messages.len() {
+        return None;
+    }
+    // An exchange is its own inverse.
+    let sources: Vec<usize> = builder.setup.ids().map(|id| names.of(id).index()).collect();
+    let states = sources.iter().enumerate().map(|(to, from)| matching(graph, *from, to, &messages));
+    Some(Permutation { states: states.collect::<Option<_>>()?, sources, messages })
+}
+
+/// Returns the state of process `to` that is equivalent to each state of process `from`, once its messages are renamed.
+/// Returns `None` unless the initial states are equivalent.
+fn matching(graph: &mut Graph, from: usize, to: usize, messages: &[u32]) -> Option<Vec<u32>> {
+    let Graph { processes, sets, .. } = graph;
+    let offset: u32 = bounded(processes[to].len());
+    let copied = processes[to].iter().map(|it| Vertex { moves: it.moves.clone(), ..*it });
+    let mut rename = |it: &Move| Move {
+        input: it.input.map(|input| messages[input as usize]),
+        to: it.to + offset,
+        sends: sets.number(renamed(sets.value(it.sends), |it| Some(messages[it as usize]))),
+        ..*it
+    };
+    let moved = processes[from].iter();
+    let moved = moved.map(|it| Vertex { moves: it.moves.iter().map(&mut rename).collect(), ..*it });
+    let blocks = equivalent_states(&copied.chain(moved).collect::<Vec<_>>());
+    let (own, moved) = blocks.split_at(offset as usize);
+    // The graph is minimal, so its states are the first blocks. Once the initial states match, so does every state that
+    // can be reached from them, and the others never occur.
+    let is_minimal = own.iter().copied().eq(0..offset);
+    let matched = moved.iter().map(|block| if *block < offset { *block } else { 0 });
+    (is_minimal && moved[0] == 0).then(|| matched.collect())
+}
+
+/// Returns every product of the generators, or `None` if there are too many.
+fn generated(identity: &Permutation, generators: &[Permutation]) -> Option<Vec<Permutation>> {
+    let (mut group, mut next) = (vec![identity.clone()], 0);
+    while let Some(first) = group.get(next).cloned() {
+        for then in generators {
+            let sources: Vec<usize> = then.sources.iter().map(|it| first.sources[*it]).collect();
+            if group.iter().any(|known| known.sources == sources) {
+                continue;
+            }
+            let states = then.sources.iter().zip(&then.states).map(|(source, names)| {
+                first.states[*source].iter().map(|it| names[*it as usize]).collect()
+            });
+            let messages = first.messages.iter().map(|it| then.messages[*it as usize]).collect();
+            group.push(Permutation { sources, states: states.collect(), messages });
+        }
+        if group.len() > MAX_PERMUTATIONS {
+            return None;
+        }
+        next += 1;
+    }
+    Some(group)
+}

@@ -1,0 +1,327 @@
+//! Implements [`Processes`] by running a protocol in a [`World`]. This module and [`replay`] are the only parts of the
+//! search that are compiled for each protocol.
+
+use alloc::{rc::Rc, vec::Vec};
+use core::cell::RefCell;
+
+use super::{
+    interner::Interner,
+    pauses,
+    processes::{
+        Activity, Beginning, Detail, Envelope, NodeView, Processes, Reaction, SharedProcesses,
+        Stimulus,
+    },
+};
+use crate::{
+    event::Event,
+    explore::{
+        query::Query,
+        replay::{self, Plan},
+    },
+    fault::{Budget, Fault},
+    protocol::{
+        AttemptHorizons, Context, Effect, Input, Names, Outbox, OutcomeStatus, ProcessId,
+        ProcessSet, Protocol, Reached, Setup,
+    },
+    scenario::{Invalid, Scenario},
+    world::{Action, Node, World},
+};
+
+/// A process, and the scheduling state that a search keeps with it.
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct Local<P: Protocol> {
+    node: Node<P>,
+    is_paused: bool,
+    overdue: Vec<u8>,
+    survivors: Vec<u8>,
+}
+
+impl<P: Protocol> Local<P> {
+    fn timers(&self) -> Vec<u8> {
+        self.node.running.iter().flat_map(|it| &it.timers).map(|timer| timer.kind).collect()
+    }
+
+    /// Marks the armed timers after the system has been idle.
+    fn wait(&mut self, setup: &Setup) {
+        let timers = setup.program.as_ref().map_or(&[][..], |it| &it.info().timers);
+        let is_long =
+            |kind: &u8| timers.iter().any(|it| it.timeouts < timers[usize::from(*kind)].timeouts);
+        self.survivors = self.overdue.iter().copied().filter(is_long).collect();
+        self.overdue = self.timers();
+    }
+
+    fn forget_display(&mut self, cx: Context<'_, P>) {
+        let Some(running) = &mut self.node.running else { return };
+        P::forget_display(&mut running.state);
+        if !running.has_unwritten() {
+            self.node.status = P::status(cx, &running.state);
+        }
+    }
+
+    /// Updates the scheduling state after the process has reacted.
+    fn follow(&mut self, setup: &Setup, stimulus: Stimulus, events: &[Event]) {
+        let armed = self.timers();
+        let is_restarted = |kind| {
+            events.iter().any(|it| matches!(it, Event::Armed { timer, .. } if timer.kind == kind))
+        };
+        self.overdue.retain(|kind| armed.contains(kind) && !is_restarted(*kind));
+        self.survivors.retain(|kind| self.overdue.contains(kind));
+        if !matches!(stimulus, Stimulus::Rival | Stimulus::Flush) {
+            self.is_paused = setup.program.is_some() && pauses(events, &self.node);
+        }
+    }
+}
+
+/// The processes of a run of one protocol.
+pub(in crate::explore) struct ProcessesOf<P: Protocol> {
+    nodes: Interner<Local<P>>,
+    /// The size of the logs and pending work of all states, which a protocol may let grow without a bound.
+    log_bytes: u64,
+    horizons: AttemptHorizons,
+    /// Whether duplicate records can be dropped. Unless its log is rolled back, a Lab program reads only the latest.
+    removes_repeats: bool,
+    compacts: bool,
+    forgets_display: bool,
+    envelopes: Interner<Envelope<P::Message>>,
+    /// A scratch world for computing transitions.
+    bench: World<P>,
+}
+
+impl<P: Protocol> ProcessesOf<P> {
+    /// See [`MakeProcesses`](super::MakeProcesses).
+    pub(in crate::explore) fn shared(
+        setup: &Setup,
+        budget: &Budget,
+        detail: Detail,
+    ) -> SharedProcesses {
+        Rc::new(RefCell::new(Self {
+            nodes: Interner::new(),
+            log_bytes: 0,
+            horizons: setup.attempt_horizons(),
+            removes_repeats: setup.program.is_some() && budget.log_restores == 0,
+            compacts: detail == Detail::Relevant && budget.log_restores == 0,
+            forgets_display: detail == Detail::Relevant,
+            envelopes: Interner::new(),
+            bench: World::new(setup),
+        }))
+    }
+
+    /// Interns the state of a process and returns its id.
+    fn node_number(&mut self, mut local: Local<P>) -> u32 {
+        if let Some(running) = &mut local.node.running {
+            running.cap_attempts(&self.horizons);
+            running.timers.sort_unstable();
+        }
+        if self.removes_repeats {
+            local.node.log.remove_repeats();
+        }
+        if self.compacts {
+            local.node.log.compact();
+        }
+        let records = size_of_val(local.node.log.records())
+            + local.node.running.as_ref().map_or(0, |it| size_of_val(&*it.work));
+        let known = self.nodes.len();
+        let number = self.nodes.number(local);
+        self.log_bytes += (records * (self.nodes.len() - known)) as u64;
+        number
+    }
+
+    /// Returns the parts of a Lab program that a stimulus executes.
+    fn reached_by(&self, cx: Context<'_, P>, node: u32, stimulus: Stimulus) -> Reached {
+        let node = &self.nodes.value(node).node;
+        let input = match (stimulus, &node.running) {
+            _ if cx.setup.program.is_none() => None,
+            (Stimulus::Restart, None) => return P::reached_by_boot(cx, node.log.records()),
+            (Stimulus::Receive(envelope), Some(_)) => {
+                let Envelope { from, message, .. } = self.envelopes.value(envelope).clone();
+                Some(Input::Message { from, message })
+            }
+            (Stimulus::Finish(work, outcome), Some(_)) => Some(Input::Finished { work, outcome }),
+            (Stimulus::Fire(kind), Some(running)) => {
+                let timer = running.timers.iter().find(|timer| timer.kind == kind);
+                timer.map(|timer| Input::Timeout(timer.typed()))
+            }
+            _ => None,
+        };
+        match (input, &node.running) {
+            (Some(input), Some(running)) => P::reached_by_step(cx, &running.state, &input),
+            _ => Reached::new(),
+        }
+    }
+}
+
+impl<P: Protocol> Processes for ProcessesOf<P> {
+    fn begin(&mut self, setup: &Setup) -> Beginning {
+        let (mut world, mut reached) = (self.bench.clone(), Reached::new());
+        for id in setup.ids() {
+            if let Some(running) = &world.node(id).running {
+                let cx = Context::new(setup, id);
+                reached.extend(P::reached_by_step(cx, &running.state, &Input::Start));
+            }
+        }
+        let mut events: Vec<Event> = Vec::new();
+        let begun = world.apply(setup, &Action::Begin, &mut events);
+        debug_assert!(begun.is_ok(), "every world begins once");
+        let local = |id| Local {
+            node: world.node(id).clone(),
+            is_paused: false,
+            overdue: Vec::new(),
+            survivors: Vec::new(),
+        };
+        let nodes = setup.ids().map(|id| self.node_number(local(id))).collect();
+        Beginning { nodes, events, reached }
+    }
+
+    fn react(
+        &mut self,
+        setup: &Setup,
+        id: ProcessId,
+        node: u32,
+        stimulus: Stimulus,
+    ) -> Option<Reaction> {
+        let reached = self.reached_by(Context::new(setup, id), node, stimulus);
+        let mut local = self.nodes.value(node).clone();
+        let (mut events, mut sent) = (Vec::new(), Vec::new());
+        if stimulus == Stimulus::Wait {
+            local.wait(setup);
+        } else {
+            // A crash changes the other processes too, so it needs its own copy of the world.
+            let halts = matches!(stimulus, Stimulus::Stop { .. } | Stimulus::Disk(_));
+            let mut copy = halts.then(|| alone(self.bench.clone(), setup, id));
+            let world = copy.as_mut().unwrap_or(&mut self.bench);
+            let original = world.put(id, local.node);
+            let is_done = apply(world, setup, id, stimulus, &self.envelopes, &mut events);
+            local.node = world.put(id, original);
+            if !is_done {
+                return None;
+            }
+            sent.extend(world.take_network().flights().iter().map(|flight| {
+                let message = flight.message.clone();
+                self.envelopes.number(Envelope { from: flight.from, to: flight.to, message })
+            }));
+            local.follow(setup, stimulus, &events);
+            if self.forgets_display {
+                local.forget_display(Context::new(setup, id));
+            }
+        }
+        let pauses = pauses(&events, &local.node);
+        Some(Reaction { node: self.node_number(local), sent, events, reached, pauses })
+    }
+
+    fn ignores(&self, setup: &Setup, id: ProcessId, node: u32, envelope: u32) -> bool {
+        // A handler of a Lab program counts as having run, even if it does nothing.
+        let running = self.nodes.value(node).node.running.as_ref();
+        let Some(running) = running.filter(|_| setup.program.is_none()) else { return false };
+        let Envelope { from, message, .. } = self.envelopes.value(envelope).clone();
+        let (mut state, mut out) = (running.state.clone(), Outbox::default());
+        P::step(Context::new(setup, id), &mut state, Input::Message { from, message }, &mut out);
+        out.drain().next().is_none() && state == running.state
+    }
+
+    fn awaits(&self, setup: &Setup, id: ProcessId, node: u32, kind: u8) -> ProcessSet {
+        let running = self.nodes.value(node).node.running.as_ref();
+        running.map_or(ProcessSet::EMPTY, |running| running.awaits(setup, id, kind))
+    }
+
+    fn node(&self, number: u32) -> NodeView {
+        let local @ Local { node, .. } = self.nodes.value(number);
+        let running = node.running.as_ref();
+        NodeView {
+            activity: match running.map(|running| running.queue.is_empty()) {
+                None => Activity::Down,
+                Some(true) => Activity::Idle,
+                Some(false) if local.is_paused => Activity::Paused,
+                Some(false) => Activity::Busy,
+            },
+            in_doubt: running.is_some() && node.status.outcome_status == OutcomeStatus::InDoubt,
+            status: node.status.clone(),
+            work: running.map(|running| running.work.clone()).unwrap_or_default(),
+            timers: local.timers(),
+            overdue: local.overdue.clone(),
+            survivors: local.survivors.clone(),
+            steady: running
+                .iter()
+                .flat_map(|it| &it.timers)
+                .filter(|it| it.attempt == 0)
+                .map(|it| it.kind)
+                .collect(),
+            next_write_is_forced: match node.next_effect() {
+                Some(Effect::Force(_)) => Some(true),
+                Some(Effect::Append(_)) => Some(false),
+                _ => None,
+            },
+            records: node.log.records().len(),
+            lazy: node.log.stable() < node.log.records().len(),
+            rival: node.rival,
+        }
+    }
+
+    fn ends(&self, number: usize) -> Option<(ProcessId, ProcessId)> {
+        self.envelopes.get(number).map(|envelope| (envelope.from, envelope.to))
+    }
+
+    fn renamed_node(&mut self, node: u32, names: &Names) -> u32 {
+        let mut local = self.nodes.value(node).clone();
+        local.node.rename(names);
+        self.node_number(local)
+    }
+
+    fn renamed_envelope(&mut self, envelope: u32, names: &Names) -> u32 {
+        let Envelope { from, to, mut message } = self.envelopes.value(envelope).clone();
+        P::rename_message(&mut message, names);
+        self.envelopes.number(Envelope { from: names.of(from), to: names.of(to), message })
+    }
+
+    fn scenario(&self, query: &Query, plan: &Plan) -> Result<Scenario, Invalid> {
+        replay::scenario::<P>(query, &plan.map_message(|it| self.envelopes.value(*it).clone()))
+    }
+
+    fn bytes(&self) -> u64 {
+        // What states point to is taken to be as much again.
+        2 * (self.nodes.bytes() + self.log_bytes) + self.envelopes.bytes()
+    }
+}
+
+/// Applies a stimulus to a process. Returns `false` for a disk fault that is impossible.
+fn apply<P: Protocol>(
+    world: &mut World<P>,
+    setup: &Setup,
+    id: ProcessId,
+    stimulus: Stimulus,
+    envelopes: &Interner<Envelope<P::Message>>,
+    events: &mut Vec<Event>,
+) -> bool {
+    let action = match stimulus {
+        Stimulus::Advance => Action::Advance(id),
+        Stimulus::Receive(envelope) => {
+            let Envelope { from, to, message } = envelopes.value(envelope).clone();
+            Action::Deliver(world.put_in_flight(from, to, message))
+        }
+        Stimulus::Finish(work, outcome) => Action::Finish(id, work, outcome),
+        Stimulus::Fire(kind) => Action::Fire(id, kind),
+        Stimulus::Stop { kept } => {
+            if kept {
+                // The flush fails harmlessly if there are no lazy records.
+                let _ = world.apply(setup, &Action::Fault(Fault::Flush(id)), events);
+            }
+            Action::Fault(Fault::Crash(id))
+        }
+        Stimulus::Wait => return true,
+        Stimulus::Flush => Action::Fault(Fault::Flush(id)),
+        Stimulus::Restart => Action::Fault(Fault::Recover(id)),
+        Stimulus::Rival => Action::Fault(Fault::Rival(id)),
+        Stimulus::Disk(fault) => Action::Fault(fault.widened()),
+    };
+    let done = world.apply(setup, &action, events);
+    let may_fail = matches!(stimulus, Stimulus::Disk(_));
+    debug_assert!(done.is_ok() || may_fail, "the stimulus is enabled: {action:?}, {done:?}");
+    done.is_ok() || !may_fail
+}
+
+/// Marks as down all other processes that could crash together with this one.
+fn alone<P: Protocol>(mut world: World<P>, setup: &Setup, id: ProcessId) -> World<P> {
+    for other in setup.ids().filter(|other| *other != id) {
+        world.take_down(other);
+    }
+    world
+}

@@ -1,0 +1,110 @@
+//! Applies the [reductions](crate::explore::reduction) to a state of the model.
+//!
+//! A message that can no longer affect its receiver is *junk*. Removing it at once is the same as delivering it at once,
+//! which is a run of the exact model. It hides no run either, because junk in flight can only hold back a timer or make
+//! a timeout count as premature, and a premature timeout only excuses an abort.
+//!
+//! The exception is the pass that marks timers as overdue when the system is idle. There, a run that avoids being idle
+//! has fewer ways to finish, so one junk message stays in flight to represent all of them.
+
+use alloc::{rc::Rc, vec::Vec};
+
+use super::{
+    FIRST, NETWORK, REST, Row, Schedules, environment::EnvironmentStep, node, timing::TimerRule,
+};
+use crate::{
+    explore::reduction::{Future, Tables},
+    protocol::{ProcessId, ProcessSet},
+};
+
+/// The reductions that a model applies.
+#[derive(Clone)]
+pub(in crate::explore) enum Reduction {
+    None,
+    /// Compacts logs and discards undeliverable messages.
+    Undeliverable,
+    /// Also merges equivalent local states and discards dead messages.
+    Tables(Rc<Tables>),
+}
+
+impl Schedules {
+    /// Returns the state that represents `state` in the reduced model.
+    pub(super) fn reduced(&mut self, mut state: Row) -> Row {
+        match &self.recipe.reduction {
+            Reduction::None => return state,
+            Reduction::Undeliverable => {}
+            Reduction::Tables(tables) => {
+                let (mut merged, futures) = (state, self.restarting(&state));
+                for id in self.setup.ids() {
+                    let node = tables.representative(id, node(&state, id), future(futures, id));
+                    merged[FIRST + id.index()] = self.transitions.cached(node);
+                }
+                state = merged;
+            }
+        }
+        let (gone, restarting) = (self.gone(&state), self.restarting(&state));
+        let rest = self.rest(&state);
+        if !rest.lost.is_empty() || !rest.crashed.is_empty() {
+            let forget = EnvironmentStep::Forget(gone);
+            state[REST] = self.environments.after(&self.setup, state[REST], forget, (0, &[]));
+        }
+        let flights = self.networks.value(state[NETWORK]);
+        let mut keeps_one = self.tracks_overdue_timers();
+        let mut stays = |it: &u32| {
+            !self.is_junk(&state, *it, gone, restarting) || core::mem::take(&mut keeps_one)
+        };
+        if let Some(first) = flights.iter().position(|it| !stays(it)) {
+            let later = flights[first + 1..].iter().filter(|it| stays(it));
+            let kept = flights[..first].iter().chain(later).copied().collect();
+            state[NETWORK] = self.networks.number(kept);
+        }
+        state
+    }
+
+    /// Returns the messages that may be in flight in a real run although the reduced state lacks them.
+    pub(super) fn discarded(&self, state: &Row) -> Vec<u32> {
+        let (gone, restarting) = (self.gone(state), self.restarting(state));
+        let flights = self.networks.value(state[NETWORK]);
+        let is_reduced = !matches!(self.recipe.reduction, Reduction::None);
+        let all = self.transitions.envelopes().filter(|it| is_reduced && !flights.contains(it));
+        all.filter(|it| self.is_junk(state, *it, gone, restarting)).collect()
+    }
+
+    fn is_junk(
+        &self,
+        state: &Row,
+        envelope: u32,
+        gone: ProcessSet,
+        restarting: ProcessSet,
+    ) -> bool {
+        let ((from, to), rest) = (self.transitions.ends(envelope), self.rest(state));
+        if rest.is_undeliverable(gone, from, to) {
+            return true;
+        }
+        let Reduction::Tables(tables) = &self.recipe.reduction else { return false };
+        // Timers that await a process also react to the loss or arrival of a message that its receiver ignores.
+        let affects_timers = self.timer_rule == TimerRule::Awaited
+            && (!self.is_up(state, to) || rest.may_record_loss(from, to));
+        !affects_timers && tables.is_dead(to, node(state, to), future(restarting, to), envelope)
+    }
+
+    /// Returns the processes that are down and cannot restart.
+    fn gone(&self, state: &Row) -> ProcessSet {
+        let is_final = self.rest(state).left.recoveries == 0;
+        self.setup.ids().filter(|id| is_final && !self.is_up(state, *id)).collect()
+    }
+
+    /// Returns the processes that the remaining budget allows to restart.
+    fn restarting(&self, state: &Row) -> ProcessSet {
+        let left = &self.rest(state).left;
+        if left.recoveries == 0 {
+            return ProcessSet::EMPTY;
+        }
+        let halts = left.halts();
+        self.setup.ids().filter(|id| halts || !self.is_up(state, *id)).collect()
+    }
+}
+
+const fn future(restarting: ProcessSet, id: ProcessId) -> Future {
+    if restarting.contains(id) { Future::MayRestart } else { Future::NeverRestarts }
+}

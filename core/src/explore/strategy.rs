@@ -1,0 +1,251 @@
+//! Chooses how to search, so that users only have to ask a question.
+//!
+//! A small query is searched exactly, which needs no preparation and gives a shortest run. A larger one is searched again
+//! without undeliverable messages, while the transition tables are computed. Once they are complete, it is searched with
+//! every reduction, and a monotonic proof is attempted if one could answer it. No method is best for every query, so two
+//! always take turns, and the first conclusive result ends both. The turns are counted in states, which makes the result
+//! independent of the machine and of the caller's slices.
+
+use alloc::{boxed::Box, rc::Rc};
+
+use super::{
+    Exploration, Query, QueryError, QueryLimit, QueryResult, Target,
+    monotonic::{Claim, Proof},
+    queries::NO_PROGRESS,
+    reduction::{Tables, Tabulated, Tabulation},
+    schedules::{Recipe, Reduction},
+    votes::EveryVote,
+};
+use crate::{analysis::verdict::PropertySet, checker::Progress, protocol::Reached};
+
+/// The number of states after which the exact search gives way to a reduced one.
+const EXACT_STATES: u64 = 5_000;
+/// The length of a turn, in states.
+const TURN: u32 = 256;
+
+/// A way to search. Whenever two methods are conclusive, they agree on whether the goal can be reached.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Method {
+    /// Combines the other methods. If the query asks for symmetry reduction, that is the only reduction.
+    #[default]
+    Automatic,
+    /// Searches every state within the fault budget.
+    Exact,
+    /// Searches the fault budget after discarding useless messages and merging equivalent states.
+    Reduced,
+    /// Attempts a proof over a monotonic network, which covers more runs than the fault budget allows. A witness may
+    /// therefore exceed the budget. An [unbounded](super::Budget::unbounded) query always uses this method.
+    Monotonic,
+}
+
+/// The work that takes turns with the search of the fault budget.
+enum Helper {
+    /// The exact search has not reached [`EXACT_STATES`].
+    Waiting,
+    Tabulating(Box<Tabulation>),
+    Proving(Box<Proof>),
+    Done,
+}
+
+/// The search of a whole query by one [`Method`].
+pub(super) struct Strategy {
+    query: Query,
+    target: Target,
+    method: Method,
+    claim: Option<Claim>,
+    /// The search of the fault budget, while it runs.
+    search: Option<EveryVote>,
+    helper: Helper,
+    /// The reason why the latest search was inconclusive.
+    limit: Option<QueryLimit>,
+    answer: QueryResult,
+    /// The properties that an inconclusive search could not prove.
+    pub(super) unproved: PropertySet,
+    /// The claim that the monotonic search has proved, if that is how the query was answered.
+    pub(super) proved: Option<Claim>,
+    /// The number of turns so far.
+    turns: u64,
+    progress: Progress,
+    reached: Reached,
+}
+
+impl Strategy {
+    pub(super) fn new(query: &Query, target: Target, method: Method) -> Result<Self, QueryError> {
+        let method = match method {
+            Method::Exact | Method::Reduced if query.budget.unbounded => {
+                return Err(not_applicable(
+                    "an unbounded search cannot be done without reductions",
+                ));
+            }
+            _ if query.budget.unbounded => Method::Monotonic,
+            Method::Automatic | Method::Reduced if query.symmetry => Method::Exact,
+            method => method,
+        };
+        let claim = Claim::of(query, &target).filter(|_| method != Method::Reduced);
+        if method == Method::Monotonic && claim.is_none() {
+            return Err(not_applicable(
+                "a search over a monotonic network cannot answer this query",
+            ));
+        }
+        // Creating the search validates the query.
+        let search = EveryVote::new(query, target.clone(), Recipe::exact(&query.scenario))?;
+        let mut strategy = Self {
+            query: query.clone(),
+            search: matches!(method, Method::Automatic | Method::Exact).then_some(search),
+            helper: if method == Method::Exact { Helper::Done } else { Helper::Waiting },
+            limit: None,
+            answer: QueryResult::Unfinished,
+            unproved: PropertySet::MAX,
+            proved: None,
+            turns: 0,
+            progress: NO_PROGRESS,
+            reached: Reached::new(),
+            target,
+            method,
+            claim,
+        };
+        if strategy.search.is_none() {
+            strategy.tabulate();
+        }
+        Ok(strategy)
+    }
+
+    /// Returns the work done so far, in states. Unlike the progress, it includes the searches that were abandoned.
+    pub(super) const fn work(&self) -> u64 {
+        self.turns * TURN as u64
+    }
+
+    /// Returns whether a smaller model might still answer the query.
+    fn needs_smaller_model(&self) -> bool {
+        self.method != Method::Monotonic
+            && self.limit.is_none_or(|it| matches!(it, QueryLimit::States | QueryLimit::Memory))
+    }
+
+    fn restart(&mut self, reduction: Reduction) {
+        if self.needs_smaller_model() {
+            let recipe = Recipe { reduction, ..Recipe::exact(&self.query.scenario) };
+            self.search = EveryVote::new(&self.query, self.target.clone(), recipe).ok();
+        }
+    }
+
+    fn tabulate(&mut self) {
+        // A skipped fault is identified by the exact state of its process.
+        let is_useful =
+            self.query.skip == 0 && (self.needs_smaller_model() || self.claim.is_some());
+        self.helper = Helper::Done;
+        if is_useful {
+            let recipe = Recipe::exact(&self.query.scenario);
+            let tabulation = Tabulation::new(&self.query, &recipe, self.reached.clone());
+            self.helper = Helper::Tabulating(Box::new(tabulation));
+        } else if self.search.is_none() {
+            self.restart(Reduction::Undeliverable);
+        }
+    }
+
+    fn use_tables(&mut self, tables: Tables) {
+        let (tables, confirms) = (Rc::new(tables), self.method == Method::Monotonic);
+        self.restart(Reduction::Tables(tables.clone()));
+        let proof = |claim| Proof::new(&self.query, &self.target, claim, &tables, confirms);
+        self.helper = self.claim.map_or(Helper::Done, |it| Helper::Proving(Box::new(proof(it))));
+    }
+
+    /// Gives the search of the fault budget its turn.
+    fn search(&mut self) {
+        let Some(search) = &mut self.search else { return };
+        self.progress = search.advance(TURN);
+        self.reached.extend(search.reached());
+        match search.answer() {
+            QueryResult::Unfinished => return,
+            QueryResult::Limit(limit) => {
+                (self.limit, self.unproved) = (Some(limit), search.unproved)
+            }
+            answer => (self.answer, self.unproved) = (answer, search.unproved),
+        }
+        self.search = None;
+    }
+
+    /// Gives the helper its turn, and returns the memory that it uses in addition to the search.
+    fn help(&mut self) -> u64 {
+        match &mut self.helper {
+            Helper::Waiting if self.search.is_none() || self.progress.states > EXACT_STATES => {
+                self.restart(Reduction::Undeliverable);
+                self.tabulate();
+            }
+            Helper::Waiting | Helper::Done => {}
+            Helper::Tabulating(tabulation) => match tabulation.advance(TURN) {
+                Tabulated::Unfinished => return tabulation.bytes(),
+                Tabulated::Complete(tables) => self.use_tables(tables),
+                Tabulated::TooLarge => {
+                    self.helper = Helper::Done;
+                    if self.method == Method::Reduced {
+                        self.restart(Reduction::Undeliverable);
+                    }
+                }
+            },
+            Helper::Proving(proof) => {
+                let (progress, answer) = (proof.advance(TURN), proof.answer());
+                let is_alone = self.method == Method::Monotonic;
+                if is_alone || answer == QueryResult::None {
+                    self.progress = progress;
+                    self.reached.extend(proof.reached());
+                }
+                match answer {
+                    QueryResult::Unfinished => return if is_alone { 0 } else { progress.bytes },
+                    QueryResult::None => (self.answer, self.proved) = (answer, self.claim),
+                    answer if is_alone => self.answer = answer,
+                    // The run that a proof finds may exceed the fault budget.
+                    QueryResult::Found(_) | QueryResult::Limit(_) => {}
+                }
+                self.helper = Helper::Done;
+            }
+        }
+        0
+    }
+
+    /// Takes one turn, and returns the memory in use.
+    fn turn(&mut self) -> u64 {
+        self.turns += 1;
+        self.search();
+        if self.answer != QueryResult::Unfinished {
+            return self.progress.bytes;
+        }
+        let helper_bytes = self.help();
+        let bytes = helper_bytes + if self.search.is_some() { self.progress.bytes } else { 0 };
+        if helper_bytes > 0 && bytes > self.query.limits.bytes {
+            self.helper = Helper::Done;
+        }
+        let is_over = self.search.is_none() && matches!(self.helper, Helper::Done);
+        if is_over && self.answer == QueryResult::Unfinished {
+            self.answer = QueryResult::Limit(self.limit.unwrap_or(QueryLimit::States));
+        }
+        bytes.max(self.progress.bytes)
+    }
+}
+
+fn not_applicable(why: &str) -> QueryError {
+    QueryError::GoalNotApplicable(why.into())
+}
+
+impl Exploration for Strategy {
+    fn advance(&mut self, states: u32) -> Progress {
+        let mut bytes = self.progress.bytes;
+        for _ in 0..states.div_ceil(TURN) {
+            if self.answer == QueryResult::Unfinished {
+                bytes = self.turn();
+            }
+        }
+        if self.answer != QueryResult::Unfinished {
+            (self.search, self.helper) = (None, Helper::Done);
+        }
+        Progress { bytes, ..self.progress }
+    }
+
+    fn answer(&mut self) -> QueryResult {
+        self.answer.clone()
+    }
+
+    fn reached(&self) -> &Reached {
+        &self.reached
+    }
+}
