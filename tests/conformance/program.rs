@@ -47,7 +47,8 @@ fn programs_are_judged_like_the_protocols_of_the_registry_under_every_class_of_f
         let row = Row { participants: 2, ..*row };
         for class in FaultClass::ALL {
             for goal in [Goal::Violated, Goal::Blocked] {
-                for query in class.queries(&row, goal, Limits::default()) {
+                let queries = class.queries(&row, goal, Limits::default());
+                for query in queries.into_iter().filter(|it| it.scenario.votes.len() == 2) {
                     for votes in [[Done, Done], [Done, Refused]] {
                         let with = |mut draft: Draft| {
                             draft.votes = votes.into();

@@ -5,7 +5,7 @@
 use coordinator_core::{
     checker::Limits,
     explore::{
-        Budget, Goal, Query, QueryResult, explore,
+        Budget, Goal, Method, Query, QueryResult, explore_with,
         fault_matrix::{FaultClass, ROWS},
     },
     fault::BUDGET_KINDS,
@@ -39,7 +39,7 @@ pub(crate) fn searched<M: Checkable>(model: M) -> (u64, Option<usize>) {
 /// Asks both, and tells whether it was found; nothing if there are too many states.
 fn compared(query: &Query) -> Option<bool> {
     let name = format!("{} {query}, {}", query.scenario.info().id, query.goal);
-    let (answer, progress) = explore(query).expect("it can be asked").finish();
+    let (answer, progress) = explore_with(query, Method::Exact).expect("it can be asked").finish();
     if matches!(answer, QueryResult::Limit(_)) {
         return None;
     }
@@ -66,7 +66,8 @@ fn agrees_on_every_row_of_the_truth_table() {
             .into_iter()
             .flat_map(move |class| class.queries(row, Goal::Violated, limits))
     });
-    let answers: Vec<bool> = asked.filter_map(|query| compared(&query)).collect();
+    let small = asked.filter(|query| query.scenario.votes.len() == 2);
+    let answers: Vec<bool> = small.filter_map(|query| compared(&query)).collect();
     let broken = answers.iter().filter(|broken| **broken).count();
     assert!(answers.len() > 5 * ROWS.len() && broken > 5, "{} compared, {broken}", answers.len());
 }
@@ -136,7 +137,7 @@ fn with_each_kind_of_fault_that_is_budgeted() {
         {
             continue;
         }
-        for query in FaultClass::None.queries(row, Goal::Violated, limits) {
+        for query in FaultClass::None.queries(row, Goal::Violated, limits).into_iter().take(1) {
             let mut budget = Budget { recoveries: 1, ..query.budget };
             if !info.kind.info().halts {
                 budget.crashes = 1;

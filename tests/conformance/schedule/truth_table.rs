@@ -1,64 +1,129 @@
-//! The truth table: every cell searched, and held against what the literature says of it.
+//! Tests every cell of the fault matrix against the literature and against the stored results.
 
 use coordinator_core::{
     analysis::verdict::Verdict,
     checker::Limits,
     explore::{
         Budget, Goal, Query, QueryResult, Timing, explore,
-        fault_matrix::{Cell, CellSearch, FaultClass, ROWS, Row, SearchBounds},
+        fault_matrix::{Cell, CellSearch, FaultClass, ROWS, Row},
     },
     protocols::ProtocolId,
+    report::CellReport,
     scenario::Link,
     simulate::simulate,
 };
 
-fn searched(row: &Row, class: FaultClass, limits: Limits) -> Cell {
-    let mut search = CellSearch::new(row, class, limits).expect("it can be asked");
-    while search.advance(100_000).expect("it can be asked").is_some() {}
-    search.cell().clone()
+const STORED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../core/src/report/fault_matrix.tsv");
+
+/// Searches every cell of a row.
+fn searched(row: &Row, limits: Limits) -> Vec<Cell> {
+    let mut search = CellSearch::new(row, FaultClass::None, limits).expect("the row is valid");
+    let cells = FaultClass::ALL.map(|class| {
+        search = search.in_same_row(class).expect("the row is valid");
+        while search.advance(100_000).expect("the row is valid").is_some() {}
+        search.cell().clone()
+    });
+    cells.into()
 }
 
-#[test]
-#[ignore = "long: `cargo xtask test` runs it"]
-fn every_cell_is_as_published() {
-    assert_eq!(confirmed(Limits::default()), ROWS.len() * FaultClass::ALL.len());
-}
-
-#[test]
-fn most_cells_have_few_states_and_are_as_published() {
-    let few = Limits { states: 20_000, ..Limits::default() };
-    let confirmed = confirmed(few);
-    assert!(confirmed > ROWS.len() * FaultClass::ALL.len() / 2, "{confirmed} cells");
-}
-
-/// How many cells are found to be as published within these limits; the searches of the others are
-/// inconclusive.
-fn confirmed(limits: Limits) -> usize {
-    // Every row on a thread of its own: as many as there are cores would be as quick, and more words.
+/// Searches each row on its own thread, and returns the reports of the conclusive cells.
+fn confirmed(limits: Limits) -> Vec<CellReport> {
     std::thread::scope(|scope| {
         let rows: Vec<_> =
             ROWS.iter().map(|row| scope.spawn(move || confirmed_in(row, limits))).collect();
-        rows.into_iter().map(|row| row.join().expect("every cell is as published")).sum()
+        rows.into_iter().flat_map(|row| row.join().expect("every cell is as published")).collect()
     })
 }
 
-fn confirmed_in(row: &Row, limits: Limits) -> usize {
-    let mut confirmed = 0;
-    for (class, published) in FaultClass::ALL.map(|class| (class, row.published(class))) {
-        let cell = searched(row, class, limits);
-        if cell.limited {
-            continue;
-        }
-        confirmed += 1;
-        let name = format!("{} under {}", row.variant, class.id());
+fn confirmed_in(row: &Row, limits: Limits) -> Vec<CellReport> {
+    let cells = FaultClass::ALL.into_iter().zip(searched(row, limits));
+    let reports = cells.filter(|(_, cell)| !cell.limited).map(|(class, cell)| {
+        let (name, published) =
+            (format!("{} under {}", row.variant, class.id()), row.published(class));
         assert!(cell.done, "{name}");
         assert_eq!(cell.unsafe_run.is_none(), published.safe, "{name}: {:?}", cell.unsafe_run);
         if let Some(blocking) = published.blocking {
             assert_eq!(cell.blocking(), Some(blocking), "{name}: {:?}", cell.blocked_run);
         }
         confirm(&name, &cell);
+        CellReport::new(row, class, &cell)
+    });
+    reports.collect()
+}
+
+fn cells() -> impl Iterator<Item = (&'static Row, FaultClass)> {
+    ROWS.iter().flat_map(|row| FaultClass::ALL.map(|class| (row, class)))
+}
+
+#[test]
+#[ignore = "long: `cargo xtask test` runs it"]
+fn the_stored_results_are_current_and_as_published() {
+    let reports = confirmed(Limits::default());
+    assert_eq!(reports.len(), cells().count(), "every cell is conclusive");
+    if std::env::var_os("COORDINATOR_UPDATE").is_some() {
+        let lines: Vec<String> = reports.iter().map(CellReport::stored_line).collect();
+        return std::fs::write(STORED, lines.join("\n") + "\n").expect("the file can be written");
     }
-    confirmed
+    for ((row, class), report) in cells().zip(reports) {
+        let hint = "COORDINATOR_UPDATE=1 cargo test --test conformance stored_results -- --ignored";
+        assert_eq!(CellReport::stored(row, class), Some(report), "to regenerate: {hint}");
+    }
+}
+
+#[test]
+fn the_cells_with_few_states_match_the_stored_results() {
+    let reports = confirmed(Limits { states: 10_000, ..Limits::default() });
+    assert!(reports.len() > cells().count() / 2, "{} cells", reports.len());
+    for report in reports {
+        let class = FaultClass::ALL.into_iter().find(|it| it.id() == report.class);
+        let stored = CellReport::stored(row(&report.protocol), class.expect("it is a class"));
+        let stored = stored.expect("every cell is stored");
+        assert_eq!((stored.safe, stored.blocking), (report.safe, report.blocking), "{report:?}");
+    }
+}
+
+#[test]
+fn every_row_is_checked_with_three_participants_and_no_cell_with_one() {
+    for (row, class) in cells() {
+        let sizes = |goal| -> Vec<usize> {
+            let queries = class.queries(row, goal, Limits::default());
+            queries.iter().map(|it| it.scenario.votes.len()).collect()
+        };
+        let name = format!("{} under {}", row.variant, class.id());
+        assert!(sizes(Goal::Safety).contains(&3) || class.exception(row).is_some(), "{name}");
+        assert!(!sizes(Goal::Safety).contains(&1) && !sizes(Goal::Blocked).contains(&1), "{name}");
+    }
+}
+
+#[test]
+fn a_cell_states_the_bounds_of_each_result_that_has_no_run() {
+    let bounds = |variant, class| {
+        let report = CellReport::stored(row(variant), class).expect("every cell is stored");
+        report.bounds(row(variant), class)
+    };
+    let proof = "Safety is proved for 3 participants, any votes and any number of faults, under any timing.";
+    assert_eq!(bounds("2pc", FaultClass::CrashStop), [proof]);
+    let cases =
+        "3 participants (at most 1 crash) and 2 participants (at most 2 crashes), all voting YES";
+    assert_eq!(
+        bounds("3pc", FaultClass::CrashStop),
+        [format!("Safety is checked for {cases}."), format!("Blocking is checked for {cases}.")]
+    );
+    assert_eq!(bounds("3pc", FaultClass::Asynchrony), [""; 0]);
+}
+
+/// The note of these cells says what a larger search finds.
+#[test]
+fn three_phase_commit_disagrees_after_two_crashes_if_one_participant_times_out_twice() {
+    for variant in ["3pc", "3pc-recovered-vote"] {
+        let note = FaultClass::CrashStop.exception(row(variant)).expect("the cell has a note");
+        assert!(note.starts_with("With three participants and two crashes"), "{note}");
+        let mut queries =
+            FaultClass::CrashStop.queries(row(variant), Goal::Safety, Limits::default());
+        let mut query = queries.pop().expect("the last query has three participants");
+        query.budget.crashes = 2;
+        assert!(matches!(answer(&query), QueryResult::Found(run) if run.property == Some("AC1")));
+    }
 }
 
 /// What was found is a run that opens as a link and shows it.
@@ -84,7 +149,6 @@ fn a_crash_blocks_nobody_in_paxos_commit_because_there_are_more_acceptors_than_o
     let row = row("paxos-commit");
     let mut queries = FaultClass::CrashStop.queries(row, Goal::Blocked, Limits::default());
     let mut query = queries.pop().expect("it is asked");
-    assert!(queries.is_empty(), "within F only");
     assert_eq!(query.budget, Budget { crashes: 1, ..Budget::default() });
     assert_eq!(answer(&query), QueryResult::None);
     let alone = query.scenario.draft().with_option("faults", 0);
@@ -100,11 +164,9 @@ fn answer(query: &Query) -> QueryResult {
     explore(query).expect("it can be asked").finish().0
 }
 
-/// A row for which less is searched says so, and in every column something of what it stands for is.
 #[test]
 fn every_column_is_searched_under_the_faults_that_it_stands_for() {
     for row in ROWS {
-        assert_eq!(row.extent == SearchBounds::Whole, row.extent.restriction().is_none());
         for class in FaultClass::ALL {
             let name = format!("{} under {}", row.variant, class.id());
             let safety = class.queries(row, Goal::Violated, Limits::default());
