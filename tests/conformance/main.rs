@@ -9,6 +9,7 @@ mod mistakes;
 mod model;
 mod program;
 mod protocol;
+mod reductions;
 mod refinement;
 mod regressions;
 mod schedule;

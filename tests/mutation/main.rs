@@ -1,4 +1,5 @@
-//! Simulator against checker: if a random run of a mutated protocol violates a property, the search must not pass.
+//! Simulator against checker: if a random run of a mutated protocol violates a property, the search must not pass. The
+//! reduced searches must also agree with the exact one.
 //!
 //! `cargo test` runs a small seeded sample. For a sweep:
 //!
@@ -64,6 +65,7 @@ fn the_search_finds_every_violation_that_a_run_shows() {
         let compare = AssertUnwindSafe(|| {
             trial = Trial::play(&query, &mut random);
             trial.search(&query);
+            trial.compare_methods(&query);
         });
         if panic::catch_unwind(compare).is_err() {
             trial.disagreements.push("a run or a search panicked".into());
@@ -97,6 +99,7 @@ fn assert_coverage(tally: &Tally, count: usize) {
     for (name, _) in operators::OPERATORS {
         assert!(tally.get(&format!("operator: {name}")) > 0, "no mutant was made by `{name}`");
     }
+    assert!(tally.get("comparisons of methods") > 2 * count, "too few exact searches finished");
     assert!(tally.get("mutants: killed-by-both") > count / 6, "too few mutants were killed");
     assert!(tally.get("mutants: survivor") > count / 6, "too few searches passed");
     assert!(

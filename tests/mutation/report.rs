@@ -15,6 +15,7 @@ impl Tally {
         count("mutants".into(), 1);
         count(format!("mutants: {}", class(trial)), 1);
         count("runs".into(), trial.runs);
+        count("comparisons of methods".into(), trial.comparisons);
         count("witnesses".into(), trial.witnesses);
         for operator in &mutant.operators {
             count(format!("operator: {operator}"), 1);

@@ -4,11 +4,15 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use coordinator_core::{
     analysis::verdict::{Ruling, Verdict},
-    explore::{Goal, Query, QueryLimit, QueryResult, Witness, explore},
+    checker::Limits,
+    explore::{
+        Budget, Goal, Method, Query, QueryLimit, QueryResult, Witness, explore, explore_with,
+    },
     fault::{BUDGET_KINDS, Fault},
     scenario::{Link, Scenario},
     simulate::simulate,
 };
+use coordinator_tests::disagreements;
 
 use crate::{random::Random, runs};
 
@@ -24,6 +28,8 @@ pub(crate) struct Trial {
     /// Whether the search for any violation finished and found none.
     pub(crate) passed: bool,
     pub(crate) witnesses: usize,
+    /// The number of results that were compared with those of another method.
+    pub(crate) comparisons: usize,
     pub(crate) inconclusive: Vec<(Goal, QueryLimit)>,
     pub(crate) disagreements: Vec<String>,
 }
@@ -70,6 +76,36 @@ impl Trial {
                 }
                 QueryResult::Limit(limit) => self.inconclusive.push((goal, limit)),
                 QueryResult::Unfinished => unreachable!("`finish` searches to the end"),
+            }
+        }
+    }
+
+    /// Tests the reductions against the exact search, and the unbounded search against the runs.
+    pub(crate) fn compare_methods(&mut self, query: &Query) {
+        let limits = Limits { states: query.limits.states / 5, ..query.limits };
+        for goal in [Goal::Violated, Goal::Safety, Goal::Blocked] {
+            let query = Query { goal, limits, ..query.clone() };
+            let is_found =
+                match explore_with(&query, Method::Exact).expect("the query is valid").finish().0 {
+                    QueryResult::Found(_) => true,
+                    QueryResult::None => false,
+                    _ => continue,
+                };
+            self.comparisons += 1;
+            let found = disagreements(&query, is_found).into_iter();
+            self.disagreements.extend(found.map(|why| format!("`{}`: {why}", query.goal)));
+        }
+        let budget = Budget { unbounded: true, ..query.budget };
+        for id in self.violations.keys() {
+            let goal = Goal::of_text(&format!("violated({id})"));
+            // The query is refused unless the property is purely about safety.
+            let Ok(mut search) = explore(&Query { budget, goal, limits, ..query.clone() }) else {
+                continue;
+            };
+            self.comparisons += 1;
+            if search.finish().0 == QueryResult::None {
+                self.disagreements
+                    .push(format!("{id} is proved without bounds, but a run violates it"));
             }
         }
     }

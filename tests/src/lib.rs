@@ -1,12 +1,14 @@
 //! What the tests share.
 
 pub mod golden;
+mod methods;
 pub mod reference;
 
 use coordinator_core::{
     protocols::ProtocolId,
     scenario::{Draft, Scenario, entry},
 };
+pub use methods::disagreements;
 
 /// A run of the library.
 ///

@@ -27,3 +27,41 @@ pub(crate) fn recover<M: Machine>(
 ) -> M::Node {
     M::boot(cx, &compacted(log), out)
 }
+
+#[cfg(test)]
+mod tests {
+    use alloc::borrow::Cow;
+
+    use super::*;
+    use crate::protocol::Purpose;
+
+    /// A record that supersedes only its predecessor, so that the relation is not even transitive.
+    #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+    struct Numbered(u32);
+
+    impl RecordInfo for Numbered {
+        fn name(&self) -> Cow<'static, str> {
+            "numbered".into()
+        }
+
+        fn purpose(&self) -> Purpose {
+            Purpose::Prepare
+        }
+
+        fn supersedes(&self, earlier: &Self) -> bool {
+            self.0 == (earlier.0 + 1) % 4
+        }
+    }
+
+    #[test]
+    fn compacting_earlier_does_not_change_the_result() {
+        assert_eq!(compacted(&[0, 2, 1, 2].map(Numbered)), [2, 2].map(Numbered));
+        for digits in 0..4_u32.pow(5) {
+            let log = [0, 2, 4, 6, 8].map(|shift| Numbered(digits >> shift & 3));
+            for split in 0..log.len() {
+                let earlier = [&compacted(&log[..split]), &log[split..]].concat();
+                assert_eq!(compacted(&earlier), compacted(&log), "{log:?}");
+            }
+        }
+    }
+}

@@ -104,11 +104,6 @@ impl Symmetry {
             }
         }
     }
-
-    #[cfg(test)]
-    pub(super) const fn len(&self) -> usize {
-        self.group.len()
-    }
 }
 
 /// Returns the permutation for an exchange of two processes, if it maps the graph to itself.
@@ -179,4 +174,53 @@ fn generated(identity: &Permutation, generators: &[Permutation]) -> Option<Vec<P
         next += 1;
     }
     Some(group)
+}
+
+#[cfg(test)]
+mod tests {
+    use alloc::rc::Rc;
+
+    use crate::{
+        explore::{
+            Budget, Query, Target,
+            monotonic::{Claim, graph::Builder, search::Space},
+            reduction::{Tabulated, Tabulation},
+            schedules::Recipe,
+        },
+        protocol::{Reached, WorkOutcome},
+        protocols::ProtocolId,
+        scenario::Draft,
+    };
+
+    fn permutations(draft: Draft) -> usize {
+        let budget = Budget { unbounded: true, ..Budget::NONE };
+        let query = Query { budget, ..Query::new(draft.build().unwrap()) };
+        let mut tabulation =
+            Tabulation::new(&query, &Recipe::exact(&query.scenario), Reached::new());
+        let tables = loop {
+            match tabulation.advance(10_000) {
+                Tabulated::Unfinished => {}
+                Tabulated::TooLarge => panic!("the tables are small"),
+                Tabulated::Complete(tables) => break Rc::new(tables),
+            }
+        };
+        let builder = Builder::new(&query, Claim::Safety, tables);
+        Space::new(builder, Claim::Safety, &Target::Safety).unwrap().symmetry.group.len()
+    }
+
+    #[test]
+    fn only_processes_that_behave_alike_are_exchanged() {
+        let draft = |id| Draft::new(ProtocolId::named(id).unwrap(), 3);
+        let paxos = draft("paxos-commit").with_option("rounds", 1);
+        // Three participants, and the two acceptors of ballot 0.
+        assert_eq!(permutations(paxos.clone().with_option("initiator", 0)), 6 * 2);
+        // The initiator is special, and so is the acceptor that forwards its request.
+        assert_eq!(permutations(paxos), 2);
+        let mut refusing = draft("2pc");
+        assert_eq!(permutations(refusing.clone()), 6);
+        refusing.votes[0] = WorkOutcome::Refused;
+        assert_eq!(permutations(refusing), 2);
+        // Elections go round in a fixed order.
+        assert_eq!(permutations(draft("3pc")), 1);
+    }
 }

@@ -49,11 +49,12 @@ impl Poll {
         lean
     }
 
-    /// Sk82: no site changes from PC to PA or back.
+    /// Sk82: no site changes from PC to PA or back. A site that answers again after a restart may be in two sets, and
+    /// counts once.
     fn skeen(&self, cx: Cx<'_>) -> Option<Lean> {
-        if !self.pc.is_empty() && is_quorum(cx, self.pc.len() + self.w.len()) {
+        if !self.pc.is_empty() && is_quorum(cx, self.pc.union(self.w).len()) {
             Some(Lean::Commit)
-        } else if is_quorum(cx, self.w.len() + self.pa.len()) {
+        } else if is_quorum(cx, self.w.union(self.pa).len()) {
             Some(Lean::Abort)
         } else {
             None

@@ -1,0 +1,303 @@
+//! For each reduction, a protocol that would pass if the reduction were applied where its conditions do not hold.
+
+mod agreement;
+
+use coordinator_core::{
+    checker::Limits,
+    explore::{
+        Check, Exploration, Method, Query, QueryError, QueryResult, SearchSettings, explore_with,
+    },
+    fault::FaultKind,
+    report::{CheckReport, PropertyResult, SearchResult},
+    scenario::{Draft, Scenario},
+};
+use coordinator_tests::draft;
+
+use crate::program::{changed, program, source};
+
+/// Returns two-phase commit for two participants, as a Lab program with some changes.
+fn two_phase(changes: &[(&str, &str)]) -> Scenario {
+    let program = program(&changed(source("2pc"), changes));
+    Draft::of_program(&program, 2).build().expect("it is valid")
+}
+
+fn query(scenario: &Scenario, settings: &str) -> Query {
+    let settings = SearchSettings::parse(format!("crashes=0&goal=safety&{settings}").trim_end_matches('&'));
+    settings.expect("the settings are valid").of(scenario.clone())
+}
+
+/// Returns the violated property, `blocked`, `holds` or `inconclusive`.
+fn result(query: &Query, method: Method) -> &'static str {
+    match explore_with(query, method).expect("the query is valid").finish().0 {
+        QueryResult::Found(run) => run.property.unwrap_or("blocked"),
+        QueryResult::None => "holds",
+        QueryResult::Limit(_) | QueryResult::Unfinished => "inconclusive",
+    }
+}
+
+/// Asserts the result of the exact and the reduced search. If it is a violation, the proof must not succeed.
+#[track_caller]
+fn assert_result(scenario: &Scenario, settings: &str, expected: &str) {
+    let query = query(scenario, settings);
+    for method in [Method::Exact, Method::Reduced, Method::Automatic] {
+        assert_eq!(result(&query, method), expected, "{method:?}, {settings}");
+    }
+    if expected != "holds" {
+        assert_ne!(result(&query, Method::Monotonic), "holds", "{settings}");
+    }
+}
+
+const RESTART: &str = "crashes=1&recoveries=1";
+const ON_BOOT: &str = "on boot when log has prepare { goto READY; inquire() }";
+const REPEATS_VOTE: &str = "on VOTE-REQ in READY { repeat YES to coordinator }";
+const VARIABLES: &str = "timer request awaits";
+/// Declares the message POKE, and sends it to the first participant once, at the start.
+const POKE: [(&str, &str); 2] = [
+    ("INQUIRY: recovery", "INQUIRY, POKE: recovery"),
+    ("    goto WAIT\n", "    goto WAIT\n    send POKE to first(participants)\n"),
+];
+
+#[test]
+fn a_message_to_a_crashed_process_stays_in_flight_while_it_can_restart() {
+    let wrong =
+        two_phase(&[("UNKNOWN { send NO to coordinator }", "UNKNOWN { send YES to coordinator }")]);
+    assert_result(&wrong, "crashes=1", "holds");
+    assert_result(&wrong, RESTART, "AC1");
+}
+
+#[test]
+fn a_message_across_a_partition_stays_in_flight_while_it_can_heal() {
+    // A timeout needs the partition, and the request that was sent before it must arrive afterwards.
+    let late = "on VOTE-REQ in ABORTED { repeat YES to coordinator }";
+    let wrong = two_phase(&[("on VOTE-REQ in ABORTED { repeat NO to coordinator }", late)]);
+    assert_result(&wrong, "cuts=1", "holds");
+    assert_result(&wrong, "cuts=1&heals=1", "AC1");
+}
+
+#[test]
+fn a_message_that_is_ignored_now_is_not_dead() {
+    let wrong = two_phase(&[POKE[0], POKE[1], (REPEATS_VOTE, "on POKE in READY { abort() }")]);
+    assert_result(&wrong, "", "AC4");
+    assert_result(&wrong, "goal=violated(AC1)", "AC1");
+}
+
+#[test]
+fn a_message_that_is_ignored_until_a_restart_is_not_dead() {
+    let wrong = two_phase(&[
+        POKE[0],
+        POKE[1],
+        (VARIABLES, "var restarted = false\n  timer request awaits"),
+        (ON_BOOT, "on boot when log has prepare { restarted = true; goto READY; inquire() }"),
+        (REPEATS_VOTE, "on POKE in READY when restarted { abort() }"),
+    ]);
+    // Once the program is known to run everywhere else, nothing but the restart makes the message matter.
+    assert_result(&wrong, "crashes=1&async", "holds");
+    assert_result(&wrong, &format!("{RESTART}&async"), "AC1");
+}
+
+/// Returns a protocol whose participants abort when VOTE-REQ arrives for the `fatal`th time.
+fn counting(fatal: u8) -> Scenario {
+    let count = format!("on VOTE-REQ in READY {{ seen += 1; if seen == {fatal} {{ abort() }} }}");
+    two_phase(&[(VARIABLES, "var seen = 1\n  timer request awaits"), (REPEATS_VOTE, &count)])
+}
+
+#[test]
+fn states_that_differ_only_several_inputs_later_are_not_merged() {
+    assert_result(&counting(4), "duplicates=2&goal=violated(AC1)", "holds");
+    assert_result(&counting(4), "duplicates=3&goal=violated(AC1)", "AC1");
+}
+
+#[test]
+fn logs_that_restart_alike_now_but_not_after_another_record_are_not_merged() {
+    let wrong = two_phase(&[
+        POKE[0],
+        POKE[1],
+        ("end: end", "end, poked: end"),
+        (REPEATS_VOTE, "on POKE in INITIAL { force poked }"),
+        (
+            ON_BOOT,
+            &format!(
+                "on boot when log ends with poked {{}}\n  on boot when log has poked {{ abort() }}\n  {ON_BOOT}"
+            ),
+        ),
+    ]);
+    assert_result(&wrong, "crashes=1", "holds");
+    assert_result(&wrong, RESTART, "AC1");
+}
+
+/// Returns the number of faults of one kind in the counterexample of an unbounded search.
+fn faults_needed(scenario: &Scenario, kind: FaultKind) -> usize {
+    let query = query(scenario, "unbounded&goal=violated(AC1)");
+    match explore_with(&query, Method::Automatic).expect("the query is valid").finish().0 {
+        QueryResult::Found(run) => {
+            run.scenario.interventions.iter().filter(|it| it.fault.kind() == kind).count()
+        }
+        other => panic!("{other:?}"),
+    }
+}
+
+#[test]
+fn an_unbounded_search_finds_what_needs_many_duplicates() {
+    assert_eq!(faults_needed(&counting(7), FaultKind::Duplicate), 6);
+}
+
+#[test]
+fn an_unbounded_search_finds_what_needs_many_crashes() {
+    let boots = "on boot when log has twice { abort() }
+  on boot when log has once { force twice; goto READY; inquire() }
+  on boot when log has prepare { force once; goto READY; inquire() }";
+    let wrong = two_phase(&[("end: end", "end, once, twice: end"), (ON_BOOT, boots)]);
+    assert_result(&wrong, "crashes=2&recoveries=2&step", "holds");
+    assert!(faults_needed(&wrong, FaultKind::Crash) >= 3);
+}
+
+#[test]
+fn a_proof_sees_a_commit_just_before_the_vote() {
+    let wrong = two_phase(&[
+        POKE[0],
+        (
+            "    force prepare\n    send YES",
+            "    send POKE to coordinator\n    force prepare\n    send YES",
+        ),
+        ("on YES from p in WAIT", "on POKE from p in WAIT"),
+    ]);
+    assert_result(&wrong, "goal=violated(AC3)", "AC3");
+    assert_eq!(result(&query(&wrong, "unbounded&goal=violated(AC3)"), Method::Automatic), "AC3");
+}
+
+#[test]
+fn a_proof_sees_a_decision_that_is_forgotten_while_another_process_is_in_doubt() {
+    let wrong = two_phase(&[
+        ("      goto COMMIT\n      arm acknowledgements", "      goto END"),
+        ("in ABORT, INITIAL, END { send", "in ABORT, INITIAL { send"),
+    ]);
+    assert_result(&wrong, "", "FORGET");
+    // After a refusal, the runs without failures no longer count, so only the monotonic search sees this one.
+    let wrong = two_phase(&[
+        ("END: not involved, presumes abort", "END: not involved, presumes commit"),
+        ("if silent == {} { end() } else { goto ABORT; arm acknowledgements }", "end()"),
+        ("in ABORT, INITIAL, END { send", "in ABORT, INITIAL { send"),
+    ]);
+    assert_result(&wrong, "losses=1", "FORGET");
+}
+
+#[test]
+fn a_proof_does_not_overlook_a_needless_abort() {
+    let wrong = two_phase(&[("if yes == participants {", "if yes == {} and yes != {} {")]);
+    assert_result(&wrong, "", "AC4");
+    assert_eq!(result(&query(&wrong, "unbounded"), Method::Automatic), "AC4");
+}
+
+#[test]
+fn participants_that_behave_differently_are_not_exchanged() {
+    for which in ["first", "last"] {
+        let impatient = format!(
+            "on timeout decision in READY {{ if me == {which}(participants) {{ abort() }} else {{ inquire() }} }}"
+        );
+        let wrong = two_phase(&[("on timeout decision in READY { inquire() }", &impatient)]);
+        assert_result(&wrong, "async", "AC1");
+        let careless = format!("if yes + {which}(participants) == participants {{");
+        let wrong = two_phase(&[("if yes == participants {", &careless)]);
+        assert_result(&wrong, "async&goal=violated(AC3)", "AC3");
+    }
+}
+
+#[test]
+fn a_way_out_uses_no_duplicate_no_message_in_flight_and_no_lucky_vote() {
+    let blocked = "goal=blocked&async&losses=1&votes=all";
+    assert_eq!(result(&query(&two_phase(&[]), blocked), Method::Monotonic), "holds");
+    let silent = [
+        ("on timeout decision in READY { inquire() }", "on timeout decision in READY {}"),
+        (
+            "on timeout acknowledgements in COMMIT { repeat COMMIT to silent; arm acknowledgements again }",
+            "",
+        ),
+        ("      goto COMMIT\n      arm acknowledgements", "      goto COMMIT"),
+        ("COMMIT: decided commit, keeps", "COMMIT: decided commit"),
+    ];
+    // The only COMMIT may be lost.
+    assert_result(&two_phase(&silent), blocked, "blocked");
+    // The only COMMIT would have to arrive twice.
+    let twice = [
+        (VARIABLES, "var told = false\n  timer request awaits"),
+        (
+            "  on COMMIT in READY {",
+            "  on COMMIT in READY when not told { told = true }\n  on COMMIT in READY {",
+        ),
+        ("on INQUIRY from p in COMMIT { send COMMIT to p }", ""),
+    ];
+    assert_result(&two_phase(&[&silent[..], &twice].concat()), "goal=blocked&async", "blocked");
+}
+
+#[test]
+fn blocking_is_not_proved_where_the_argument_does_not_apply() {
+    for settings in ["goal=blocked", "goal=blocked&async&crashes=1", "goal=blocked&async&cuts=1"] {
+        let search = explore_with(&query(&two_phase(&[]), settings), Method::Monotonic);
+        assert!(matches!(search, Err(QueryError::GoalNotApplicable(_))), "{settings}");
+    }
+}
+
+#[test]
+fn an_unbounded_search_accepts_only_safety() {
+    for goal in
+        ["blocked", "undecided", "commit", "violated(AC5)", "violated(AC4)", "safety&skip=1"]
+    {
+        let error = query(&two_phase(&[]), &format!("unbounded&goal={goal}")).check().unwrap_err();
+        assert!(error.to_string().starts_with("an unbounded search"), "{goal}: {error}");
+    }
+}
+
+#[test]
+fn tables_that_never_end_leave_the_result_to_the_search() {
+    // A shard counts its restarts.
+    let store = draft("kv", 2).build().expect("it is valid");
+    assert_eq!(result(&query(&store, "unbounded"), Method::Automatic), "inconclusive");
+    assert_eq!(result(&query(&store, RESTART), Method::Reduced), "holds");
+}
+
+fn report(query: &Query) -> CheckReport {
+    let mut check = Check::new(query).expect("the query is valid");
+    check.finish();
+    CheckReport::new(&check).expect("the check has finished")
+}
+
+#[test]
+fn a_check_that_reaches_a_limit_reports_the_smaller_cases() {
+    let paxos = draft("paxos-commit", 3).build().expect("it is valid");
+    let limits = Limits { states: 100_000, ..Limits::default() };
+    let report = report(&Query { limits, ..query(&paxos, "unbounded") });
+    assert_eq!(report.search.result, SearchResult::Limit);
+    assert!(report.properties.iter().all(|it| it.result == PropertyResult::NotChecked));
+    let cases: Vec<_> = report.smaller_cases.iter().map(|it| (&it.size[..], it.result)).collect();
+    assert_eq!(cases, [("2 participants, ballots per leader: 1", SearchResult::None)]);
+}
+
+#[test]
+fn safety_is_proved_even_if_the_search_for_termination_is_too_large() {
+    let scenario = draft("2pc", 3).build().expect("it is valid");
+    let limits = Limits { states: 10_000, ..Limits::default() };
+    let report =
+        report(&Query { limits, ..query(&scenario, &format!("goal=violated&async&{RESTART}")) });
+    assert_eq!(report.search.result, SearchResult::Limit);
+    let holding = report.properties.iter().filter(|it| it.result == PropertyResult::Holds);
+    assert_eq!(holding.map(|it| &it.id[..]).collect::<Vec<_>>(), ["AC1", "AC2", "AC3"]);
+    let proof = report.bounds.iter().find(|it| it.name == "Proof").expect("the proof is stated");
+    assert!(
+        proof.value.starts_with("AC1, AC2, AC3 also hold with any number of crashes,"),
+        "{proof:?}"
+    );
+}
+
+#[test]
+fn the_result_does_not_depend_on_the_slices() {
+    let query = query(&draft("3pc", 3).build().expect("it is valid"), "crashes=1&goal=blocked");
+    let results = [1, 700, 100_000].map(|slice| {
+        let mut search = explore_with(&query, Method::Automatic).expect("the query is valid");
+        while search.answer() == QueryResult::Unfinished {
+            search.advance(slice);
+        }
+        (search.answer(), search.advance(slice).states)
+    });
+    assert!(results.iter().all(|it| *it == results[0]), "{results:?}");
+    assert!(results[0].1 < 17_000, "a hundredth of the exact search: {results:?}");
+}

@@ -1,0 +1,123 @@
+//! The reduced search and the monotonic proof against the exact search, on every built-in variant and every mistake.
+
+use coordinator_core::{
+    checker::Limits,
+    explore::{Goal, Method, Query, QueryResult, explore_with},
+    protocols::ProtocolId,
+    scenario::{Draft, Scenario},
+};
+use coordinator_tests::{disagreements, library};
+
+use super::{query, result};
+
+const BUDGETS: [&str; 13] = [
+    "votes=all",
+    "crashes=1",
+    "crashes=1&recoveries=1&rivals=1",
+    "crashes=2&recoveries=1&step",
+    "losses=1",
+    "losses=1&duplicates=1",
+    "cuts=1",
+    "cuts=1&heals=1",
+    "cuts=1&partial-cuts",
+    "async&duplicates=1",
+    "work-failures=1&crashes=1",
+    "failed-writes=1&recoveries=1",
+    "crashes=1&recoveries=1&log-restores=1",
+];
+
+/// Returns a scenario without interventions, and with so few ballots that an exact search can finish.
+fn small(mut draft: Draft) -> Option<Scenario> {
+    draft.interventions.clear();
+    if draft.info().option("rounds").is_some() {
+        draft.votes.truncate(1);
+        draft = draft.with_option("rounds", 1);
+    }
+    draft.build().ok()
+}
+
+fn variants() -> Vec<Scenario> {
+    let variants = ProtocolId::all().flat_map(|protocol| {
+        let options = protocol.info().variants.iter().map(move |it| protocol.info().options_of(it));
+        options.map(move |options| Draft { options, ..Draft::new(protocol, 2) })
+    });
+    variants.filter(|it| it.info().id != "lab").filter_map(small).collect()
+}
+
+fn mistakes() -> Vec<Scenario> {
+    let mistakes = ProtocolId::all().flat_map(|protocol| protocol.info().mistakes);
+    mistakes.map(|it| small(library(it.scenario).draft()).expect("it is valid")).collect()
+}
+
+/// Compares the methods, and returns the numbers of queries for which the exact search found a run, and found none.
+fn compare(scenarios: &[Scenario], budgets: &[&str], states: u32) -> [usize; 2] {
+    let mut counts = [0; 2];
+    for (scenario, budget) in scenarios.iter().flat_map(|it| budgets.iter().map(move |b| (it, b))) {
+        for goal in ["violated", "safety", "blocked", "decided(abort) and locks and not in_doubt"] {
+            let limits = Limits { states, ..Limits::default() };
+            let query = Query { goal: Goal::of_text(goal), limits, ..query(scenario, budget) };
+            let is_found =
+                match explore_with(&query, Method::Exact).expect("it is valid").finish().0 {
+                    QueryResult::Found(_) => true,
+                    QueryResult::None => false,
+                    // The other goals have as many states.
+                    _ => break,
+                };
+            counts[usize::from(!is_found)] += 1;
+            assert_eq!(
+                disagreements(&query, is_found),
+                [""; 0],
+                "{}{query}, {goal}",
+                scenario.to_text()
+            );
+        }
+    }
+    counts
+}
+
+#[test]
+fn the_methods_agree_on_small_queries() {
+    let [found, none] = compare(&[variants(), mistakes()].concat(), &BUDGETS[..2], 2_000);
+    assert!(found > 50 && none > 50, "{found} found, {none} not found");
+}
+
+#[test]
+#[ignore = "long: `cargo xtask test` runs it"]
+fn the_methods_agree_on_every_variant() {
+    let [found, none] = compare(&variants(), &BUDGETS, 15_000);
+    assert!(found > 150 && none > 150, "{found} found, {none} not found");
+}
+
+#[test]
+#[ignore = "long: `cargo xtask test` runs it"]
+fn the_methods_agree_on_every_mistake() {
+    let [found, none] = compare(&mistakes(), &BUDGETS, 15_000);
+    assert!(found > 200 && none > 200, "{found} found, {none} not found");
+}
+
+/// The tables give a process combinations of messages that no run does, and the protocol must tolerate them.
+#[test]
+#[ignore = "long: `cargo xtask test` runs it"]
+fn an_unbounded_search_passes_no_mistake_that_violates_safety() {
+    let mut found = 0;
+    for mistake in ProtocolId::all().flat_map(|protocol| protocol.info().mistakes) {
+        let mut draft = Draft { interventions: vec![], ..library(mistake.scenario).draft() };
+        if draft.info().option("rounds").is_some() {
+            draft.votes.truncate(2);
+            draft = draft.with_option("rounds", 1);
+        }
+        let faults = library(mistake.scenario).interventions.clone();
+        let kinds = faults.iter().filter_map(|it| it.fault.kind().info().budget);
+        let settings: Vec<String> = kinds.map(|it| format!("{}=1&", it.id)).collect();
+        let settings = format!("{}unbounded&goal=violated({})", settings.concat(), mistake.breaks);
+        let query = query(&draft.build().expect("it is valid"), &settings);
+        if query.check().is_ok() {
+            let limits = Limits { states: 400_000, ..Limits::default() };
+            let result = result(&Query { limits, ..query }, Method::Automatic);
+            println!("{}: {result}", mistake.id);
+            assert!([mistake.breaks, "inconclusive"].contains(&result), "{}: {result}", mistake.id);
+            found += usize::from(result == mistake.breaks);
+        }
+    }
+    assert!(found >= 20, "{found} mistakes were found");
+}
