@@ -1,5 +1,6 @@
 //! What may be said on the command line; its help is the manual.
 
+mod conflicts;
 pub(crate) mod lab;
 mod participants;
 pub(crate) mod search;

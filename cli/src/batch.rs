@@ -5,7 +5,7 @@ use std::{borrow::Cow, collections::BTreeSet, num::NonZero, ops::Range, thread};
 use coordinator_core::{
     batch::{Batch, Ending, FaultRates, Group, Quantity, Tally},
     compare::MOST_RUNS,
-    explore::{Query, Timing},
+    explore::{Method, Query, Timing},
     num::bounded,
     protocol::ProtocolFamily,
     scenario::{Draft, Latency, Link, Scenario, View},
@@ -350,5 +350,5 @@ fn searched(
     let budget = rates.budget();
     let query =
         Query { budget, timing: Timing::Asynchronous, limits, ..Query::new(scenario.clone()) };
-    Ok(check::Report::of(&query, base)?.0)
+    Ok(check::Report::of(&query, Method::Automatic, base)?.0)
 }

@@ -1,14 +1,14 @@
 //! `coordinator check`: searches every schedule of a run.
 #![expect(clippy::disallowed_types, reason = "how long a search took is told to people only")]
 
+mod hint;
 mod text;
 
 use std::time::Instant;
 
 use coordinator_core::{
-    explore::{Change, Check, Exploration, Query, QueryLimit, SmallerCase},
-    report::{CheckReport, SearchResult},
-    scenario::Link,
+    explore::{Check, Exploration, Method, Query, QueryLimit, QueryResult},
+    report::{CaseReport, CheckReport, SearchResult},
 };
 use serde::Serialize;
 
@@ -17,6 +17,7 @@ use crate::{
     args::search::{self as args, Engine, Expect},
     base_url::BaseUrl,
     input,
+    progress::{self, SLICE},
 };
 
 /// A finished search and the time it took.
@@ -36,7 +37,12 @@ pub(crate) fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Proble
     let (link, origin) = input::run_or_protocol(&args.scenario)?;
     let query = args.settings.query(&link.scenario, origin)?;
     let report = match args.engine {
-        Engine::Ours => Report::of(&query, base)?.0,
+        Engine::Ours => Report::of(&query, args.settings.method(), base)?.0,
+        Engine::Stateright if query.budget.unbounded => {
+            return Err(Problem::new(
+                "stateright needs a fault budget: remove --engine or --unbounded",
+            ));
+        }
         #[cfg(feature = "stateright")]
         Engine::Stateright => {
             let start = Instant::now();
@@ -51,38 +57,26 @@ pub(crate) fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Proble
     let is_too_large =
         matches!(report.check.search.limit, Some(QueryLimit::States | QueryLimit::Memory));
     if is_too_large && !args.json {
-        answer.note = smaller_case(&query);
+        answer.note = hint::after_limit(&query, args.settings.method(), &report.check);
     }
     Ok(answer)
 }
 
-/// Suggests a command that searches a smaller case.
-fn smaller_case(query: &Query) -> Option<String> {
-    let SmallerCase { scenario, grain, changes } = query.smaller_case()?;
-    let grain = if grain == query.grain { "" } else { " --grain step" };
-    // A link has none of the defaults of a protocol name or a Lab source.
-    let votes = if query.budget.all_votes { " --votes all" } else { "" };
-    let work = match query.budget.work_failures {
-        0 => String::new(),
-        count => format!(" --work-failures {count}"),
-    };
-    let link = Link::new(scenario);
-    // What is too long for a link is no argument either.
-    link.shareable()?;
-    let changes: Vec<String> = changes.iter().map(Change::to_string).collect();
-    Some(format!(
-        "`coordinator check {}{grain}{votes}{work}` with the same faults, timing and goal searches a smaller case, with {}",
-        link.code(),
-        changes.join(", ")
-    ))
-}
-
 impl Report {
     /// Searches to the end, and returns the finished search along with its report.
-    pub(crate) fn of(query: &Query, base: &BaseUrl) -> Result<(Self, Check), Problem> {
+    pub(crate) fn of(
+        query: &Query,
+        method: Method,
+        base: &BaseUrl,
+    ) -> Result<(Self, Check), Problem> {
         let start = Instant::now();
-        let mut check = Check::new(query).map_err(Problem::new)?;
-        check.finish();
+        let mut check = Check::with_method(query, method).map_err(Problem::new)?;
+        let mut line = progress::on_terminal();
+        while check.answer() == QueryResult::Unfinished {
+            let progress = check.advance(SLICE);
+            let cases = || CaseReport::all(&check).iter().map(text::smaller_case).collect();
+            line.update("Searching", &progress, cases);
+        }
         Ok((Self::new(&check, start, base), check))
     }
 
@@ -90,6 +84,7 @@ impl Report {
         let mut check = CheckReport::new(check).expect("the search has finished");
         base.apply(&mut check.search.link);
         base.apply(check.properties.iter_mut().flat_map(|property| &mut property.link));
+        base.apply(check.smaller_cases.iter_mut().flat_map(|case| &mut case.link));
         Self { check, seconds: start.elapsed().as_secs_f64() }
     }
 

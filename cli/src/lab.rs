@@ -10,7 +10,7 @@ use std::{
 
 use coordinator_core::{
     explore::{
-        Budget, Exploration, QueryResult,
+        Budget, Exploration, Method, QueryResult,
         writes::{Need, Unjudged, WriteSearch},
     },
     lab::{Diagnostic, Span, TEMPLATES, Template, format},
@@ -97,7 +97,14 @@ struct Unreached {
 fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
     let program = read(&args.program)?;
     let query = args.settings.query(&scenario(&program)?, Origin::Lab)?;
-    let (search, mut check) = check::Report::of(&query, base)?;
+    if args.coverage && query.budget.unbounded {
+        return Err(Problem::new(
+            "--unbounded cannot tell which statements run: remove --coverage, or use a fault budget",
+        ));
+    }
+    // A reduced search may skip a handler that has no effect, and a proof may count one that no run reaches.
+    let method = if args.coverage { Method::Exact } else { args.settings.method() };
+    let (search, mut check) = check::Report::of(&query, method, base)?;
     let is_whole = search.check.search.result == SearchResult::None;
     let warning = |it: &Diagnostic| Warning {
         line: it.span.at.line,

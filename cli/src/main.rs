@@ -1,7 +1,7 @@
 //! The command-line interface to the simulator and the model checker.
 //!
-//! Each command returns an [`Answer`] or a [`Problem`]. Only [`answer`] prints output, and [`answer::Status`] lists the
-//! exit statuses.
+//! Each command returns an [`Answer`] or a [`Problem`]. Only [`answer`] and [`progress`] print output, and
+//! [`answer::Status`] lists the exit statuses.
 
 mod answer;
 mod args;
@@ -16,6 +16,7 @@ mod export;
 mod input;
 mod lab;
 mod list;
+mod progress;
 mod run;
 mod shrink;
 mod spec;

@@ -1,18 +1,32 @@
 //! `coordinator table`: computes the fault matrix by searching each protocol under each fault class.
 
+mod notes;
+
 use coordinator_core::{
     checker::Limits,
-    explore::fault_matrix::{Cell, CellSearch, FaultClass, ROWS, Row},
+    explore::{
+        QueryError,
+        fault_matrix::{CellSearch, FaultClass, ROWS, Row},
+    },
     report::CellReport,
 };
+use serde::Serialize;
 
 use crate::{
     answer::{Answer, Problem, Status, json},
     args::search::{self as args, limits},
     base_url::BaseUrl,
+    progress::{self, SLICE, Terminal},
 };
 
-const SLICE: u32 = 100_000;
+/// The result for one cell, and the assumptions under which it holds.
+#[derive(Serialize)]
+struct Entry {
+    #[serde(flatten)]
+    cell: CellReport,
+    bounds: Vec<String>,
+    exception: Option<&'static str>,
+}
 
 /// Searches every cell.
 pub(crate) fn table(args: &args::Table, base: &BaseUrl) -> Result<Answer, Problem> {
@@ -29,22 +43,41 @@ pub(crate) fn table(args: &args::Table, base: &BaseUrl) -> Result<Answer, Proble
         )));
     }
     let limits = limits(args.memory);
-    let mut entries = Vec::new();
+    let (mut entries, mut line) = (Vec::new(), progress::on_terminal());
     for row in &rows {
-        for class in FaultClass::ALL {
-            entries.push(CellReport::new(row, class, &filled(row, class, limits)?));
-        }
+        entries.extend(search_row(row, limits, &mut line).map_err(Problem::new)?);
     }
-    base.apply(entries.iter_mut().flat_map(|cell| &mut cell.link));
-    let text = if args.json { json(&entries) } else { words(&entries) + &restrictions(&rows) };
-    let status = Status::inconclusive_if(entries.iter().any(|cell| cell.limited));
+    base.apply(entries.iter_mut().flat_map(|it| &mut it.cell.link));
+    let text = if args.json {
+        json(&entries)
+    } else {
+        words(&entries) + &restrictions(&rows) + &notes::text(&entries)
+    };
+    let status = Status::inconclusive_if(entries.iter().any(|it| it.cell.limited));
     Ok(Answer { text, note: None, status })
 }
 
-fn filled(row: &Row, class: FaultClass, limits: Limits) -> Result<Cell, Problem> {
-    let mut search = CellSearch::new(row, class, limits).map_err(Problem::new)?;
-    while search.advance(SLICE).map_err(Problem::new)?.is_some() {}
-    Ok(search.cell().clone())
+/// Searches the cells of one row, which share a proof of safety if there is one.
+fn search_row(row: &Row, limits: Limits, line: &mut Terminal) -> Result<Vec<Entry>, QueryError> {
+    let (mut entries, mut previous) = (Vec::new(), None::<CellSearch>);
+    for class in FaultClass::ALL {
+        let mut search = match &previous {
+            Some(previous) => previous.in_same_row(class)?,
+            None => CellSearch::new(row, class, limits)?,
+        };
+        let label = format!("{} {}", row.variant, class.id());
+        while let Some(progress) = search.advance(SLICE)? {
+            line.update(&label, &progress, Vec::new);
+        }
+        let cell = CellReport::new(row, class, search.cell());
+        entries.push(Entry {
+            bounds: cell.bounds(row, class),
+            exception: class.exception(row),
+            cell,
+        });
+        previous = Some(search);
+    }
+    Ok(entries)
 }
 
 /// Describes the rows that were searched with tighter bounds than their columns state.
@@ -53,7 +86,7 @@ fn restrictions(rows: &[&Row]) -> String {
     rows.iter().filter_map(said).collect()
 }
 
-fn words(entries: &[CellReport]) -> String {
+fn words(entries: &[Entry]) -> String {
     let mut lines: Vec<String> = FaultClass::ALL
         .iter()
         .map(|class| format!("{}  {}: {}", class.id(), class.name(), class.about()))
@@ -66,7 +99,7 @@ fn words(entries: &[CellReport]) -> String {
     let ids = FaultClass::ALL.map(|class| format!("{:<6}", class.id())).concat();
     lines.push(format!("{:<22}{ids}states", "protocol"));
     for row in entries.chunks(FaultClass::ALL.len()) {
-        let cells = row.iter().map(|cell| {
+        let cells = row.iter().map(|Entry { cell, exception, .. }| {
             let safe = match cell.safe {
                 Some(true) => "S",
                 Some(false) => "U",
@@ -78,10 +111,11 @@ fn words(entries: &[CellReport]) -> String {
                 None if cell.limited => "?",
                 None => "-",
             };
-            format!("{:<6}", format!("{safe} {blocking}"))
+            let mark = if exception.is_some() { "*" } else { "" };
+            format!("{:<6}", format!("{safe} {blocking}{mark}"))
         });
-        let states: u64 = row.iter().map(|cell| cell.states).sum();
-        let protocol = row.first().map_or("", |cell| &cell.protocol);
+        let states: u64 = row.iter().map(|it| it.cell.states).sum();
+        let protocol = row.first().map_or("", |it| &it.cell.protocol);
         lines.push(format!("{protocol:<22}{}{states}", cells.collect::<String>()));
     }
     lines.join("\n") + "\n"

@@ -65,7 +65,7 @@ pub(crate) struct Check {
     pub(crate) program: Program,
     #[command(flatten)]
     pub(crate) settings: Settings,
-    /// Also lists the handlers, branches and functions that no schedule reaches.
+    /// Also lists the handlers, branches and functions that no schedule reaches. Uses the exact search.
     #[arg(long)]
     pub(crate) coverage: bool,
     /// Prints JSON.

@@ -1,12 +1,13 @@
 //! What may be said to the commands that search through all schedules.
 
 use clap::{
-    Arg, ArgAction, ArgMatches, Args as Arguments, Command, FromArgMatches, ValueEnum, value_parser,
+    Arg, ArgAction, ArgMatches, Args as Arguments, Command, FromArgMatches, ValueEnum,
+    parser::ValueSource, value_parser,
 };
 use coordinator_core::{
     checker::Limits,
-    explore::{Budget, Goal, Grain, Query, Timing},
-    fault::BUDGET_KINDS,
+    explore::{Budget, Goal, Grain, Method, Query, Timing},
+    fault::{BUDGET_KINDS, FaultKind},
     protocol::ProtocolFamily,
     scenario::Scenario,
 };
@@ -33,6 +34,14 @@ printed below it.
 
   coordinator check 2pc --crashes 1 --recoveries 1
   coordinator check 3pc --participants 2 --crashes 1 --goal blocked --expect none
+  coordinator check 2pc --participants 5 --unbounded
+
+--unbounded checks safety with any number of crashes, recoveries, lost and duplicated messages, partitions and \
+timeouts, under asynchronous timing. To allow any number of another kind of fault, set its count to 1, as in \
+--work-failures 1. The goal must be violated (which then means safety), safety, or one safety property.
+
+A large search is reduced automatically, and first answers smaller cases with fewer participants or retries. If the \
+search is inconclusive, their results are listed below it. Progress is shown if standard error is a terminal.
 
 GOAL is one of
   violated         any property is violated, including termination (the default)
@@ -59,12 +68,18 @@ JSON: result (found, none or limit), states, transitions, depth, complete_depth,
 the search is inconclusive, such as states or memory; otherwise null), sentence, covered, property (the violated \
 one), why, faults (array of phrases), ordering (the phrases that only order events), link (opens the run found), \
 properties (array of {id, name, result (holds, violated or not checked), why, faults, link}; empty if the goal is \
-not about properties), bounds (array of {name, value}).";
+not about properties), bounds (array of {name, value}), smaller_cases (array of {size, result (found or none), \
+sentence, why, link}; empty unless the search is inconclusive). depth is 0 if a proof answered the search.";
 
 const TABLE: &str = "\
+The bounds of each result are listed below the table. A * marks a cell whose searches differ from the rest of its \
+column. Progress is shown if standard error is a terminal.
+
 JSON: array of {protocol, class, safe (null: inconclusive, a limit ended the search), blocking (null: not \
 searched, or inconclusive), states, limited, as_published (false if the literature says otherwise), why, faults, \
-link}; the link opens a run that violates a property, or else one in which a process is blocked.";
+link, bounds (array of sentences: the bounds within which the cell is safe or non-blocking), exception (null, or how \
+the cell differs from its column)}; the link opens a run that violates a property, or else one in which a process is \
+blocked.";
 
 #[derive(Debug, Arguments)]
 #[command(allow_negative_numbers = true, after_help = format!("{SCENARIO}{PROTOCOL}\n\n{CHECK}\n\n{CHECK_STATUS}"))]
@@ -87,6 +102,12 @@ pub(crate) struct Check {
 pub(crate) struct Settings {
     #[command(flatten)]
     pub(crate) schedules: Schedules,
+    /// Checks safety with any number of crashes, recoveries, losses, duplicates, partitions and timeouts.
+    #[arg(long)]
+    pub(crate) unbounded: bool,
+    /// Searches every state within the fault budget, without reductions, proofs or smaller cases.
+    #[arg(long)]
+    pub(crate) no_reduction: bool,
     /// The condition to search for.
     #[arg(long, default_value = "violated")]
     pub(crate) goal: String,
@@ -112,9 +133,10 @@ pub(crate) struct Schedules {
     pub(crate) participants: Participants,
     #[command(flatten)]
     pub(crate) budget: FaultBudget,
-    /// When timers can fire: only if the expected message cannot arrive (sync), or at any time (async).
-    #[arg(long, value_enum, ignore_case = true, default_value = "sync")]
-    pub(crate) timing: TimingName,
+    /// When timers can fire: only if the expected message cannot arrive (sync), or at any time (async). The default
+    /// is sync.
+    #[arg(long, value_enum, ignore_case = true)]
+    pub(crate) timing: Option<TimingName>,
     /// Crash granularity: between any two effects, or only between two inputs.
     #[arg(long, value_enum, ignore_case = true, default_value = "effect")]
     pub(crate) grain: GrainName,
@@ -129,8 +151,15 @@ pub(crate) struct Schedules {
 impl Settings {
     /// The search of a run with these settings.
     pub(crate) fn query(&self, scenario: &Scenario, origin: Origin) -> Result<Query, Problem> {
-        let query = self.schedules.query(scenario, origin)?;
+        self.check_conflicts()?;
+        let mut query = self.schedules.query(scenario, origin)?;
+        query.budget.unbounded = self.unbounded;
         Ok(Query { goal: Goal::of_text(&self.goal), skip: self.skip, ..query })
+    }
+
+    /// Returns the search method that the flags select.
+    pub(crate) const fn method(&self) -> Method {
+        if self.no_reduction { Method::Exact } else { Method::Automatic }
     }
 }
 
@@ -140,11 +169,14 @@ impl Schedules {
         let is_lab_saga = origin == Origin::Lab && scenario.info().family == ProtocolFamily::Saga;
         Ok(Query {
             budget: Budget {
-                work_failures: self.budget.work_failures.unwrap_or_else(|| is_lab_saga.into()),
+                work_failures: self
+                    .budget
+                    .count(FaultKind::Fail)
+                    .unwrap_or_else(|| is_lab_saga.into()),
                 all_votes: self.participants.all_votes().unwrap_or(origin != Origin::Run),
                 ..self.budget.given
             },
-            timing: self.timing.into(),
+            timing: self.timing.map_or(Timing::Synchronous, Timing::from),
             grain: self.grain.into(),
             symmetry: self.symmetry,
             limits: limits(self.memory),
@@ -168,9 +200,16 @@ pub(crate) enum Engine {
 /// How many faults and repairs there may be: a flag for each kind that a search budgets.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct FaultBudget {
-    given: Budget,
-    /// `None` without the flag, because the default depends on the protocol.
-    work_failures: Option<u8>,
+    pub(super) given: Budget,
+    /// Whether the count of each kind appears on the command line, indexed by [`FaultKind`].
+    is_explicit: [bool; FaultKind::COUNT],
+}
+
+impl FaultBudget {
+    /// Returns the count for a kind of fault, or `None` if its flag is absent.
+    pub(super) fn count(&self, kind: FaultKind) -> Option<u8> {
+        self.is_explicit[kind as usize].then(|| self.given.count(kind))
+    }
 }
 
 const WORK_FAILURES: &str = "work-failures";
@@ -217,14 +256,17 @@ impl FromArgMatches for FaultBudget {
             partial_cuts: matches.get_flag(PARTIAL_CUTS),
             ..Budget::default()
         };
+        let mut is_explicit = [false; FaultKind::COUNT];
         for info in BUDGET_KINDS {
+            is_explicit[info.kind as usize] =
+                matches.value_source(info.id) == Some(ValueSource::CommandLine);
             if let (Some(count), Some(given)) =
                 (budget.count_mut(info.kind), matches.get_one(info.id))
             {
                 *count = *given;
             }
         }
-        Ok(Self { given: budget, work_failures: matches.get_one(WORK_FAILURES).copied() })
+        Ok(Self { given: budget, is_explicit })
     }
 
     fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {

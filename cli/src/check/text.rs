@@ -1,6 +1,10 @@
-//! The result of a search as text: the headline, the run found, the verdict table and the bounds.
+//! The result of a search as text: the headline, the run found, the verdict table, the bounds and the smaller cases.
 
-use coordinator_core::report::{BoundReport, PropertyReport, PropertyResult, SearchReport};
+use std::iter::once;
+
+use coordinator_core::report::{
+    BoundReport, CaseReport, PropertyReport, PropertyResult, SearchReport,
+};
 
 use super::Report;
 use crate::answer::interventions;
@@ -8,7 +12,8 @@ use crate::answer::interventions;
 impl Report {
     /// Formats the report. Each link is on a line of its own that starts with `Run: `.
     pub(crate) fn text(&self) -> String {
-        let sections = [self.headline(), self.table(), self.bounds(), self.statistics()];
+        let sections =
+            [self.headline(), self.table(), self.bounds(), self.smaller_cases(), self.statistics()];
         let sections = sections.iter().filter(|lines| !lines.is_empty());
         sections.map(|lines| lines.join("\n") + "\n").collect::<Vec<_>>().join("\n")
     }
@@ -44,14 +49,30 @@ impl Report {
         titled("Bounds:", self.check.bounds.iter().map(row))
     }
 
+    fn smaller_cases(&self) -> Vec<String> {
+        let rows = self.check.smaller_cases.iter().flat_map(|case| {
+            let run =
+                case.why.iter().cloned().chain(case.link.iter().map(|it| format!("Run: {it}")));
+            once(format!("  {}", smaller_case(case))).chain(run.map(|line| format!("    {line}")))
+        });
+        titled("These results apply only to smaller cases, not to the bounds above:", rows)
+    }
+
     fn statistics(&self) -> Vec<String> {
         let SearchReport { covered, transitions, depth, bytes, .. } = &self.check.search;
         let (seconds, memory) = (self.seconds, bytes >> 20);
+        // A proof has no depth.
+        let depth = if *depth == 0 { String::new() } else { format!(", depth {depth}") };
         vec![
             covered.clone(),
-            format!("{transitions} transitions, depth {depth}, {seconds:.2} s, {memory} MiB"),
+            format!("{transitions} transitions{depth}, {seconds:.2} s, {memory} MiB"),
         ]
     }
+}
+
+/// Formats the result of a smaller case as one line, which cannot be mistaken for the result of the whole check.
+pub(super) fn smaller_case(case: &CaseReport) -> String {
+    format!("Smaller case ({}): {}", case.size, case.sentence)
 }
 
 /// Returns the rows below a title, or nothing if there are no rows.

@@ -13,6 +13,7 @@ mod list;
 mod manual;
 mod package;
 mod participants;
+mod reduction;
 mod run;
 mod samples;
 mod search;

@@ -23,7 +23,7 @@ fn another_run_is_found_by_skipping_the_first() {
 
 #[test]
 fn one_crash_blocks_two_phase_commit_and_the_run_that_shows_it_has_a_link() {
-    let found = found("check 2pc-commit --crashes 1 --goal blocked", 0);
+    let found = found("check 2pc-commit --crashes 1 --goal blocked --no-reduction", 0);
     assert_eq!(found["result"], "found");
     assert!(found["states"].as_u64().is_some_and(|states| states > 1_000));
     let link = found["link"].as_str().expect("it has a link");
@@ -145,6 +145,21 @@ fn a_row_of_the_table_has_a_cell_for_each_class() {
 }
 
 #[test]
+fn the_table_states_the_bounds_and_exceptions_of_its_cells() {
+    let table = found("table --protocol 3pc-recovered-vote", 0);
+    let (calm, crash) = (&table[0], &table[1]);
+    assert_eq!(calm.get("exception"), Some(&Value::Null), "{calm}");
+    let exception = crash["exception"].as_str().expect("F1 has an exception");
+    let bound = calm["bounds"][0].as_str().expect("a safe cell has bounds");
+
+    let text = say(&["table", "--protocol", "3pc-recovered-vote"]).exits(0).out;
+    let row = text.lines().find(|it| it.starts_with("3pc-recovered-vote ")).expect("it is listed");
+    assert_eq!(row.matches('*').count(), 1, "{row}");
+    assert!(text.contains(&format!("  {exception}\n    F1: 3pc-recovered-vote\n")), "{text}");
+    assert!(text.contains(&format!("  {bound}\n    F0")), "{text}");
+}
+
+#[test]
 fn what_a_limit_ended_is_not_called_safe() {
     let table = found("table --protocol 3pc-quorum --memory 1", 3);
     let cells = table.as_array().expect("it is an array");
@@ -167,7 +182,7 @@ fn stateright_is_of_the_same_opinion() {
     for line in ["check 2pc-commit --crashes 1 --recoveries 1", "check m4 --crashes 1"] {
         let status = i32::from(line.contains("m4"));
         let (ours, theirs) = (
-            found(&format!("{line} --goal safety"), status),
+            found(&format!("{line} --goal safety --no-reduction"), status),
             found(&format!("{line} --engine stateright"), status),
         );
         assert_eq!(ours["result"], theirs["result"], "{line}");
