@@ -11,7 +11,7 @@ mod types;
 use coordinator_core::{
     checker::Progress,
     explore::{Check, Exploration},
-    report::{self, CheckReport, Played},
+    report::{self, CaseReport, CheckReport, Played},
 };
 use js_sys::{Date, JSON};
 use serde::Serialize;
@@ -67,7 +67,7 @@ pub struct Search {
     seconds: f64,
 }
 
-/// The progress of a search.
+/// The progress of a search. The counts can decrease when the search changes its method or starts a smaller case.
 #[derive(Serialize, Tsify)]
 #[tsify(rename = "Progress")]
 struct Told {
@@ -77,7 +77,7 @@ struct Told {
     states: u64,
     /// The number of transitions explored.
     transitions: u64,
-    /// The number of states on a shortest path to the deepest state.
+    /// The number of states on a shortest path to the deepest state; 0 during a proof.
     depth: u32,
     /// The depth up to which every state has been found.
     complete_depth: u32,
@@ -110,8 +110,9 @@ impl Search {
         #[wasm_bindgen(unchecked_optional_param_type = "Limits")] limits: &JsValue,
     ) -> Result<Self, JsError> {
         let is_protocol = scenario::protocol(scenario).is_some();
-        let query = limits::query(&scenario::read(scenario)?.scenario, is_protocol, limits)?;
-        let mut check = Check::new(&query)?;
+        let (query, method) =
+            limits::query(&scenario::read(scenario)?.scenario, is_protocol, limits)?;
+        let mut check = Check::with_method(&query, method)?;
         let progress = check.advance(0);
         Ok(Self { check, progress, answer: None, seconds: 0.0 })
     }
@@ -144,6 +145,13 @@ impl Search {
             bytes: self.progress.bytes,
             seconds: self.seconds,
         })
+    }
+
+    /// Returns the smaller cases that have been answered so far, the smallest first. Their results do not apply to the
+    /// search itself.
+    #[wasm_bindgen(getter, unchecked_return_type = "CaseReport[]")]
+    pub fn smaller_cases(&self) -> Result<JsValue, JsError> {
+        object(&CaseReport::all(&self.check))
     }
 
     /// Returns the result once the search has ended.

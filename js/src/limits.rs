@@ -4,8 +4,8 @@ use std::fmt::{self, Formatter};
 
 use coordinator_core::{
     checker::Limits,
-    explore::{Budget, Goal, Grain, Query, Timing},
-    fault::BUDGET_KINDS,
+    explore::{Budget, Goal, Grain, Method, Query, Timing},
+    fault::{BUDGET_KINDS, BudgetInfo},
     scenario::Scenario,
 };
 use serde::{
@@ -32,6 +32,15 @@ const MOST_MEMORY: u32 = 2048;
 pub(crate) struct Asked {
     #[serde(skip)]
     budget: Budget,
+    /// The kinds of fault whose counts were given.
+    #[serde(skip)]
+    counted: Vec<&'static BudgetInfo>,
+    /// Whether to check safety with any number of crashes, recoveries, losses, duplicates, partitions and timeouts, under
+    /// asynchronous timing. Any other kind of fault is unlimited if its count is 1.
+    unbounded: bool,
+    /// Set to `false` to search every state within the fault budget, without reductions, proofs or smaller cases.
+    #[tsify(type = "boolean")]
+    reduction: Option<bool>,
     /// The maximum number of timeouts; unlimited by default.
     timeouts: Option<Count>,
     /// Whether to include runs in which every process crashes at some point.
@@ -46,7 +55,7 @@ pub(crate) struct Asked {
     /// The timing model. With `"sync"`, a timer fires only if the awaited message is missing. Otherwise an armed timer
     /// may fire at any time.
     #[tsify(type = "Timing")]
-    timing: TimingName,
+    timing: Option<TimingName>,
     /// The crash granularity: between any two effects (`"effect"`), or only between inputs.
     #[tsify(type = "Grain")]
     grain: GrainName,
@@ -59,7 +68,9 @@ pub(crate) struct Asked {
 }
 
 /// The names of the fields that are not in the fault budget's table.
-const OTHER_FIELDS: [&str; 10] = [
+const OTHER_FIELDS: [&str; 12] = [
+    "unbounded",
+    "reduction",
     "timeouts",
     "total_failure",
     "partial_cuts",
@@ -106,14 +117,17 @@ impl<'de> Visitor<'de> for AskedFields {
         let mut asked = Asked::default();
         while let Some(name) = fields.next_key::<String>()? {
             let budgeted = BUDGET_KINDS.iter().find(|info| info.key == name);
+            asked.counted.extend(budgeted);
             match (budgeted.and_then(|it| asked.budget.count_mut(it.kind)), name.as_str()) {
                 (Some(count), name) => *count = few(name, fields.next_value()?)?,
+                (None, "unbounded") => asked.unbounded = fields.next_value()?,
+                (None, "reduction") => asked.reduction = Some(fields.next_value()?),
                 (None, "timeouts") => asked.timeouts = fields.next_value()?,
                 (None, "total_failure") => asked.total_failure = fields.next_value()?,
                 (None, "partial_cuts") => asked.partial_cuts = fields.next_value()?,
                 (None, "participants") => asked.participants = fields.next_value()?,
                 (None, "votes") => asked.votes = fields.next_value()?,
-                (None, "timing") => asked.timing = in_any_case(fields.next_value()?)?,
+                (None, "timing") => asked.timing = Some(in_any_case(fields.next_value()?)?),
                 (None, "grain") => asked.grain = in_any_case(fields.next_value()?)?,
                 (None, "goal") => asked.goal = fields.next_value()?,
                 (None, "memory") => asked.memory = fields.next_value()?,
@@ -124,7 +138,44 @@ impl<'de> Visitor<'de> for AskedFields {
         asked.budget.timeouts = asked.timeouts.map(|it| few("timeouts", it)).transpose()?;
         asked.budget.total_failure = asked.total_failure;
         asked.budget.partial_cuts = asked.partial_cuts;
-        Ok(asked)
+        asked.budget.unbounded = asked.unbounded;
+        asked.conflict().map_or(Ok(asked), |why| Err(Error::custom(why)))
+    }
+}
+
+impl Asked {
+    /// Explains the first setting that `unbounded` would override, if there is one.
+    fn conflict(&self) -> Option<String> {
+        if !self.unbounded {
+            return None;
+        }
+        let settings = [
+            (self.reduction == Some(false), "needs reductions", "reduction: false"),
+            (self.timeouts.is_some(), "allows any number of timeouts", "timeouts"),
+            (
+                matches!(self.timing, Some(TimingName::Sync)),
+                "uses asynchronous timing",
+                "timing: 'sync'",
+            ),
+            (
+                matches!(self.grain, GrainName::Step),
+                "allows a crash between any two effects",
+                "grain: 'step'",
+            ),
+        ];
+        if let Some((_, why, field)) = settings.iter().find(|it| it.0) {
+            return Some(format!("`unbounded` {why}: remove `{field}` or `unbounded`"));
+        }
+        let unlimited = Budget { unbounded: true, ..Budget::NONE }.with_counts();
+        self.counted.iter().find_map(|BudgetInfo { kind, key, many, .. }| {
+            if unlimited.count(*kind) > 0 {
+                Some(format!("`unbounded` allows any number of {many}: remove `{key}` or `unbounded`"))
+            } else {
+                (self.budget.count(*kind) > 1).then(|| {
+                    format!("`unbounded` cannot limit the number of {many}: use `{key}: 1` to allow any number")
+                })
+            }
+        })
     }
 }
 
@@ -146,11 +197,10 @@ fn few<E: Error>(name: &str, Count(count): Count) -> Result<u8, E> {
 pub(crate) struct Count(pub(crate) u32);
 
 /// The timing model.
-#[derive(Default, Deserialize, Tsify)]
+#[derive(Deserialize, Tsify)]
 #[tsify(rename = "Timing")]
 #[serde(rename_all = "kebab-case")]
 enum TimingName {
-    #[default]
     Sync,
     Async,
 }
@@ -185,12 +235,12 @@ pub(crate) fn whole(number: f64) -> Option<u32> {
     fits.then_some(number as u32)
 }
 
-/// Builds the query for a run from the caller's options.
+/// Builds the query for a run, and selects the search method, from the caller's options.
 pub(crate) fn query(
     scenario: &Scenario,
     is_protocol: bool,
     limits: &JsValue,
-) -> Result<Query, JsError> {
+) -> Result<(Query, Method), JsError> {
     let asked = read(limits).map_err(|why| JsError::new(&why))?;
     let memory = asked.memory.map_or(MEMORY, |memory| memory.0);
     if memory > MOST_MEMORY {
@@ -200,11 +250,12 @@ pub(crate) fn query(
     let all_votes = asked.votes.as_ref().map_or(is_protocol, |votes| matches!(votes, Votes::All));
     let participants = Participants { count: asked.participants, votes: asked.votes };
     let scenario = participants.for_search(scenario).map_err(|why| JsError::new(&why))?;
-    Ok(Query {
+    let method = if asked.reduction == Some(false) { Method::Exact } else { Method::Automatic };
+    let query = Query {
         budget: Budget { all_votes, ..asked.budget },
         timing: match asked.timing {
-            TimingName::Sync => Timing::Synchronous,
-            TimingName::Async => Timing::Asynchronous,
+            None | Some(TimingName::Sync) => Timing::Synchronous,
+            Some(TimingName::Async) => Timing::Asynchronous,
         },
         grain: match asked.grain {
             GrainName::Effect => Grain::Effect,
@@ -216,7 +267,8 @@ pub(crate) fn query(
             bytes: u64::from(memory) << 20,
         },
         ..Query::new(scenario)
-    })
+    };
+    Ok((query, method))
 }
 
 fn read(limits: &JsValue) -> Result<Asked, String> {

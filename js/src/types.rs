@@ -73,7 +73,8 @@ mod tests {
     fn declares(declaration: &str, object: &Value) {
         let keys = object.as_object().expect("an object").keys();
         for key in keys {
-            assert!(declaration.contains(&format!("    {key}: ")), "{key}: {declaration}");
+            let is_declared = |mark| declaration.contains(&format!("    {key}{mark}: "));
+            assert!(is_declared("") || is_declared("?"), "{key}: {declaration}");
         }
     }
 
@@ -100,6 +101,7 @@ mod tests {
         declares(&[SearchReport::DECL, CheckReport::DECL].concat(), &report);
         declares(PropertyReport::DECL, &report["properties"][0]);
         declares(BoundReport::DECL, &report["bounds"][0]);
+        assert!(CheckReport::DECL.contains(": CaseReport[];"), "{}", CheckReport::DECL);
         assert!(CheckReport::DECL.contains("extends SearchReport"), "{}", CheckReport::DECL);
         assert!(SearchReport::DECL.contains("    link: string | null;"), "{}", SearchReport::DECL);
         assert!(crate::Timed::DECL.contains("extends CheckReport"), "{}", crate::Timed::DECL);

@@ -120,6 +120,32 @@ suite(
       assert.deepEqual([safety.result, termination(safety).result], ['none', 'not checked']);
     });
 
+    test('proves safety for any number of faults, and searches without reductions', async ({ page, open }) => {
+      await ready(page, open);
+      const proved = await evaluate(page, "check('2pc', { participants: 2, unbounded: true, timing: 'async' })");
+      assert.deepEqual([proved.result, proved.smaller_cases], ['none', []]);
+      assert.match(proved.bounds.find(({ name }) => name === 'Faults').value, /^any number of crashes/);
+      const found = await evaluate(page, "check('2pc-unilateral', { participants: 2, unbounded: true })");
+      assert.equal(found.result, 'found');
+
+      const reduced = await evaluate(page, "check('2pc-commit', { crashes: 1, recoveries: 1, reduction: true })");
+      const exact = await evaluate(page, "check('2pc-commit', { crashes: 1, recoveries: 1, reduction: false })");
+      assert.deepEqual(reduced.properties, exact.properties);
+      assert.ok(reduced.states < exact.states, `${reduced.states} and ${exact.states} states`);
+    });
+
+    test('reports the smaller cases of an inconclusive search', async ({ page, open }) => {
+      await ready(page, open);
+      const [answer, cases] = await evaluate(page, `((search) => {
+        while (!search.advance(10000).done);
+        return [search.answer, search.smaller_cases];
+      })(new Search('2pc-commit', { participants: 7, crashes: 1, recoveries: 1, goal: 'blocked', states: 60000 }))`);
+      assert.equal(answer.result, 'limit');
+      assert.deepEqual(answer.smaller_cases.map(({ size, result }) => [size, result]), [['2 participants', 'found']]);
+      assert.deepEqual(cases, answer.smaller_cases);
+      assert.notDeepEqual(await evaluate(page, `simulate(${JSON.stringify(cases[0].link)}).blocked`), []);
+    });
+
     test('takes a protocol name, a size and votes', async ({ page, open }) => {
       await ready(page, open);
       for (const [expression, expected] of [
@@ -174,6 +200,14 @@ suite(
         ["check('2pc-commit', { goal: 'fame' })", /goal `fame`: column 1: unknown condition `fame`/],
         ["check('2pc-commit', { goal: 'messages > 3' })", /`messages` is a total for a whole run/],
         ["check('2pc-commit', { goal: 'blocked', timeouts: 1 })", /needs unlimited timeouts/],
+        ["check('2pc', { unbounded: true, reduction: false })", /remove `reduction: false` or `unbounded`/],
+        ["check('2pc', { crashes: 1, unbounded: true })", /remove `crashes` or `unbounded`/],
+        ["check('2pc', { unbounded: true, timeouts: 1 })", /remove `timeouts` or `unbounded`/],
+        ["check('2pc', { unbounded: true, timing: 'sync' })", /uses asynchronous timing/],
+        ["check('2pc', { unbounded: true, grain: 'step' })", /remove `grain: 'step'`/],
+        ["check('2pc', { unbounded: true, work_failures: 2 })", /use `work_failures: 1`/],
+        ["check('2pc', { unbounded: true, goal: 'blocked' })", /checks only safety/],
+        ["check('2pc', { reduction: 'no' })", /expected a boolean/],
         ["check('2pc-commit', { memory: 4096 })", /the limit in WebAssembly is 2048/],
         ["check({ coordinator: 1, protocol: '2pc', participants: 40 })", /a search supports at most 30 processes/],
         ["new Search('2pc-commit').advance(-1)", /`states` must be a whole number from 1/],
