@@ -3,6 +3,8 @@
 
 #[path = "../checker_speed/measure.rs"]
 mod measure;
+#[path = "../checker_speed/targets.rs"]
+mod targets;
 
 use js_sys::{ArrayBuffer, WebAssembly::Memory};
 use wasm_bindgen::JsCast;
@@ -14,8 +16,13 @@ wasm_bindgen_test_configure!(run_in_browser);
 fn wasm() {
     let clock = web_sys::window().and_then(|window| window.performance()).expect("a clock");
     let memory: Memory = wasm_bindgen::memory().unchecked_into();
-    let allocated = || Some(memory.buffer().unchecked_into::<ArrayBuffer>().byte_length().into());
-    for line in measure::ours("wasm", || clock.now(), allocated) {
+    let allocated = || memory.buffer().unchecked_into::<ArrayBuffer>().byte_length().into();
+    // The targets come first, because the memory of a page never shrinks.
+    let mut lines = targets::automatic("wasm", || clock.now());
+    lines.push(targets::total_memory("wasm", allocated()));
+    lines.extend(measure::ours("wasm", || clock.now(), || Some(allocated())));
+    lines.extend(targets::exact("wasm", || clock.now()));
+    for line in lines {
         console_log!("{line}");
     }
 }

@@ -5,16 +5,20 @@
 mod measure;
 #[path = "../second_opinion/lib.rs"]
 mod second_opinion;
+mod targets;
 
-use std::time::Instant;
+use std::{
+    fs,
+    time::{Duration, Instant},
+};
 
 use coordinator_core::{
-    explore::Query,
+    explore::{Goal, Query},
     protocol::Protocol,
     protocols::Visit,
     tla_models::{Instance, PaxosCommit, Specification, TwoPhase},
 };
-use stateright::Checker;
+use stateright::{Checker, Model};
 
 use measure::{fastest, ours, worlds};
 use second_opinion::{Checkable, ours::Ours, paxos_commit, two_phase, worlds::Worlds};
@@ -29,12 +33,52 @@ impl<T: Fn() -> f64> Visit for OfWorld<'_, T> {
     }
 }
 
+/// A breadth-first search by stateright that ends at the same limits as the exact search.
+struct Capped<'a>(&'a str, &'a Query);
+
+impl Visit for Capped<'_> {
+    type Out = ();
+    fn visit<P: Protocol>(self) {
+        let Self(name, query) = self;
+        let model = Worlds::<P>::new(query).expect("the query is valid");
+        let threads = std::thread::available_parallelism().map_or(1, usize::from);
+        // Stateright applies this limit to the states that it generates, including duplicates.
+        let most = usize::try_from(targets::BASELINE_STATES).expect("it fits in 32 bits");
+        let (start, timeout) =
+            (Instant::now(), Duration::from_secs_f64(targets::BASELINE_MS / 1_000.0));
+        let checker = model.checker().threads(threads).target_state_count(most).timeout(timeout);
+        let checker = checker.spawn_bfs().join();
+        let is_capped = checker.state_count() >= most || start.elapsed() >= timeout;
+        println!(
+            "checker, native, stateright: {name}: {} states, {} ms{}",
+            checker.unique_state_count(),
+            start.elapsed().as_millis(),
+            if is_capped { ", unfinished" } else { "" }
+        );
+    }
+}
+
+/// Returns the peak resident memory of this process, on Linux.
+fn peak_bytes() -> Option<u64> {
+    let status = fs::read_to_string("/proc/self/status").ok()?;
+    let peak = status.lines().find_map(|line| line.strip_prefix("VmHWM:"))?;
+    Some(peak.trim().strip_suffix(" kB")?.parse::<u64>().ok()? << 10)
+}
+
 #[test]
 fn native() {
     let start = Instant::now();
     let now_ms = || start.elapsed().as_secs_f64() * 1_000.0;
-    for line in ours("native", now_ms, || None) {
+    // The targets come first, so that the peak memory is theirs.
+    let mut lines = targets::automatic("native", now_ms);
+    lines.extend(peak_bytes().map(|bytes| targets::total_memory("native", bytes)));
+    lines.extend(ours("native", now_ms, || None));
+    lines.extend(targets::exact("native", now_ms));
+    for line in lines {
         println!("{line}");
+    }
+    for (name, query) in targets::baselines().iter().filter(|it| it.1.goal != Goal::Blocked) {
+        query.scenario.protocol.with(Capped(name, query));
     }
     for n in [7, 9] {
         let name = format!("TwoPhase N={n}");

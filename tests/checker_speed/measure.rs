@@ -2,7 +2,7 @@
 
 use coordinator_core::{
     checker::{Limits, Progress, SearchOutcome},
-    explore::{Budget, Query, QueryResult, explore},
+    explore::{Budget, Method, Query, QueryResult, explore_with},
     lab::TEMPLATES,
     protocol::Program,
     scenario::Draft,
@@ -11,7 +11,7 @@ use coordinator_core::{
 use coordinator_tests::draft;
 
 /// How many states are expanded at a time: as the page does.
-const SLICE: u32 = 4_096;
+pub(crate) const SLICE: u32 = 4_096;
 /// Every search is repeated for so long, and at least done once; the fastest counts, because what makes one
 /// slower than another is not the search. The same holds for whoever is measured.
 const MEASURED_MS: f64 = 1_000.0;
@@ -61,7 +61,7 @@ fn program() -> (String, Query) {
 }
 
 fn whole_world(query: &Query) -> Progress {
-    let mut exploration = explore(query).expect("it can be asked");
+    let mut exploration = explore_with(query, Method::Exact).expect("it can be asked");
     loop {
         let progress = exploration.advance(SLICE);
         match exploration.answer() {

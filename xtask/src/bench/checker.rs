@@ -1,5 +1,7 @@
 //! `cargo xtask bench checker`: times exhaustive searches in the browser against their targets and against stateright,
 //! which runs natively on every core.
+mod targets;
+
 use std::collections::BTreeMap;
 
 use anyhow::{Context, Result};
@@ -27,12 +29,14 @@ pub(crate) fn bench() -> Result<()> {
     let said = native("checker-speed", "checker, ")?
         + &in_browser(&environment, "checker-speed", "checker, ")?;
     let lines = said.lines().filter_map(|line| line.split_once("checker, ").map(|it| it.1));
+    let lines: Vec<&str> = lines.collect();
     let mut measured = Measured::new();
-    for line in lines {
+    for line in lines.iter().filter(|line| !line.contains(targets::ALL)) {
         println!("  {line}");
         let ((who, what), ms) = read(line)?;
         measured.insert((who.to_owned(), what.to_owned()), ms);
     }
+    println!("\nprotocols at realistic sizes, beside the targets\n{}", targets::report(&lines)?);
     println!("\nin the browser, beside the goals");
     for (what, goal) in SOON_ENOUGH {
         let ms = of(&measured, BROWSER, what)?;
