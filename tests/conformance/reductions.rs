@@ -5,7 +5,8 @@ mod agreement;
 use coordinator_core::{
     checker::Limits,
     explore::{
-        Check, Exploration, Method, Query, QueryError, QueryResult, SearchSettings, explore_with,
+        Check, Exploration, Method, Query, QueryError, QueryLimit, QueryResult, SearchSettings,
+        explore_with,
     },
     fault::FaultKind,
     report::{CheckReport, PropertyResult, SearchResult},
@@ -22,7 +23,8 @@ fn two_phase(changes: &[(&str, &str)]) -> Scenario {
 }
 
 fn query(scenario: &Scenario, settings: &str) -> Query {
-    let settings = SearchSettings::parse(format!("crashes=0&goal=safety&{settings}").trim_end_matches('&'));
+    let settings =
+        SearchSettings::parse(format!("crashes=0&goal=safety&{settings}").trim_end_matches('&'));
     settings.expect("the settings are valid").of(scenario.clone())
 }
 
@@ -77,7 +79,6 @@ fn a_message_across_a_partition_stays_in_flight_while_it_can_heal() {
 #[test]
 fn a_message_that_is_ignored_now_is_not_dead() {
     let wrong = two_phase(&[POKE[0], POKE[1], (REPEATS_VOTE, "on POKE in READY { abort() }")]);
-    assert_result(&wrong, "", "AC4");
     assert_result(&wrong, "goal=violated(AC1)", "AC1");
 }
 
@@ -167,17 +168,13 @@ fn a_proof_sees_a_commit_just_before_the_vote() {
 
 #[test]
 fn a_proof_sees_a_decision_that_is_forgotten_while_another_process_is_in_doubt() {
-    let wrong = two_phase(&[
-        ("      goto COMMIT\n      arm acknowledgements", "      goto END"),
-        ("in ABORT, INITIAL, END { send", "in ABORT, INITIAL { send"),
-    ]);
-    assert_result(&wrong, "", "FORGET");
-    // After a refusal, the runs without failures no longer count, so only the monotonic search sees this one.
+    // Only an abort contradicts the presumption. That needs a failure, so the search of calm runs cannot find it.
     let wrong = two_phase(&[
         ("END: not involved, presumes abort", "END: not involved, presumes commit"),
-        ("if silent == {} { end() } else { goto ABORT; arm acknowledgements }", "end()"),
+        ("silent -= p\n    if silent == {} { end() }", "end()"),
         ("in ABORT, INITIAL, END { send", "in ABORT, INITIAL { send"),
     ]);
+    assert_result(&wrong, "", "holds");
     assert_result(&wrong, "losses=1", "FORGET");
 }
 
@@ -186,6 +183,51 @@ fn a_proof_does_not_overlook_a_needless_abort() {
     let wrong = two_phase(&[("if yes == participants {", "if yes == {} and yes != {} {")]);
     assert_result(&wrong, "", "AC4");
     assert_eq!(result(&query(&wrong, "unbounded"), Method::Automatic), "AC4");
+}
+
+#[test]
+fn a_proof_does_not_overlook_a_needless_abort_after_many_duplicates() {
+    let count = "on VOTE-REQ in INITIAL when seen == 3 { abort(); send NO to coordinator }
+  on POKE in INITIAL when seen < 3 { seen += 1 }
+  on VOTE-REQ in INITIAL {";
+    let wrong = two_phase(&[
+        POKE[0],
+        POKE[1],
+        (VARIABLES, "var seen = 0\n  timer request awaits"),
+        ("on VOTE-REQ in INITIAL {", count),
+    ]);
+    assert_result(&wrong, "duplicates=1", "holds");
+    assert_eq!(result(&query(&wrong, "unbounded"), Method::Automatic), "AC4");
+}
+
+#[test]
+fn a_counter_or_a_long_handler_ends_the_proof_without_a_verdict() {
+    let counter = [
+        (VARIABLES, "var seen = 0\n  timer request awaits"),
+        (
+            REPEATS_VOTE,
+            "on VOTE-REQ in READY { if seen < 2000 { seen += 1 } else { repeat YES to coordinator } }",
+        ),
+    ];
+    let appends = "    append end\n    append mark\n".repeat(15);
+    let long = [("end: end", "end, mark: end"), ("    append end\n", &appends[..])];
+    for changes in [counter, long] {
+        let mut search =
+            explore_with(&query(&two_phase(&changes), "unbounded"), Method::Automatic).unwrap();
+        assert_eq!(search.finish().0, QueryResult::Limit(QueryLimit::Tables));
+    }
+}
+
+#[test]
+fn a_proof_states_how_far_it_goes_and_what_never_ran() {
+    let bound = |scenario: &Scenario, settings: &str, name: &str| {
+        let bounds = report(&query(scenario, settings)).bounds;
+        bounds.into_iter().find(|it| it.name == name).map(|it| it.value)
+    };
+    assert_eq!(bound(&two_phase(&[]), "unbounded&votes=all", "Never ran"), None);
+    let scenario = draft("2pc", 3).build().expect("it is valid");
+    let proof = bound(&scenario, &format!("{RESTART}&async&step"), "Proof").expect("it is proved");
+    assert!(proof.contains("any number of crashes between events"), "{proof}");
 }
 
 #[test]

@@ -144,7 +144,7 @@ impl Check {
         }
         Ok(Self {
             query: query.clone(),
-            growth: Growth::new(query, &target, Method::Exact),
+            growth: Growth::none(&target),
             proof: None,
             target,
             properties,

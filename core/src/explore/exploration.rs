@@ -75,6 +75,8 @@ pub enum QueryLimit {
     Run,
     /// An alternative search engine found nothing, but that engine does not cover every schedule of a Lab program.
     Engine,
+    /// An unbounded search needs the complete transition table of each process, and one is too large or infinite.
+    Tables,
 }
 
 /// Formats the reason and a suggested fix. The text is meant to follow "Inconclusive: ".
@@ -83,6 +85,7 @@ impl fmt::Display for QueryLimit {
         f.write_str(match self {
             Self::States => "too many states",
             Self::Engine => "this engine cannot search every order of events for a Lab program. Use the default engine",
+            Self::Tables => "with any number of faults, a process has too many states, for example because it counts messages or restarts. Use fewer participants, or a fault budget",
             Self::Memory => "out of memory",
             Self::Interventions => "the run that was found needs more interventions than a scenario can hold",
             Self::Bound => "some runs reach the limit on timeouts, ballots or elections before they finish. Try the goal `safety`, which does not require runs to finish",

@@ -19,6 +19,11 @@ pub(super) struct Growth {
 }
 
 impl Growth {
+    /// Returns a growth without any cases.
+    pub(super) fn none(target: &Target) -> Self {
+        Self { waiting: vec![], current: None, target: target.clone(), answered: vec![] }
+    }
+
     pub(super) fn new(query: &Query, target: &Target, method: Method) -> Self {
         // The other goals may name the processes that a smaller case lacks.
         let is_general =
@@ -26,7 +31,7 @@ impl Growth {
         let grows = is_general && method == Method::Automatic && query.skip == 0;
         let mut waiting = if grows { smaller_cases(query) } else { vec![] };
         waiting.reverse();
-        Self { waiting, current: None, target: target.clone(), answered: vec![] }
+        Self { waiting, ..Self::none(target) }
     }
 
     /// Searches about `states` more states. Returns `None` if no case is left.

@@ -1,10 +1,10 @@
 //! Proofs that need no fault budget, by a search over a monotonic network.
 //!
 //! In a monotonic network, a message that has been sent can be delivered any number of times, or never. Timers fire at
-//! any time, and each process crashes and restarts by itself as often as it likes. Every real run is also a run of this
-//! model, whatever its losses, duplicates, partitions and timing. A safety property that holds in the model therefore
-//! holds for any number of those faults. The converse is false, so a violation counts only after the simulator has
-//! reproduced it.
+//! any time, and any other kind of fault that the query allows can strike each process as often as it likes. Every real
+//! run with those kinds of fault is also a run of this model, whatever its losses, duplicates, partitions and timing. A
+//! safety property that holds in the model therefore holds for any number of those faults. The converse is false, so a
+//! violation counts only after the simulator has reproduced it.
 //!
 //! | Module | Content |
 //! | --- | --- |
@@ -18,7 +18,7 @@
 //! | [`way_out`] | Proves that no process is ever blocked |
 //!
 //! Non-triviality is the one safety rule that the model cannot judge, because it applies only while nothing has failed.
-//! Those runs are few, and the schedule model searches them first.
+//! Those runs are few, and the schedule model searches them first, with any number of duplicates.
 
 mod counterexample;
 mod cover;
@@ -42,6 +42,7 @@ use super::{
 };
 use crate::{
     checker::{Limits, Progress},
+    fault::BUDGET_KINDS,
     protocol::{ProtocolFamily, Reached},
 };
 
@@ -77,68 +78,61 @@ pub(super) struct Proof {
     probes: Vec<EveryVote>,
     /// The search of the runs in which nothing fails, until it has finished.
     calm: Option<EveryVote>,
+    /// The monotonic search, or `None` if it cannot be done.
+    search: Option<Box<MonotonicSearch>>,
     calm_progress: Progress,
-    search: Box<MonotonicSearch>,
     answer: QueryResult,
     reached: Reached,
 }
 
 impl Proof {
-    /// Starts a proof. Unless it `confirms` violations, it ends as inconclusive at the first one that it suspects.
+    /// Starts a proof. Without `tables` it can only find a counterexample. Unless it `confirms` violations, it ends as
+    /// inconclusive at the first one that it suspects.
     pub(super) fn new(
         query: &Query,
         target: &Target,
         claim: Claim,
-        tables: &Rc<Tables>,
+        tables: Option<&Rc<Tables>>,
         confirms: bool,
     ) -> Self {
-        let search = |budget, limits, ends_at_failure| {
+        let reduction = tables.cloned().map_or(Reduction::Undeliverable, Reduction::Tables);
+        let recipe = Recipe { reduction, ..Recipe::exact(&query.scenario) };
+        let start = |budget, limits, is_calm| {
             let (timing, grain) = (Timing::Asynchronous, Grain::Effect);
             let query = Query { budget, limits, timing, grain, symmetry: false, ..query.clone() };
-            let reduction = Reduction::Tables(tables.clone());
-            let recipe = Recipe { reduction, ends_at_failure, ..Recipe::exact(&query.scenario) };
-            EveryVote::new(&query, target.clone(), recipe).ok()
+            EveryVote::new(&query, target.clone(), Recipe { is_calm, ..recipe.clone() }).ok()
         };
-        let Budget { duplicates, all_votes, unbounded, .. } = query.budget;
-        let calm = Budget { duplicates, all_votes, ..Budget::NONE };
-        let calm = (*target == Target::Safety).then(|| search(calm, query.limits, true));
-        let few = [(1, 1), (0, 0)].map(|(crashes, duplicates)| Budget {
-            crashes,
-            recoveries: crashes,
-            duplicates,
-            all_votes,
-            ..Budget::NONE
-        });
+        let none = Budget { all_votes: query.budget.all_votes, ..Budget::NONE };
+        let needs_calm = *target == Target::Safety && tables.is_some();
+        let calm = needs_calm.then(|| start(none, query.limits, true)).flatten();
+        let tables = tables.filter(|_| calm.is_some() || !needs_calm);
         let brief = Limits { states: PROBE_STATES.min(query.limits.states), ..query.limits };
+        let probes = few_faults(&query.budget).into_iter().filter(|_| query.budget.unbounded);
+        let search =
+            |it: &Rc<Tables>| MonotonicSearch::new(query, target, claim, it.clone(), confirms);
         Self {
-            probes: few
-                .into_iter()
-                .filter(|_| unbounded)
-                .filter_map(|it| search(it, brief, false))
-                .collect(),
-            answer: match calm {
-                // There are too many combinations of votes.
-                Some(None) => QueryResult::Limit(QueryLimit::States),
-                _ => QueryResult::Unfinished,
-            },
-            calm: calm.flatten(),
+            probes: probes.rev().filter_map(|budget| start(budget, brief, false)).collect(),
+            search: tables.map(search).map(Box::new),
             calm_progress: NO_PROGRESS,
-            search: Box::new(MonotonicSearch::new(query, target, claim, tables.clone(), confirms)),
-            reached: tables.labels.values().iter().flat_map(|it| &it.reached).copied().collect(),
+            answer: QueryResult::Unfinished,
+            reached: tables.map(|it| it.reached()).unwrap_or_default(),
+            calm,
         }
     }
 }
 
+/// Returns small budgets with the kinds of fault that `budget` allows, the smallest first.
+fn few_faults(budget: &Budget) -> [Budget; 3] {
+    let none = Budget { all_votes: budget.all_votes, ..Budget::NONE };
+    let mut each = Budget { crashes: 1, recoveries: 1, ..none };
+    for info in BUDGET_KINDS.iter().filter(|info| budget.count(info.kind) > 0) {
+        each.count_mut(info.kind).into_iter().for_each(|count| *count = 1);
+    }
+    [none, Budget { duplicates: 1, ..none }, each]
+}
+
 impl Exploration for Proof {
     fn advance(&mut self, states: u32) -> Progress {
-        if let Some(calm) = &mut self.calm {
-            self.calm_progress = calm.advance(states);
-            match calm.answer() {
-                QueryResult::None => self.calm = None,
-                answer => self.answer = answer,
-            }
-            return self.calm_progress;
-        }
         if let Some(probe) = self.probes.last_mut() {
             let progress = probe.advance(states);
             match probe.answer() {
@@ -148,10 +142,22 @@ impl Exploration for Proof {
             }
             return progress;
         }
-        if self.answer == QueryResult::Unfinished {
-            self.answer = self.search.advance(states);
+        if let Some(calm) = &mut self.calm {
+            self.calm_progress = calm.advance(states);
+            match calm.answer() {
+                QueryResult::None => self.calm = None,
+                answer => self.answer = answer,
+            }
+            return self.calm_progress;
         }
-        together(&self.calm_progress, self.search.progress())
+        let Some(search) = &mut self.search else {
+            self.answer = QueryResult::Limit(QueryLimit::Tables);
+            return NO_PROGRESS;
+        };
+        if self.answer == QueryResult::Unfinished {
+            self.answer = search.advance(states);
+        }
+        together(&self.calm_progress, search.progress())
     }
 
     fn answer(&mut self) -> QueryResult {

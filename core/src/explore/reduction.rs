@@ -30,6 +30,8 @@ pub(super) struct Tables {
     pub(super) processes: SharedProcesses,
     /// The events with which the transaction begins.
     pub(super) beginning: Vec<Event>,
+    /// The parts of a Lab program that run at the beginning, or were known to run before the tables were computed.
+    covered: Reached,
     /// Every label. Label 0 is [`Label::default`].
     pub(super) labels: Interner<Label>,
     /// For each message, its index among the messages of its receiver.
@@ -93,6 +95,12 @@ impl Tables {
     /// Returns the number of messages that any process may send. They are numbered from 0.
     pub(super) const fn messages(&self) -> usize {
         self.inbox_index.len()
+    }
+
+    /// Returns every part of a Lab program that a transition runs.
+    pub(super) fn reached(&self) -> Reached {
+        let labels = self.labels.values().iter().flat_map(|it| &it.reached);
+        labels.chain(&self.covered).copied().collect()
     }
 
     pub(super) fn automaton(&self, id: ProcessId, future: Future) -> &Automaton {

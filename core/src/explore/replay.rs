@@ -8,7 +8,7 @@ use super::{
 };
 use crate::{
     event::{Event, MessageId},
-    fault::{Budget, Fault, FaultKind},
+    fault::{Budget, Fault},
     protocol::{ProcessId, ProcessSet, Protocol, Setup, Work, WorkOutcome},
     scenario::{Invalid, Scenario, WorkOutcomes},
     simulate::steer,
@@ -171,7 +171,8 @@ impl<P: Protocol> Replay<'_, P> {
                 self.take(Action::Fault(Fault::Crash(*id)));
             }
         }
-        if let Some(kind) = step.fault().filter(|kind| *kind != FaultKind::Flush)
+        // Only the faults that stop a machine determine which effects are one step.
+        if let Some(kind) = step.fault().filter(|kind| kind.info().halts)
             && self.plan.is_exact
         {
             self.left.spend(kind);

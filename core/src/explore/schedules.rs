@@ -12,6 +12,7 @@
 //!
 //! A [`Reduction`] can shrink it further.
 
+mod calm;
 mod copies;
 mod cuts;
 mod environment;
@@ -83,8 +84,8 @@ type Row = [u32; INEXACT + 1];
 pub(super) struct Recipe {
     pub(super) make_processes: MakeProcesses,
     pub(super) reduction: Reduction,
-    /// Whether a run ends as soon as it can no longer violate non-triviality.
-    pub(super) ends_at_failure: bool,
+    /// Whether the model has only the runs in which nothing fails, with any number of duplicates. See [`calm`].
+    pub(super) is_calm: bool,
 }
 
 impl Recipe {
@@ -98,7 +99,7 @@ impl Recipe {
             }
         }
         let make_processes = scenario.protocol.with(Make);
-        Self { make_processes, reduction: Reduction::None, ends_at_failure: false }
+        Self { make_processes, reduction: Reduction::None, is_calm: false }
     }
 }
 

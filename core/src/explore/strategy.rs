@@ -27,7 +27,7 @@ const TURN: u32 = 256;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Method {
-    /// Combines the other methods. If the query asks for symmetry reduction, that is the only reduction.
+    /// Combines the other methods. A query that asks for symmetry reduction or skips witnesses is searched exactly.
     #[default]
     Automatic,
     /// Searches every state within the fault budget.
@@ -79,7 +79,10 @@ impl Strategy {
                 ));
             }
             _ if query.budget.unbounded => Method::Monotonic,
-            Method::Automatic | Method::Reduced if query.symmetry => Method::Exact,
+            // A skipped fault is identified by the exact state of its process.
+            Method::Automatic | Method::Reduced if query.symmetry || query.skip > 0 => {
+                Method::Exact
+            }
             method => method,
         };
         let claim = Claim::of(query, &target).filter(|_| method != Method::Reduced);
@@ -130,23 +133,20 @@ impl Strategy {
     }
 
     fn tabulate(&mut self) {
-        // A skipped fault is identified by the exact state of its process.
-        let is_useful =
-            self.query.skip == 0 && (self.needs_smaller_model() || self.claim.is_some());
-        self.helper = Helper::Done;
-        if is_useful {
-            let recipe = Recipe::exact(&self.query.scenario);
-            let tabulation = Tabulation::new(&self.query, &recipe, self.reached.clone());
-            self.helper = Helper::Tabulating(Box::new(tabulation));
-        } else if self.search.is_none() {
-            self.restart(Reduction::Undeliverable);
-        }
+        let recipe = Recipe::exact(&self.query.scenario);
+        let tabulation = Tabulation::new(&self.query, &recipe, self.reached.clone());
+        self.helper = Helper::Tabulating(Box::new(tabulation));
     }
 
-    fn use_tables(&mut self, tables: Tables) {
-        let (tables, confirms) = (Rc::new(tables), self.method == Method::Monotonic);
-        self.restart(Reduction::Tables(tables.clone()));
-        let proof = |claim| Proof::new(&self.query, &self.target, claim, &tables, confirms);
+    /// Continues with the tables, or without them if they are too large.
+    fn use_tables(&mut self, tables: Option<Tables>) {
+        let (tables, confirms) = (tables.map(Rc::new), self.method == Method::Monotonic);
+        match &tables {
+            Some(tables) => self.restart(Reduction::Tables(tables.clone())),
+            None if self.method == Method::Reduced => self.restart(Reduction::Undeliverable),
+            None => {}
+        }
+        let proof = |claim| Proof::new(&self.query, &self.target, claim, tables.as_ref(), confirms);
         self.helper = self.claim.map_or(Helper::Done, |it| Helper::Proving(Box::new(proof(it))));
     }
 
@@ -167,6 +167,9 @@ impl Strategy {
 
     /// Gives the helper its turn, and returns the memory that it uses in addition to the search.
     fn help(&mut self) -> u64 {
+        if !self.needs_smaller_model() && self.claim.is_none() {
+            self.helper = Helper::Done;
+        }
         match &mut self.helper {
             Helper::Waiting if self.search.is_none() || self.progress.states > EXACT_STATES => {
                 self.restart(Reduction::Undeliverable);
@@ -175,13 +178,8 @@ impl Strategy {
             Helper::Waiting | Helper::Done => {}
             Helper::Tabulating(tabulation) => match tabulation.advance(TURN) {
                 Tabulated::Unfinished => return tabulation.bytes(),
-                Tabulated::Complete(tables) => self.use_tables(tables),
-                Tabulated::TooLarge => {
-                    self.helper = Helper::Done;
-                    if self.method == Method::Reduced {
-                        self.restart(Reduction::Undeliverable);
-                    }
-                }
+                Tabulated::Complete(tables) => self.use_tables(Some(tables)),
+                Tabulated::TooLarge => self.use_tables(None),
             },
             Helper::Proving(proof) => {
                 let (progress, answer) = (proof.advance(TURN), proof.answer());

@@ -9,8 +9,11 @@ use alloc::{
 
 use serde::{Deserialize, Serialize};
 
+use super::check::untested;
 use crate::{
-    explore::{Check, Claim, Exploration, Grain, MAX_SPLIT_MACHINES, Query, QueryResult, Timing},
+    explore::{
+        Check, Claim, Exploration, Finding, Grain, MAX_SPLIT_MACHINES, Query, QueryResult, Timing,
+    },
     protocol::{MistakeInfo, OptionKind, ProtocolFamily, WorkOutcome},
     scenario::Scenario,
 };
@@ -141,8 +144,12 @@ pub(super) fn size_and_retries(scenario: &Scenario) -> String {
 }
 
 /// Describes how far a monotonic proof goes beyond the fault budget.
-fn proof(Check { query: Query { budget, .. }, proof, .. }: &Check) -> Option<String> {
+fn proof(Check { query, proof, properties, .. }: &Check) -> Option<String> {
+    let Query { budget, grain, .. } = query;
     let (claim, ids) = proof.as_ref().filter(|_| !budget.unbounded)?;
+    let holding = properties.iter().filter(|it| it.2 == Finding::Holds).map(|it| it.0.id);
+    let ids: Vec<_> =
+        holding.filter(|id| ids.contains(id) && untested(query, id).is_none()).collect();
     let subject = match (claim, &ids[..]) {
         (Claim::NonBlocking, _) => {
             return Some(
@@ -153,13 +160,14 @@ fn proof(Check { query: Query { budget, .. }, proof, .. }: &Check) -> Option<Str
         (Claim::Safety, [id]) => format!("{id} also holds"),
         (Claim::Safety, ids) => format!("{} also hold", ids.join(", ")),
     };
-    let crashes = match (budget.crashes, budget.recoveries) {
+    let crashes = match (budget.crashes, grain) {
         (0, _) => "",
-        (_, 0) => "crashes, ",
-        _ => "crashes, recoveries, ",
+        (_, Grain::Effect) => "crashes, ",
+        (_, Grain::Step) => "crashes between events, ",
     };
+    let recoveries = if budget.crashes > 0 && budget.recoveries > 0 { "recoveries, " } else { "" };
     Some(format!(
-        "{subject} with any number of {crashes}lost messages, duplicates and partitions, under any timing"
+        "{subject} with any number of {crashes}{recoveries}lost messages, duplicates and partitions, under any timing"
     ))
 }
 

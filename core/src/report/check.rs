@@ -171,7 +171,7 @@ impl PropertyReport {
 }
 
 /// Returns the reason why no protocol at all could violate a property within the bounds, if there is one.
-fn untested(Query { scenario, budget, .. }: &Query, id: &str) -> Option<&'static str> {
+pub(super) fn untested(Query { scenario, budget, .. }: &Query, id: &str) -> Option<&'static str> {
     let refuses = |it: &WorkOutcome| matches!(it, WorkOutcome::Refused | WorkOutcome::Failed);
     match (id, scenario.info().family) {
         ("ISO", ProtocolFamily::AtomicCommit) if budget.rivals == 0 => Some(

@@ -190,7 +190,7 @@ fn scope(query: &Query, is_found: bool) -> String {
     let mut scope = String::from(match (query.budget.can_fail(), is_found) {
         (false, _) => " without faults",
         (true, false) if query.budget.unbounded => {
-            " with any number of faults, within these bounds"
+            " by any number of crashes, network faults and timeouts"
         }
         (true, false) => " within these bounds",
         (true, true) => "",

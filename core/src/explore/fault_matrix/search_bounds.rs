@@ -72,7 +72,8 @@ const MINORITY_CRASH: Exception = blocking(
 const COMPETING_BALLOTS: Exception =
     blocking("Blocking is not searched, because competing ballots produce too many states.", &[]);
 const ELECTED_RECOVERY: Exception = Exception {
-    why: "Only two participants are searched, because three produce too many states.",
+    why: "Only two participants are searched. With three, one crash and recovery produce too many states, and two crashes \
+        allow the wrong suspicion that is described for crash-stop.",
     safety: Some(&[crashes(2, 1, 1), crashes(2, 2, 2)]),
     blocking: None,
 };

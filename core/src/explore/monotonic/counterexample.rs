@@ -90,7 +90,7 @@ fn lifted(
         (vec![0; builder.locals.len()], BTreeSet::<u32>::new(), vec![]);
     for (process, wanted, _) in moves {
         let id = ProcessId(bounded(*process));
-        let real = builder.moves(id, states[*process]).into_iter().filter(|(it, _)| {
+        let real = builder.moves(id, states[*process])?.into_iter().filter(|(it, _)| {
             let sends = renamed(builder.sets.value(it.sends), class_of);
             it.input.is_none_or(|input| sent.contains(&input))
                 && it.input.map(class_of) == wanted.input.map(Some)

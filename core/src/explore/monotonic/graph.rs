@@ -22,8 +22,10 @@ use crate::{
     protocol::{ProcessId, Setup, Work, WorkOutcome},
 };
 
-/// The limit on the moves of all processes together.
+/// The limit on the moves of all processes together, and on those from one state. A handler with many lazy writes has
+/// exponentially many, because each write may or may not reach the disk before the next.
 const MAX_MOVES: usize = 4_000_000;
+const MAX_MOVES_PER_STATE: usize = 10_000;
 
 /// The states and moves of every process. State 0 of each is the initial one.
 pub(super) struct Graph {
@@ -159,7 +161,7 @@ impl Builder {
         for id in self.setup.ids() {
             let mut vertices = Vec::new();
             while let Some(local) = self.locals[id.index()].get(vertices.len()).copied() {
-                let moves = self.moves(id, bounded(vertices.len()));
+                let moves = self.moves(id, bounded(vertices.len()))?;
                 count += moves.len();
                 if count > MAX_MOVES {
                     return None;
@@ -181,14 +183,21 @@ impl Builder {
         Some(Graph { processes, messages: self.tables.messages(), sets: self.sets.clone() })
     }
 
-    /// Returns the moves from a state, each with the transitions that it consists of.
-    pub(super) fn moves(&mut self, id: ProcessId, state: u32) -> Vec<(Move, Vec<Transition>)> {
+    /// Returns the moves from a state, each with the transitions that it consists of, or `None` if there are too many.
+    pub(super) fn moves(
+        &mut self,
+        id: ProcessId,
+        state: u32,
+    ) -> Option<Vec<(Move, Vec<Transition>)>> {
         let tables = self.tables.clone();
         let classes = &tables.automaton(id, Future::MayRestart).classes;
         let local = *self.locals[id.index()].value(state);
         let (mut open, mut moves) =
             (vec![Partial { local, path: vec![], is_chance: false }], vec![]);
         while let Some(partial) = open.pop() {
+            if moves.len() > MAX_MOVES_PER_STATE {
+                return None;
+            }
             for transition in &classes[partial.local.class as usize].transitions {
                 let label = tables.labels.value(transition.label);
                 let continues =
@@ -210,7 +219,7 @@ impl Builder {
                 }
             }
         }
-        moves
+        Some(moves)
     }
 
     /// Returns the ways in which a stimulus can occur: the vote afterwards, and whether it [is a chance](Move::is_chance).

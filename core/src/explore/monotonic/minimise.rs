@@ -30,7 +30,11 @@ pub(super) struct Classes {
     pub(super) messages: Vec<Option<u32>>,
 }
 
-pub(super) fn minimise(graph: &mut Graph) -> Classes {
+/// The limit on the repetitions. Stopping early only leaves the graph larger.
+const MAX_ROUNDS: usize = 32;
+
+/// Minimises a graph. Returns `None` if that takes too long.
+pub(super) fn minimise(graph: &mut Graph) -> Option<Classes> {
     let mut classes = Classes {
         states: graph.processes.iter().map(|it| (0..bounded(it.len())).collect()).collect(),
         messages: (0..bounded(graph.messages)).map(Some).collect(),
@@ -39,11 +43,11 @@ pub(super) fn minimise(graph: &mut Graph) -> Classes {
         graph.messages
             + graph.processes.iter().flatten().map(|it| 1 + it.moves.len()).sum::<usize>()
     };
-    loop {
+    for _ in 0..MAX_ROUNDS {
         let before = size(graph);
         for (vertices, states) in graph.processes.iter_mut().zip(&mut classes.states) {
             remove_dominated(vertices, &graph.sets);
-            let blocks = equivalent_states(vertices);
+            let blocks = equivalent_states(vertices)?;
             let merged = |state: usize| Vertex {
                 summary: vertices[state].summary,
                 moves: moves_between(vertices, state, &blocks),
@@ -56,13 +60,14 @@ pub(super) fn minimise(graph: &mut Graph) -> Classes {
             *class = class.and_then(|class| merged[class as usize]);
         }
         if size(graph) == before {
-            return classes;
+            break;
         }
     }
+    Some(classes)
 }
 
-/// Returns the class of each state.
-pub(super) fn equivalent_states(vertices: &[Vertex]) -> Vec<u32> {
+/// Returns the class of each state, or `None` if that takes too long.
+pub(super) fn equivalent_states(vertices: &[Vertex]) -> Option<Vec<u32>> {
     let mut summaries = Interner::new();
     let blocks = vertices.iter().map(|it| summaries.number(it.summary)).collect();
     refine(blocks, |state, blocks, words| {

@@ -81,7 +81,7 @@ impl MonotonicSearch {
         if let Some(builder) = self.builder.take() {
             self.space = Space::new(builder, self.claim, &self.target);
         }
-        let Some(space) = &mut self.space else { return self.stop(Limit::States) };
+        let Some(space) = &mut self.space else { return QueryResult::Limit(QueryLimit::Tables) };
         space.expand(u64::from(states) * SUCCESSORS_PER_STATE);
         for suspect in core::mem::take(&mut space.suspects) {
             if self.replays == 0 {
@@ -108,12 +108,10 @@ impl MonotonicSearch {
             Claim::Safety => Some(!self.is_doubtful),
             Claim::NonBlocking => self.way_out.advance(space, states),
         };
+        let Some(holds) = holds else { return QueryResult::Unfinished };
         self.outcome = SearchOutcome::Holds;
-        match holds {
-            None => QueryResult::Unfinished,
-            Some(true) => QueryResult::None,
-            Some(false) => QueryResult::Limit(QueryLimit::Replay),
-        }
+        // A state without a known way out is a suspected violation too.
+        if holds { QueryResult::None } else { QueryResult::Limit(QueryLimit::Replay) }
     }
 
     fn stop(&mut self, limit: Limit) -> QueryResult {
@@ -137,7 +135,7 @@ impl Space {
     /// Builds the model and stores its initial state. Returns `None` if the model is too large.
     pub(super) fn new(mut builder: Builder, claim: Claim, target: &Target) -> Option<Self> {
         let mut graph = builder.graph()?;
-        let classes = minimise(&mut graph);
+        let classes = minimise(&mut graph)?;
         let symmetry = Symmetry::of(&builder, &mut graph, &classes);
         let monitor = Monitor::new(builder.query.scenario.info(), &builder.setup);
         let model = Model::new(builder, graph, claim == Claim::Safety);

@@ -144,7 +144,7 @@ fn matching(graph: &mut Graph, from: usize, to: usize, messages: &[u32]) -> Opti
     };
     let moved = processes[from].iter();
     let moved = moved.map(|it| Vertex { moves: it.moves.iter().map(&mut rename).collect(), ..*it });
-    let blocks = equivalent_states(&copied.chain(moved).collect::<Vec<_>>());
+    let blocks = equivalent_states(&copied.chain(moved).collect::<Vec<_>>())?;
     let (own, moved) = blocks.split_at(offset as usize);
     // The graph is minimal, so its states are the first blocks. Once the initial states match, so does every state that
     // can be reached from them, and the others never occur.

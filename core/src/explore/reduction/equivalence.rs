@@ -16,26 +16,38 @@ use crate::{
     world::unobserved,
 };
 
+/// The limit on the rounds of [`refine`], and on the total length of their signatures.
+const MAX_ROUNDS: usize = 300;
+const MAX_WORDS: usize = 100_000_000;
+
 /// Splits `blocks` until the states of each block have the same signature, and returns the block of each state. Blocks
 /// are numbered in the order of their first states. `signature` describes a state in terms of the current blocks.
+///
+/// Returns `None` if that takes too long. Each round may split off only one state, as it does for a counter.
 pub(in crate::explore) fn refine(
     mut blocks: Vec<u32>,
     mut signature: impl FnMut(usize, &[u32], &mut Vec<u32>),
-) -> Vec<u32> {
-    let (mut count, mut words) = (0, Vec::new());
-    loop {
+) -> Option<Vec<u32>> {
+    let (mut count, mut words, mut work) = (0, Vec::new(), 0);
+    for _ in 0..MAX_ROUNDS {
         let mut known: Interner<Vec<u32>> = Interner::new();
         let split = (0..blocks.len()).map(|state| {
             words.clear();
             words.push(blocks[state]);
             signature(state, &blocks, &mut words);
+            // Interning a signature costs about as much as this many words.
+            work += words.len() + 16;
             known.find(&words).unwrap_or_else(|| known.number(words.clone()))
         });
         blocks = split.collect();
         if core::mem::replace(&mut count, known.len()) == known.len() {
-            return blocks;
+            return Some(blocks);
+        }
+        if work > MAX_WORDS {
+            break;
         }
     }
+    None
 }
 
 /// Returns the first state of each block that [`refine`] returned.
@@ -100,13 +112,13 @@ impl Unmerged<'_> {
         })
     }
 
-    /// Merges the states that are equivalent in this future.
-    pub(super) fn merged(&self, future: Future) -> Automaton {
+    /// Merges the states that are equivalent in this future. Returns `None` if that takes too long.
+    pub(super) fn merged(&self, future: Future) -> Option<Automaton> {
         let class_of = refine(self.appearances.to_vec(), |state, blocks, words| {
             for it in self.between(state, blocks, future) {
                 words.extend([it.stimulus.code(), it.label, it.to]);
             }
-        });
+        })?;
         let class = |state: usize| {
             let (node, activity) = self.nodes[state];
             Class { node, activity, transitions: self.between(state, &class_of, future).collect() }
@@ -119,6 +131,6 @@ impl Unmerged<'_> {
                 .iter()
                 .map(move |it| (it.stimulus.message().map(index), it.to))
         });
-        Automaton { class_of, classes, live }
+        Some(Automaton { class_of, classes, live })
     }
 }

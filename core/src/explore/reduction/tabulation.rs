@@ -31,6 +31,8 @@ use crate::{
 const MAX_STATES: u32 = 400_000;
 const MAX_STIMULI: u64 = 40_000_000;
 const MAX_BYTES: u64 = 320 << 20;
+/// The limit on the local work in progress. A handler that starts work for every copy of a message has no such limit.
+const MAX_WORK: usize = 8;
 /// The number of ignored messages that can be tried in the time that a search needs for one state.
 const IGNORED_PER_STATE: u64 = 64;
 /// The number of real transitions that can be computed in that time.
@@ -76,10 +78,11 @@ struct Draft {
 }
 
 impl Tabulation {
-    pub(in crate::explore) fn new(query: &Query, recipe: &Recipe, covered: Reached) -> Self {
+    pub(in crate::explore) fn new(query: &Query, recipe: &Recipe, mut covered: Reached) -> Self {
         let (setup, budget) = (query.scenario.setup(), query.budget.with_counts());
         let processes = (recipe.make_processes)(&setup, &budget, Detail::Relevant);
-        let Beginning { nodes, events, .. } = processes.borrow_mut().begin(&setup);
+        let Beginning { nodes, events, reached } = processes.borrow_mut().begin(&setup);
+        covered.extend(reached);
         let draft = |node| Draft {
             states: Interner::starting_with(node),
             given: vec![],
@@ -145,13 +148,13 @@ impl Tabulation {
         self.stimuli / IGNORED_PER_STATE + self.transitions / REACTIONS_PER_STATE
     }
 
-    /// Gives a state the stimuli that it has not had yet. Returns `false` if its log seems to grow without limit.
+    /// Gives a state the stimuli that it has not had yet. Returns `false` if its log or its work seems endless.
     fn visit(&mut self, id: ProcessId, state: usize) -> bool {
         let draft = &mut self.drafts[id.index()];
         let node = *draft.states.value(bounded(state));
         if state == draft.given.len() {
             let view = self.processes.borrow().node(node);
-            if view.records > MAX_RECORDS {
+            if view.records > MAX_RECORDS || view.work.len() > MAX_WORK {
                 return false;
             }
             draft.given.push((view.activity == Activity::Idle).then_some(0));
@@ -247,6 +250,7 @@ impl Tabulation {
             return Tabulated::Complete(Tables {
                 processes: self.processes.clone(),
                 beginning: core::mem::take(&mut self.beginning),
+                covered: core::mem::take(&mut self.covered),
                 labels: core::mem::replace(&mut self.labels, Interner::new()),
                 inbox_index: core::mem::take(&mut self.inbox_index),
                 tables: core::mem::take(&mut self.tables),
@@ -266,8 +270,9 @@ impl Tabulation {
             inbox_size: draft.inbox.len(),
         };
         let last = unmerged.merged(Future::NeverRestarts);
-        let restarts = self.budget.recoveries > 0;
+        let restarts = self.budget.recoveries > 0 && last.is_some();
         let first = if restarts { unmerged.merged(Future::MayRestart) } else { last.clone() };
+        let (Some(first), Some(last)) = (first, last) else { return Tabulated::TooLarge };
         let states = core::mem::replace(&mut draft.states, Interner::new());
         self.tables.push(Table { states, automata: [first, last] });
         Tabulated::Unfinished

@@ -27,6 +27,8 @@ pub(super) struct EnvironmentState {
     pub(super) lost: Vec<(ProcessId, ProcessId)>,
     /// The processes that have ever crashed.
     pub(super) crashed: ProcessSet,
+    /// The messages that have arrived, sorted. Only the [calm](super::calm) model records them.
+    pub(super) delivered: Vec<u32>,
 }
 
 /// A change to the environment.
@@ -50,6 +52,8 @@ pub(super) enum EnvironmentStep {
     Timeout { is_idle: bool },
     /// The facts that can no longer affect a run are discarded. Holds the processes that are down forever.
     Forget(ProcessSet),
+    /// The message with this id has arrived, and may arrive again.
+    Remember(u32),
 }
 
 impl EnvironmentStep {
@@ -187,7 +191,14 @@ impl EnvironmentTable {
 
 impl EnvironmentState {
     pub(super) fn new(monitor: Monitor, left: Budget) -> Self {
-        Self { monitor, left, cuts: vec![], lost: vec![], crashed: ProcessSet::EMPTY }
+        Self {
+            monitor,
+            left,
+            cuts: vec![],
+            lost: vec![],
+            crashed: ProcessSet::EMPTY,
+            delivered: vec![],
+        }
     }
 
     /// Returns whether a message would get through.
@@ -223,6 +234,11 @@ impl EnvironmentState {
                 self.left.spend(FaultKind::Heal);
                 self.cuts.clear();
                 self.monitor.see(setup, &Event::Healed);
+            }
+            EnvironmentStep::Remember(envelope) => {
+                if let Err(place) = self.delivered.binary_search(&envelope) {
+                    self.delivered.insert(place, envelope);
+                }
             }
             EnvironmentStep::Forget(gone) => {
                 let mut lost = core::mem::take(&mut self.lost);

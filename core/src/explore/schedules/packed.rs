@@ -49,6 +49,7 @@ impl<const W: usize> Packed<W> {
             if matches!(step, ScheduleStep::Fire(..)) {
                 steps.extend(self.0.discarded(&unpacked(before)).into_iter().map(Planned::Discard));
             }
+            self.0.supply_copy(&unpacked(before), *step, &mut steps);
             steps.push(Planned::Step(*step));
             before = after;
         }

@@ -30,21 +30,20 @@ impl Schedules {
             self.is_truncated = true;
             return;
         }
-        if self.recipe.ends_at_failure && self.rest(&state).monitor.may_give_up() {
-            return;
-        }
-        if !self.tracks_overdue_timers() && matches!(self.recipe.reduction, Reduction::None) {
+        let is_plain = matches!(self.recipe.reduction, Reduction::None) && !self.recipe.is_calm;
+        if is_plain && !self.tracks_overdue_timers() {
             return self.steps(state, found);
         }
         let mut steps = Vec::new();
-        self.steps(state, &mut |step, after| steps.push((step, after)));
+        let rules = if self.recipe.is_calm { Self::calm_steps } else { Self::steps };
+        rules(self, state, &mut |step, after| steps.push((step, after)));
         for (step, after) in steps {
             let marked = self.with_overdue_timers(after);
             found(step, self.reduced(marked));
         }
     }
 
-    fn steps(&mut self, state: Row, found: Found<'_>) {
+    pub(super) fn steps(&mut self, state: Row, found: Found<'_>) {
         if let Some(id) = self.busy(&state) {
             self.advance(state, id, found);
             if self.machine(id).len() == 1 {
@@ -102,7 +101,13 @@ impl Schedules {
         core::iter::once((state, Some(envelope))).chain(hidden)
     }
 
-    fn deliver(&mut self, state: Row, envelope: u32, taken: Option<u32>, found: Found<'_>) {
+    pub(super) fn deliver(
+        &mut self,
+        state: Row,
+        envelope: u32,
+        taken: Option<u32>,
+        found: Found<'_>,
+    ) {
         let (from, to) = self.transitions.ends(envelope);
         let activity = self.node(&state, to).activity;
         let rest = self.rest(&state);
