@@ -315,6 +315,15 @@ fn a_check_that_reaches_a_limit_reports_the_smaller_cases() {
 }
 
 #[test]
+fn the_smaller_cases_are_answered_even_if_the_limit_comes_early() {
+    let scenario = draft("2pc", 6).build().expect("it is valid");
+    let limits = Limits { states: 3_000, ..Limits::default() };
+    let report = report(&Query { limits, ..query(&scenario, &format!("goal=violated&{RESTART}")) });
+    assert_eq!(report.search.result, SearchResult::Limit);
+    assert_eq!(report.smaller_cases.first().map(|it| &it.size[..]), Some("2 participants"));
+}
+
+#[test]
 fn safety_is_proved_even_if_the_search_for_termination_is_too_large() {
     let scenario = draft("2pc", 3).build().expect("it is valid");
     let limits = Limits { states: 10_000, ..Limits::default() };

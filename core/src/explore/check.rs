@@ -160,7 +160,11 @@ impl Check {
     }
 
     pub(crate) const fn is_finished(&self) -> bool {
-        self.searches.is_empty()
+        self.searches.is_empty() && (!self.is_too_large() || self.growth.is_finished())
+    }
+
+    const fn is_too_large(&self) -> bool {
+        matches!(self.result, QueryResult::Limit(QueryLimit::States | QueryLimit::Memory))
     }
 
     /// Returns the smaller cases that have been answered, the smallest first.
@@ -220,11 +224,9 @@ impl Check {
 
     /// Returns the proof to attempt after the main search was too large. A safety search has attempted it already.
     fn salvage(&self) -> Option<Strategy> {
-        let is_too_large =
-            matches!(self.result, QueryResult::Limit(QueryLimit::States | QueryLimit::Memory));
         let (ids, is_tried) =
             (self.unproved_safety(), Claim::of(&self.query, &self.target).is_some());
-        if !is_too_large || is_tried || ids.is_empty() || self.method != Method::Automatic {
+        if !self.is_too_large() || is_tried || ids.is_empty() || self.method != Method::Automatic {
             return None;
         }
         Strategy::new(&self.query, Target::Properties(ids), Method::Monotonic).ok()
@@ -265,7 +267,11 @@ impl Check {
 
 impl Exploration for Check {
     fn advance(&mut self, states: u32) -> Progress {
-        let Some((phase, mut search)) = self.searches.pop() else { return self.progress };
+        let Some((phase, mut search)) = self.searches.pop() else {
+            // The main search may have reached its limit before the smaller cases began.
+            let smaller = if self.is_too_large() { self.growth.advance(states) } else { None };
+            return smaller.filter(|_| !self.is_finished()).unwrap_or(self.progress);
+        };
         // Small slices let the smaller cases begin, and the extra searches end, in time.
         let states = states.min(10_000);
         if phase == Phase::Query

@@ -34,6 +34,10 @@ impl Growth {
         Self { waiting, ..Self::none(target) }
     }
 
+    pub(super) const fn is_finished(&self) -> bool {
+        self.waiting.is_empty() && self.current.is_none()
+    }
+
     /// Searches about `states` more states. Returns `None` if no case is left.
     pub(super) fn advance(&mut self, states: u32) -> Option<Progress> {
         let (query, mut search) = self.current.take().or_else(|| {
@@ -63,7 +67,9 @@ fn smaller_cases(query: &Query) -> Vec<Query> {
         info.small_search.iter().filter_map(|(id, least)| Some((info.option(id)?, *least)));
     let retries: Vec<(usize, u8)> = retries.filter(|it| full.options.get(it.0) > it.1).collect();
     let mut draft = Draft { interventions: vec![], ..full.draft() };
-    retries.iter().for_each(|(option, least)| draft.options.set(*option, *least));
+    for (option, least) in &retries {
+        draft.options.set(*option, *least);
+    }
     // A vote other than YES is part of the question.
     let is_usual = |vote: &&WorkOutcome| query.budget.all_votes || **vote == WorkOutcome::Done;
     let needed = full.votes.len() - full.votes.iter().rev().take_while(is_usual).count();

@@ -36,7 +36,7 @@ pub(super) struct Tables {
     pub(super) labels: Interner<Label>,
     /// For each message, its index among the messages of its receiver.
     inbox_index: Vec<u32>,
-    tables: Vec<Table>,
+    by_process: Vec<Table>,
 }
 
 /// An assumption about the future of a process. If it never restarts, its log does not matter.
@@ -104,11 +104,11 @@ impl Tables {
     }
 
     pub(super) fn automaton(&self, id: ProcessId, future: Future) -> &Automaton {
-        &self.tables[id.index()].automata[future as usize]
+        &self.by_process[id.index()].automata[future as usize]
     }
 
     fn class(&self, id: ProcessId, node: u32, future: Future) -> u32 {
-        let state = self.tables[id.index()].states.find(&node);
+        let state = self.by_process[id.index()].states.find(&node);
         self.automaton(id, future).class_of[state.expect("a table is complete") as usize]
     }
 

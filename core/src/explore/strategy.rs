@@ -158,7 +158,7 @@ impl Strategy {
         match search.answer() {
             QueryResult::Unfinished => return,
             QueryResult::Limit(limit) => {
-                (self.limit, self.unproved) = (Some(limit), search.unproved)
+                (self.limit, self.unproved) = (Some(limit), search.unproved);
             }
             answer => (self.answer, self.unproved) = (answer, search.unproved),
         }

@@ -200,6 +200,7 @@ impl FaultKind {
 
 /// The total number of faults and repairs that a search may inject, in any order and at any step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[expect(clippy::struct_excessive_bools, reason = "the options are independent")]
 pub struct Budget {
     /// The maximum number of [`FaultKind::Crash`] interventions.
     pub crashes: u8,

@@ -27,7 +27,6 @@ pub struct CheckReport {
     /// The assumptions under which the results hold.
     pub bounds: Vec<BoundReport>,
     /// The results for fewer participants or retries, the smallest first. Empty if the check itself is conclusive.
-    #[serde(default)]
     pub smaller_cases: Vec<CaseReport>,
 }
 

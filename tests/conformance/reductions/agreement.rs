@@ -114,10 +114,9 @@ fn an_unbounded_search_passes_no_mistake_that_violates_safety() {
         if query.check().is_ok() {
             let limits = Limits { states: 400_000, ..Limits::default() };
             let result = result(&Query { limits, ..query }, Method::Automatic);
-            println!("{}: {result}", mistake.id);
             assert!([mistake.breaks, "inconclusive"].contains(&result), "{}: {result}", mistake.id);
             found += usize::from(result == mistake.breaks);
         }
     }
-    assert!(found >= 20, "{found} mistakes were found");
+    assert!(found >= 25, "{found} mistakes were found");
 }

@@ -78,9 +78,9 @@ const ELECTED_RECOVERY: Exception = Exception {
     blocking: None,
 };
 const FALSE_SUSPICION: Exception = Exception {
-    why: "With three participants and two crashes, a search finds a disagreement. In that run one participant times out \
-        twice before another times out once, and so wrongly suspects it. The published result assumes that this cannot \
-        happen.",
+    why: "With three participants and two crashes, this result needs a perfect failure detector. The checker's timing is \
+        weaker: it lets one participant time out twice and suspect another that is still running, and then finds a \
+        disagreement.",
     safety: None,
     blocking: None,
 };

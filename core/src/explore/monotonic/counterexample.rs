@@ -22,6 +22,8 @@ use crate::{
 
 /// A move of a process in the minimised graph, and whether it only sends a reply.
 type Abstract = (usize, Move, bool);
+/// A transition in the table of a process.
+type Concrete = (ProcessId, Transition);
 
 /// Returns a run to a stored state, if the simulator confirms that it violates the target.
 pub(super) fn witness(space: &mut Space, entry: u32, target: &Target) -> Option<Witness> {
@@ -53,7 +55,7 @@ fn retraced(space: &mut Space, entry: u32) -> Option<Vec<Abstract>> {
         model.steps(&mut state, &mut steps);
         let (next, more) = steps.iter().find_map(|step| {
             let made = model.moves_of(*step).into_iter().map(|it| (step.process, it, false));
-            let (mut next, mut made) = (state.clone(), Vec::from_iter(made));
+            let (mut next, mut made) = (state.clone(), made.collect::<Vec<_>>());
             model.take(&mut next, *step, &mut |process, reply| made.push((process, reply, true)));
             symmetry.canonical(&next, &mut locals, &mut networks);
             let is_stored = locals == stored.locals && networks.starts_with(&stored.network);
@@ -79,10 +81,7 @@ fn without_unused_replies(space: &Space, mut moves: Vec<Abstract>) -> Vec<Abstra
 }
 
 /// Follows the moves in the original graph. Returns their transitions, and the votes that they assume.
-fn lifted(
-    space: &mut Space,
-    moves: &[Abstract],
-) -> Option<(Vec<(ProcessId, Transition)>, Vec<WorkOutcome>)> {
+fn lifted(space: &mut Space, moves: &[Abstract]) -> Option<(Vec<Concrete>, Vec<WorkOutcome>)> {
     let Space { model, classes, .. } = space;
     let builder = &mut model.builder;
     let class_of = |envelope: u32| classes.messages[envelope as usize];
@@ -109,11 +108,7 @@ fn lifted(
 }
 
 /// Converts transitions to steps, and duplicates each message that is delivered more often than it is sent.
-fn steps(
-    tables: &Tables,
-    outcomes: &WorkOutcomes,
-    transitions: &[(ProcessId, Transition)],
-) -> Vec<Planned<u32>> {
+fn steps(tables: &Tables, outcomes: &WorkOutcomes, transitions: &[Concrete]) -> Vec<Planned<u32>> {
     let sent = |it: &Transition| &tables.labels.value(it.label).sent;
     let (mut in_flight, mut steps) = (vec![0_u32; tables.messages()], vec![]);
     for (place, (id, transition)) in transitions.iter().copied().enumerate() {

@@ -79,7 +79,9 @@ impl Monitors {
             return self.memo.result(place);
         }
         let mut after = self.known.value(monitor).clone();
-        events.iter().for_each(|event| after.see(setup, event));
+        for event in events {
+            after.see(setup, event);
+        }
         self.memo.learn(self.known.number(after))
     }
 
@@ -231,8 +233,10 @@ impl Builder {
     ) -> Vec<(Option<WorkOutcome>, bool)> {
         match stimulus {
             Stimulus::Wait => vec![],
-            Stimulus::Advance | Stimulus::Receive(_) | Stimulus::Fire(_) => vec![(vote, false)],
-            Stimulus::Finish(Work::Compensate(_), WorkOutcome::Done) => vec![(vote, false)],
+            Stimulus::Advance
+            | Stimulus::Receive(_)
+            | Stimulus::Fire(_)
+            | Stimulus::Finish(Work::Compensate(_), WorkOutcome::Done) => vec![(vote, false)],
             Stimulus::Finish(work, outcome) => {
                 let is_vote = !matches!(work, Work::Compensate(_))
                     && vote.is_none_or(|vote| vote == outcome)

@@ -53,7 +53,9 @@ pub(super) fn minimise(graph: &mut Graph) -> Option<Classes> {
                 moves: moves_between(vertices, state, &blocks),
             };
             *vertices = first_states(&blocks).into_iter().map(merged).collect();
-            states.iter_mut().for_each(|class| *class = blocks[*class as usize]);
+            for class in states {
+                *class = blocks[*class as usize];
+            }
         }
         let merged = merge_messages(graph);
         for class in &mut classes.messages {
@@ -71,7 +73,9 @@ pub(super) fn equivalent_states(vertices: &[Vertex]) -> Option<Vec<u32>> {
     let mut summaries = Interner::new();
     let blocks = vertices.iter().map(|it| summaries.number(it.summary)).collect();
     refine(blocks, |state, blocks, words| {
-        moves_between(vertices, state, blocks).into_iter().for_each(|it| it.describe(words));
+        for it in moves_between(vertices, state, blocks) {
+            it.describe(words);
+        }
     })
 }
 

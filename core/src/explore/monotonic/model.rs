@@ -39,7 +39,8 @@ pub(super) struct Step {
 pub(super) struct Model {
     pub(super) builder: Builder,
     pub(super) graph: Graph,
-    postpones: bool,
+    /// Whether moves are postponed.
+    is_lazy: bool,
     /// The width of a network.
     pub(super) words: usize,
     /// The sets of the graph, as networks.
@@ -54,11 +55,13 @@ pub(super) struct Model {
 }
 
 impl Model {
-    pub(super) fn new(builder: Builder, graph: Graph, postpones: bool) -> Self {
+    pub(super) fn new(builder: Builder, graph: Graph, is_lazy: bool) -> Self {
         let words = bits::words(graph.messages);
         let mut sets = vec![0; graph.sets.len() * words];
         for (set, messages) in sets.chunks_mut(words).zip(graph.sets.values()) {
-            messages.iter().for_each(|it| bits::insert(set, *it));
+            for message in messages {
+                bits::insert(set, *message);
+            }
         }
         let (mut live, mut replies) = (vec![], vec![]);
         for vertices in &graph.processes {
@@ -71,7 +74,7 @@ impl Model {
             replies.push(loops.collect());
         }
         let (postponed, wanted) = (vec![], vec![0; words]);
-        Self { builder, graph, postpones, words, sets, live, replies, postponed, wanted }
+        Self { builder, graph, is_lazy, words, sets, live, replies, postponed, wanted }
     }
 
     /// Returns the initial state, and calls `replied` with each reply that it includes.
@@ -142,8 +145,7 @@ impl Model {
                         continue;
                     }
                     let step = Step { process, taken, after };
-                    if is_quiet && self.postpones && vertices[taken.to as usize].summary == summary
-                    {
+                    if is_quiet && self.is_lazy && vertices[taken.to as usize].summary == summary {
                         if postponed[first_postponed..].iter().all(|it| it.taken.to != taken.to) {
                             postponed.push(step);
                         }

@@ -38,7 +38,9 @@ impl LiveMessages {
             for state in (0..states).rev() {
                 set.fill(0);
                 for (input, to) in transitions(state) {
-                    input.into_iter().for_each(|input| bits::insert(&mut set, input));
+                    if let Some(input) = input {
+                        bits::insert(&mut set, input);
+                    }
                     bits::extend(&mut set, live.of(to));
                 }
                 let known = &mut live.sets[state * words..][..words];

@@ -253,7 +253,7 @@ impl Tabulation {
                 covered: core::mem::take(&mut self.covered),
                 labels: core::mem::replace(&mut self.labels, Interner::new()),
                 inbox_index: core::mem::take(&mut self.inbox_index),
-                tables: core::mem::take(&mut self.tables),
+                by_process: core::mem::take(&mut self.tables),
             });
         };
         let (mut known, mut nodes, mut appearances) = (Interner::new(), vec![], vec![]);
