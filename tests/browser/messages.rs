@@ -2,7 +2,7 @@
 
 use coordinator_core::{
     explore::{Goal, SearchSettings},
-    report::CellReport,
+    report::{CaseReport, CellReport, SearchResult},
 };
 use coordinator_worker::messages::{
     Figures, Reply, Request, Ticket, Unread, VERSION, decode, encode,
@@ -48,6 +48,13 @@ fn a_message_survives_its_way() {
         Reply::Failed("there is no run".into()),
         Reply::Goal("p1 is blocked".into()),
         Reply::Progress(figures),
+        Reply::Cases(vec![CaseReport {
+            size: "2 participants".into(),
+            result: SearchResult::None,
+            sentence: "No process can be blocked.".into(),
+            why: None,
+            link: None,
+        }]),
         Reply::Cell(CellReport { link: None, ..cell.clone() }),
         Reply::Cell(cell),
     ] {

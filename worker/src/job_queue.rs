@@ -1,5 +1,6 @@
 //! Answers short requests immediately and runs searches in time slices.
 
+mod check;
 mod minimise;
 mod programs;
 
@@ -9,18 +10,18 @@ use coordinator_core::{
     batch::{Batch, FaultRates, Tally},
     checker::Limits,
     explore::{
-        Check, Exploration, Query, QueryResult, SearchSettings,
+        SearchSettings,
         fault_matrix::{CellSearch, FaultClass, ROWS, Row},
         shrink,
     },
     export::Format,
-    report::{CellReport, CheckReport, ShrinkReport, goal_in_words},
+    report::{CellReport, ShrinkReport, goal_in_words},
     scenario::{Link, Scenario},
     simulate::simulate,
 };
 
-use crate::messages::{CONVENTION, Checked, Figures, Reply, Request, SmallerCase, Ticket};
-use minimise::minimise;
+use crate::messages::{CONVENTION, Figures, Reply, Request, SmallerCase, Ticket};
+use check::Checking;
 use programs::{Judging, Weighing};
 
 /// The number of states to search between clock checks.
@@ -34,6 +35,8 @@ const PROGRESS_MS: f64 = 250.0;
 #[derive(Default)]
 pub struct JobQueue {
     jobs: VecDeque<Job>,
+    /// The last finished cell of the fault matrix, whose safety proof also covers the other cells of its row.
+    last_cell: Option<CellWork>,
 }
 
 /// A search.
@@ -47,15 +50,8 @@ struct Job {
 }
 
 enum Work {
-    Check {
-        query: Box<Query>,
-        check: Box<Check>,
-    },
-    Cell {
-        row: &'static Row,
-        class: FaultClass,
-        search: Box<CellSearch>,
-    },
+    Check(Box<Checking>),
+    Cell(CellWork),
     Judge(Box<Judging>),
     Writes(Box<Weighing>),
     /// The runs left to simulate, and the results not yet reported.
@@ -64,6 +60,14 @@ enum Work {
         seeds: Range<u32>,
         tally: Tally,
     },
+}
+
+struct CellWork {
+    row: &'static Row,
+    class: FaultClass,
+    /// The memory limit per search, in MiB.
+    memory: u32,
+    search: Box<CellSearch>,
 }
 
 impl JobQueue {
@@ -76,9 +80,12 @@ impl JobQueue {
     pub fn hear(&mut self, ticket: Ticket, request: Request, now: f64) -> Option<(Ticket, Reply)> {
         let begun = match request {
             Request::Stop { ticket } => return self.stop(ticket),
-            Request::Check { link, settings } => check(&link, settings).map_err(Reply::Failed),
+            Request::Check { link, settings } => {
+                let checking = Checking::new(&link, settings);
+                checking.map(|it| Work::Check(Box::new(it))).map_err(Reply::Failed)
+            }
             Request::Cell { variant, class, memory } => {
-                cell(&variant, &class, memory).map_err(Reply::Failed)
+                cell(&variant, &class, memory, self.last_cell.as_ref()).map_err(Reply::Failed)
             }
             Request::Judge { text, checks, mistakes } => {
                 let judging = Judging::new(&text, &checks, mistakes);
@@ -124,8 +131,10 @@ impl JobQueue {
             };
             job.told = time;
             let ticket = job.ticket;
-            if reply.is_last() {
-                self.jobs.pop_front();
+            if reply.is_last()
+                && let Some(Job { work: Work::Cell(cell), .. }) = self.jobs.pop_front()
+            {
+                self.last_cell = Some(cell);
             }
             return Some((ticket, reply));
         }
@@ -135,11 +144,9 @@ impl JobQueue {
         let place = self.jobs.iter().position(|job| job.ticket == ticket)?;
         let job = self.jobs.remove(place)?;
         let reply = match job.work {
-            Work::Check { check, .. } => {
-                Reply::Checked(Checked::new(CheckReport::stopped(&check), job.figures, vec![]))
-            }
+            Work::Check(checking) => checking.stopped(job.figures),
             Work::Writes(weighing) => weighing.answer(),
-            Work::Cell { .. } | Work::Judge(_) => Reply::Failed("the search was stopped".into()),
+            Work::Cell(_) | Work::Judge(_) => Reply::Failed("the search was stopped".into()),
             Work::Batch { tally, .. } => Reply::Tallied { tally, ended: true },
         };
         Some((ticket, reply))
@@ -157,19 +164,12 @@ impl Job {
         }
     }
 
-    /// Searches one slice or simulates one run. Returns the final reply if the job has finished.
+    /// Searches one slice or simulates one run. Returns a reply if the job has finished or has a partial result.
     fn advance(&mut self, now: impl Fn() -> f64) -> Option<Reply> {
         match &mut self.work {
-            Work::Check { query, check } => {
-                self.figures = Figures::new(&check.advance(SLICE), 0, now() - self.begun);
-                let answer = check.answer();
-                let mut report = CheckReport::new(check)?;
-                minimise(&mut report, query);
-                let program =
-                    query.scenario.program.as_ref().filter(|_| answer == QueryResult::None);
-                let remarks =
-                    program.map_or_else(Vec::new, |it| programs::unreached(it, check.reached()));
-                Some(Reply::Checked(Checked::new(report, self.figures, remarks)))
+            Work::Check(checking) => {
+                self.figures = Figures::new(&checking.advance(), 0, now() - self.begun);
+                checking.reply(self.figures)
             }
             Work::Judge(judging) => {
                 let reply = judging.advance();
@@ -181,7 +181,7 @@ impl Job {
                 self.figures = Figures::of_states(weighing.states());
                 reply
             }
-            Work::Cell { row, class, search } => {
+            Work::Cell(CellWork { row, class, search, .. }) => {
                 let before = search.cell().states;
                 match search.advance(SLICE) {
                     Err(unanswerable) => Some(Reply::Failed(unanswerable.to_string())),
@@ -208,13 +208,6 @@ impl Job {
 
 fn limits(memory: u32) -> Limits {
     Limits { bytes: u64::from(memory) << 20, ..Limits::default() }
-}
-
-fn check(link: &str, settings: SearchSettings) -> Result<Work, String> {
-    let link = Link::parse(link).map_err(|error| error.to_string())?;
-    let query = Box::new(settings.of(link.scenario));
-    let check = Box::new(Check::new(&query).map_err(|error| error.to_string())?);
-    Ok(Work::Check { query, check })
 }
 
 fn batch(link: &str, rates: FaultRates, seeds: Range<u32>) -> Result<Work, String> {
@@ -248,15 +241,18 @@ fn smaller_case(link: &str, settings: SearchSettings) -> Reply {
     }))
 }
 
-fn cell(variant: &str, class: &str, memory: u32) -> Result<Work, String> {
+fn cell(variant: &str, class: &str, memory: u32, last: Option<&CellWork>) -> Result<Work, String> {
     let row = ROWS.iter().find(|row| row.variant == variant);
     let found = FaultClass::ALL.into_iter().find(|known| known.id() == class);
     let (Some(row), Some(class)) = (row, found) else {
         return Err(format!("the fault matrix has no cell for {variant} under {class}"));
     };
-    let search = CellSearch::new(row, class, limits(memory));
+    let search = match last.filter(|it| it.row.variant == variant && it.memory == memory) {
+        Some(last) => last.search.in_same_row(class),
+        None => CellSearch::new(row, class, limits(memory)),
+    };
     let search = Box::new(search.map_err(|error| error.to_string())?);
-    Ok(Work::Cell { row, class, search })
+    Ok(Work::Cell(CellWork { row, class, memory, search }))
 }
 
 fn write(link: &str, format: &str) -> Reply {

@@ -9,7 +9,10 @@ use coordinator_core::{
     checker::{Progress, SearchOutcome},
     explore::{Change, Grain, SearchSettings},
     protocol::Convention,
-    report::{BoundReport, CellReport, CheckReport, PropertyReport, SearchReport, ShrinkReport},
+    report::{
+        BoundReport, CaseReport, CellReport, CheckReport, PropertyReport, SearchReport,
+        SearchResult, ShrinkReport,
+    },
 };
 use coordinator_learn::{
     blocks::Check,
@@ -21,7 +24,7 @@ use thiserror::Error;
 use wasm_bindgen::{JsCast as _, JsValue};
 
 /// The message format version. Increment it whenever [`Request`], [`Reply`] or the link format changes.
-pub const VERSION: u32 = 16;
+pub const VERSION: u32 = 17;
 
 /// The convention by which Compare counts costs, in single runs and in a [`Request::Batch`].
 pub const CONVENTION: Convention = Convention::RStar;
@@ -145,23 +148,25 @@ pub enum Reply {
     },
     /// The request failed. The reason is a sentence fragment.
     Failed(String),
+    /// The smaller cases that [`Request::Check`] has answered so far, the smallest first. More replies follow.
+    Cases(Vec<CaseReport>),
 }
 
 impl Reply {
     /// Returns whether this is the final reply to its request.
     pub const fn is_last(&self) -> bool {
-        !matches!(self, Self::Progress(_) | Self::Tallied { ended: false, .. })
+        !matches!(self, Self::Progress(_) | Self::Cases(_) | Self::Tallied { ended: false, .. })
     }
 }
 
-/// Search statistics.
+/// Statistics of the current search. A check may run several searches, so the numbers can decrease.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Figures {
     /// The number of distinct states found.
     pub states: u32,
     /// The number of transitions explored.
     pub transitions: u64,
-    /// The number of states on a shortest path to the deepest state.
+    /// The number of states on a shortest path to the deepest state, or 0 in a monotonic proof.
     pub depth: u32,
     /// The depth up to which every state has been found.
     pub complete_depth: u32,
@@ -169,7 +174,7 @@ pub struct Figures {
     pub frontier: u32,
     /// The number of bytes allocated.
     pub bytes: u64,
-    /// The average number of states found per second.
+    /// The number of states divided by the seconds since the job began. This understates the rate after a restart.
     pub per_second: u32,
     /// Whether every state is known and the backward pass runs, which finds the blocked processes.
     pub backwards: bool,
@@ -238,6 +243,11 @@ impl Checked {
     pub fn new(report: CheckReport, figures: Figures, remarks: Vec<Remark>) -> Self {
         let CheckReport { search, properties, bounds, .. } = report;
         Self { report: search, properties, bounds, figures, remarks }
+    }
+
+    /// Returns whether the search found a run or showed that there is none.
+    pub const fn is_conclusive(&self) -> bool {
+        matches!(self.report.result, SearchResult::Found | SearchResult::None)
     }
 }
 

@@ -5,7 +5,7 @@ use coordinator_core::{
     event::Event,
     explore::{Goal, Query, Symptom, Timing},
     fault::{FaultKind, Nature},
-    report::{CheckReport, ShrinkReport},
+    report::{CaseReport, CheckReport, ShrinkReport},
     scenario::{Link, Scenario},
     simulate::{anchored, simulate},
     snapshot::ProcessView,
@@ -33,6 +33,23 @@ pub(super) fn minimise(report: &mut CheckReport, query: &Query) {
         search.faults = least.interventions;
         search.ordering = least.ordering;
         search.why = least.why.or_else(|| search.why.take());
+    }
+}
+
+/// Minimises the run of a smaller case, if it has one.
+pub(super) fn minimise_case(case: &mut CaseReport, query: &Query) {
+    let least = case.link.as_ref().and_then(|link| {
+        let trace = simulate(&Link::parse(link).ok()?.scenario);
+        let verdict = Verdict::at(&trace, trace.len());
+        // The report identifies the violated property only by its explanation.
+        match verdict.properties.iter().find(|it| Some(&it.why) == case.why.as_ref()) {
+            Some(property) if query.goal != Goal::Blocked => violating(link, property.id, query),
+            _ => ending_alike(link, query),
+        }
+    });
+    if let Some(least) = least {
+        case.link = Some(least.link);
+        case.why = least.why.or_else(|| case.why.take());
     }
 }
 
@@ -114,9 +131,11 @@ impl Usage {
 
     /// Returns whether nothing that the query bounds exceeds its amount in the run that the search found.
     fn is_within(self, found: Self, query: &Query) -> bool {
-        (query.budget.timeouts.is_none() || self.timeouts <= found.timeouts)
-            && (query.timing == Timing::Asynchronous || self.early_timeouts <= found.early_timeouts)
-            && (query.budget.partial_cuts || self.overlapping_cuts <= found.overlapping_cuts)
+        let budget = query.budget.with_counts();
+        let is_asynchronous = query.budget.unbounded || query.timing == Timing::Asynchronous;
+        (budget.timeouts.is_none() || self.timeouts <= found.timeouts)
+            && (is_asynchronous || self.early_timeouts <= found.early_timeouts)
+            && (budget.partial_cuts || self.overlapping_cuts <= found.overlapping_cuts)
     }
 }
 
@@ -160,5 +179,7 @@ mod tests {
         assert_eq!(reduced(&found, &query, crashes_p1).interventions.len(), 3);
         query.budget.timeouts = Some(0);
         assert_eq!(reduced(&found, &query, crashes_p1).interventions.len(), 4);
+        query.budget.unbounded = true;
+        assert_eq!(reduced(&found, &query, crashes_p1).interventions.len(), 3);
     }
 }

@@ -12,8 +12,10 @@ use coordinator_core::{
 use coordinator_learn::{blocks::Check, stage::KnownMistake};
 
 use super::*;
-use crate::messages::Remark;
+use crate::messages::{Checked, Remark};
 use coordinator_core::report::{SearchResult, grouped};
+
+mod reductions;
 
 fn code(name: &str) -> String {
     Link::new(entry(name).expect("it is in the library").scenario()).code()
@@ -137,15 +139,8 @@ fn a_search_tells_how_far_it_is_and_can_be_stopped() {
         time.set(time.get() + TURN_MS);
         time.get()
     };
-    let mut told = vec![];
-    while told.len() < 2 {
-        told.extend(queue.work(now));
-    }
-    let states = |told: &(Ticket, Reply)| match told {
-        (1, Reply::Progress(figures)) => figures.states,
-        other => panic!("it goes on: {other:?}"),
-    };
-    assert!(states(&told[0]) < states(&told[1]), "{told:?}");
+    let told = std::iter::repeat_with(|| queue.work(now)).flatten().next();
+    assert!(matches!(told, Some((1, Reply::Progress(it))) if it.states > 0), "{told:?}");
     // What is short is answered while a search goes on.
     let written = queue.hear(2, Request::Write { link, format: "json".into() }, 0.0);
     assert!(matches!(written, Some((2, Reply::Written(_)))));
