@@ -91,9 +91,8 @@ suite('the page in every appearance', (test) => {
       await button(page, 'Open in Play').waitFor();
       await assertAccessible(page);
       await link(page, 'Fault matrix').click();
-      await button(page, 'Check all').click();
-      await button(page, /^safe, non-blocking: 2pc under no fault/).waitFor();
-      await button(page, 'Stop').click();
+      await button(page, /^safe, blocking: 2pc under crash-stop/).click();
+      await page.getByRole('region', { name: 'Selected cell' }).waitFor();
       await assertAccessible(page);
       await settled(page);
       const width = await page.evaluate(() => [document.documentElement.scrollWidth, window.innerWidth]);

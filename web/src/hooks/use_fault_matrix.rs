@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use coordinator_core::explore::fault_matrix::{FaultClass, ROWS};
+use coordinator_core::explore::fault_matrix::FaultClass;
 use coordinator_worker::messages::Request;
 use yew::prelude::*;
 
@@ -38,28 +38,25 @@ pub fn use_fault_matrix() -> FaultMatrixHandle {
 }
 
 impl FaultMatrixHandle {
-    /// Computes the missing cells, or all cells if none is missing.
+    /// Checks the cells that have not been checked in this tab, or all cells if there are none.
     pub fn start(&self) {
         let cells = &self.table.cells;
         let is_full = self.table.done() == cells.len();
         let is_left = |place: &usize| is_full || !matches!(cells[*place], Filled::Done(_));
-        // The restricted rows are the largest searches, and would hold up all the rows below them.
-        let (quick, slow): (Vec<_>, Vec<_>) = FaultMatrix::display_order()
-            .into_iter()
-            .partition(|row| ROWS[*row].extent.restriction().is_none());
         let width = FaultClass::ALL.len();
-        let places = quick.into_iter().chain(slow).flat_map(|row| row * width..(row + 1) * width);
+        let rows = FaultMatrix::display_order().into_iter();
+        let places = rows.flat_map(|row| row * width..(row + 1) * width);
+        self.table.dispatch(News::Begun);
         self.fill(places.filter(is_left).map(request).collect());
     }
 
-    /// Fills one cell.
+    /// Checks one cell.
     pub fn start_one(&self, place: usize) {
         self.fill(VecDeque::from([request(place)]));
     }
 
     fn fill(&self, cells: VecDeque<(usize, Request)>) {
         let dispatcher = self.table.dispatcher();
-        dispatcher.dispatch(News::Begun);
         let heard = Callback::from(move |news| {
             dispatcher.dispatch(match news {
                 PoolNews::Taken(place) => News::Taken(place),

@@ -1,4 +1,4 @@
-//! The state of each cell of the fault matrix.
+//! The cells of the fault matrix that have been checked in this tab. The Check page shows stored results for the rest.
 
 use std::rc::Rc;
 
@@ -14,7 +14,7 @@ use crate::platform::worker::Answer;
 /// The state of a cell.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Filled {
-    /// The cell has not been searched.
+    /// The cell has not been searched in this tab.
     #[default]
     Not,
     /// The search is running and has found this many states.
@@ -80,7 +80,7 @@ impl FaultMatrix {
     reason = "heard once and kept nowhere; large with 64-bit pointers only"
 )]
 pub enum News {
-    /// The workers started.
+    /// The workers started on the whole table. If every cell is finished, they are all cleared.
     Begun,
     /// A worker started a cell.
     Taken(usize),
@@ -102,7 +102,7 @@ impl Reducible for FaultMatrix {
                 }
                 next.running = true;
             }
-            News::Taken(place) => next.cells[place] = Filled::Searching(0),
+            News::Taken(place) => (next.cells[place], next.running) = (Filled::Searching(0), true),
             News::Heard(place, answer) => {
                 // What the browser kept may name a cell that there is not.
                 let Some(cell) = next.cells.get_mut(place) else { return self };
@@ -172,6 +172,8 @@ mod tests {
         for place in 0..table.cells.len() {
             table = table.reduce(News::Heard(place, Ok(Reply::Cell(cell()))));
         }
+        let one = table.clone().reduce(News::Taken(0));
+        assert_eq!((one.done(), one.running), (one.cells.len() - 1, true));
         let table = table.reduce(News::Begun);
         assert_eq!((table.done(), table.running), (0, true));
     }

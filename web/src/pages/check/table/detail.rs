@@ -1,0 +1,103 @@
+//! The details of the selected cell of the fault matrix: its run, bounds and exception.
+
+use coordinator_core::report::CellReport;
+use yew::prelude::*;
+
+use super::{
+    cell::{EXCEPTION, report, sign},
+    name,
+};
+use crate::{
+    hooks::use_fault_matrix::FaultMatrixHandle,
+    pages::check::witness::open_in_play,
+    run::{
+        model::{
+            fault_matrix::{FaultMatrix, Filled},
+            labels,
+        },
+        store::Dispatch,
+    },
+};
+
+/// Renders the details of the cell at index `place`.
+pub(super) fn detail(
+    matrix: &FaultMatrixHandle,
+    place: usize,
+    close: &Callback<()>,
+    dispatch: &Dispatch,
+) -> Html {
+    let (row, class) = FaultMatrix::place(place);
+    let report = report(&matrix.table, place);
+    let words = report.as_ref().map_or("not checked", |it| sign(it).words);
+    let is_busy = matrix.table.running;
+    let rerun = {
+        let matrix = matrix.clone();
+        Callback::from(move |_: MouseEvent| {
+            if !is_busy {
+                matrix.start_one(place);
+            }
+        })
+    };
+    let onkeydown = {
+        let close = close.clone();
+        Callback::from(move |event: KeyboardEvent| {
+            if event.key() == "Escape" {
+                close.emit(());
+            }
+        })
+    };
+    html! {
+        <section class="table-detail" aria-label="Selected cell" tabindex="-1" {onkeydown}>
+            <h2>{ format!("{} under {}: {words}", name(row), class.name()) }</h2>
+            <div class="actions">
+                if let Some(link) = report.as_ref().and_then(|it| it.link.as_ref()) {
+                    <button type="button" class="primary" onclick={open_in_play(link, dispatch)}>{ "Open in Play" }</button>
+                }
+                // A disabled button would lose the focus.
+                <button type="button" aria-disabled={is_busy.to_string()} onclick={rerun}>{ "Check this cell" }</button>
+                <button type="button" onclick={close.reform(|_| ())}>{ "Close" }</button>
+            </div>
+            <div class="cell-facts">
+                if let Some(why) = report.as_ref().and_then(|it| it.why.as_ref()) {
+                    <p><b>{ "Example run: " }</b>{ why }</p>
+                }
+                if let Some(exception) = class.exception(row) {
+                    <p><b>{ format!("{EXCEPTION} Exception: ") }</b>{ exception }</p>
+                }
+                <p><b>{ "Fault class: " }</b>{ class.about() }</p>
+                if let Some(bounds) = report.as_ref().and_then(|it| bounds(it, place)) {
+                    <p><b>{ "Bounds: " }</b>{ bounds }</p>
+                }
+                <p class="covered">{ source(&matrix.table.cells[place], report.as_ref()) }</p>
+            </div>
+        </section>
+    }
+}
+
+/// Describes the bounds of a result, or returns `None` if its run is all the evidence needed.
+fn bounds(report: &CellReport, place: usize) -> Option<String> {
+    let (row, class) = FaultMatrix::place(place);
+    let mut sentences = report.bounds(row, class);
+    sentences.extend(row.extent.restriction().map(String::from));
+    if report.limited {
+        sentences.push("The search reached a limit, so it may have missed a problem.".into());
+    }
+    (!sentences.is_empty()).then(|| sentences.join(" "))
+}
+
+/// Describes where the result comes from, or the progress of its check.
+fn source(filled: &Filled, report: Option<&CellReport>) -> String {
+    let states = labels::grouped(report.map_or(0, |it| it.states));
+    match filled {
+        Filled::Not => format!("Computed in advance from {states} states."),
+        Filled::Searching(states) => {
+            format!("Checking again: {} states…", labels::grouped((*states).into()))
+        }
+        Filled::Done(_) => format!("Checked in this tab: {states} states."),
+        Filled::Failed(why) => {
+            format!(
+                "The result above was computed in advance. The check in this tab failed: {why}."
+            )
+        }
+    }
+}
