@@ -42,15 +42,17 @@ const playTo = (step) => async (page) => {
 
 const startSearch = async (page) => {
   await page.getByRole('button', { name: 'Start' }).click();
-  await page.getByText(/[1-9][\d,]* states, /).waitFor();
+  await page.getByText(/[1-9][\d,]* states in the current search/).waitFor();
 };
 const search = async (page) => {
   await page.getByRole('button', { name: 'Start' }).click();
   await page.getByRole('region', { name: 'Result' }).locator('.covered').first().waitFor();
 };
-const fillTable = async (page) => {
-  await page.getByRole('button', { name: 'Check all' }).click();
-  await page.getByRole('button', { name: 'Check again' }).waitFor({ timeout: 120_000 });
+const stopAfterSmallerCase = async (page) => {
+  await page.getByRole('button', { name: 'Start' }).click();
+  await page.getByRole('group', { name: 'Smaller cases' }).waitFor({ timeout: 120_000 });
+  await page.getByRole('button', { name: 'Stop' }).click();
+  await page.getByRole('heading', { name: /^Inconclusive/ }).waitFor();
 };
 
 const showLabRun = async (page) => {
@@ -116,7 +118,10 @@ const SCENES = [
   ['check-found', '#/check/2pc-commit', search],
   ['check-nothing', '#/check/2pc-commit?goal=violated', search],
   ['check-running', '#/check/2pc-commit?crashes=4&recoveries=4&losses=6&async&goal=violated', startSearch],
-  ['fault-matrix', '#/table/2pc-commit', fillTable],
+  ['check-smaller-cases', '#/check/paxos-commit-happy?recoveries=1&goal=safety', stopAfterSmallerCase],
+  ['check-unbounded', '#/check/2pc-commit?goal=safety&unbounded', search],
+  ['fault-matrix', '#/table/2pc-commit'],
+  ['fault-matrix-cell', '#/table/2pc-commit?cell=3pc.F1'],
   ['violated', '#/play/m1-yes-before-force@999'],
   ['cost-by-n', '#/play/2pc-commit', showCostByN],
   ['cost-by-n-of-sagas', '#/play/saga-refused', showCostByN],

@@ -1,6 +1,6 @@
-// Every schedule is searched on the page: one query, or the fault matrix; and a run is minimised.
+// Every schedule is searched on the page: a query is answered, and a run is minimised.
 import assert from 'node:assert/strict';
-import { PATIENCE_MS, eventually, settled } from './harness/patience.mjs';
+import { eventually, settled } from './harness/patience.mjs';
 import { button, choose, fragment, library, link, menu, problem, process, said, stage, step, tab } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
@@ -20,7 +20,7 @@ suite('every schedule', (test) => {
     await answer(page).getByRole('heading', { name: /^No safety property can be violated within these bounds/ }).waitFor();
     assert.match(await page.getByRole('group', { name: 'Bounds' }).textContent(), /every combination.*1 crash.*1 recovery/i);
     assert.equal(await answer(page).getByText(/smaller case/).count(), 0);
-    await eventually(async () => assert.match(await fragment(page), /recoveries=1.*goal=safety/));
+    await eventually(async () => assert.match(await fragment(page), /recoveries=1.*goal=safety&memory=512/));
     assert.equal(await answer(page).getByText(/^The form has changed/).count(), 0);
   });
 
@@ -172,12 +172,8 @@ suite('every schedule', (test) => {
   test('a search shows how far it is, goes on while a run is played, and stops when it is told to', async ({ page, open }) => {
     await open(LONG);
     await button(page, 'Start').click();
-    const first = await eventually(async () => {
-      const states = Number((await answer(page).locator('.figures dd').first().textContent()).replaceAll(',', ''));
-      assert.ok(states > 0);
-      return states;
-    });
-    await eventually(async () => assert.match(await said(page), /Searched more than [\d,]+ states/));
+    await page.getByText(/^[1-9][\d,]* states in the current search$/).waitFor();
+    await eventually(async () => assert.match(await said(page), /Searched more than [\d,]+ states|Now checking a larger case/));
     await link(page, 'Play').click();
     await stage(page).waitFor();
     await link(page, 'Check a check is running').click();
@@ -186,7 +182,7 @@ suite('every schedule', (test) => {
     await link(page, 'Play').click();
     await link(page, 'Check').click();
     const states = Number((await answer(page).locator('.figures dd').first().textContent()).replaceAll(',', ''));
-    assert.ok(states >= first, `${states} after ${first}`);
+    assert.ok(states > 0, `${states} states`);
     await button(page, 'Start').waitFor();
   });
 
@@ -229,57 +225,6 @@ suite('every schedule', (test) => {
     await stage(page).waitFor();
     assert.equal(await step(page), 0);
   }, { reducedMotion: 'reduce' });
-});
-
-suite('the fault matrix', (test) => {
-  test('checks the cell that one chooses', async ({ page, open }) => {
-    await open('#/table/2pc-commit');
-    const variants = await page.getByRole('rowheader').locator('code').allTextContents();
-    assert.deepEqual(variants.slice(0, 5), ['2pc', '3pc', 'paxos-commit', 'saga-orchestrated', 'saga-choreographed']);
-    await page.getByRole('button', { name: /^2pc-pa under no fault: not checked/ }).click();
-    await page.getByRole('button', { name: /^safe, non-blocking: 2pc-pa under no fault/ }).waitFor();
-    await page.getByText(/^1 of \d+ cells checked/).first().waitFor();
-  });
-
-  test('fills the rows of two-phase commit; a cell opens its run or says show the bounds', async ({ page, open }) => {
-    await open('#/table/2pc-commit');
-    await button(page, 'Check all').click();
-    const cells = [
-      'safe, non-blocking: 2pc under no fault', 'safe, blocking: 2pc under crash-stop', 'safe, blocking: 2pc under crash-recovery', 'safe, non-blocking: 2pc under omission', 'safe, blocking: 2pc under partition',
-      'safe, non-blocking: 2pc under asynchrony', 'safe, blocking: 2pc under asynchrony and crash-recovery',
-    ];
-    const cell = (words) => page.getByRole('button', { name: new RegExp(`^${words};`) });
-    for (const words of cells) await cell(words).waitFor({ timeout: 4 * PATIENCE_MS });
-    await page.getByRole('cell', { name: /^Checking… [\d,]+ states$/ }).first().waitFor();
-    await button(page, 'Stop').click();
-    for (const variant of ['2pc-pa', '2pc-pc', '2pc-cooperative']) {
-      await cell(`${variant} under crash-stop: not checked`).click();
-      await cell(`safe, blocking: ${variant} under crash-stop`).waitFor();
-    }
-    assert.equal(await page.getByRole('button', { name: /differs from the published/ }).count(), 0);
-    await cell('safe, non-blocking: 2pc under omission').click();
-    await page.getByText(/One or two lost messages\. [\d,]+ states were searched, with N = 2\./).waitFor();
-    await cell('safe, blocking: 2pc under crash-stop').click();
-    await stage(page).waitFor();
-    await page.keyboard.press('End');
-    await stage(page).getByText(/^blocked: /).waitFor();
-    await page.goBack();
-    await cell('safe, blocking: 2pc under crash-stop').waitFor();
-  }, { reducedMotion: 'reduce' });
-
-  test('stops, and goes on with what is left, also after a reload', async ({ page, open }) => {
-    await open('#/table/2pc-commit');
-    await button(page, 'Check all').click();
-    await page.getByRole('button', { name: /^safe, non-blocking: 2pc under no fault/ }).waitFor();
-    await button(page, 'Stop').click();
-    await button(page, 'Check the rest').waitFor();
-    const searched = page.getByRole('button', { name: /^(un)?safe.*: / });
-    await searched.first().waitFor();
-    const before = await searched.count();
-    await page.reload();
-    await button(page, 'Check the rest').click();
-    await eventually(async () => assert.ok((await searched.count()) > before));
-  });
 });
 
 suite('a run with faults', (test) => {

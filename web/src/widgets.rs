@@ -15,6 +15,7 @@ pub mod picture;
 pub mod presentation;
 pub(crate) mod rich_text;
 pub mod scene;
+pub(crate) mod smaller_cases;
 pub mod space_time;
 pub mod stage;
 pub mod verdict_table;

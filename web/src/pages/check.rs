@@ -23,7 +23,7 @@ use crate::{
     run::{
         model::{
             labels,
-            search_state::{Stage, is_same_search},
+            search_state::{Stage, is_same_search, supported},
         },
         store::{Dispatch, State},
     },
@@ -60,9 +60,8 @@ pub fn Check(props: &CheckProps) -> Html {
     let CheckProps { state, theme, on_theme, worker, check, table } = props;
     let dispatch = Dispatch::from(state.dispatcher());
     let is_table = state.screen == Screen::Table;
-    let settings = state.settings.clone().fitting(state.run.scenario().info());
+    let settings = supported(state.settings.clone().fitting(state.run.scenario().info()));
     let smaller = use_smaller_case(worker, &check.state);
-    let quick_search = questions::use_quick_search(check, smaller.clone());
     // A button that asks for another search is gone once that begins.
     let result = use_node_ref();
     use_focus_rescued(&result, check.state.searched.clone());
@@ -80,7 +79,7 @@ pub fn Check(props: &CheckProps) -> Html {
                         <TruthTable matrix={table.clone()} dispatch={dispatch.clone()} />
                     </section>
                 } else {
-                    { questions::questions(state, &quick_search, &dispatch) }
+                    { questions::questions(state, check, &dispatch) }
                     <section ref={result} class="check-zone check-outcome" aria-label="Result" tabindex="-1">
                         { outcome(check, &state.run, is_current(check, state.run.scenario(), &settings), smaller.as_ref(), &dispatch) }
                     </section>
@@ -149,12 +148,10 @@ fn check_bar(check: &SearchHandle, settings: &SearchSettings, state: &State) -> 
     };
     let outcome_status = &check.state.stage;
     let so_far = match outcome_status {
-        Stage::Running(Some(figures)) => format!(
-            "{} states, {} per second",
-            labels::grouped(figures.states.into()),
-            labels::grouped(figures.per_second.into())
-        ),
-        Stage::Running(None) => "Starting…".into(),
+        Stage::Running(Some(figures)) if figures.states > 0 => {
+            format!("{} states in the current search", labels::grouped(figures.states.into()))
+        }
+        Stage::Running(_) => "Starting…".into(),
         Stage::Done(_) if is_current(check, state.run.scenario(), settings) => {
             check.state.result().unwrap_or_default()
         }
@@ -184,7 +181,10 @@ fn table_bar(table: &FaultMatrixHandle) -> Html {
 }
 
 fn filled(table: &FaultMatrixHandle) -> String {
-    format!("{} of {} cells checked.", table.table.done(), table.table.cells.len())
+    match (table.table.done(), table.table.cells.len()) {
+        (0, all) if !table.table.running => format!("All {all} results were computed in advance."),
+        (done, all) => format!("{done} of {all} cells checked in this tab."),
+    }
 }
 
 /// Renders the bottom bar with the progress. A single button starts and stops the search, so that it retains the focus.

@@ -127,7 +127,9 @@ fn group(rows: &[&PropertyReport], runs: &Counterexamples) -> Html {
                     </th>
                     <td>
                         <span>{ icon(shape) }{ property.result.name() }</span>
-                        { property.link.as_ref().map(|link| run_link(&property.name, link, runs)) }
+                        if let Some(link) = &property.link {
+                            { run_link(format!("Play the run that violates “{}”", property.name), link, runs) }
+                        }
                     </td>
                 </tr>
             }
@@ -138,7 +140,8 @@ fn group(rows: &[&PropertyReport], runs: &Counterexamples) -> Html {
     }
 }
 
-fn run_link(property: &str, link: &str, runs: &Counterexamples) -> Html {
+/// Renders a link that plays a run. `label` is its accessible name.
+pub(super) fn run_link(label: String, link: &str, runs: &Counterexamples) -> Html {
     let href = (runs.url)(link);
     let (link, play) = (link.to_owned(), runs.play.clone());
     let onclick = Callback::from(move |event: MouseEvent| {
@@ -147,6 +150,5 @@ fn run_link(property: &str, link: &str, runs: &Counterexamples) -> Html {
             play.emit(link.clone());
         }
     });
-    let label = format!("Play the run that violates “{property}”");
     html! { <a {href} {onclick} aria-label={label}>{ "Play the run" }</a> }
 }

@@ -5,21 +5,20 @@ use yew::prelude::*;
 
 use crate::run::model::labels::grouped;
 
-/// Renders the labelled statistics.
+/// Renders the statistics of the current search. There is no rate, because a check may restart its search.
 pub(crate) fn figures(figures: &Figures) -> Html {
-    let Figures { states, transitions, depth, frontier, bytes, per_second, .. } = *figures;
-    let each = bytes.checked_div(states.into()).unwrap_or(0);
-    let memory = format!("{} MiB", tenths((bytes * 10) >> 20));
+    let Figures { states, transitions, depth, frontier, bytes, .. } = *figures;
+    // A monotonic proof has no depth, and a complete search has no queue.
     let shown = [
-        ("States", grouped(states.into()), format!("{} per second", grouped(per_second.into()))),
-        ("Transitions", grouped(transitions), String::new()),
-        ("Depth", depth.to_string(), "steps".into()),
-        ("Queue", grouped(frontier.into()), "unexplored states".into()),
-        ("Memory", memory, format!("{} bytes per state", grouped(each))),
+        Some(("States", grouped(states.into()), "")),
+        Some(("Transitions", grouped(transitions), "")),
+        Some(("Memory", format!("{} MiB", tenths((bytes * 10) >> 20)), "")),
+        (depth > 0).then(|| ("Depth", depth.to_string(), "steps")),
+        (frontier > 0).then(|| ("Queue", grouped(frontier.into()), "unexplored states")),
     ];
     html! {
         <dl class="figures">
-            for (name, value, more) in shown {
+            for (name, value, more) in shown.into_iter().flatten() {
                 <div key={name}>
                     <dt>{ name }</dt>
                     <dd>{ value }</dd>

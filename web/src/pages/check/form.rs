@@ -60,7 +60,9 @@ pub(crate) fn CheckForm(props: &CheckFormProps) -> Html {
     let (wrong, say) = use_wrong((run.clone(), Some(settings.clone())));
     let words = use_goal_words(worker, code, settings);
     let choices = Choices::new(run, (wrong.clone(), say.clone()), dispatch);
-    let goals = Goal::of(run.scenario().info()).collect();
+    let is_unbounded = settings.budget.unbounded;
+    let is_offered = |goal: &Goal| !is_unbounded || *goal == Goal::Safety;
+    let goals = Goal::of(run.scenario().info()).filter(is_offered).collect();
     let settings = settings.clone();
     let ask = Asking { settings, goals, dispatch: dispatch.clone(), wrong, say };
     html! {
@@ -73,7 +75,9 @@ pub(crate) fn CheckForm(props: &CheckFormProps) -> Html {
             </section>
             { sought(&ask, words) }
             { faults(&ask) }
-            { schedules(&ask) }
+            if !is_unbounded {
+                { schedules(&ask) }
+            }
             <section>
                 <h2>{ format!("{} options", run.protocol()) }</h2>
                 { options(&choices) }
@@ -141,7 +145,7 @@ impl Asking {
     /// Renders a checkbox. Its glossary link is separate, so that clicking the label only toggles it.
     fn tick(
         &self,
-        (id, words): (&'static str, &'static str),
+        (id, words): (&'static str, impl Into<AttrValue>),
         behind: Html,
         is_so: bool,
         change: impl Fn(&mut SearchSettings, bool) + 'static,
@@ -154,7 +158,7 @@ impl Asking {
             <div class="tick">
                 <label for={id}>
                     <input type="checkbox" {id} checked={is_so} {onchange} />
-                    <span>{ words }</span>
+                    <span>{ Into::<AttrValue>::into(words) }</span>
                 </label>
                 <small>{ behind }</small>
             </div>
@@ -186,7 +190,9 @@ fn goals(ask: &Asking) -> Html {
     let place = goals.iter().position(|goal| *goal == ask.settings.goal);
     let chosen = place.unwrap_or(goals.len());
     let names = goals.iter().map(|goal| goal.name().into());
-    let choices: Vec<AttrValue> = names.chain(["an expression".into()]).collect();
+    let expression =
+        (!ask.settings.budget.unbounded || place.is_none()).then(|| "an expression".into());
+    let choices: Vec<AttrValue> = names.chain(expression).collect();
     let onchange = ask.edit(move |settings, place: usize| {
         let first = || Goal::of_text(FIRST_EXPRESSION);
         settings.goal = goals.get(place).cloned().unwrap_or_else(first);
@@ -235,6 +241,48 @@ fn sought(ask: &Asking, words: Option<GoalWords>) -> Html {
 const USUAL: usize = 6;
 
 fn faults(ask: &Asking) -> Html {
+    let is_unbounded = ask.settings.budget.unbounded;
+    let set_unbounded = |settings: &mut SearchSettings, is_so| {
+        settings.budget.unbounded = is_so;
+        if is_so {
+            settings.goal = Goal::Safety;
+        }
+    };
+    html! {
+        <section>
+            <h2>{ term("fault-budget", "Fault budget") }</h2>
+            { ask.tick(("unbounded", "Any number of faults (safety only)"), html! {}, is_unbounded, set_unbounded) }
+            if is_unbounded { { unbounded_faults(ask) } } else { { counted_faults(ask) } }
+        </section>
+    }
+}
+
+/// Renders the faults of an unbounded check, in which each of the less common kinds is either unlimited or absent.
+fn unbounded_faults(ask: &Asking) -> Html {
+    let budget = &ask.settings.budget;
+    let kind = |info: &'static BudgetInfo| {
+        let words = (info.id, format!("Any number of {}", info.many));
+        ask.tick(words, html! {}, budget.count(info.kind) > 0, move |settings, is_so| {
+            if let Some(count) = settings.budget.count_mut(info.kind) {
+                *count = is_so.into();
+            }
+        })
+    };
+    let rare = &BUDGET_KINDS[USUAL..];
+    html! {
+        <>
+            <p class="about">
+                { "The check covers any number of crashes, recoveries, lost and duplicated messages, partitions and timeouts, with asynchronous timing. It does not check whether a process can be blocked." }
+            </p>
+            <details class="more-faults">
+                <summary>{ labels::more_faults(budget, rare) }</summary>
+                { for rare.iter().map(kind) }
+            </details>
+        </>
+    }
+}
+
+fn counted_faults(ask: &Asking) -> Html {
     let count = |info: &'static BudgetInfo| {
         let value = ask.settings.budget.count(info.kind);
         let words = (info.id, labels::capitalized(info.many), info.about);
@@ -251,8 +299,7 @@ fn faults(ask: &Asking) -> Html {
     };
     let (usual, rare) = BUDGET_KINDS.split_at(USUAL);
     html! {
-        <section>
-            <h2>{ term("fault-budget", "Fault budget") }</h2>
+        <>
             <div class="counts">{ for usual.iter().map(&count) }</div>
             <details class="more-faults">
                 <summary>{ labels::more_faults(&ask.settings.budget, rare) }</summary>
@@ -263,7 +310,7 @@ fn faults(ask: &Asking) -> Html {
             </details>
             { ask.tick(("total-failure", "Any process may crash"), term("total-failure", "total failure"),
                 ask.settings.budget.total_failure, |settings, is_so| settings.budget.total_failure = is_so) }
-        </section>
+        </>
     }
 }
 

@@ -23,6 +23,7 @@ use crate::{
             icon::{Icon, icon},
             term::term,
         },
+        smaller_cases::{largest_case, smaller_cases},
         verdict_table::{Counterexamples, UNSETTLED, headline_style, verdict_table},
     },
 };
@@ -36,6 +37,7 @@ pub(crate) fn outcome(
     smaller: Option<&SmallerCase>,
     dispatch: &Dispatch,
 ) -> Html {
+    let is_safety = search.state.asked.as_ref().is_some_and(|it| it.1.goal == Goal::Safety);
     match &search.state.stage {
         Stage::Idle => idle(),
         Stage::Running(so_far) => html! {
@@ -50,21 +52,24 @@ pub(crate) fn outcome(
                 }
                 <h2 class="answer">
                     { match so_far {
-                        Some(figures) if figures.backwards => {
+                        Some(figures) if figures.backwards && !is_safety => {
                             "Checking which waiting processes can still finish…"
                         }
                         _ => "Searching every order of events…",
                     } }
                 </h2>
                 { scope(&search.state) }
+                { smaller_cases(&search.state.cases, true, &runs(dispatch)) }
                 { smaller.map(|case| offer(search, case)) }
                 { figures(&so_far.unwrap_or_default()) }
+                <p class="about">{ "These numbers describe the current search. They start again when the checker changes its method or moves to another case." }</p>
             </>
         },
         Stage::Failed(why) => html! {
             <>
                 { answer("wrong", Icon::Warning, "The check could not run") }
                 <p role="alert">{ labels::sentence(why) }</p>
+                { smaller_cases(&search.state.cases, false, &runs(dispatch)) }
             </>
         },
         Stage::Done(checked) => html! {
@@ -78,20 +83,29 @@ pub(crate) fn outcome(
 
 /// Returns the progress or result as text for the live region.
 pub(crate) fn said(search: &SearchState) -> String {
+    let case = largest_case(&search.cases);
     match &search.stage {
         Stage::Idle => String::new(),
-        Stage::Running(None) => "Searching.".into(),
-        Stage::Running(Some(figures)) => {
-            let states = labels::grouped(rounded(figures.states).into());
-            format!("Searched more than {states} states so far.")
-        }
+        Stage::Running(_) => match (case, search.most_states) {
+            (Some(case), _) => format!("{case} Now checking a larger case."),
+            (None, 0) => "Searching.".into(),
+            (None, states) => {
+                let states = labels::grouped(rounded(states).into());
+                format!("Searched more than {states} states so far.")
+            }
+        },
         Stage::Failed(why) => labels::sentence(why),
         Stage::Done(checked) => {
             let result = search.result().unwrap_or_default();
+            let case = case.map(|it| format!(" {it}")).unwrap_or_default();
             let more = if search.is_too_large() { " You can try a smaller case." } else { "" };
-            format!("{result} {}{more}", checked.report.covered)
+            format!("{result} {}{case}{more}", checked.report.covered)
         }
     }
+}
+
+fn runs(dispatch: &Dispatch) -> Counterexamples {
+    Counterexamples { url: use_address::of_link, play: play(dispatch) }
 }
 
 fn idle() -> Html {
@@ -132,7 +146,7 @@ fn done(
     let defect = is_current.then(|| undetected_defect(run, checked)).flatten();
     let is_settled = is_current && !is_partial && defect.is_none();
     let (class, shape) = if is_settled { headline_style(report) } else { UNSETTLED };
-    let runs = Counterexamples { url: use_address::of_link, play: play(dispatch) };
+    let runs = runs(dispatch);
     let table = verdict_table(checked, &runs);
     html! {
         <>
@@ -144,6 +158,7 @@ fn done(
                 <p class="scope">{ "The form has changed since this check. Press Start to check again." }</p>
             }
             { scope(&search.state) }
+            { smaller_cases(&search.state.cases, false, &runs) }
             { smaller.map(|case| offer(search, case)) }
             if let Some(link) = &report.link {
                 { witness(search, checked, link, table, dispatch) }

@@ -1,20 +1,16 @@
 //! The two one-click questions above the form.
 
 use coordinator_core::{
-    explore::{Budget, Change, Goal, Grain, SearchSettings},
+    explore::{Budget, Goal, SearchSettings},
     protocol::ProtocolFamily,
     scenario::Link,
 };
-use coordinator_worker::messages::SmallerCase;
 use yew::prelude::*;
 
 use crate::{
     hooks::use_search::SearchHandle,
     platform::focus,
-    run::{
-        model::search_state::Stage,
-        store::{Action, Dispatch, State},
-    },
+    run::store::{Action, Dispatch, State},
 };
 
 struct Question {
@@ -34,7 +30,7 @@ const SAFETY: Question = Question {
     budget: Budget { recoveries: 1, ..ONE_CRASH },
 };
 
-/// With a recovery, even the smallest case of Paxos Commit exceeds the default memory limit.
+/// With a recovery, only the smaller cases of Paxos Commit finish, so the answer would always be inconclusive.
 const PAXOS_SAFETY: Question = Question {
     title: "Is it safe?",
     description: "Looks for a safety violation with up to 1 crash and no recovery.",
@@ -57,62 +53,22 @@ const SAGA_BLOCKING: Question = Question {
     budget: Budget { recoveries: 1, ..ONE_CRASH },
 };
 
-/// The number of states after which a question falls back to a smaller case.
-const MAX_STATES: u32 = 1_000_000;
-
-/// Returns a callback that starts a search, which falls back to `smaller` rather than run out of memory. The result
-/// states the reduction. Searches started from the form are never reduced automatically.
-#[hook]
-pub(super) fn use_quick_search(
-    search: &SearchHandle,
-    smaller: Option<SmallerCase>,
-) -> Callback<(String, SearchSettings)> {
-    let is_quick = use_mut_ref(|| false);
-    let is_running = matches!(search.state.stage, Stage::Running(_));
-    let is_large =
-        matches!(search.state.stage, Stage::Running(Some(it)) if it.states >= MAX_STATES);
-    use_effect_with((is_running, smaller.filter(|_| is_large)), {
-        let (search, is_quick) = (search.clone(), is_quick.clone());
-        move |(is_running, smaller)| {
-            *is_quick.borrow_mut() &= *is_running;
-            let smaller = smaller.clone().filter(|_| *is_quick.borrow());
-            if let Some(mut case) = smaller {
-                // Coarser crash points hide bugs between a write and a send, so first try reducing only the size.
-                if search.state.changes.is_empty()
-                    && case.changes.iter().any(|it| *it != Change::Grain)
-                {
-                    case.changes.retain(|it| *it != Change::Grain);
-                    case.grain = Grain::Effect;
-                }
-
-                search.reduce(case);
-            }
-        }
-    });
-    let search = search.clone();
-    Callback::from(move |(link, settings)| {
-        is_quick.replace(true);
-        search.start(link, settings);
-    })
-}
+/// The largest memory limit of a question, in MiB. One click should not exhaust the memory of a phone.
+const MAX_MEMORY: u32 = 512;
 
 /// Renders the questions. A click fills in the form and starts the search, so the URL records the question.
-pub(super) fn questions(
-    state: &State,
-    search: &Callback<(String, SearchSettings)>,
-    dispatch: &Dispatch,
-) -> Html {
+pub(super) fn questions(state: &State, search: &SearchHandle, dispatch: &Dispatch) -> Html {
     let button = |Question { title, description, goal, budget }| {
         let settings = SearchSettings {
             goal,
             budget,
-            memory: state.settings.memory,
+            memory: state.settings.memory.min(MAX_MEMORY),
             ..SearchSettings::default()
         };
         let (run, search, dispatch) = (state.run.clone(), search.clone(), dispatch.clone());
         let onclick = Callback::from(move |_: MouseEvent| {
             dispatch.dispatch(Action::Ask(settings.clone()));
-            search.emit((Link::new(run.scenario().clone()).code(), settings.clone()));
+            search.start(Link::new(run.scenario().clone()).code(), settings.clone());
             focus::show_first(".check-outcome");
         });
         html! {
@@ -129,7 +85,7 @@ pub(super) fn questions(
             { button(if scenario.info().id == "paxos-commit" { PAXOS_SAFETY } else { SAFETY }) }
             { button(if is_saga { SAGA_BLOCKING } else { BLOCKING }) }
             <p class="about">
-                { format!("Both questions check {} (N = {}) with every combination of votes, a reliable network and no premature timeouts. If a search is too large, the checker uses a smaller case, such as fewer participants.",
+                { format!("Both questions check {} (N = {}) with every combination of votes, a reliable network and no premature timeouts. A large search answers smaller cases first.",
                     state.run.protocol(), scenario.votes.len()) }
             </p>
         </section>

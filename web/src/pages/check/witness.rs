@@ -34,6 +34,8 @@ pub(super) fn witness(
     dispatch: &Dispatch,
 ) -> Html {
     let found = &checked.report;
+    // An unbounded check cannot skip a counterexample.
+    let is_unbounded = search.state.searched.as_ref().is_some_and(|it| it.1.budget.unbounded);
     let another = {
         let search = search.clone();
         Callback::from(move |_: MouseEvent| search.another())
@@ -63,7 +65,7 @@ pub(super) fn witness(
                     <button type="button" class="primary" onclick={open_in_play(link, dispatch)}>
                         { "Open in Play" }
                     </button>
-                    if !found.faults.is_empty() {
+                    if !found.faults.is_empty() && !is_unbounded {
                         <button type="button" onclick={another}
                             title="Find a run whose last fault occurs at a different point">
                             { "Find another" }

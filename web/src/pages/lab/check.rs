@@ -16,12 +16,14 @@ use super::{
 };
 use crate::{
     hooks::use_job::JobHandle,
-    run::model::{job::Progress, labels},
-    widgets::controls::field::SelectField,
+    run::model::{job::Progress, labels, search_state::supported},
+    widgets::{controls::field::SelectField, smaller_cases::largest_case},
 };
 
 /// The number of fault kinds shown by default: those that every protocol must tolerate.
 const FIRST: usize = 4;
+/// The number of fault kinds that an unbounded check always includes.
+const UNBOUNDED: usize = 6;
 /// The maximum number of faults of each kind.
 const MOST: u8 = 3;
 /// The timing models and their labels.
@@ -35,17 +37,27 @@ pub(super) fn check(
     job: &JobHandle,
 ) -> Html {
     let request = requests.check.as_ref();
-    let timing_name = TIMINGS[timing_place(state)].1;
-    let (first, more) = BUDGET_KINDS.split_at(FIRST);
+    let is_unbounded = state.settings.budget.unbounded;
+    let (first, more) = BUDGET_KINDS.split_at(if is_unbounded { UNBOUNDED } else { FIRST });
+    let timing_name = if is_unbounded { "asynchronous" } else { TIMINGS[timing_place(state)].1 };
     html! {
         <>
             <form onsubmit={on_submit(request, job)}>
                 { goal(state) }
-                { for first.iter().map(|info| faults(state, info)) }
+                if is_unbounded {
+                    <p class="asked any-faults about">{ "Any number of crashes, recoveries, lost and duplicated messages, partitions and timeouts" }</p>
+                } else {
+                    { for first.iter().map(|info| faults(state, info)) }
+                }
                 { start_button(request, job) }
                 <details class="more">
                     <summary>{ labels::more_faults(&state.settings.budget, more) }{ format!(" · Timing: {timing_name}") }</summary>
-                    <div>{ timing(state) }{ for more.iter().map(|info| faults(state, info)) }{ for SWITCHES.map(|it| switch(state, it)) }</div>
+                    <div>
+                        { switch(state, UNBOUNDED_SWITCH) }
+                        if !is_unbounded { { timing(state) } }
+                        <>{ for more.iter().map(|info| faults(state, info)) }</>
+                        if !is_unbounded { { for SWITCHES.map(|it| switch(state, it)) } }
+                    </div>
                 </details>
             </form>
             { verdict(state, requests, job) }
@@ -79,7 +91,9 @@ pub(super) fn start_button(request: Option<&Request>, job: &JobHandle) -> Html {
 /// Renders the goal selector.
 fn goal(state: &UseReducerHandle<Autosaved>) -> Html {
     let has_name = |goal: &Goal| !matches!(goal, Goal::Reached(Condition::State(_)));
-    let goals: Vec<Goal> = Goal::of(state.run.run.scenario().info()).filter(has_name).collect();
+    let is_offered =
+        |goal: &Goal| has_name(goal) && (!state.settings.budget.unbounded || *goal == Goal::Safety);
+    let goals: Vec<Goal> = Goal::of(state.run.run.scenario().info()).filter(is_offered).collect();
     let chosen = goals.iter().position(|goal| *goal == state.settings.goal).unwrap_or(0);
     let choices: Vec<AttrValue> = goals.iter().map(|goal| goal.name().into()).collect();
     let onchange = ask(state, move |settings, place: usize| {
@@ -114,6 +128,13 @@ fn timing(state: &UseReducerHandle<Autosaved>) -> Html {
 /// A yes-or-no setting of the fault budget: its id, its label, an explanation and its field.
 type Switch = (&'static str, &'static str, &'static str, fn(&mut Budget) -> &mut bool);
 
+const UNBOUNDED_SWITCH: Switch = (
+    "lab-unbounded",
+    "Any number of faults (safety only)",
+    "Checks safety without a limit on the number of faults, and does not check blocking",
+    |it| &mut it.unbounded,
+);
+
 const SWITCHES: [Switch; 2] = [
     (
         "lab-partial-cuts",
@@ -141,8 +162,12 @@ fn switch(state: &UseReducerHandle<Autosaved>, (id, label, title, field): Switch
 /// Renders the budget field for one kind of fault.
 fn faults(state: &UseReducerHandle<Autosaved>, info: &'static BudgetInfo) -> Html {
     let id = AttrValue::from(format!("lab-{}", info.id));
-    let choices: Vec<AttrValue> = (0..=MOST).map(|count| count.to_string().into()).collect();
-    let chosen = usize::from(state.settings.budget.count(info.kind));
+    let choices: Vec<AttrValue> = if state.settings.budget.unbounded {
+        vec!["0".into(), "any".into()]
+    } else {
+        (0..=MOST).map(|count| count.to_string().into()).collect()
+    };
+    let chosen = usize::from(state.settings.budget.count(info.kind)).min(choices.len() - 1);
     let onchange = ask(state, move |settings, count: usize| {
         if let Some(allowed) = settings.budget.count_mut(info.kind) {
             *allowed = bounded(count);
@@ -164,7 +189,7 @@ fn ask<T: 'static>(
     Callback::from(move |value| {
         let mut settings = settings.clone();
         change(&mut settings, value);
-        dispatch.dispatch(Action::Ask(settings));
+        dispatch.dispatch(Action::Ask(supported(settings)));
     })
 }
 
@@ -180,7 +205,14 @@ pub(super) fn unanswered(
         }
         Progress::Running(figures) => {
             let states = labels::grouped(figures.states.into());
-            html! { <p>{ format!("Searching every order of events: {states} states…") }</p> }
+            html! {
+                <>
+                    <p>{ format!("Searching every order of events: {states} states…") }</p>
+                    if let Some(case) = largest_case(&job.job.cases) {
+                        <p class="visually-hidden">{ case }</p>
+                    }
+                </>
+            }
         }
         Progress::Failed(why) => html! { <p class="error">{ labels::sentence(why) }</p> },
         Progress::Done(_) if job.job.answer(request).is_none() => html! {

@@ -78,7 +78,8 @@ fn writes(program: &Program, state: &State) -> Option<Request> {
         Some(check) => SearchSettings::of_query(&check.query),
         None => state.settings.clone(),
     };
-    let budget = match (Budget { all_votes: true, ..settings.budget }) {
+    // A write may be needed only for termination, which an unbounded search cannot check.
+    let budget = match (Budget { all_votes: true, unbounded: false, ..settings.budget }) {
         budget if (Budget { work_failures: 0, ..budget }).can_fail() => budget,
         budget => Budget { crashes: 1, recoveries: 1, ..budget },
     };

@@ -17,6 +17,7 @@ use crate::{
     run::store::Action as RunAction,
     widgets::{
         controls::icon::icon,
+        smaller_cases::smaller_cases,
         verdict_table::{
             Counterexamples, PASSED, UNSETTLED, explanation, headline_style, verdict_table,
         },
@@ -35,6 +36,7 @@ pub(super) fn verdict(
         _ => None,
     };
     let is_same_run = requests.checked == requests.check;
+    let runs = Counterexamples { url: lab::of_play_link, play: play(state) };
     html! {
         <>
             <div class="verdict" role="status">
@@ -49,8 +51,11 @@ pub(super) fn verdict(
                 }
             </div>
             // Outside the live region, which would read out every cell.
+            if request.is_some() {
+                { smaller_cases(&job.job.cases, job.job.is_running(), &runs) }
+            }
             if let Some(checked) = checked {
-                { verdict_table(checked, &Counterexamples { url: lab::of_play_link, play: play(state) }) }
+                { verdict_table(checked, &runs) }
             }
         </>
     }

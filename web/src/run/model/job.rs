@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use coordinator_core::report::CaseReport;
 use coordinator_worker::messages::{Figures, Reply, Request};
 use yew::Reducible;
 
@@ -29,6 +30,8 @@ pub struct Job {
     pub asked: Option<Request>,
     /// The status of that request.
     pub progress: Progress,
+    /// The smaller cases that a check has answered, the smallest first. A conclusive result clears them.
+    pub cases: Vec<CaseReport>,
 }
 
 /// An update to a [`Job`].
@@ -50,18 +53,21 @@ impl Reducible for Job {
         let asked = self.asked.clone();
         let progress = match news {
             News::Asked(request) => {
-                return Self {
-                    asked: Some(request),
-                    progress: Progress::Running(Figures::default()),
-                }
-                .into();
+                let progress = Progress::Running(Figures::default());
+                return Self { asked: Some(request), progress, cases: vec![] }.into();
+            }
+            News::Heard(Ok(Reply::Cases(cases))) => {
+                return Self { asked, progress: self.progress.clone(), cases }.into();
             }
             News::Withdrawn => return Rc::default(),
             News::Heard(Ok(Reply::Progress(figures))) => Progress::Running(figures),
             News::Heard(Ok(Reply::Failed(why)) | Err(why)) => Progress::Failed(why),
             News::Heard(Ok(reply)) => Progress::Done(reply),
         };
-        Self { asked, progress }.into()
+        let is_conclusive =
+            matches!(&progress, Progress::Done(Reply::Checked(it)) if it.is_conclusive());
+        let cases = if is_conclusive { vec![] } else { self.cases.clone() };
+        Self { asked, progress, cases }.into()
     }
 }
 

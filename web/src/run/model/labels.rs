@@ -135,7 +135,7 @@ pub fn timer(info: &ProtocolInfo, timer: Timer) -> String {
 /// Returns the heading for the less common faults, including how many the budget allows.
 pub fn more_faults(budget: &Budget, more: &[BudgetInfo]) -> String {
     let kinds = more.iter().filter(|info| budget.count(info.kind) > 0).count();
-    match kinds + usize::from(budget.partial_cuts) {
+    match kinds + usize::from(budget.partial_cuts && !budget.unbounded) {
         0 => "More faults".into(),
         allowed => format!("More faults: {} set", count(allowed, "kind", "kinds")),
     }

@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use coordinator_core::{
-    explore::{Change, QueryLimit, SearchSettings},
-    report::SearchResult,
+    explore::{Change, Goal, Grain, QueryLimit, SearchSettings},
+    report::{CaseReport, SearchResult},
     scenario::Scenario,
 };
 use coordinator_worker::messages::{Checked, Figures, Reply, Unread};
@@ -38,6 +38,10 @@ pub struct SearchState {
     pub searched: Option<(String, SearchSettings)>,
     /// The differences in the smaller case. Empty if there is none.
     pub changes: Vec<Change>,
+    /// The smaller cases that the check has answered by itself, the smallest first. A conclusive result clears them.
+    pub cases: Vec<CaseReport>,
+    /// The largest state count reported so far. The current count decreases whenever the check starts another search.
+    pub most_states: u32,
 }
 
 /// The state count at which a search is considered long: about a minute on a slow phone.
@@ -47,7 +51,7 @@ impl SearchState {
     /// Returns whether to offer a smaller case, because the search is long, was stopped or ran out of space.
     pub fn is_too_large(&self) -> bool {
         match &self.stage {
-            Stage::Running(Some(figures)) => figures.states >= LONG,
+            Stage::Running(Some(_)) => self.most_states >= LONG,
             Stage::Done(checked) => {
                 checked.report.result == SearchResult::Stopped
                     || matches!(checked.report.limit, Some(QueryLimit::States | QueryLimit::Memory))
@@ -90,6 +94,18 @@ pub fn differences(changes: &[Change]) -> String {
     changes.iter().map(Change::to_string).collect::<Vec<_>>().join(", ")
 }
 
+/// Resets the settings that an unbounded check does not support, which the forms hide.
+pub(crate) fn supported(mut settings: SearchSettings) -> SearchSettings {
+    if settings.budget.unbounded {
+        // An expression may name a safety property. The checker rejects any other with an explanation.
+        if !matches!(settings.goal, Goal::Expression(_)) {
+            settings.goal = Goal::Safety;
+        }
+        (settings.skip, settings.symmetry, settings.grain) = (0, false, Grain::Effect);
+    }
+    settings
+}
+
 /// Returns whether checks of two runs explore the same schedules, as those of a run and its counterexample do.
 pub fn is_same_search(a: &Scenario, b: &Scenario, settings: &SearchSettings) -> bool {
     let same_votes =
@@ -122,11 +138,12 @@ impl Reducible for SearchState {
             News::Asked(link, settings) => {
                 let asked = Some((link, settings));
                 let stage = Stage::Running(None);
-                next = Self { stage, searched: asked.clone(), asked, changes: vec![] };
+                next = Self { stage, searched: asked.clone(), asked, ..Self::default() };
             }
             News::Reduced(link, settings, changes) => {
                 next.stage = Stage::Running(None);
                 next.searched = Some((link, settings));
+                (next.cases, next.most_states) = (vec![], 0);
                 // Whoever reads them compares with what was asked first.
                 for change in changes {
                     let mut again = next.changes.iter().enumerate();
@@ -137,6 +154,7 @@ impl Reducible for SearchState {
                     }
                 }
             }
+            News::Heard(Ok(Reply::Cases(cases))) => next.cases = cases,
             News::Heard(answer) => {
                 next.stage = match answer {
                     Ok(Reply::Progress(figures)) => Stage::Running(Some(figures)),
@@ -144,6 +162,11 @@ impl Reducible for SearchState {
                     Ok(Reply::Failed(why)) | Err(why) => Stage::Failed(why),
                     Ok(_) => Stage::Failed(Unread::Garbled.to_string()),
                 };
+                match &next.stage {
+                    Stage::Running(Some(it)) => next.most_states = next.most_states.max(it.states),
+                    Stage::Done(checked) if checked.is_conclusive() => next.cases.clear(),
+                    _ => {}
+                }
             }
             News::Withdrawn => next = Self::default(),
         }
@@ -154,7 +177,7 @@ impl Reducible for SearchState {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use coordinator_core::{explore::Goal, report::SearchReport};
+    use coordinator_core::report::SearchReport;
 
     fn checked(result: SearchResult) -> News {
         let report = SearchReport {
@@ -226,6 +249,34 @@ mod tests {
         };
         assert!(!running(LONG - 1).is_too_large());
         assert!(running(LONG).is_too_large());
+        let restarted = News::Heard(Ok(Reply::Progress(Figures::of_states(1))));
+        assert!(running(LONG).reduce(restarted).is_too_large());
+    }
+
+    #[test]
+    fn smaller_cases_are_kept_until_the_check_is_conclusive() {
+        let report = CaseReport {
+            size: "2 participants".into(),
+            result: SearchResult::None,
+            sentence: "A sentence.".into(),
+            why: None,
+            link: None,
+        };
+        let running = told([asked("1"), News::Heard(Ok(Reply::Cases(vec![report])))]);
+        assert_eq!((&running.stage, running.result()), (&Stage::Running(None), None));
+        let kept = |news| running.clone().reduce(news).cases.len();
+        assert_eq!([SearchResult::Stopped, SearchResult::Limit].map(checked).map(kept), [1, 1]);
+        assert_eq!(kept(News::Heard(Err("the worker stopped".into()))), 1);
+        assert_eq!([SearchResult::None, SearchResult::Found].map(checked).map(kept), [0, 0]);
+        assert_eq!([asked("2"), case("2", 2)].map(kept), [0, 0]);
+    }
+
+    #[test]
+    fn an_unbounded_check_looks_for_a_safety_violation() {
+        let query = |text| supported(SearchSettings::of_query(text)).query();
+        assert_eq!(query("unbounded&skip=2&step&symmetry"), "goal=safety&unbounded");
+        assert_eq!(query("goal=violated(AC1)&unbounded"), "goal=violated(AC1)&unbounded");
+        assert_eq!(query("skip=2&step"), "skip=2&step");
     }
 
     #[test]
