@@ -161,7 +161,7 @@ suite('a task that a visitor makes', (test) => {
     await link(page, 'Create a task from this run').click();
     await page.getByRole('heading', { level: 1, name: 'Make a task' }).waitFor();
     await goal(page).fill('messages = 4N');
-    await page.getByText('The starting run already reaches this goal.').waitFor();
+    await page.getByText(/^The starting run already reaches this goal/).waitFor();
     await goal(page).fill('down(p1)');
     await page.getByRole('checkbox', { name: 'Crash a process' }).check();
     await page.getByLabel('Instructions').fill('Take p1 away.');
