@@ -117,12 +117,14 @@ suite('a verdict on Check', (test) => {
     await bounds(page).getByText(/1 work failure/).waitFor();
   });
 
-  test('reports no property as holding when it is inconclusive', async ({ page, open }) => {
+  test('reports only the properties that a proof covers as holding when it is inconclusive', async ({ page, open }) => {
     await open('#/check/2pc?crashes=4&recoveries=4&losses=6&async&goal=violated&memory=16');
     await button(page, 'Start').click();
     await headline(page, /^Inconclusive/).waitFor();
     await results(page, 'not checked').first().waitFor();
-    assert.equal(await results(page, 'holds').count(), 0);
+    await bounds(page).getByText(/^AC1, AC2, AC3 also hold with any number of crashes/).waitFor();
+    assert.equal(await results(page, 'holds').count(), 3);
+    assert.equal(await headline(page, /^Inconclusive/).getAttribute('class'), 'answer limit');
   });
 });
 
