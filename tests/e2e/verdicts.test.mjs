@@ -172,7 +172,7 @@ suite('a verdict in the Lab', (test) => {
     await field(page, 'Partial partitions').selectOption('yes');
     await checkInLab(page, FAILS);
     await bounds(page).getByText(/^asynchronous/i).waitFor();
-    await bounds(page).getByText(/partial/).waitFor();
+    await bounds(page).getByText(/partitions may affect only some links/).waitFor();
   }, STILL);
 
   test('rejects a solution of stage 1 that commits on two votes out of three', async ({ page, open }) => {
