@@ -157,7 +157,8 @@ impl Exploration for Proof {
         if self.answer == QueryResult::Unfinished {
             self.answer = search.advance(states);
         }
-        together(&self.calm_progress, search.progress())
+        // The order of this search has no levels.
+        Progress { depth: 0, ..together(&self.calm_progress, search.progress()) }
     }
 
     fn answer(&mut self) -> QueryResult {
