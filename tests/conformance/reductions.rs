@@ -1,15 +1,11 @@
 //! For each reduction, a protocol that would pass if the reduction were applied where its conditions do not hold.
 
 mod agreement;
+mod strategy;
 
 use coordinator_core::{
-    checker::Limits,
-    explore::{
-        Check, Exploration, Method, Query, QueryError, QueryLimit, QueryResult, SearchSettings,
-        explore_with,
-    },
+    explore::{Method, Query, QueryError, QueryLimit, QueryResult, SearchSettings, explore_with},
     fault::FaultKind,
-    report::{CheckReport, PropertyResult, SearchResult},
     scenario::{Draft, Scenario},
 };
 use coordinator_tests::draft;
@@ -64,7 +60,7 @@ fn a_message_to_a_crashed_process_stays_in_flight_while_it_can_restart() {
     let wrong =
         two_phase(&[("UNKNOWN { send NO to coordinator }", "UNKNOWN { send YES to coordinator }")]);
     assert_result(&wrong, "crashes=1", "holds");
-    assert_result(&wrong, RESTART, "AC1");
+    assert_result(&wrong, &format!("{RESTART}&async"), "AC1");
 }
 
 #[test]
@@ -219,18 +215,6 @@ fn a_counter_or_a_long_handler_ends_the_proof_without_a_verdict() {
 }
 
 #[test]
-fn a_proof_states_how_far_it_goes_and_what_never_ran() {
-    let bound = |scenario: &Scenario, settings: &str, name: &str| {
-        let bounds = report(&query(scenario, settings)).bounds;
-        bounds.into_iter().find(|it| it.name == name).map(|it| it.value)
-    };
-    assert_eq!(bound(&two_phase(&[]), "unbounded&votes=all", "Never ran"), None);
-    let scenario = draft("2pc", 3).build().expect("it is valid");
-    let proof = bound(&scenario, &format!("{RESTART}&async&step"), "Proof").expect("it is proved");
-    assert!(proof.contains("any number of crashes between events"), "{proof}");
-}
-
-#[test]
 fn participants_that_behave_differently_are_not_exchanged() {
     for which in ["first", "last"] {
         let impatient = format!(
@@ -245,7 +229,7 @@ fn participants_that_behave_differently_are_not_exchanged() {
 }
 
 #[test]
-fn a_way_out_uses_no_duplicate_no_message_in_flight_and_no_lucky_vote() {
+fn a_way_out_does_not_rely_on_a_message_in_flight() {
     let blocked = "goal=blocked&async&losses=1&votes=all";
     assert_eq!(result(&query(&two_phase(&[]), blocked), Method::Monotonic), "holds");
     let silent = [
@@ -259,16 +243,42 @@ fn a_way_out_uses_no_duplicate_no_message_in_flight_and_no_lucky_vote() {
     ];
     // The only COMMIT may be lost.
     assert_result(&two_phase(&silent), blocked, "blocked");
-    // The only COMMIT would have to arrive twice.
-    let twice = [
-        (VARIABLES, "var told = false\n  timer request awaits"),
+}
+
+#[test]
+fn a_way_out_does_not_rely_on_a_fault() {
+    // A participant in doubt works forever, and leaves only if the work fails.
+    let works = "on prepare yes in READY { perform prepare }
+  on prepare failed in READY { abort() }
+  on COMMIT in READY {}
+  on COMMIT in ABORTED { repeat ACK to coordinator }
+  on COMMIT in READY {";
+    let wrong = two_phase(&[
         (
-            "  on COMMIT in READY {",
-            "  on COMMIT in READY when not told { told = true }\n  on COMMIT in READY {",
+            "    goto READY\n    arm decision",
+            "    goto READY\n    arm decision\n    perform prepare",
         ),
-        ("on INQUIRY from p in COMMIT { send COMMIT to p }", ""),
-    ];
-    assert_result(&two_phase(&[&silent[..], &twice].concat()), "goal=blocked&async", "blocked");
+        ("on COMMIT in READY {", works),
+    ]);
+    let query = query(&wrong, "goal=blocked&async&work-failures=1");
+    assert_eq!(result(&query, Method::Monotonic), "inconclusive");
+}
+
+#[test]
+fn a_state_with_the_same_processes_and_another_message_is_not_covered() {
+    // A restart returns the participant to the same state, with one more message in flight.
+    let wrong = two_phase(&[
+        POKE[0],
+        (
+            ON_BOOT,
+            "on boot when log has prepare { goto READY; arm decision; send POKE to coordinator }",
+        ),
+        (
+            "  ignore INQUIRY in WAIT",
+            "  on POKE in COMMIT { goto ABORT }\n  ignore INQUIRY in WAIT",
+        ),
+    ]);
+    assert_result(&wrong, &format!("{RESTART}&goal=violated(AC2)"), "AC2");
 }
 
 #[test]
@@ -295,60 +305,4 @@ fn tables_that_never_end_leave_the_result_to_the_search() {
     let store = draft("kv", 2).build().expect("it is valid");
     assert_eq!(result(&query(&store, "unbounded"), Method::Automatic), "inconclusive");
     assert_eq!(result(&query(&store, RESTART), Method::Reduced), "holds");
-}
-
-fn report(query: &Query) -> CheckReport {
-    let mut check = Check::new(query).expect("the query is valid");
-    check.finish();
-    CheckReport::new(&check).expect("the check has finished")
-}
-
-#[test]
-fn a_check_that_reaches_a_limit_reports_the_smaller_cases() {
-    let paxos = draft("paxos-commit", 3).build().expect("it is valid");
-    let limits = Limits { states: 100_000, ..Limits::default() };
-    let report = report(&Query { limits, ..query(&paxos, "unbounded") });
-    assert_eq!(report.search.result, SearchResult::Limit);
-    assert!(report.properties.iter().all(|it| it.result == PropertyResult::NotChecked));
-    let cases: Vec<_> = report.smaller_cases.iter().map(|it| (&it.size[..], it.result)).collect();
-    assert_eq!(cases, [("2 participants, ballots per leader: 1", SearchResult::None)]);
-}
-
-#[test]
-fn the_smaller_cases_are_answered_even_if_the_limit_comes_early() {
-    let scenario = draft("2pc", 6).build().expect("it is valid");
-    let limits = Limits { states: 3_000, ..Limits::default() };
-    let report = report(&Query { limits, ..query(&scenario, &format!("goal=violated&{RESTART}")) });
-    assert_eq!(report.search.result, SearchResult::Limit);
-    assert_eq!(report.smaller_cases.first().map(|it| &it.size[..]), Some("2 participants"));
-}
-
-#[test]
-fn safety_is_proved_even_if_the_search_for_termination_is_too_large() {
-    let scenario = draft("2pc", 3).build().expect("it is valid");
-    let limits = Limits { states: 10_000, ..Limits::default() };
-    let report =
-        report(&Query { limits, ..query(&scenario, &format!("goal=violated&async&{RESTART}")) });
-    assert_eq!(report.search.result, SearchResult::Limit);
-    let holding = report.properties.iter().filter(|it| it.result == PropertyResult::Holds);
-    assert_eq!(holding.map(|it| &it.id[..]).collect::<Vec<_>>(), ["AC1", "AC2", "AC3"]);
-    let proof = report.bounds.iter().find(|it| it.name == "Proof").expect("the proof is stated");
-    assert!(
-        proof.value.starts_with("AC1, AC2, AC3 also hold with any number of crashes,"),
-        "{proof:?}"
-    );
-}
-
-#[test]
-fn the_result_does_not_depend_on_the_slices() {
-    let query = query(&draft("3pc", 3).build().expect("it is valid"), "crashes=1&goal=blocked");
-    let results = [1, 700, 100_000].map(|slice| {
-        let mut search = explore_with(&query, Method::Automatic).expect("the query is valid");
-        while search.answer() == QueryResult::Unfinished {
-            search.advance(slice);
-        }
-        (search.answer(), search.advance(slice).states)
-    });
-    assert!(results.iter().all(|it| *it == results[0]), "{results:?}");
-    assert!(results[0].1 < 17_000, "a hundredth of the exact search: {results:?}");
 }

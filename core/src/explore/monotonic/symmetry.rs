@@ -178,16 +178,13 @@ fn generated(identity: &Permutation, generators: &[Permutation]) -> Option<Vec<P
 
 #[cfg(test)]
 mod tests {
-    use alloc::rc::Rc;
-
     use crate::{
         explore::{
             Budget, Query, Target,
             monotonic::{Claim, graph::Builder, search::Space},
-            reduction::{Tabulated, Tabulation},
-            schedules::Recipe,
+            reduction::Tabulation,
         },
-        protocol::{Reached, WorkOutcome},
+        protocol::WorkOutcome,
         protocols::ProtocolId,
         scenario::Draft,
     };
@@ -195,16 +192,7 @@ mod tests {
     fn permutations(draft: Draft) -> usize {
         let budget = Budget { unbounded: true, ..Budget::NONE };
         let query = Query { budget, ..Query::new(draft.build().unwrap()) };
-        let mut tabulation =
-            Tabulation::new(&query, &Recipe::exact(&query.scenario), Reached::new());
-        let tables = loop {
-            match tabulation.advance(10_000) {
-                Tabulated::Unfinished => {}
-                Tabulated::TooLarge => panic!("the tables are small"),
-                Tabulated::Complete(tables) => break Rc::new(tables),
-            }
-        };
-        let builder = Builder::new(&query, Claim::Safety, tables);
+        let builder = Builder::new(&query, Claim::Safety, Tabulation::complete(&query));
         Space::new(builder, Claim::Safety, &Target::Safety).unwrap().symmetry.group.len()
     }
 

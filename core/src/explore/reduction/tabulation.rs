@@ -107,6 +107,19 @@ impl Tabulation {
         }
     }
 
+    /// Returns the tables of a query that is known to be small enough.
+    #[cfg(test)]
+    pub(in crate::explore) fn complete(query: &Query) -> alloc::rc::Rc<Tables> {
+        let mut tabulation = Self::new(query, &Recipe::exact(&query.scenario), Reached::new());
+        loop {
+            match tabulation.advance(10_000) {
+                Tabulated::Unfinished => {}
+                Tabulated::TooLarge => panic!("the tables are too large"),
+                Tabulated::Complete(tables) => return tables.into(),
+            }
+        }
+    }
+
     /// Works for about as long as a search needs for this number of states.
     pub(in crate::explore) fn advance(&mut self, states: u32) -> Tabulated {
         if self.cursor.0 == self.drafts.len() {

@@ -108,3 +108,64 @@ impl Schedules {
 const fn future(restarting: ProcessSet, id: ProcessId) -> Future {
     if restarting.contains(id) { Future::MayRestart } else { Future::NeverRestarts }
 }
+
+#[cfg(test)]
+mod tests {
+    use alloc::{collections::BTreeSet, format, string::String, vec};
+
+    use super::*;
+    use crate::{
+        explore::{
+            Query, SearchSettings,
+            reduction::Tabulation,
+            schedules::{Activity, Recipe},
+        },
+        protocols::ProtocolId,
+        scenario::Draft,
+    };
+
+    /// Returns every reachable combination of the states and timers of running processes, and the number of states.
+    fn combinations(query: &Query, reduction: Reduction) -> (BTreeSet<Vec<String>>, usize) {
+        let recipe = Recipe { reduction, ..Recipe::exact(&query.scenario) };
+        let mut model = Schedules::new(query, query.target().unwrap(), &recipe);
+        let (mut seen, mut open) = (BTreeSet::new(), vec![model.initial]);
+        while let Some(state) = open.pop() {
+            if seen.insert(state) {
+                model.every_successor(state, &mut |_, after| open.push(after));
+            }
+        }
+        let describe = |state: &Row, id| match model.node(state, id) {
+            node if node.activity == Activity::Down => String::new(),
+            node => format!("{} {:?}", node.status.state, node.timers),
+        };
+        let all =
+            seen.iter().map(|state| model.setup.ids().map(|id| describe(state, id)).collect());
+        (all.collect(), seen.len())
+    }
+
+    /// A verdict is too coarse to notice a timer that fires a little later, because of a loss that was not recorded.
+    #[test]
+    fn the_reduced_model_reaches_the_same_combinations_of_states() {
+        let (mut exact_states, mut reduced_states) = (0, 0);
+        for id in ["2pc-cooperative", "3pc", "3pc-naive", "saga-choreographed"] {
+            let (protocol, variant) = ProtocolId::variant(id).unwrap();
+            let draft =
+                Draft { options: protocol.info().options_of(variant), ..Draft::new(protocol, 2) };
+            for faults in [
+                "crashes=1",
+                "crashes=1&recoveries=1&step",
+                "crashes=0&losses=1",
+                "crashes=0&cuts=1&partial-cuts",
+            ] {
+                let query =
+                    SearchSettings::parse(faults).unwrap().of(draft.clone().build().unwrap());
+                let tables = Reduction::Tables(Tabulation::complete(&query));
+                let [exact, reduced] = [Reduction::None, tables].map(|it| combinations(&query, it));
+                assert_eq!(exact.0, reduced.0, "{id}, {faults}");
+                exact_states += exact.1;
+                reduced_states += reduced.1;
+            }
+        }
+        assert!(reduced_states * 3 < exact_states * 2, "{reduced_states} of {exact_states}");
+    }
+}

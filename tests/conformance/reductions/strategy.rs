@@ -1,0 +1,79 @@
+//! The automatic choice of a method, and what a check reports about it.
+
+use coordinator_core::{
+    checker::Limits,
+    explore::{Check, Exploration, Method, Query, QueryResult, explore_with},
+    report::{CheckReport, PropertyResult, SearchResult},
+    scenario::Scenario,
+};
+use coordinator_tests::draft;
+
+use super::{RESTART, query, two_phase};
+
+fn report(query: &Query) -> CheckReport {
+    let mut check = Check::new(query).expect("the query is valid");
+    check.finish();
+    CheckReport::new(&check).expect("the check has finished")
+}
+
+#[test]
+fn a_check_that_reaches_a_limit_reports_the_smaller_cases() {
+    let paxos = draft("paxos-commit", 3).build().expect("it is valid");
+    let limits = Limits { states: 100_000, ..Limits::default() };
+    let report = report(&Query { limits, ..query(&paxos, "unbounded") });
+    assert_eq!(report.search.result, SearchResult::Limit);
+    assert!(report.properties.iter().all(|it| it.result == PropertyResult::NotChecked));
+    let cases: Vec<_> = report.smaller_cases.iter().map(|it| (&it.size[..], it.result)).collect();
+    assert_eq!(cases, [("2 participants, ballots per leader: 1", SearchResult::None)]);
+}
+
+#[test]
+fn the_smaller_cases_are_answered_even_if_the_limit_comes_early() {
+    let scenario = draft("2pc", 6).build().expect("it is valid");
+    let limits = Limits { states: 3_000, ..Limits::default() };
+    let report = report(&Query { limits, ..query(&scenario, &format!("goal=violated&{RESTART}")) });
+    assert_eq!(report.search.result, SearchResult::Limit);
+    assert_eq!(report.smaller_cases.first().map(|it| &it.size[..]), Some("2 participants"));
+}
+
+#[test]
+fn safety_is_proved_even_if_the_search_for_termination_is_too_large() {
+    let scenario = draft("2pc", 3).build().expect("it is valid");
+    let limits = Limits { states: 10_000, ..Limits::default() };
+    let report =
+        report(&Query { limits, ..query(&scenario, &format!("goal=violated&async&{RESTART}")) });
+    assert_eq!(report.search.result, SearchResult::Limit);
+    let holding = report.properties.iter().filter(|it| it.result == PropertyResult::Holds);
+    assert_eq!(holding.map(|it| &it.id[..]).collect::<Vec<_>>(), ["AC1", "AC2", "AC3"]);
+    let proof = report.bounds.iter().find(|it| it.name == "Proof").expect("the proof is stated");
+    assert!(
+        proof.value.starts_with("AC1, AC2, AC3 also hold with any number of crashes,"),
+        "{proof:?}"
+    );
+}
+
+#[test]
+fn the_result_does_not_depend_on_the_slices() {
+    let query = query(&draft("3pc", 3).build().expect("it is valid"), "crashes=1&goal=blocked");
+    let results = [1, 700, 100_000].map(|slice| {
+        let mut search = explore_with(&query, Method::Automatic).expect("the query is valid");
+        while search.answer() == QueryResult::Unfinished {
+            search.advance(slice);
+        }
+        (search.answer(), search.advance(slice).states)
+    });
+    assert!(results.iter().all(|it| *it == results[0]), "{results:?}");
+    assert!(results[0].1 < 17_000, "a hundredth of the exact search: {results:?}");
+}
+
+#[test]
+fn a_proof_states_how_far_it_goes_and_what_never_ran() {
+    let bound = |scenario: &Scenario, settings: &str, name: &str| {
+        let bounds = report(&query(scenario, settings)).bounds;
+        bounds.into_iter().find(|it| it.name == name).map(|it| it.value)
+    };
+    assert_eq!(bound(&two_phase(&[]), "unbounded&votes=all", "Never ran"), None);
+    let scenario = draft("2pc", 3).build().expect("it is valid");
+    let proof = bound(&scenario, &format!("{RESTART}&async&step"), "Proof").expect("it is proved");
+    assert!(proof.contains("any number of crashes between events"), "{proof}");
+}
