@@ -154,7 +154,7 @@ mod tests {
             for faults in [
                 "crashes=1",
                 "crashes=1&recoveries=1&step",
-                "crashes=0&losses=1",
+                "crashes=0&losses=1&duplicates=1",
                 "crashes=0&cuts=1&partial-cuts",
             ] {
                 let query =
