@@ -4,8 +4,8 @@
 //! only if it is verified: after renaming the messages, each process must have exactly the summaries and moves of the
 //! one whose place it takes. Renamed runs are then runs too, with the same union of summaries.
 //!
-//! In Paxos Commit this finds that the participants are alike, except an initiator; that the F+1 acceptors of ballot 0
-//! are alike, except one that receives the initiator's combined message; and that the other F are alike. A protocol whose
+//! In Paxos Commit this finds that the participants are alike, except an initiator. The acceptors are not: a leader
+//! resolves conflicting reports about one ballot in the order of the acceptors. A protocol whose
 //! [`rename_message`](crate::protocol::Protocol::rename_message) is missing or wrong only loses the reduction.
 //!
 //! A global monitor names processes in ways that the graph does not show, so it rules out symmetry.
@@ -200,9 +200,8 @@ mod tests {
     fn only_processes_that_behave_alike_are_exchanged() {
         let draft = |id| Draft::new(ProtocolId::named(id).unwrap(), 3);
         let paxos = draft("paxos-commit").with_option("rounds", 1);
-        // Three participants, and the two acceptors of ballot 0.
-        assert_eq!(permutations(paxos.clone().with_option("initiator", 0)), 6 * 2);
-        // The initiator is special, and so is the acceptor that forwards its request.
+        assert_eq!(permutations(paxos.clone().with_option("initiator", 0)), 6);
+        // The initiator is special.
         assert_eq!(permutations(paxos), 2);
         let mut refusing = draft("2pc");
         assert_eq!(permutations(refusing.clone()), 6);

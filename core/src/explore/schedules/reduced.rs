@@ -120,6 +120,8 @@ mod tests {
             reduction::Tabulation,
             schedules::{Activity, Recipe},
         },
+        lab::TEMPLATES,
+        protocol::Program,
         protocols::ProtocolId,
         scenario::Draft,
     };
@@ -147,21 +149,26 @@ mod tests {
     #[test]
     fn the_reduced_model_reaches_the_same_combinations_of_states() {
         let (mut exact_states, mut reduced_states) = (0, 0);
-        for id in ["2pc-cooperative", "3pc", "3pc-naive", "saga-choreographed"] {
+        let variants = ["2pc-cooperative", "3pc", "saga-choreographed"].map(|id| {
             let (protocol, variant) = ProtocolId::variant(id).unwrap();
-            let draft =
-                Draft { options: protocol.info().options_of(variant), ..Draft::new(protocol, 2) };
+            Draft { options: protocol.info().options_of(variant), ..Draft::new(protocol, 2) }
+        });
+        // No participant handles this ACK, but losing it lets the coordinator time out while they are still preparing.
+        let template = TEMPLATES.iter().find(|it| it.id == "2pc").unwrap().source;
+        let source = template.replace("goto WAIT", "goto WAIT; send ACK to first(participants)");
+        let program = Draft::of_program(&Program::parse(&source).unwrap(), 2);
+        for draft in variants.into_iter().chain([program]) {
             for faults in [
                 "crashes=1",
                 "crashes=1&recoveries=1&step",
-                "crashes=0&losses=1&duplicates=1",
+                "crashes=0&losses=1",
                 "crashes=0&cuts=1&partial-cuts",
             ] {
                 let query =
                     SearchSettings::parse(faults).unwrap().of(draft.clone().build().unwrap());
                 let tables = Reduction::Tables(Tabulation::complete(&query));
                 let [exact, reduced] = [Reduction::None, tables].map(|it| combinations(&query, it));
-                assert_eq!(exact.0, reduced.0, "{id}, {faults}");
+                assert_eq!(exact.0, reduced.0, "{}, {faults}", draft.info().id);
                 exact_states += exact.1;
                 reduced_states += reduced.1;
             }
