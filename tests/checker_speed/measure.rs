@@ -2,7 +2,7 @@
 
 use coordinator_core::{
     checker::{Limits, Progress, SearchOutcome},
-    explore::{Budget, Method, Query, QueryResult, explore_with},
+    explore::{Budget, Goal, Method, Query, QueryResult, explore_with},
     lab::TEMPLATES,
     protocol::Program,
     scenario::Draft,
@@ -45,7 +45,8 @@ pub(crate) fn worlds() -> impl Iterator<Item = (String, Query)> {
     all.into_iter().map(move |(id, n, timeouts)| {
         let budget = Budget { crashes: 1, recoveries: 1, timeouts, ..Budget::default() };
         let scenario = draft(id, n).build().expect("it is valid");
-        let query = Query { budget, ..Query::new(scenario) };
+        // stateright checks only safety, and a limit on timeouts leaves termination undecided.
+        let query = Query { budget, goal: Goal::Safety, ..Query::new(scenario) };
         (format!("World of {id} N={n}"), query)
     })
 }
