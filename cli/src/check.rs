@@ -54,8 +54,10 @@ pub(crate) fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Proble
     };
     let text = if args.json { json(&report) } else { report.text() };
     let mut answer = report.answer(text, args.settings.expect);
-    let is_too_large =
-        matches!(report.check.search.limit, Some(QueryLimit::States | QueryLimit::Memory));
+    let is_too_large = matches!(
+        report.check.search.limit,
+        Some(QueryLimit::States | QueryLimit::Memory | QueryLimit::Tables)
+    );
     if is_too_large && !args.json {
         answer.note = hint::after_limit(&query, args.settings.method(), &report.check);
     }

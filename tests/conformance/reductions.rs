@@ -300,6 +300,14 @@ fn an_unbounded_search_accepts_only_safety() {
 }
 
 #[test]
+fn a_low_memory_limit_is_not_blamed_on_the_protocol() {
+    let mut query = query(&draft("2pc", 3).build().expect("it is valid"), "unbounded");
+    query.limits.bytes = 1 << 20;
+    let mut search = explore_with(&query, Method::Automatic).expect("the query is valid");
+    assert_eq!(search.finish().0, QueryResult::Limit(QueryLimit::Memory));
+}
+
+#[test]
 fn tables_that_never_end_leave_the_result_to_the_search() {
     // A shard counts its restarts.
     let store = draft("kv", 2).build().expect("it is valid");

@@ -12,23 +12,13 @@ pub(super) fn after_limit(query: &Query, method: Method, report: &CheckReport) -
         return Some("remove --no-reduction to search fewer states, or raise --memory".into());
     }
     // The command would repeat a result that the report already has.
-    let smaller = if report.smaller_cases.is_empty() { smaller_case(query) } else { None };
-    if !query.budget.unbounded {
-        return smaller;
-    }
-    // A smaller case does not help if a process counts its restarts or retries without a limit.
-    let budget = "if the protocol has an unlimited counter, replace --unbounded with a fault budget, such as \
-        `--crashes 1 --recoveries 1`";
-    Some(smaller.map_or_else(|| budget.into(), |smaller| format!("{smaller}; {budget}")))
+    report.smaller_cases.is_empty().then(|| smaller_case(query)).flatten()
 }
 
 /// Suggests a command that searches a smaller case.
 fn smaller_case(query: &Query) -> Option<String> {
     let is_unbounded = query.budget.unbounded;
-    // An unbounded search has only one grain, so that the case must become smaller in another way.
-    let start =
-        Query { grain: if is_unbounded { Grain::Step } else { query.grain }, ..query.clone() };
-    let SmallerCase { scenario, grain, changes } = start.smaller_case()?;
+    let SmallerCase { scenario, grain, changes } = query.smaller_case()?;
     let search = match grain {
         _ if is_unbounded => " --unbounded",
         Grain::Step => " --grain step",

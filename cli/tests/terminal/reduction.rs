@@ -81,7 +81,7 @@ fn the_hint_after_an_unbounded_check_is_a_valid_command() {
     let heard = command("check 2pc --unbounded --memory 0").exits(3);
     let hint = heard.err.split('`').find_map(|it| it.strip_prefix("coordinator "));
     let smaller = command(hint.expect("it names a command")).exits(0).out;
-    assert!(smaller.contains("any number of faults") && smaller.contains("N = 2"), "{smaller}");
+    assert!(smaller.contains("any number of crashes") && smaller.contains("N = 2"), "{smaller}");
     let heard = command("check 2pc --crashes 2 --no-reduction --memory 1").exits(3);
     assert!(heard.err.contains("remove --no-reduction"), "{}", heard.err);
 }

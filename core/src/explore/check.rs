@@ -164,7 +164,10 @@ impl Check {
     }
 
     const fn is_too_large(&self) -> bool {
-        matches!(self.result, QueryResult::Limit(QueryLimit::States | QueryLimit::Memory))
+        matches!(
+            self.result,
+            QueryResult::Limit(QueryLimit::States | QueryLimit::Memory | QueryLimit::Tables)
+        )
     }
 
     /// Returns the smaller cases that have been answered, the smallest first.

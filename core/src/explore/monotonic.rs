@@ -78,8 +78,8 @@ pub(super) struct Proof {
     probes: Vec<EveryVote>,
     /// The search of the runs in which nothing fails, until it has finished.
     calm: Option<EveryVote>,
-    /// The monotonic search, or `None` if it cannot be done.
-    search: Option<Box<MonotonicSearch>>,
+    /// The monotonic search, or the limit that prevents it.
+    search: Result<Box<MonotonicSearch>, QueryLimit>,
     calm_progress: Progress,
     answer: QueryResult,
     reached: Reached,
@@ -92,10 +92,10 @@ impl Proof {
         query: &Query,
         target: &Target,
         claim: Claim,
-        tables: Option<&Rc<Tables>>,
+        tables: Result<Rc<Tables>, QueryLimit>,
         confirms: bool,
     ) -> Self {
-        let reduction = tables.cloned().map_or(Reduction::Undeliverable, Reduction::Tables);
+        let reduction = tables.clone().map_or(Reduction::Undeliverable, Reduction::Tables);
         let recipe = Recipe { reduction, ..Recipe::exact(&query.scenario) };
         let start = |budget, limits, is_calm| {
             let (timing, grain) = (Timing::Asynchronous, Grain::Effect);
@@ -103,19 +103,19 @@ impl Proof {
             EveryVote::new(&query, target.clone(), Recipe { is_calm, ..recipe.clone() }).ok()
         };
         let none = Budget { all_votes: query.budget.all_votes, ..Budget::NONE };
-        let needs_calm = *target == Target::Safety && tables.is_some();
+        let needs_calm = *target == Target::Safety && tables.is_ok();
         let calm = needs_calm.then(|| start(none, query.limits, true)).flatten();
-        let tables = tables.filter(|_| calm.is_some() || !needs_calm);
+        // The calm search cannot start if there are too many combinations of votes.
+        let tables = if needs_calm && calm.is_none() { Err(QueryLimit::States) } else { tables };
         let brief = Limits { states: PROBE_STATES.min(query.limits.states), ..query.limits };
         let probes = few_faults(&query.budget).into_iter().filter(|_| query.budget.unbounded);
-        let search =
-            |it: &Rc<Tables>| MonotonicSearch::new(query, target, claim, it.clone(), confirms);
+        let search = |it| Box::new(MonotonicSearch::new(query, target, claim, it, confirms));
         Self {
             probes: probes.rev().filter_map(|budget| start(budget, brief, false)).collect(),
-            search: tables.map(search).map(Box::new),
             calm_progress: NO_PROGRESS,
             answer: QueryResult::Unfinished,
-            reached: tables.map(|it| it.reached()).unwrap_or_default(),
+            reached: tables.as_ref().map(|it| it.reached()).unwrap_or_default(),
+            search: tables.map(search),
             calm,
         }
     }
@@ -150,9 +150,12 @@ impl Exploration for Proof {
             }
             return self.calm_progress;
         }
-        let Some(search) = &mut self.search else {
-            self.answer = QueryResult::Limit(QueryLimit::Tables);
-            return NO_PROGRESS;
+        let search = match &mut self.search {
+            Ok(search) => search,
+            Err(limit) => {
+                self.answer = QueryResult::Limit(*limit);
+                return NO_PROGRESS;
+            }
         };
         if self.answer == QueryResult::Unfinished {
             self.answer = search.advance(states);

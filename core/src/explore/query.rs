@@ -181,7 +181,7 @@ impl Query {
 
     fn check_unbounded(&self, target: &Target) -> core::result::Result<(), QueryError> {
         let why = if !target.is_about_safety_only(&self.scenario) {
-            "an unbounded search checks only safety: use the goal `safety`, or name one safety property"
+            "an unbounded search checks only safety: use the goal `safety`, or a property that has nothing to do with finishing, such as `violated(AC1)`"
         } else if self.skip > 0 {
             "an unbounded search cannot skip counterexamples"
         } else {

@@ -94,7 +94,8 @@ impl Query {
         }
         // Where the goal is about states in passing, the states between two effects are part of it.
         let is_in_passing = matches!(self.goal, Goal::Reached(_) | Goal::Expression(_));
-        if self.grain == Grain::Effect && self.budget.halts() && !is_in_passing {
+        let has_grain = self.budget.halts() && !self.budget.unbounded;
+        if self.grain == Grain::Effect && has_grain && !is_in_passing {
             case.grain = Grain::Step;
             case.changes.push(Change::Grain);
         }

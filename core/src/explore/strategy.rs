@@ -139,14 +139,14 @@ impl Strategy {
     }
 
     /// Continues with the tables, or without them if they are too large.
-    fn use_tables(&mut self, tables: Option<Tables>) {
+    fn use_tables(&mut self, tables: Result<Tables, QueryLimit>) {
         let (tables, confirms) = (tables.map(Rc::new), self.method == Method::Monotonic);
         match &tables {
-            Some(tables) => self.restart(Reduction::Tables(tables.clone())),
-            None if self.method == Method::Reduced => self.restart(Reduction::Undeliverable),
-            None => {}
+            Ok(tables) => self.restart(Reduction::Tables(tables.clone())),
+            Err(_) if self.method == Method::Reduced => self.restart(Reduction::Undeliverable),
+            Err(_) => {}
         }
-        let proof = |claim| Proof::new(&self.query, &self.target, claim, tables.as_ref(), confirms);
+        let proof = |claim| Proof::new(&self.query, &self.target, claim, tables.clone(), confirms);
         self.helper = self.claim.map_or(Helper::Done, |it| Helper::Proving(Box::new(proof(it))));
     }
 
@@ -178,8 +178,8 @@ impl Strategy {
             Helper::Waiting | Helper::Done => {}
             Helper::Tabulating(tabulation) => match tabulation.advance(TURN) {
                 Tabulated::Unfinished => return tabulation.bytes(),
-                Tabulated::Complete(tables) => self.use_tables(Some(tables)),
-                Tabulated::TooLarge => self.use_tables(None),
+                Tabulated::Complete(tables) => self.use_tables(Ok(tables)),
+                Tabulated::TooLarge(limit) => self.use_tables(Err(limit)),
             },
             Helper::Proving(proof) => {
                 let (progress, answer) = (proof.advance(TURN), proof.answer());

@@ -156,7 +156,7 @@ impl PropertyReport {
             Finding::Holds => match untested(&check.query, info.id) {
                 Some(why) => why,
                 None if is_safety && *kind == PropertyKind::Both => {
-                    "Only partly checked: this property holds in every finite run, but endless runs were not searched."
+                    "Only partly checked: no event violates this property, but the search did not check whether runs get stuck or go on forever."
                 }
                 None => {
                     let caveat =

@@ -17,7 +17,7 @@ pub(crate) fn smaller_cases(
     if cases.is_empty() {
         return html! {};
     }
-    let (title, note) = if is_running {
+    let (heading, remark) = if is_running {
         (
             "So far: smaller cases only",
             "Now checking a larger case. The case that you asked about has no result yet.",
@@ -31,9 +31,9 @@ pub(crate) fn smaller_cases(
     html! {
         <div class="answered-cases" role="group" aria-label="Smaller cases">
             <style>{ STYLE }</style>
-            <p><strong>{ title }</strong></p>
+            <p><strong>{ heading }</strong></p>
             <ul>{ for cases.iter().map(|it| case(it, runs)) }</ul>
-            <p class="about">{ note }</p>
+            <p class="about">{ remark }</p>
         </div>
     }
 }

@@ -15,7 +15,7 @@ use crate::{
     analysis::verdict::Monitor,
     event::Event,
     explore::{
-        Grain, Query, Timing,
+        Grain, Query, QueryLimit, Timing,
         schedules::{
             Activity, Beginning, Detail, Interner, MAX_RECORDS, NodeView, Recipe, SharedProcesses,
             Stimulus,
@@ -41,7 +41,8 @@ const REACTIONS_PER_STATE: u64 = 4;
 /// The result of [`Tabulation::advance`].
 pub(in crate::explore) enum Tabulated {
     Unfinished,
-    TooLarge,
+    /// A limit was reached: the query's own, or else [`QueryLimit::Tables`].
+    TooLarge(QueryLimit),
     Complete(Tables),
 }
 
@@ -114,7 +115,7 @@ impl Tabulation {
         loop {
             match tabulation.advance(10_000) {
                 Tabulated::Unfinished => {}
-                Tabulated::TooLarge => panic!("the tables are too large"),
+                Tabulated::TooLarge(_) => panic!("the tables are too large"),
                 Tabulated::Complete(tables) => return tables.into(),
             }
         }
@@ -131,7 +132,7 @@ impl Tabulation {
             let (process, state) = self.cursor;
             if state < self.drafts[process].states.len() {
                 if !self.visit(ProcessId(bounded(process)), state) {
-                    return Tabulated::TooLarge;
+                    return Tabulated::TooLarge(QueryLimit::Tables);
                 }
                 self.cursor.1 += 1;
             } else if process + 1 < self.drafts.len() || self.is_stable {
@@ -145,10 +146,15 @@ impl Tabulation {
         }
         let limits = self.query.limits;
         let states: usize = self.drafts.iter().map(|it| it.states.len()).sum();
-        let fits = states <= MAX_STATES.min(limits.states) as usize
-            && self.stimuli <= MAX_STIMULI
-            && self.bytes() <= MAX_BYTES.min(limits.bytes / 2);
-        if fits { Tabulated::Unfinished } else { Tabulated::TooLarge }
+        if states > MAX_STATES as usize || self.stimuli > MAX_STIMULI || self.bytes() > MAX_BYTES {
+            Tabulated::TooLarge(QueryLimit::Tables)
+        } else if states > limits.states as usize {
+            Tabulated::TooLarge(QueryLimit::States)
+        } else if self.bytes() > limits.bytes / 2 {
+            Tabulated::TooLarge(QueryLimit::Memory)
+        } else {
+            Tabulated::Unfinished
+        }
     }
 
     /// Returns the approximate memory use in bytes.
@@ -285,7 +291,9 @@ impl Tabulation {
         let last = unmerged.merged(Future::NeverRestarts);
         let restarts = self.budget.recoveries > 0 && last.is_some();
         let first = if restarts { unmerged.merged(Future::MayRestart) } else { last.clone() };
-        let (Some(first), Some(last)) = (first, last) else { return Tabulated::TooLarge };
+        let (Some(first), Some(last)) = (first, last) else {
+            return Tabulated::TooLarge(QueryLimit::Tables);
+        };
         let states = core::mem::replace(&mut draft.states, Interner::new());
         self.tables.push(Table { states, automata: [first, last] });
         Tabulated::Unfinished
