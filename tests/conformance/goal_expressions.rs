@@ -9,7 +9,8 @@ use std::collections::HashMap;
 use coordinator_core::{
     checker::Progress,
     explore::{
-        Budget, Condition, Goal, Grain, Query, QueryError, QueryResult, explore,
+        Budget, Condition, Goal, Grain, Method, Query, QueryError, QueryResult, explore,
+        explore_with,
         reference_model::{ReferenceModel, State},
     },
     goal::{Expression, TraceCursor},
@@ -37,7 +38,7 @@ fn expression(text: &str) -> Goal {
 
 /// In how many steps the goal was found, if it was, and what was searched.
 fn asked(query: &Query) -> (Option<u32>, Progress) {
-    let (result, progress) = explore(query).expect("it can be asked").finish();
+    let (result, progress) = explore_with(query, Method::Exact).expect("it can be asked").finish();
     match result {
         QueryResult::Found(witness) => (Some(witness.steps), progress),
         QueryResult::None => (None, progress),

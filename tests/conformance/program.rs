@@ -3,7 +3,7 @@
 use coordinator_core::{
     checker::Limits,
     explore::{
-        Budget, Goal, Query, QueryResult, Timing, explore,
+        Budget, Goal, Method, Query, QueryResult, Timing, explore, explore_with,
         fault_matrix::{FaultClass, ROWS, Row},
     },
     lab::TEMPLATES,
@@ -26,15 +26,13 @@ pub(crate) fn program(source: &str) -> Program {
     Program::parse(source).unwrap_or_else(|errors| panic!("{errors:?}\n{source}"))
 }
 
-/// Whether a run was found, the property that it violates, if it violates one, and how many states there are.
-fn answer(query: &Query) -> ((bool, Option<&'static str>), u64) {
-    let (result, progress) = explore(query).expect("it can be searched").finish();
-    let found = match result {
+/// Returns whether a run was found, and the property that it violates, if any.
+fn answer(query: &Query) -> (bool, Option<&'static str>) {
+    match explore(query).expect("it can be searched").finish().0 {
         QueryResult::Found(witness) => (true, witness.property),
         QueryResult::None => (false, None),
         other => panic!("{query}: {other:?}"),
-    };
-    (found, progress.states)
+    }
 }
 
 /// The verdicts are the same under every budget of the fault matrix.
@@ -55,8 +53,8 @@ fn programs_are_judged_like_the_protocols_of_the_registry_under_every_class_of_f
                             let scenario = draft.build().expect("it is valid");
                             answer(&Query { scenario, ..query.clone() })
                         };
-                        let (found, _) = with(query.scenario.draft());
-                        let (own_found, _) = with(Draft::of_program(&own, 2));
+                        let found = with(query.scenario.draft());
+                        let own_found = with(Draft::of_program(&own, 2));
                         assert_eq!(found, own_found, "{id}, {votes:?}, {query}");
                     }
                 }
@@ -115,7 +113,9 @@ fn a_program_that_remembers_as_much_has_as_many_states() {
         // The search gives a Lab source additional schedules, and the reference model does not.
         let model = Worlds::<Scripted>::new(&query(Draft::of_program(&own, 2)))
             .expect("it can be searched");
-        assert_eq!(searched(model).0, answer(&query(Draft::new(known, 2))).1, "{votes:?}");
+        let mut exact =
+            explore_with(&query(Draft::new(known, 2)), Method::Exact).expect("it can be searched");
+        assert_eq!(searched(model).0, exact.finish().1.states, "{votes:?}");
     }
 }
 
@@ -226,7 +226,7 @@ fn a_search_finds_each_mistake_that_is_made_in_a_program() {
             let draft = Draft { votes: votes.into(), ..Draft::of_program(&program(text), 1) };
             let scenario = draft.build().expect("it is valid");
             let budget = Budget { crashes: 1, recoveries: 1, rivals, ..Budget::default() };
-            answer(&Query { budget, ..Query::new(scenario) }).0
+            answer(&Query { budget, ..Query::new(scenario) })
         };
         assert_eq!(found(&wrong), (true, Some(breaks)), "{name}");
         assert_eq!(found(right), (false, None), "without {name}");

@@ -4,8 +4,8 @@ use coordinator_core::{
     analysis::verdict::Verdict,
     checker::{Limits, Progress},
     explore::{
-        Budget, Condition, Goal, Grain, Query, QueryError, QueryLimit, QueryResult, Timing,
-        Witness, explore,
+        Budget, Condition, Goal, Grain, Method, Query, QueryError, QueryLimit, QueryResult, Timing,
+        Witness, explore, explore_with,
     },
     protocol::Decision,
     report::interventions,
@@ -25,6 +25,11 @@ fn query(variant: &str, participants: u8, goal: Goal, budget: Budget) -> Query {
 
 fn answer(query: &Query) -> (QueryResult, Progress) {
     explore(query).expect("it can be asked").finish()
+}
+
+/// Searches without reductions, so that the numbers of states can be compared.
+fn exact(query: &Query) -> (QueryResult, Progress) {
+    explore_with(query, Method::Exact).expect("it can be asked").finish()
 }
 
 fn found(query: &Query) -> Witness {
@@ -152,9 +157,9 @@ fn a_connected_quorum_can_be_blocked_in_skeens_protocol() {
 #[test]
 fn a_coarser_grain_finds_no_more_and_an_asynchronous_timing_no_less() {
     let fine = query("2pc", 2, Goal::Violated, CRASH_AND_RECOVERY);
-    let (answer_fine, states_fine) = answer(&fine);
-    let (answer_coarse, states_coarse) = answer(&Query { grain: Grain::Step, ..fine.clone() });
-    let (answer_loose, states_loose) = answer(&Query { timing: Timing::Asynchronous, ..fine });
+    let (answer_fine, states_fine) = exact(&fine);
+    let (answer_coarse, states_coarse) = exact(&Query { grain: Grain::Step, ..fine.clone() });
+    let (answer_loose, states_loose) = exact(&Query { timing: Timing::Asynchronous, ..fine });
     assert_eq!(
         (&answer_fine, &answer_coarse, &answer_loose),
         (&QueryResult::None, &QueryResult::None, &QueryResult::None)
@@ -196,7 +201,7 @@ fn symmetry_keeps_the_verdict_and_its_run_is_a_run() {
 
     let base = Query { goal: Goal::Violated, ..base };
     let alike = Query { symmetry: true, ..base.clone() };
-    let ((one, all), (other, orbits)) = (answer(&base), answer(&alike));
+    let ((one, all), (other, orbits)) = (exact(&base), exact(&alike));
     assert_eq!((one, other), (QueryResult::None, QueryResult::None));
     assert!(orbits.states * 10 < all.states, "{} of {}", orbits.states, all.states);
 }
