@@ -277,7 +277,7 @@ impl<P: Protocol> Processes for ProcessesOf<P> {
     }
 
     fn bytes(&self) -> u64 {
-        // What states point to is taken to be as much again.
+        // The states' own allocations are estimated at the same size again.
         2 * (self.nodes.bytes() + self.log_bytes) + self.envelopes.bytes()
     }
 }
