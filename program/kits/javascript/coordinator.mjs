@@ -51,23 +51,23 @@ export class Process {
   /** @returns {Record<string, [string, string][]>} The operations of each transaction of a store, such as `{ T1: [['r', 'x']] }`. */
   get script() { return call.request.script ?? {}; }
 
-  /** Creates the variables and recovers from the log. Must have no effects if the log is empty. @param {Body[]} _log */
-  onBoot(_log) {}
+  /** Creates the variables and recovers from the log. Must have no effects if the log is empty. @param {Body[]} log */
+  onBoot(log) {}
 
   /** Handles the start of the transaction. It is not called again after a crash. */
   onStart() {}
 
-  /** Handles a message. @param {string} _src @param {Body} _body */
-  onMessage(_src, _body) {}
+  /** Handles a message. @param {string} src @param {Body} body */
+  onMessage(src, body) {}
 
-  /** Handles the end of local work that `perform` started. @param {string} _work @param {string} _outcome @param {number | null} _step */
-  onFinished(_work, _outcome, _step) {}
+  /** Handles the end of local work that `perform` started. @param {string} work @param {string} outcome @param {number | null} step */
+  onFinished(work, outcome, step) {}
 
-  /** Handles a timer. @param {string} _timer @param {boolean} _again The value that was passed to `arm`. */
-  onTimeout(_timer, _again) {}
+  /** Handles a timer. @param {string} timer @param {boolean} again The value that was passed to `arm`. */
+  onTimeout(timer, again) {}
 
-  /** Returns the processes whose messages a timer waits for. Required if there are timers. @param {string} _timer @returns {Names} */
-  awaits(_timer) { return []; }
+  /** Returns the processes whose messages a timer waits for. Required if there are timers. @param {string} timer @returns {Names} */
+  awaits(timer) { return []; }
 
   /** Sends a message to one process, or to each of several. @param {Names} dest @param {string} type @param {Fields} [fields] */
   send(dest, type, fields) {
@@ -119,7 +119,7 @@ function rejectGiven(name) {
   throw new TypeError(`this.${name} is read-only; give your variable another name`);
 }
 
-for (const name of GIVEN) Object.defineProperty(Process.prototype, name, { set: () => rejectGiven(name) });
+for (const name of GIVEN) Object.defineProperty(Process.prototype, name, { set() { rejectGiven(name); } });
 
 /** @param {object} process */
 function classOf(process) {

@@ -205,7 +205,7 @@ def _encode(value: Any, where: str, depth: int = 0) -> Any:
     items = [_encode(item, where, depth + 1) for item in value]
     if kind in (list, tuple):
         return items if kind is list else {"$tuple": items}
-    members = {"$set": sorted(items, key=_order)}
+    members: dict[str, Any] = {"$set": sorted(items, key=_order)}
     return members if kind is set else {"$frozen": members}
 
 
