@@ -7,7 +7,7 @@
 /** @typedef {Record<string, unknown>} Fields */
 /** @typedef {string | Iterable<string>} Names One process, or several. */
 /** @typedef {{id: number, node: string, role: string, nodes: Record<string, string[]>, state: Fields | null, input: any, script?: any}} Request */
-/** @typedef {{file: string, text: string}} Main The user's file: its name in stack traces, and its text if known. */
+/** @typedef {ReturnType<typeof describeMain>} Main */
 
 const MAX_SOURCE_BYTES = 64 * 1024;
 const MAX_DEPTH = 16;
@@ -149,24 +149,37 @@ function listNames(names) {
 
 /** Returns the line of the innermost stack frame in the user's file. @param {unknown} error */
 function lineOf(error) {
-  const frames = error instanceof Error ? (error.stack ?? '').split('\n') : [];
-  const places = frames.map((frame) => /([^/\\@( ][^/\\@ ]*):(\d+):\d+\)?$/.exec(frame));
-  const line = places.find((place) => place?.[1] === call.main.file)?.[2];
+  const line = error instanceof Error && call.main.frame.exec(error.stack ?? '')?.[1];
   return line ? Number(line) : undefined;
 }
 
 /** Returns the line on which a method is defined. @param {typeof Process} role @param {Function} method */
 function lineOfMethod(role, method) {
-  const { text } = call.main;
-  const inClass = String(role).includes(String(method));
-  const offset = text.indexOf(String(method), inClass ? text.indexOf(String(role)) : 0);
-  return offset < 0 ? undefined : text.slice(0, offset).split('\n').length;
+  const { text, lines } = call.main;
+  if (!lines.has(method)) {
+    const inClass = String(role).includes(String(method));
+    const offset = text.indexOf(String(method), inClass ? text.indexOf(String(role)) : 0);
+    lines.set(method, offset < 0 ? undefined : text.slice(0, offset).split('\n').length);
+  }
+  return lines.get(method);
+}
+
+/** Describes the user's file. @param {string} file Its name in stack traces. @param {string} text Empty if unknown. */
+function describeMain(file, text) {
+  const frame = new RegExp(`[/\\\\@( ]${file.replace(/\W/g, '\\$&')}:(\\d+):\\d+\\)?$`, 'm');
+  return { frame, text, lines: /** @type {Map<Function, number | undefined>} */ (new Map()) };
 }
 
 /** @param {Fields[]} effects */
 function emit(...effects) {
-  const line = lineOf(new Error());
-  for (const effect of effects) call.effects.push({ ...effect, line });
+  // The cost of a stack trace grows with its length, and the user's frame is near the top.
+  const settings = /** @type {{stackTraceLimit?: number}} */ (Error);
+  const limit = settings.stackTraceLimit;
+  settings.stackTraceLimit = 3;
+  const nearby = lineOf(new Error());
+  settings.stackTraceLimit = limit;
+  const line = nearby ?? lineOf(new Error());
+  for (const effect of effects) call.effects.push(Object.assign(effect, { line }));
 }
 
 /** @param {string} type @param {Fields} [fields] */
@@ -216,7 +229,7 @@ function encode(value, where, depth) {
 function decode(value) {
   if (value === null || typeof value !== 'object') return value;
   if (Array.isArray(value)) return value.map(decode);
-  if (value.$set) return new Set(decode(value.$set));
+  if (value.$set) return new Set(decode(value.$set.sort(compare)));
   if (value.$map) return new Map(decode(value.$map));
   return Object.fromEntries((value.$object ?? Object.entries(value)).map(decode));
 }
@@ -309,7 +322,7 @@ async function serveStandardInput(responder) {
   const bytes = file ? fs.readFileSync(file) : '';
   const text = String(bytes);
   const source = file && bytes.length <= MAX_SOURCE_BYTES ? { name: path.basename(file), language: 'javascript', text } : undefined;
-  const respond = responder({ file: path.basename(url.pathToFileURL(file).pathname), text }, source);
+  const respond = responder(describeMain(path.basename(url.pathToFileURL(file).pathname), text), source);
   readline.createInterface({ input: stdin }).on('line', (/** @type {string} */ line) => writeReply(`${respond(line)}\n`));
 }
 
@@ -332,6 +345,6 @@ export function serve(classes, { name, judge, messages, records }) {
     call = { request, main, effects: [] };
     return JSON.stringify(handle(/** @type {typeof Process} */ (roles.get(request.role))));
   };
-  if (globals.coordinatorHost) globals.coordinatorHost(responder({ file: 'main.mjs', text: globals.coordinatorSource ?? '' }));
+  if (globals.coordinatorHost) globals.coordinatorHost(responder(describeMain('main.mjs', globals.coordinatorSource ?? '')));
   else void serveStandardInput(responder);
 }
