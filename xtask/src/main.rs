@@ -8,6 +8,7 @@ mod debian;
 mod environment;
 mod files;
 mod js;
+mod kits;
 mod npm;
 mod package;
 mod page;

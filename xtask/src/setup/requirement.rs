@@ -6,7 +6,7 @@ use anyhow::{Result, bail};
 use crate::files::which;
 use crate::toolchain::{self, BARE_METAL, BareMetal, Toolchain, WASM};
 use crate::tools::{self, Source, Tool};
-use crate::{apt, browser, debian, npm, postgres};
+use crate::{apt, browser, debian, kits, npm, postgres};
 
 /// A task that needs more than Cargo.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -21,8 +21,10 @@ pub(crate) enum Purpose {
     OtherEngines,
     /// Checking the licences of dependencies.
     Licences,
-    /// Linting and type-checking JavaScript.
+    /// Linting and type-checking JavaScript and the kits.
     Lint,
+    /// Running programs in every language that has a kit.
+    Programs,
     /// Running the lessons' SQL examples.
     Sql,
     /// Running `trunk serve`.
@@ -37,6 +39,10 @@ pub(super) enum Requirement {
     Tool(&'static Tool),
     /// The locked npm packages of a folder.
     Packages(&'static str),
+    Python,
+    /// Ruff and mypy.
+    PythonLinters,
+    Go,
     Chromium,
     /// Optional: the `engines` step is skipped without it.
     OtherEngines,
@@ -59,7 +65,7 @@ pub(super) fn of(purposes: &[Purpose]) -> Vec<Requirement> {
 
 impl Purpose {
     fn requirements(self) -> Vec<Requirement> {
-        use Requirement::{Chromium, OtherEngines, Packages, Postgres, Target, Tool};
+        use Requirement::{Chromium, Go, OtherEngines, Packages, Postgres, Python, Target, Tool};
         let extend = |base: Self, more: &[Requirement]| [&base.requirements(), more].concat();
         match self {
             Self::Serve => vec![Target(WASM), Tool(&tools::WASM_BINDGEN)],
@@ -80,9 +86,13 @@ impl Purpose {
             Self::OtherEngines => vec![NODE, OtherEngines, Packages("tests/e2e")],
             Self::Licences => vec![Tool(&tools::CARGO_DENY)],
             // The type check reads Workbox's declarations.
-            Self::Lint => vec![NODE, Packages("tests/lint"), Packages("web/offline")],
+            Self::Lint => {
+                extend(Self::Programs, &[Requirement::PythonLinters, Packages("web/offline")])
+            }
             Self::Sql => vec![NODE, Postgres],
             Self::Trunk => extend(Self::Serve, &[Tool(&tools::TRUNK)]),
+            // The schema validator is one of the lint packages.
+            Self::Programs => vec![NODE, Packages("tests/lint"), Python, Go],
         }
     }
 }
@@ -94,6 +104,9 @@ impl Requirement {
             Self::Target(_) => BareMetal::find().is_some(),
             Self::Tool(tool) => tool.is_installed()?,
             Self::Packages(folder) => npm::is_installed(folder),
+            Self::Python => kits::has_python(),
+            Self::PythonLinters => kits::has_linters()?,
+            Self::Go => kits::has_go(),
             Self::Chromium => browser::chrome().is_some() && browser::chromedriver().is_some(),
             Self::OtherEngines => browser::missing_engine_packages().is_empty(),
             Self::Postgres => postgres::programs().is_some(),
@@ -105,7 +118,13 @@ impl Requirement {
         match self {
             Self::Target(target) => toolchain::add_target(target),
             Self::Tool(tool) => tool.download(),
-            Self::Packages(_) | Self::Chromium | Self::OtherEngines | Self::Postgres => Ok(()),
+            Self::Packages(_)
+            | Self::Python
+            | Self::PythonLinters
+            | Self::Go
+            | Self::Chromium
+            | Self::OtherEngines
+            | Self::Postgres => Ok(()),
         }
     }
 
@@ -118,7 +137,9 @@ impl Requirement {
             Self::Chromium => vec![vec!["chromium", "chromium-driver"], vec![browser::HEADLESS]],
             Self::OtherEngines => vec![browser::missing_engine_packages()],
             Self::Postgres => vec![vec!["postgresql"]],
-            Self::Target(_) | Self::Tool(_) | Self::Packages(_) => Vec::new(),
+            Self::Python => vec![vec!["python3", "python3-venv"]],
+            Self::Go => vec![vec!["golang-go"]],
+            Self::Target(_) | Self::Tool(_) | Self::Packages(_) | Self::PythonLinters => Vec::new(),
         }
     }
 
@@ -137,9 +158,12 @@ impl Requirement {
                 "install Chrome or Chromium and its chromedriver, or set CHROME and CHROMEDRIVER"
                     .to_owned(),
             ),
+            Self::Python => Some("install Python 3.9 or newer as `python3`, with venv".to_owned()),
+            Self::Go => Some("install Go 1.19 or newer (https://go.dev/doc/install)".to_owned()),
             Self::Target(_)
             | Self::Tool(_)
             | Self::Packages(_)
+            | Self::PythonLinters
             | Self::OtherEngines
             | Self::Postgres => None,
         }
@@ -164,7 +188,8 @@ impl Requirement {
             Self::Target(_) => debian::set_up(),
             Self::Tool(tool) => tool.install(),
             Self::Packages(folder) => npm::install(folder),
-            Self::Chromium | Self::OtherEngines | Self::Postgres => {
+            Self::PythonLinters => kits::install_linters(),
+            Self::Python | Self::Go | Self::Chromium | Self::OtherEngines | Self::Postgres => {
                 bail!("{self} must be installed from system packages")
             }
         }
@@ -183,6 +208,9 @@ impl fmt::Display for Requirement {
             Self::Target(target) => write!(f, "Rust for {target}"),
             Self::Tool(tool) => f.write_str(tool.package),
             Self::Packages(folder) => write!(f, "the npm packages of {folder}"),
+            Self::Python => f.write_str("Python"),
+            Self::PythonLinters => f.write_str("Ruff and mypy"),
+            Self::Go => f.write_str("Go"),
             Self::Chromium => f.write_str("Chromium and chromedriver"),
             Self::OtherEngines => f.write_str("the Firefox and WebKit tests (optional)"),
             Self::Postgres => f.write_str("the SQL tests (optional)"),

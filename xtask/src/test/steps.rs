@@ -8,6 +8,7 @@ use super::{Lane, Needs, Step, Verdict, is_ci};
 use crate::browser;
 use crate::environment::Environment;
 use crate::js;
+use crate::kits;
 use crate::page;
 use crate::postgres;
 use crate::process::{output_of, run};
@@ -26,7 +27,13 @@ pub(super) const STEPS: [Step; 15] = [
     ),
     step("tidy", "the sources follow the project's conventions", Needs::Cargo, Lane::Native, tidy),
     step("clippy", "Clippy reports no warnings", Needs::Cargo, Lane::Native, clippy),
-    step("native", "all native tests, including the slow ones", Needs::Cargo, Lane::Native, native),
+    step(
+        "native",
+        "all native tests, including the slow ones",
+        Needs::Only(Purpose::Programs),
+        Lane::Native,
+        native,
+    ),
     step("examples", "the examples in the documentation run", Needs::Cargo, Lane::Native, examples),
     step(
         "docs",
@@ -56,7 +63,7 @@ pub(super) const STEPS: [Step; 15] = [
         after: &["js"],
         ..step(
             "scripts",
-            "JavaScript passes ESLint and the type check",
+            "JavaScript, Python and the kits pass their linters and type checks",
             Needs::Only(Purpose::Lint),
             Lane::Page,
             scripts,
@@ -126,6 +133,7 @@ fn scripts(environment: &Environment) -> Result<Verdict> {
         bail!("the type check needs the declarations in js/pkg: run the step `js` first");
     }
     run(environment.command("npm")?.args(["--prefix", "tests/lint", "test"]))?;
+    kits::lint(environment)?;
     Ok(Verdict::Passed)
 }
 
@@ -150,7 +158,7 @@ fn clippy(environment: &Environment) -> Result<Verdict> {
 fn native(environment: &Environment) -> Result<Verdict> {
     let mut command = environment.own("cargo")?;
     command.args(["test", "--workspace", "--tests", SECOND_ENGINE, "--no-fail-fast"]);
-    command.env(CASES.0, CASES.1);
+    command.env(CASES.0, CASES.1).env("PATH", kits::path()?);
     // Tests that take long are marked as ignored.
     run(command.args(["--", "--include-ignored"]))?;
     Ok(Verdict::Passed)
