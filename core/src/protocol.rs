@@ -19,6 +19,7 @@ mod script;
 mod status;
 mod story;
 mod timer;
+pub mod wire;
 
 use alloc::{borrow::Cow, format, string::String, vec::Vec};
 use core::{fmt::Debug, hash::Hash};
@@ -47,6 +48,7 @@ pub use story::StoryRole;
 pub(crate) use story::reword;
 pub(crate) use timer::timers;
 pub use timer::{Timer, TimerKind};
+pub use wire::ProgramSource;
 
 #[doc(hidden)]
 pub use crate::compat::items::protocol::*;

@@ -2,6 +2,7 @@
 //! module.
 
 // Outside of the macro, where rustfmt finds them.
+pub mod external;
 pub mod kv;
 pub mod paxos_commit;
 pub mod quorum_commit;
@@ -20,7 +21,7 @@ use core::{
 
 use crate::protocol::{
     BY_PROGRAM, Code, Configuration, Configured, Options, Process, ProcessSet, Protocol,
-    ProtocolInfo, Role, Script, Setup, Variant,
+    ProtocolInfo, Role, Script, Setup, Variant, wire::EXTERNAL,
 };
 
 /// Runs generic code for the protocol that an id names.
@@ -45,6 +46,9 @@ macro_rules! protocols {
                 )*
                 if self == Self::LAB {
                     return visitor.visit::<scripted::Scripted>();
+                }
+                if self == Self::EXTERNAL {
+                    return visitor.visit::<external::External>();
                 }
                 unreachable!("an id is made only for what is in the registry, not for {self:?}")
             }
@@ -119,6 +123,9 @@ impl ProtocolId {
     /// The protocol of Lab programs. It appears in no menu, because it needs a program to run.
     pub const LAB: Self = Self::of::<scripted::Scripted>();
 
+    /// The protocol that runs a scenario's program in another language. It is not in the registry either.
+    pub const EXTERNAL: Self = Self::of::<external::External>();
+
     /// Returns the handle for a protocol type.
     pub(crate) const fn of<P: Protocol>() -> Self {
         Self(&Of::<P>(PhantomData))
@@ -126,7 +133,7 @@ impl ProtocolId {
 
     /// Returns whether the protocol needs a Lab program.
     pub fn takes_program(self) -> bool {
-        self.info().id == BY_PROGRAM
+        [BY_PROGRAM, EXTERNAL].contains(&self.info().id)
     }
 
     /// Returns every protocol, in the order of the menu.

@@ -29,7 +29,7 @@ use crate::{
     fault::Nature,
     protocol::Decision,
     scenario::{Link, Scenario},
-    simulate::simulate,
+    simulate::{is_recorded, simulate},
     trace::{self, Trace},
 };
 
@@ -73,10 +73,14 @@ pub enum Unplayable {
         /// The number of steps in the run.
         steps: u32,
     },
-    /// Some interventions have no effect. Holds an explanation for each.
+    /// Some interventions have no effect, or lead beyond a recording. Holds an explanation for each.
     #[error("{}", several(.0))]
     Refused(Vec<String>),
 }
+
+/// The error for a recorded run that was edited beyond the replies in its recording.
+pub const NOT_RECORDED: &str = "The recording does not contain the program's replies for this run. To play it, run the \
+    program itself with `coordinator program run`.";
 
 /// Returns the first sentence, followed by the number of remaining ones.
 fn several(sentences: &[String]) -> String {
@@ -143,6 +147,9 @@ impl Played {
     }
 
     fn judged(link: Link, cursor: Option<u32>) -> Result<Self, Unplayable> {
+        if !is_recorded(&link.scenario) {
+            return Err(Unplayable::Refused([NOT_RECORDED.into()].into()));
+        }
         let trace = simulate(&link.scenario);
         let (here, steps) = (trace.digest(), trace.len());
         match (link.check, cursor) {

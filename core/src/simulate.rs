@@ -10,6 +10,7 @@ mod local_work;
 mod other_rules;
 mod outlook;
 mod random;
+mod recording;
 mod repairs;
 mod scheduler;
 mod to_interventions;
@@ -19,6 +20,7 @@ use alloc::{vec, vec::Vec};
 pub use anchor::{Edited, anchored, anchored_at, edited};
 use interventions::Interventions;
 pub(crate) use random::Random;
+pub use recording::{is_recorded, recorded};
 pub use repairs::{Repair, repairs};
 use scheduler::{Due, Scheduler};
 pub use to_interventions::steer;
@@ -79,11 +81,14 @@ struct Simulation<'a> {
     prolonged: Option<(Tick, Tick)>,
     /// The processes that have voted READ, and so have left the transaction.
     left: ProcessSet,
+    /// The value of [`Setup::misses`] before the run.
+    misses: u32,
 }
 
 impl<'a> Simulation<'a> {
     fn new(scenario: &'a Scenario) -> Self {
         let setup = scenario.setup();
+        let misses = setup.misses();
         let world = World::new(&setup);
         Self {
             trace: Trace::new(scenario.clone(), setup.clone(), world.snapshot()),
@@ -95,6 +100,7 @@ impl<'a> Simulation<'a> {
             changed_at: Tick(0),
             prolonged: None,
             left: ProcessSet::EMPTY,
+            misses,
             scenario,
             setup,
             world,
@@ -115,13 +121,18 @@ impl<'a> Simulation<'a> {
         self.interventions.unmet().for_each(|refused| self.trace.refuse(refused));
         let blocked = blocked::over_time(self.scenario, &self.setup, &self.trace, &self.actions);
         (self.trace.blocked, self.trace.blocked_until) = blocked;
+        // A process that got no reply is idle, so looking ahead has wrongly found it stuck.
+        if self.lacks_reply() {
+            (self.trace.blocked, self.trace.blocked_until) = (Vec::new(), 0);
+            self.trace.outlook = self.trace.outlook.filter(|_| self.trace.end == End::Quiet);
+        }
         self.trace
     }
 
     /// Runs the simulation, and returns the reason why it ended.
     fn play(&mut self) -> End {
         loop {
-            if self.trace.len() >= MAX_STEPS || self.is_overgrown() {
+            if self.trace.len() >= MAX_STEPS || self.is_overgrown() || self.lacks_reply() {
                 break End::StepLimit;
             }
             let next = self.clockwork.next().map(|entry| entry.at);
@@ -158,6 +169,10 @@ impl<'a> Simulation<'a> {
         let node = self.world.node(*id);
         let work = node.running.as_ref().map_or(0, |running| running.work.len());
         self.setup.program.is_some() && node.log.records().len().max(work) > MAX_BACKLOG
+    }
+
+    fn lacks_reply(&self) -> bool {
+        self.setup.misses() != self.misses
     }
 
     fn outlook(&self) -> Option<Vec<Event>> {
@@ -262,7 +277,7 @@ impl<'a> Simulation<'a> {
             _ => None,
         });
         if broken.is_some() {
-            return broken;
+            return broken.filter(|line| *line > 0);
         }
         let process = events.iter().find_map(Event::process)?;
         let running = self.world.node(process).running.as_ref()?;

@@ -128,7 +128,8 @@ pub enum End {
     Quiet,
     /// Nothing has changed for `patience_ticks`, and only retries remain.
     Patience,
-    /// The run reached the step limit, or a process's log or pending work grew beyond 4,096 entries.
+    /// The run reached the step limit, a process's log or pending work grew beyond 4,096 entries, or a
+    /// recording lacks a reply.
     StepLimit,
 }
 

@@ -132,6 +132,26 @@ impl Program {
         Ok(program)
     }
 
+    /// Creates a program that has only a name. It stands in for a program in another language.
+    #[doc(hidden)] // Only for coordinator-core.
+    pub fn without_code(name: &str) -> Self {
+        Self {
+            source: String::new(),
+            name: name.into(),
+            judge: Judge::default(),
+            judge_span: Span::default(),
+            messages: vec![],
+            records: vec![],
+            roles: vec![],
+            timers: vec![],
+            words: vec![],
+            warnings: vec![],
+            awaits: vec![],
+            code: vec![],
+            design: Design::default(),
+        }
+    }
+
     /// Returns the source.
     pub fn source(&self) -> &str {
         &self.source

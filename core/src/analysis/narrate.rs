@@ -12,11 +12,12 @@ use alloc::{
 
 pub use counted::Counted;
 
+use super::verdict::failure;
 use crate::{
     event::{Event, Loss, MessageId},
     fault::Fault,
     protocol::{
-        Note, OutcomeStatus, ProcessId, ProcessSet, ProtocolInfo, Setup, Work, WorkOutcome,
+        Note, OutcomeStatus, ProcessId, ProcessSet, Program, ProtocolInfo, Setup, Work, WorkOutcome,
     },
     scenario::{
         Intervention, LeftOut, NoPlace, Scenario,
@@ -91,7 +92,7 @@ pub fn sentence(trace: &Trace, event: &Event) -> Option<String> {
             return environment_sentence(trace, event);
         }
         Event::Noted { process, note: Note::Broken { line, column, why } } => {
-            format!("{} fails at line {line}, column {column}. {why}", name(process))
+            format!("{} fails{}", name(process), failure(trace, *process, (*line, *column), why))
         }
         Event::Noted { note, .. } if trace.scenario.info().family.info().has_steps => {
             return saga::noted(trace, *note);
@@ -355,6 +356,9 @@ pub fn end(trace: &Trace) -> String {
         End::Quiet => "The run ends: no events remain.".into(),
         End::Patience => {
             format!("The run is cut off: retries made no progress for {patience} ticks.")
+        }
+        End::StepLimit if trace.scenario.program.as_ref().is_some_and(Program::is_recording) => {
+            "The run is cut off at the step limit or at the end of the recording.".into()
         }
         End::StepLimit => "The run is cut off because it reached the step limit.".into(),
     }

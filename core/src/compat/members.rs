@@ -192,11 +192,11 @@ impl ProtocolId {
     }
 }
 
-/// Orders protocols as the registry does, with [`ProtocolId::LAB`] last.
+/// Orders protocols as the registry does, followed by those that take a program.
 impl Ord for ProtocolId {
     fn cmp(&self, other: &Self) -> Ordering {
         let position = |id: &Self| Self::all().take_while(|it| it != id).count();
-        position(self).cmp(&position(other))
+        (position(self), self.info().id).cmp(&(position(other), other.info().id))
     }
 }
 

@@ -11,7 +11,7 @@ use crate::{
     checker::Limits,
     fault::Budget,
     goal::{Atom, Expression, NotSearchable, ParseError},
-    protocol::{ProcessId, ProtocolFamily, ProtocolInfo, Setup, Work, WorkOutcome},
+    protocol::{ProcessId, Program, ProtocolFamily, ProtocolInfo, Setup, Work, WorkOutcome},
     scenario::Scenario,
 };
 
@@ -156,6 +156,10 @@ impl Query {
     /// # Errors
     /// If the goal does not apply to the protocol, or conflicts with the budget or with symmetry reduction.
     pub fn check(&self) -> core::result::Result<(), QueryError> {
+        if self.scenario.program.as_ref().is_some_and(Program::is_recording) {
+            let why = "a recording contains only the replies of one run, so it cannot be searched: check the program itself";
+            return Err(QueryError::GoalNotApplicable(why.into()));
+        }
         let target = self.target()?;
         if self.budget.unbounded {
             return self.check_unbounded(&target);

@@ -16,7 +16,11 @@ use super::{
     schedules::{Recipe, Reduction},
     votes::EveryVote,
 };
-use crate::{analysis::verdict::PropertySet, checker::Progress, protocol::Reached};
+use crate::{
+    analysis::verdict::PropertySet,
+    checker::Progress,
+    protocol::{Program, Reached},
+};
 
 /// The number of states after which the exact search gives way to a reduced one.
 const EXACT_STATES: u64 = 5_000;
@@ -176,14 +180,21 @@ impl Strategy {
                 self.tabulate();
             }
             Helper::Waiting | Helper::Done => {}
-            Helper::Tabulating(tabulation) => match tabulation.advance(TURN) {
-                Tabulated::Unfinished => return tabulation.bytes(),
-                Tabulated::Complete(tables) => self.use_tables(Ok(tables)),
-                Tabulated::TooLarge(limit) => self.use_tables(Err(limit)),
-            },
+            Helper::Tabulating(tabulation) => {
+                match speculate(&self.query, || tabulation.advance(TURN))
+                    .unwrap_or(Tabulated::TooLarge(QueryLimit::Tables))
+                {
+                    Tabulated::Unfinished => return tabulation.bytes(),
+                    Tabulated::Complete(tables) => self.use_tables(Ok(tables)),
+                    Tabulated::TooLarge(limit) => self.use_tables(Err(limit)),
+                }
+            }
             Helper::Proving(proof) => {
-                let (progress, answer) = (proof.advance(TURN), proof.answer());
                 let is_alone = self.method == Method::Monotonic;
+                let mut prove = || (proof.advance(TURN), proof.answer());
+                let turn = if is_alone { Some(prove()) } else { speculate(&self.query, prove) };
+                let (progress, answer) =
+                    turn.unwrap_or((self.progress, QueryResult::Limit(QueryLimit::Tables)));
                 if is_alone || answer == QueryResult::None {
                     self.progress = progress;
                     self.reached.extend(proof.reached());
@@ -221,6 +232,16 @@ impl Strategy {
     }
 }
 
+/// Runs work that gives a program inputs that no run delivers. Returns `None` if the program withheld a reply.
+fn speculate<T>(query: &Query, mut work: impl FnMut() -> T) -> Option<T> {
+    let Some(external) = query.scenario.program.as_ref().and_then(Program::external) else {
+        return Some(work());
+    };
+    let mut result = None;
+    let is_valid = external.replies.speculate(&mut || result = Some(work()));
+    result.filter(|_| is_valid)
+}
+
 fn not_applicable(why: &str) -> QueryError {
     QueryError::GoalNotApplicable(why.into())
 }
@@ -232,6 +253,12 @@ impl Exploration for Strategy {
             if self.answer == QueryResult::Unfinished {
                 bytes = self.turn();
             }
+        }
+        if self.query.scenario.program.as_ref().is_some_and(|it| it.misses() > 0) {
+            // A process that got no reply has halted, so nothing that was found applies to the program.
+            (self.answer, self.unproved) =
+                (QueryResult::Limit(QueryLimit::States), PropertySet::MAX);
+            self.proved = None;
         }
         if self.answer != QueryResult::Unfinished {
             (self.search, self.helper) = (None, Helper::Done);

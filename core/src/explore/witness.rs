@@ -7,7 +7,7 @@ use crate::{
     analysis::verdict::{Monitor, Property, Ruling, Verdict},
     protocol::{Decision, ProcessId, ProcessSet},
     scenario::{Link, Scenario},
-    simulate::simulate,
+    simulate::{recorded, simulate},
     trace::Trace,
 };
 
@@ -40,8 +40,10 @@ impl Witness {
         Link { cursor: self.cursor, check, ..Link::new(self.scenario.clone()) }
     }
 
-    /// Describes a run that was found for this [target](super::Query::target).
+    /// Describes a run that was found for this [target](super::Query::target). A running program is replaced by
+    /// a [recording](recorded).
     pub fn of(target: &Target, scenario: Scenario, steps: u32) -> Self {
+        let scenario = recorded(scenario);
         let trace = simulate(&scenario);
         let verdict = Verdict::at(&trace, trace.len());
         let mut cursor = None;

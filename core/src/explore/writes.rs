@@ -83,7 +83,8 @@ impl WriteSearch {
     pub fn new(queries: &[Query]) -> Result<Self, Unjudged> {
         let queries = with_goal(queries, &Goal::Violated);
         let program = queries.first().and_then(|query| query.scenario.program.as_ref());
-        let writes = program.ok_or(Unjudged::NoProgram)?.checked().writes();
+        let writes =
+            program.filter(|it| !it.is_external()).ok_or(Unjudged::NoProgram)?.checked().writes();
         Ok(Self {
             batch: Queries::new(&queries)?,
             queries,

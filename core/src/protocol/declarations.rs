@@ -55,6 +55,11 @@ impl Setup {
         AttemptHorizons((0..bounded(source.timers().len())).map(horizon).collect())
     }
 
+    /// Returns the number of requests to a program in another language that have got no reply.
+    pub(crate) fn misses(&self) -> u32 {
+        self.program.as_ref().map_or(0, super::Program::misses)
+    }
+
     /// Returns whether a participant may commit in place of voting.
     pub(crate) fn is_last_resource(&self, id: ProcessId) -> bool {
         self.program.as_ref().is_some_and(|program| {
@@ -77,7 +82,10 @@ impl Setup {
     pub(crate) fn may_keep_decision(&self, id: ProcessId, state: &str) -> bool {
         let own = self.processes[id.index()].role;
         self.program.as_ref().is_none_or(|program| {
-            ROLES.into_iter().any(|it| role_of(it) == own && program.checked().keeps(it, state))
+            program.external().is_some_and(|it| it.declarations.keeps(own, state))
+                || ROLES
+                    .into_iter()
+                    .any(|it| role_of(it) == own && program.checked().keeps(it, state))
         })
     }
 }

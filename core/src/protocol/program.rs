@@ -1,7 +1,10 @@
-//! A protocol written in the language of [`coordinator_lab`], as stored in a scenario.
+//! A user's protocol as stored in a scenario: a Lab program, or a program in another language.
+
+mod external;
 
 use alloc::{
     borrow::Cow,
+    boxed::Box,
     format,
     string::{String, ToString},
     sync::Arc,
@@ -18,10 +21,13 @@ use miniz_oxide::{deflate::compress_to_vec, inflate::decompress_to_vec_with_limi
 
 use super::{
     Costs, Process, ProtocolFamily, ProtocolInfo, Role, TimerInfo, Variant, WorkOutcome,
-    WorkOutcomeInfo, declarations::Queries,
+    WorkOutcomeInfo,
+    declarations::Queries,
+    wire::{External, Recording},
 };
 
-/// A shared handle to a checked program. Programs are equal if their sources are.
+/// A shared handle to a checked program. Programs are equal if their [texts](Self::text) are, except that a
+/// [connected](Self::connected) program equals only itself.
 #[derive(Clone)]
 pub struct Program(Arc<Checked>);
 
@@ -32,12 +38,13 @@ struct Checked {
     /// compressor.
     pack: fn(&str) -> Vec<u8>,
     queries: Queries,
+    external: Option<Box<External>>,
 }
 
 /// The compression level for links. Sources are short, so the maximum is affordable.
 const COMPRESSION: u8 = 10;
 /// The number of acceptors in a program that declares them: enough to tolerate one crash.
-const ACCEPTORS: u8 = 3;
+pub(super) const ACCEPTORS: u8 = 3;
 
 /// The protocol id of all Lab programs.
 pub(crate) const BY_PROGRAM: &str = "lab";
@@ -68,14 +75,14 @@ pub(crate) const ANY_PROGRAM: ProtocolInfo = ProtocolInfo {
 };
 
 /// The votes of a program that supports read-only participants.
-const VOTES_AND_READ: [WorkOutcomeInfo; 3] = [
+pub(super) const VOTES_AND_READ: [WorkOutcomeInfo; 3] = [
     WorkOutcomeInfo::VOTES[0],
     WorkOutcomeInfo::VOTES[1],
     WorkOutcomeInfo { outcome: WorkOutcome::ReadOnly, name: "READ" },
 ];
 
 /// The possible results of a saga step.
-const STEPS: [WorkOutcomeInfo; 2] = [
+pub(super) const STEPS: [WorkOutcomeInfo; 2] = [
     WorkOutcomeInfo { outcome: WorkOutcome::Done, name: "done" },
     WorkOutcomeInfo { outcome: WorkOutcome::Refused, name: "refused" },
 ];
@@ -106,13 +113,23 @@ impl Program {
 
     /// Prepares a checked program for simulation.
     fn new(program: lab::Program) -> Self {
-        let info = info(&program);
-        let pack = |text: &str| compress_to_vec(text.as_bytes(), COMPRESSION);
-        Self(Arc::new(Checked { program, info, pack, queries: Queries::ALL }))
+        Self::with_info(info(&program), program, None)
     }
 
-    /// Parses a source embedded in a file, and reports any error as one sentence.
+    fn with_info(
+        info: ProtocolInfo,
+        program: lab::Program,
+        external: Option<Box<External>>,
+    ) -> Self {
+        let pack = |text: &str| compress_to_vec(text.as_bytes(), COMPRESSION);
+        Self(Arc::new(Checked { program, info, pack, queries: Queries::ALL, external }))
+    }
+
+    /// Parses a source or recording embedded in a file, and reports any error as one sentence.
     pub(crate) fn read(text: &str) -> Result<Self, String> {
+        if text.trim_start().starts_with('{') {
+            return Self::recording(text).map_err(|why| format!("`program`: {why}"));
+        }
         Self::parse(text).map_err(|errors| match &errors[..] {
             [] => "`program` does not compile".into(),
             [only] => format!("`program`, {only}"),
@@ -127,16 +144,21 @@ impl Program {
 
     /// Decompresses and parses the source in a link. Returns `None` on failure, as for a newer language version.
     pub(crate) fn unpacked(packed: &[u8]) -> Option<Self> {
-        let text = decompress_to_vec_with_limit(packed, lab::Program::MAX_LENGTH).ok()?;
-        Self::parse(&String::from_utf8(text).ok()?).ok()
+        let text = decompress_to_vec_with_limit(packed, Recording::MAX_LENGTH).ok()?;
+        Self::read(&String::from_utf8(text).ok()?).ok()
     }
 
-    /// Returns the source.
+    /// Returns the text that files and links store: the source of a Lab program, or the recording of another.
     pub fn text(&self) -> &str {
-        self.checked().source()
+        self.external().map_or_else(|| self.checked().source(), |it| &it.text)
     }
 
-    /// Returns the Lab's checked representation of the program.
+    /// Returns the name that the program declares.
+    pub fn name(&self) -> &str {
+        self.checked().name()
+    }
+
+    /// Returns the Lab's checked representation of the program. For a program in another language, it has only a name.
     pub fn checked(&self) -> &lab::Program {
         &self.0.program
     }
@@ -167,12 +189,18 @@ impl Program {
     /// # Errors
     /// Returns a sentence naming the construct that cannot be translated.
     pub(crate) fn tla(&self) -> Result<String, String> {
+        if self.is_external() {
+            return Err("only a program in the Lab's language can be translated".into());
+        }
         self.checked().tla().map_err(|why| why.to_string())
     }
 
     /// Returns the leader, the participants or services, and the acceptors, omitting roles that the program does not
     /// define.
-    pub(crate) fn processes(&self, participants: u8) -> Vec<Process> {
+    pub(crate) fn processes(&self, participants: u8, transactions: u8) -> Vec<Process> {
+        if let Some(external) = self.external() {
+            return external.declarations.processes(participants, transactions);
+        }
         let count = |role| match role {
             lab::Role::Coordinator | lab::Role::Orchestrator => 1,
             lab::Role::Participant | lab::Role::Service => participants,
@@ -240,7 +268,9 @@ fn info(program: &lab::Program) -> ProtocolInfo {
 
 impl PartialEq for Program {
     fn eq(&self, other: &Self) -> bool {
-        Arc::ptr_eq(&self.0, &other.0) || self.checked() == other.checked()
+        let is_connected = |it: &Self| it.is_external() && !it.is_recording();
+        Arc::ptr_eq(&self.0, &other.0)
+            || (self.text() == other.text() && !is_connected(self) && !is_connected(other))
     }
 }
 
@@ -248,7 +278,7 @@ impl Eq for Program {}
 
 impl Hash for Program {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        self.checked().hash(state);
+        self.text().hash(state);
     }
 }
 

@@ -71,6 +71,9 @@ pub struct Fact {
 }
 
 impl Fact {
+    /// The name of the fact that holds the error message of a program in another language.
+    pub(crate) const ERROR: &str = "runtime error";
+
     /// Creates a fact with a static name.
     pub const fn new(name: &'static str, value: FactValue) -> Self {
         Self { name: Cow::Borrowed(name), value }

@@ -230,15 +230,14 @@ impl Scenario {
             protocol,
             options,
             votes,
-            script: match file.script {
-                Some(text) => scripted::parse(protocol.info(), &text)?,
-                None => scripted::initial(protocol.info()),
-            },
             environment: file.environment,
             seed: file.seed,
             ..Draft::new(protocol, 1)
         };
         draft.read_program(file.program.as_deref(), Some(&LANGUAGE))?;
+        if let Some(text) = file.script {
+            draft.script = scripted::parse(draft.info(), &text)?;
+        }
         // The processes can be named only once their number is known to be in range.
         let setup = draft.clone().build()?.setup();
         for (index, intervention) in file.interventions.iter().enumerate() {

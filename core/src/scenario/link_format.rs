@@ -272,7 +272,7 @@ pub(super) fn decode(fields: Vec<Field>, language: Option<&Language>) -> Result<
             }
             Field::Program(packed) => {
                 let program = language.and_then(|it| (it.unpack)(&packed));
-                draft.program = Some(program.ok_or(Wrong::Newer)?);
+                draft.set_program(program.ok_or(Wrong::Newer)?);
             }
             Field::Script(transactions) => draft.script = script_of(transactions),
             Field::Title(title) => draft.notes.title = title,

@@ -7,7 +7,7 @@ use alloc::{
 };
 
 use super::{Fault, Label, MessageRef, Trigger};
-use crate::protocol::{BY_PROGRAM, ProcessId, ProcessSet, ProtocolInfo, Setup};
+use crate::protocol::{BY_PROGRAM, ProcessId, ProcessSet, ProtocolInfo, Setup, wire::EXTERNAL};
 
 /// The processes and timers that phrases name.
 #[derive(Clone, Copy)]
@@ -234,9 +234,9 @@ fn read_message(text: &str, Names { setup, info }: Names<'_>) -> Result<MessageR
         let (rest, to) = around_last(rest, " to ")?;
         let (rest, from) = around_last(rest, " from ")?;
         let (nth, what) = rest.split_once(' ')?;
-        // A Lab source may declare a message called MESSAGE.
-        let is_any =
-            what == "message" || info.id != BY_PROGRAM && what.eq_ignore_ascii_case("message");
+        // A program may declare a message called MESSAGE.
+        let is_program = [BY_PROGRAM, EXTERNAL].contains(&info.id);
+        let is_any = what == "message" || !is_program && what.eq_ignore_ascii_case("message");
         let label = if is_any { None } else { Some(Label::new(what)?) };
         Some((copy, nth, label, from, to))
     };

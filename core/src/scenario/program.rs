@@ -1,9 +1,10 @@
-//! The Lab program of a scenario, and its embedding in files.
+//! The program of a scenario, and its embedding in files.
 
 use alloc::{format, string::String, vec::Vec};
 
-use super::{Draft, Invalid};
+use super::{Draft, Invalid, scripted};
 use crate::{
+    num::bounded,
     protocol::{Program, ProtocolInfo, Setup},
     protocols::ProtocolId,
 };
@@ -11,18 +12,21 @@ use crate::{
 /// Lab support for scenario parsers. A page that reads only built-in protocols does not refer to this, and so omits the
 /// Lab's parser and evaluator (83 KB gzipped).
 pub(super) struct Language {
-    protocol: ProtocolId,
+    protocols: [ProtocolId; 2],
     pub(super) read: fn(&str) -> Result<Program, String>,
     pub(super) unpack: fn(&[u8]) -> Option<Program>,
 }
 
 /// The only instance.
-pub(super) static LANGUAGE: Language =
-    Language { protocol: ProtocolId::LAB, read: Program::read, unpack: Program::unpacked };
+pub(super) static LANGUAGE: Language = Language {
+    protocols: [ProtocolId::LAB, ProtocolId::EXTERNAL],
+    read: Program::read,
+    unpack: Program::unpacked,
+};
 
-/// Returns the protocol with this id. The Lab protocol is recognised only if `language` is given.
+/// Returns the protocol with this id. Those that take a program are recognised only if `language` is given.
 pub(super) fn protocol_of(id: &str, language: Option<&Language>) -> Option<ProtocolId> {
-    let any = language.map(|it| it.protocol).filter(|any| any.info().id == id);
+    let any = language.into_iter().flat_map(|it| it.protocols).find(|any| any.info().id == id);
     any.or_else(|| ProtocolId::named(id))
 }
 
@@ -34,19 +38,35 @@ impl Draft {
 
     /// Creates a failure-free run of a program in which every participant votes YES.
     pub fn of_program(program: &Program, participants: u8) -> Self {
-        Self { program: Some(program.clone()), ..Self::new(ProtocolId::LAB, participants) }
+        let protocol = if program.is_external() { ProtocolId::EXTERNAL } else { ProtocolId::LAB };
+        let mut draft = Self::new(protocol, participants);
+        draft.set_program(program.clone());
+        draft
+    }
+
+    /// Stores a program, and its default script if there is no script yet.
+    pub(super) fn set_program(&mut self, program: Program) {
+        if self.script.transactions.is_empty() {
+            self.script = scripted::initial(program.info());
+        }
+        self.program = Some(program);
     }
 
     pub(super) fn with_program(&self, setup: Setup) -> Setup {
         let Some(program) = &self.program else { return setup };
-        let processes = program.processes(setup.participants);
+        let processes =
+            program.processes(setup.participants, bounded(setup.script.transactions.len()));
         Setup { processes, program: self.program.clone(), ..setup }
     }
 
     pub(super) fn check_program(&self) -> Result<(), Invalid> {
+        let id = self.protocol.info().id;
         let wrong = match (self.protocol.takes_program(), &self.program) {
+            (true, Some(program)) if program.info().id != id => {
+                format!("this `program` needs the protocol `{}`, not `{id}`", program.info().id)
+            }
             (true, Some(_)) | (false, None) => return Ok(()),
-            (true, None) => "the protocol `lab` needs a `program`".into(),
+            (true, None) => format!("the protocol `{id}` needs a `program`"),
             (false, Some(_)) => {
                 let name = self.protocol.info().name;
                 format!("{name} does not take a `program`: only the protocol `lab` does")
@@ -66,7 +86,7 @@ impl Draft {
                 Invalid::Program("Lab programs cannot run here: open this one in the Lab".into())
             };
             let read = language.ok_or_else(none)?.read;
-            self.program = Some(read(text).map_err(Invalid::Program)?);
+            self.set_program(read(text).map_err(Invalid::Program)?);
         }
         Ok(())
     }

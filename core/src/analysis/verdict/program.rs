@@ -1,11 +1,11 @@
-//! Checks that a Lab program has no runtime errors.
+//! Checks that a program has no runtime errors.
 
 use alloc::{format, string::String};
 
 use super::Ruling;
 use crate::{
     event::Event,
-    protocol::{Note, ProcessId, PropertyInfo},
+    protocol::{Fact, FactValue, Note, ProcessId, PropertyInfo},
     trace::Trace,
 };
 
@@ -48,7 +48,9 @@ impl ProgramReason {
             Self::Broken { process, step, line, column, why } => {
                 let name = trace.setup.name(*process);
                 let step = step + 1;
-                format!("{name} fails in step {step}, at line {line}, column {column}. {why}")
+                let comma = if *line == 0 { "" } else { "," };
+                let failure = failure(trace, *process, (*line, *column), why);
+                format!("{name} fails in step {step}{comma}{failure}")
             }
         }
     }
@@ -60,4 +62,34 @@ impl ProgramReason {
             *self = Self::Broken { process, step, line, column, why };
         }
     }
+}
+
+/// Describes a runtime error, continuing a sentence such as "C fails". A program in another language has no column, may
+/// have no line, and reports its message as a fact of the process.
+pub(in crate::analysis) fn failure(
+    trace: &Trace,
+    process: ProcessId,
+    (line, column): (u32, u32),
+    why: &'static str,
+) -> String {
+    if column > 0 {
+        return format!(" at line {line}, column {column}. {why}");
+    }
+    let noted = Event::Noted { process, note: Note::Broken { line, column, why } };
+    let message =
+        trace.events.iter().skip_while(|it| **it != noted).find_map(|event| match event {
+            Event::Changed { process: id, status, .. } if *id == process => {
+                match status.facts.last() {
+                    Some(Fact { name, value: FactValue::Word(text) }) if name == Fact::ERROR => {
+                        Some(&**text)
+                    }
+                    _ => None,
+                }
+            }
+            _ => None,
+        });
+    let message = message.unwrap_or(why);
+    let stop = if message.ends_with(['.', '?', '!']) { "" } else { "." };
+    let place = if line == 0 { String::new() } else { format!(" at line {line}") };
+    format!("{place}. {message}{stop}")
 }

@@ -1,0 +1,64 @@
+//! The methods of a [`Program`] that is written in another language.
+
+use alloc::{boxed::Box, string::String, sync::Arc};
+
+use coordinator_lab as lab;
+use serde_json::Value;
+
+use super::Program;
+use crate::protocol::wire::{Declarations, External, ProgramSource, Recording, Replies, canonical};
+
+impl Program {
+    /// Creates a program that gets its replies from a running process.
+    ///
+    /// # Errors
+    /// If the greeting is invalid. The error is a sentence that names the field.
+    pub fn connected(greeting: &Value, replies: Arc<dyn Replies>) -> Result<Self, String> {
+        let (declarations, text) = (Declarations::parse(greeting)?, canonical(greeting) + "\n");
+        Ok(Self::of_external(External { declarations, replies, is_recording: false, text }))
+    }
+
+    /// Parses a recording, as returned by [`Self::text`].
+    pub(super) fn recording(text: &str) -> Result<Self, String> {
+        Recording::parse(text).map(Self::of_external)
+    }
+
+    fn of_external(external: External) -> Self {
+        let program = lab::Program::without_code(&external.declarations.name);
+        Self::with_info(external.declarations.info(), program, Some(Box::new(external)))
+    }
+
+    /// Returns whether the program is written in another language than the Lab's, whether it is running or recorded.
+    pub fn is_external(&self) -> bool {
+        self.0.external.is_some()
+    }
+
+    /// Returns whether the program is a recording, which contains only the replies that one run needs.
+    pub fn is_recording(&self) -> bool {
+        self.external().is_some_and(|it| it.is_recording)
+    }
+
+    /// Returns the source file of a program in another language, if it is included.
+    pub fn source(&self) -> Option<&ProgramSource> {
+        self.external()?.declarations.source.as_ref()
+    }
+
+    pub(crate) fn external(&self) -> Option<&External> {
+        self.0.external.as_deref()
+    }
+
+    /// Returns the number of requests that have got no reply, which is always 0 for a Lab program.
+    pub(crate) fn misses(&self) -> u32 {
+        self.external().map_or(0, |it| it.replies.misses())
+    }
+
+    /// Calls `work`, and returns a recording of the replies that it needed. Returns `None` for a Lab program.
+    pub(crate) fn record(&self, with_source: bool, work: &mut dyn FnMut()) -> Option<Self> {
+        let external = self.external()?;
+        let mut greeting: Value = serde_json::from_str(external.text.lines().next()?).ok()?;
+        if !with_source {
+            greeting.as_object_mut()?.remove("source");
+        }
+        Recording::of(&greeting, external.replies.record(work)).ok().map(Self::of_external)
+    }
+}

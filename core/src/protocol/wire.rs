@@ -1,0 +1,54 @@
+//! The wire protocol for programs in other languages, as specified in `docs/wire.md`.
+//!
+//! A program is a function from a request to a reply. The core builds requests and validates replies, but performs no
+//! I/O: it calls an implementation of [`Replies`]. That is either a running program, which the caller connects, or a
+//! recording of the replies that one run needs.
+
+mod greeting;
+mod json;
+mod recording;
+mod reply;
+mod request;
+
+use alloc::{string::String, sync::Arc, vec::Vec};
+
+pub use greeting::ProgramSource;
+pub(crate) use greeting::{ANY_EXTERNAL, Declarations, EXTERNAL};
+pub use json::canonical;
+pub(super) use recording::Recording;
+pub use reply::Body;
+pub(crate) use reply::{Failure, Reply, State};
+pub(crate) use request::{boot_request, step_request};
+
+/// The version of the wire protocol.
+pub const VERSION: u64 = 1;
+
+/// A request and its reply, each in [canonical] form and without an `id`.
+pub type Exchange = (Arc<str>, Arc<str>);
+
+/// A source of a program's replies. Equal requests must get equal replies.
+pub trait Replies: Send + Sync {
+    /// Returns the reply to a request, or `None` if there is none. The process then halts.
+    fn reply(&self, request: &str) -> Option<Arc<str>>;
+
+    /// Returns the number of requests outside [`Self::speculate`] that got no reply. A run is cut off, and a search is
+    /// inconclusive, if this number increases.
+    fn misses(&self) -> u32;
+
+    /// Calls `work`, and returns the distinct exchanges that it caused.
+    fn record(&self, work: &mut dyn FnMut()) -> Vec<Exchange>;
+
+    /// Calls `work`, which may make requests that no run makes, such as to count one message any number of times.
+    /// Returns `false` if a reply was withheld to limit the cost. The results of `work` must then be discarded.
+    fn speculate(&self, work: &mut dyn FnMut()) -> bool;
+}
+
+/// The declarations and replies of a program in another language.
+pub(crate) struct External {
+    pub(crate) declarations: Declarations,
+    pub(crate) replies: Arc<dyn Replies>,
+    /// Whether the replies come from a recording, which lacks those that its run does not need.
+    pub(crate) is_recording: bool,
+    /// The greeting, followed by the exchanges of a recording.
+    pub(crate) text: String,
+}

@@ -1,0 +1,115 @@
+//! The canonical form of JSON values, their limits, and their display in diagrams.
+
+use alloc::{
+    format,
+    string::{String, ToString},
+    vec::Vec,
+};
+
+use serde_json::{Map, Value};
+
+/// The maximum size of a state, message body or record, in bytes of canonical JSON.
+const MAX_BYTES: usize = 8 * 1024;
+const MAX_DEPTH: usize = 16;
+
+/// Formats a value without spaces, with the keys of objects sorted, and with each `$set` sorted and free of duplicates.
+pub fn canonical(value: &Value) -> String {
+    let list = |items: Vec<String>| format!("[{}]", items.join(","));
+    match value {
+        Value::Array(items) => list(items.iter().map(canonical).collect()),
+        Value::Object(fields) => {
+            if let Some(members) = set(value) {
+                let mut members: Vec<String> = members.iter().map(canonical).collect();
+                members.sort_unstable();
+                members.dedup();
+                return format!("{{\"$set\":{}}}", list(members));
+            }
+            let field = |(key, value): (&String, &Value)| {
+                format!("{}:{}", Value::from(key.as_str()), canonical(value))
+            };
+            format!("{{{}}}", sorted(fields).into_iter().map(field).collect::<Vec<_>>().join(","))
+        }
+        scalar => scalar.to_string(),
+    }
+}
+
+/// Returns the fields in the order of their keys, even if another crate enables `serde_json/preserve_order`.
+pub(super) fn sorted(fields: &Map<String, Value>) -> Vec<(&String, &Value)> {
+    let mut fields: Vec<_> = fields.iter().collect();
+    fields.sort_unstable_by_key(|(key, _)| *key);
+    fields
+}
+
+/// Returns the members of `{"$set":[…]}`.
+pub(super) fn set(value: &Value) -> Option<&Vec<Value>> {
+    tagged(value, "$set")
+}
+
+fn tagged<'a>(value: &'a Value, tag: &str) -> Option<&'a Vec<Value>> {
+    value.as_object().filter(|fields| fields.len() == 1)?.get(tag)?.as_array()
+}
+
+/// Returns the canonical form of a state, body or record, which an error calls `subject`.
+pub(super) fn limited(value: &Value, subject: &str) -> Result<String, String> {
+    check(value, MAX_DEPTH).map_err(|problem| format!("{subject} {problem}."))?;
+    let text = canonical(value);
+    if text.len() > MAX_BYTES {
+        return Err(format!("{subject} has {} bytes, but the limit is {MAX_BYTES}.", text.len()));
+    }
+    Ok(text)
+}
+
+fn check(value: &Value, depth: usize) -> Result<(), String> {
+    match value {
+        Value::Number(number) if number.is_f64() => {
+            Err(format!("contains {number}, but only integers are allowed"))
+        }
+        Value::Array(_) | Value::Object(_) if depth == 0 => {
+            Err(format!("is nested more than {MAX_DEPTH} levels deep"))
+        }
+        Value::Array(items) => items.iter().try_for_each(|item| check(item, depth - 1)),
+        Value::Object(fields) => fields.values().try_for_each(|item| check(item, depth - 1)),
+        _ => Ok(()),
+    }
+}
+
+/// Formats a value for a reader, without quotation marks or the tags that kits use for sets, tuples and maps.
+pub(super) fn display(value: &Value) -> String {
+    let joined = |items: &[Value]| items.iter().map(display).collect::<Vec<_>>().join(", ");
+    let entry = |entry: &Value| match entry.as_array().map(Vec::as_slice) {
+        Some([key, value]) => format!("{}: {}", display(key), display(value)),
+        _ => display(entry),
+    };
+    if let Some(members) = set(value) {
+        return format!("{{{}}}", joined(members));
+    }
+    if let Some(items) = tagged(value, "$tuple") {
+        return format!("({})", joined(items));
+    }
+    let entries: Vec<String> = match (value, tagged(value, "$map")) {
+        (_, Some(entries)) => entries.iter().map(entry).collect(),
+        (Value::Object(fields), _) => {
+            let field = |(key, value)| format!("{key}: {}", display(value));
+            sorted(fields).into_iter().map(field).collect()
+        }
+        (Value::Array(items), _) => return format!("[{}]", joined(items)),
+        (Value::String(text), _) => return text.clone(),
+        (scalar, _) => return scalar.to_string(),
+    };
+    format!("{{{}}}", entries.join(", "))
+}
+
+/// Returns at most `length` characters of a program's text, on one line.
+pub(super) fn shortened(text: &str, length: usize) -> String {
+    let words = text.split(|it: char| it.is_control() || it.is_whitespace());
+    let line = words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ");
+    if line.chars().count() <= length {
+        return line;
+    }
+    line.chars().take(length - 1).chain(['…']).collect()
+}
+
+/// Formats a value for an error message.
+pub(super) fn quoted(value: &Value) -> String {
+    format!("`{}`", shortened(&value.as_str().map_or_else(|| canonical(value), Into::into), 60))
+}

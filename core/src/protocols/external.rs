@@ -1,0 +1,163 @@
+//! Runs a program in another language as a protocol, by exchanging requests and replies with it.
+//!
+//! A handler that throws an exception, or whose reply is invalid, leaves its process *broken*, as in a Lab program. A
+//! process whose request gets no reply halts too, but that is not a result: drivers watch
+//! [`Replies::misses`](crate::protocol::wire::Replies::misses), and report no verdict.
+
+use alloc::{string::String, sync::Arc, vec::Vec};
+
+use crate::protocol::{
+    self, Configuration, Effect, Fact, FactValue, Input, Note, Options, OutcomeStatus, Phase,
+    Process, ProcessSet, Protocol, ProtocolInfo, Purpose, Status, WorkOutcome,
+    wire::{self, ANY_EXTERNAL, Body, Failure, Reply, State},
+};
+
+/// The protocol that runs any program in another language.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct External;
+
+type Cx<'a> = protocol::Context<'a, External>;
+type Out = protocol::Outbox<External>;
+type Message = Body<(Phase, Option<WorkOutcome>)>;
+type Record = Body<Purpose>;
+
+/// The empty options of a program.
+#[derive(Clone, Copy, Debug)]
+pub struct Config;
+
+impl Configuration for Config {
+    fn of(_options: &Options) -> Self {
+        Self
+    }
+
+    fn options(&self) -> Options {
+        Options::default()
+    }
+}
+
+/// The volatile state of a process.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Node {
+    /// The state after the last valid reply, if there was one.
+    state: Option<Arc<State>>,
+    halt: Option<Halt>,
+}
+
+/// The reason why a process ignores input until it restarts.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+enum Halt {
+    Broken(Arc<Failure>),
+    NoReply,
+}
+
+const EFFECTS_AT_FIRST_BOOT: &str = "A process that boots with an empty log must not have effects, because it cannot \
+    tell its first start from a restart. Move them to the handler for `start`.";
+
+impl protocol::Machine for External {
+    type Config = Config;
+    type Node = Node;
+    type Message = Message;
+    type Record = Record;
+    type Timer = u8;
+
+    fn boot(cx: Cx<'_>, log: &[Record], out: &mut Out) -> Node {
+        let request = wire::boot_request(&cx.external().declarations, cx.setup, cx.me, log);
+        let mut node = Node { state: None, halt: None };
+        match cx.exchange(&request, 0) {
+            reply if !log.is_empty() => node.apply(reply, out),
+            // A failure is reported when the transaction starts, because nothing may happen before.
+            Err(halt) => node.halt = Some(halt),
+            Ok(reply) if reply.effects.is_empty() => node.state = Some(Arc::new(reply.state)),
+            Ok(reply) => {
+                let line = reply.effects.iter().find_map(Effect::line);
+                let failure = Failure { line, message: EFFECTS_AT_FIRST_BOOT.into() };
+                node.halt = Some(Halt::Broken(Arc::new(failure)));
+            }
+        }
+        node
+    }
+
+    fn step(cx: Cx<'_>, node: &mut Node, input: Input<Message, u8>, out: &mut Out) {
+        let (Some(state), None) = (&node.state, &node.halt) else {
+            if input == Input::Start {
+                node.report_failure(out);
+            }
+            return;
+        };
+        let declarations = &cx.external().declarations;
+        let request = wire::step_request(declarations, cx.setup, cx.me, &state.json, &input);
+        let attempt = if let Input::Timeout(timer) = input { timer.attempt } else { 0 };
+        node.apply(cx.exchange(&request, attempt), out);
+    }
+
+    fn status(_cx: Cx<'_>, node: &Node) -> Status {
+        let unbooted = || Status {
+            state: "HALTED".into(),
+            outcome_status: OutcomeStatus::Undecided,
+            locks: false,
+            facts: Vec::new(),
+        };
+        let mut status = node.state.as_ref().map_or_else(unbooted, |it| it.status.clone());
+        status.facts.extend(node.halt.as_ref().map(|halt| {
+            let (name, text) = match halt {
+                Halt::Broken(failure) => (Fact::ERROR, failure.message.clone()),
+                Halt::NoReply => ("halted", String::from("the program's reply is not recorded")),
+            };
+            Fact::new(name, FactValue::Word(text.into()))
+        }));
+        status
+    }
+
+    fn awaits(_cx: Cx<'_>, node: &Node, timer: u8) -> ProcessSet {
+        let awaits = node.state.as_ref().and_then(|it| it.awaits.get(usize::from(timer)));
+        awaits.copied().unwrap_or_default()
+    }
+}
+
+impl Protocol for External {
+    const INFO: ProtocolInfo = ANY_EXTERNAL;
+
+    /// Returns no processes, because they depend on the program (`Program::processes`).
+    fn processes(_config: &Config, _participants: u8) -> Vec<Process> {
+        Vec::new()
+    }
+}
+
+impl Node {
+    fn apply(&mut self, reply: Result<Reply, Halt>, out: &mut Out) {
+        match reply {
+            Ok(Reply { state, effects, entry_notes }) => {
+                out.effects_mut().extend(effects);
+                if self.state.as_ref().is_none_or(|it| it.status.state != state.status.state) {
+                    out.effects_mut().extend(entry_notes.into_iter().map(Effect::Note));
+                }
+                self.state = Some(Arc::new(state));
+            }
+            Err(halt) => {
+                self.halt = Some(halt);
+                self.report_failure(out);
+            }
+        }
+    }
+
+    fn report_failure(&self, out: &mut Out) {
+        if let Some(Halt::Broken(failure)) = &self.halt {
+            let line = failure.line.unwrap_or(0);
+            out.note(Note::Broken { line, column: 0, why: "The program reported an error." });
+        }
+    }
+}
+
+impl<'a> protocol::Context<'a, External> {
+    fn external(self) -> &'a wire::External {
+        let external = self.setup.program.as_ref().and_then(protocol::Program::external);
+        external.expect("no scenario is built without its program")
+    }
+
+    fn exchange(self, request: &str, attempt: u8) -> Result<Reply, Halt> {
+        let wire::External { declarations, replies, .. } = self.external();
+        let reply = replies.reply(request).ok_or(Halt::NoReply)?;
+        let reply = Reply::parse(&reply, declarations, (self.setup, self.me), attempt);
+        reply.map_err(|failure| Halt::Broken(Arc::new(failure)))
+    }
+}
