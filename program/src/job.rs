@@ -1,0 +1,198 @@
+//! Incremental work on a program, whose result is released only after the determinism check.
+
+mod reports;
+mod task_run;
+
+use coordinator_core::{
+    explore::{Check, Exploration, Query, QueryResult, SearchSettings},
+    report::CheckReport,
+    scenario::{Draft, Link, Scenario},
+    simulate::recorded,
+};
+use serde::{Deserialize, Serialize};
+
+use crate::{Error, Session, Task};
+use task_run::TaskRun;
+pub use task_run::{CheckOutcome, CheckResult, TaskOutcome};
+
+/// The number of states to search in one call of [`Job::advance`].
+const SLICE: u32 = 2_000;
+
+/// The work for a [`Job`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase", deny_unknown_fields)]
+pub enum Request {
+    /// Simulates one run.
+    Run {
+        /// A link whose votes and faults to use, as far as they apply to this program.
+        link: Option<String>,
+        /// The number of participants, if there is no link.
+        #[serde(default = "three")]
+        participants: u8,
+    },
+    /// Searches every schedule and every combination of votes.
+    Check {
+        /// The number of participants.
+        participants: u8,
+        /// The search settings, in the format of Check's URL.
+        query: String,
+    },
+    /// Runs the checks of a task.
+    Task {
+        /// The number of the task.
+        number: u8,
+        /// Whether this program is the task's baseline, so that only the baseline checks run.
+        #[serde(default)]
+        baseline: bool,
+    },
+}
+
+const fn three() -> u8 {
+    3
+}
+
+/// The result of a [`Job`]. Its links contain recordings.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Outcome {
+    /// A simulated run.
+    Run {
+        /// The link to the run.
+        link: String,
+    },
+    /// The verdict of a search.
+    Check(Box<CheckReport>),
+    /// The results of a task's checks.
+    Task(TaskOutcome),
+}
+
+/// The progress of a [`Job`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct JobProgress {
+    /// The number of states found so far.
+    pub states: u64,
+    /// For a task, the index of the check that is running.
+    pub check: Option<usize>,
+}
+
+/// A run, search or task in progress.
+pub struct Job {
+    session: Session,
+    work: Work,
+}
+
+enum Work {
+    Check(Box<Check>),
+    Task(Box<TaskRun>),
+    Done(Outcome),
+}
+
+impl Job {
+    /// Starts a job.
+    ///
+    /// # Errors
+    /// If the request does not apply to the program, or the session has failed.
+    pub fn new(session: &Session, request: &Request) -> Result<Self, Error> {
+        let work = match request {
+            Request::Run { link, participants } => run(session, link.as_deref(), *participants),
+            Request::Check { participants, query } => {
+                let scenario = Draft::of_program(session.program(), *participants).build();
+                let query = every_vote(query, scenario.map_err(sentence)?)?;
+                session.check_reports(&query.scenario)?;
+                Check::new(&query).map(|check| Work::Check(Box::new(check))).map_err(sentence)
+            }
+            Request::Task { number, baseline } => {
+                return Ok(Self::of_task(session, Task::numbered(*number)?, *baseline));
+            }
+        };
+        session.check()?;
+        Ok(Self { session: session.clone(), work: work? })
+    }
+
+    /// Starts the checks of a task. If the program is the task's `baseline`, only the baseline checks run.
+    pub fn of_task(session: &Session, task: &Task, baseline: bool) -> Self {
+        let work = Work::Task(Box::new(TaskRun::new(session, task, baseline)));
+        Self { session: session.clone(), work }
+    }
+
+    /// Works for a short time. Returns `None` once the job has finished.
+    ///
+    /// # Errors
+    /// If the session fails, or a task does not apply to the program.
+    pub fn advance(&mut self) -> Result<Option<JobProgress>, Error> {
+        let step = match &mut self.work {
+            Work::Check(check) => {
+                let states = check.advance(SLICE).states;
+                let is_finished = check.answer() != QueryResult::Unfinished;
+                let report = is_finished.then(|| Box::new(CheckReport::stopped(check)));
+                Ok((JobProgress { states, check: None }, report.map(Outcome::Check)))
+            }
+            Work::Task(task) => task.advance().map(|it| (task.progress(), it.map(Outcome::Task))),
+            Work::Done(_) => return Ok(None),
+        };
+        self.session.check()?;
+        let (progress, outcome) = step?;
+        if let Some(outcome) = outcome {
+            self.work = Work::Done(outcome);
+        }
+        Ok(Some(progress))
+    }
+
+    /// Returns the requests to send to a fresh instance of the program, as [`Session::questions`] does.
+    pub fn questions(&self) -> Vec<String> {
+        self.session.questions()
+    }
+
+    /// Returns the result, given the replies to [`Self::questions`].
+    ///
+    /// # Errors
+    /// If the job has not finished, or the replies show that the program is not deterministic.
+    pub fn finish(&self, replies: &[String]) -> Result<Outcome, Error> {
+        let Work::Done(outcome) = &self.work else {
+            return Err(Error("The check has not finished, so there is no verdict.".into()));
+        };
+        self.session.confirm(replies)?;
+        Ok(outcome.clone())
+    }
+}
+
+fn run(session: &Session, link: Option<&str>, participants: u8) -> Result<Work, Error> {
+    let plain = |participants| Draft::of_program(session.program(), participants);
+    let given = link.map(Link::parse).transpose().map_err(sentence)?;
+    // After the source is edited, the faults may name processes or timers that no longer exist.
+    let carried = given.and_then(|Link { scenario, .. }| {
+        let Draft { protocol, options, program, script, .. } = plain(1);
+        let is_store = scenario.info().script.is_some() && !script.transactions.is_empty();
+        let script = if is_store { scenario.script.clone() } else { script };
+        Draft { protocol, options, program, script, ..scenario.draft() }.build().ok()
+    });
+    let scenario = carried.map_or_else(|| plain(participants).build(), Ok).map_err(sentence)?;
+    let link = Link::new(recorded(scenario)).shareable().ok_or_else(|| {
+        Error(
+            "This run has too many different states to be shown. Use fewer participants or faults."
+                .into(),
+        )
+    })?;
+    Ok(Work::Done(Outcome::Run { link }))
+}
+
+/// Returns the search of every combination of votes with these settings.
+fn every_vote(settings: &str, scenario: Scenario) -> Result<Query, Error> {
+    let mut settings = SearchSettings::parse(settings).map_err(sentence)?;
+    settings.budget.all_votes = true;
+    Ok(settings.of(scenario))
+}
+
+/// Formats an error of the core as a sentence.
+fn sentence(error: impl std::fmt::Display) -> Error {
+    let text = error.to_string();
+    let mut letters = text.chars();
+    let first = letters.next().map(|it| it.to_ascii_uppercase());
+    Error(
+        first
+            .into_iter()
+            .chain(letters)
+            .chain(Some('.').filter(|_| !text.ends_with('.')))
+            .collect(),
+    )
+}

@@ -1,0 +1,64 @@
+//! The languages that have a kit, and the files of a new program.
+
+use serde::{Deserialize, Serialize};
+
+/// A language that has a kit.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Language {
+    /// Python 3.9 or newer.
+    Python,
+    /// JavaScript modules, for Node.js or a browser.
+    JavaScript,
+    /// Go.
+    Go,
+    /// Rust.
+    Rust,
+}
+
+impl Language {
+    /// Returns the extension of source files, without the dot.
+    pub const fn extension(self) -> &'static str {
+        match self {
+            Self::Python => "py",
+            Self::JavaScript => "mjs",
+            Self::Go => "go",
+            Self::Rust => "rs",
+        }
+    }
+
+    /// Returns whether the tasks of the course have starters and answers in this language.
+    pub const fn has_tasks(self) -> bool {
+        matches!(self, Self::Python | Self::JavaScript)
+    }
+
+    /// Returns the source of the kit, which implements the wire protocol.
+    pub const fn kit(self) -> &'static str {
+        match self {
+            Self::Python => include_str!("../kits/python/coordinator.py"),
+            Self::JavaScript => include_str!("../kits/javascript/coordinator.mjs"),
+            Self::Go => include_str!("../kits/go/coordinator.go"),
+            Self::Rust => include_str!("../kits/rust/coordinator.rs"),
+        }
+    }
+
+    /// Returns the source of two-phase commit.
+    pub const fn example(self) -> &'static str {
+        match self {
+            Self::Python => include_str!("../kits/python/2pc.py"),
+            Self::JavaScript => include_str!("../kits/javascript/2pc.mjs"),
+            Self::Go => include_str!("../kits/go/2pc.go"),
+            Self::Rust => include_str!("../kits/rust/2pc.rs"),
+        }
+    }
+
+    /// Returns the name and content of each file of a program whose main file is `main`.
+    pub fn files(self, main: &str) -> Vec<(String, String)> {
+        let named = |stem: &str, text: &str| (format!("{stem}.{}", self.extension()), text.into());
+        let mut files = vec![named("main", main), named("coordinator", self.kit())];
+        if self == Self::Rust {
+            files.push(("Cargo.toml".into(), include_str!("../kits/rust/Cargo.toml.txt").into()));
+        }
+        files
+    }
+}

@@ -1,0 +1,160 @@
+//! The connection to a running program.
+
+mod describe;
+mod determinism;
+mod growth;
+mod table;
+
+use std::sync::Arc;
+
+use coordinator_core::protocol::{Program, ProgramSource, wire};
+use serde_json::{Value, json};
+
+use describe::excerpt;
+use table::Shared;
+
+/// The maximum length of a reply and of the greeting, in bytes.
+const MAX_REPLY: usize = 64 * 1024;
+const MAX_GREETING: usize = 256 * 1024;
+
+/// The reason why a program gets no verdict, as one or more sentences for its author.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{0}")]
+pub struct Error(pub String);
+
+/// A channel to one instance of a program.
+pub trait Transport: Send {
+    /// Sends one request and returns the reply. Neither includes a line ending.
+    ///
+    /// # Errors
+    /// If the program has exited or does not reply in time. The session adds a sentence that names the request.
+    fn exchange(&mut self, line: &str) -> Result<String, Error>;
+}
+
+/// The source file to include in recordings.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Source {
+    /// The one in the program's greeting, if there is one.
+    Declared,
+    /// None.
+    Omitted,
+    /// This one.
+    Given(ProgramSource),
+}
+
+/// A running program and its cached replies. Clones share both.
+///
+/// A result computed with [`Self::program`] is valid only after [`Self::confirm`] has succeeded.
+#[derive(Clone)]
+pub struct Session {
+    table: Arc<Shared>,
+    program: Program,
+    /// The canonical greeting, without its source.
+    greeting: String,
+}
+
+impl Session {
+    /// The maximum length of any line that a program may write, in bytes. A transport need not read more.
+    pub const MAX_LINE: usize = MAX_GREETING;
+
+    /// Greets a program.
+    ///
+    /// # Errors
+    /// If the transport fails, or the greeting is invalid.
+    pub fn start(mut transport: Box<dyn Transport>, source: Source) -> Result<Self, Error> {
+        let (mut greeting, declared) = parse_greeting(&transport.exchange(&hello())?)?;
+        let without_source = wire::canonical(&greeting);
+        greeting["source"] = match source {
+            Source::Declared => declared,
+            Source::Omitted => Value::Null,
+            Source::Given(source) => json!(source),
+        };
+        let table = Arc::new(Shared::new(transport));
+        let program = Program::connected(&greeting, table.clone())
+            .map_err(|why| Error(format!("The program's declarations are invalid. {why}")))?;
+        Ok(Self { table, program, greeting: without_source })
+    }
+
+    /// Returns the program, for use in scenarios.
+    pub const fn program(&self) -> &Program {
+        &self.program
+    }
+
+    /// Returns the number of distinct requests that the program has replied to.
+    pub fn calls(&self) -> usize {
+        self.table.lock().rows.len()
+    }
+
+    /// Checks that the session can continue.
+    ///
+    /// # Errors
+    /// If a request got no valid reply, a limit was reached, or the program is not deterministic.
+    pub fn check(&self) -> Result<(), Error> {
+        self.table.lock().failure.clone().map_or(Ok(()), Err)
+    }
+
+    /// Returns whether the session has failed because the program has too many states, rather than because of an error.
+    pub fn is_at_limit(&self) -> bool {
+        self.table.lock().is_at_limit
+    }
+
+    /// Returns a sentence that names the variable with the most values, if it may be why a search reached a limit.
+    pub fn growth_hint(&self) -> Option<String> {
+        self.table.lock().growth.hint()
+    }
+}
+
+fn hello() -> String {
+    format!(r#"{{"hello":{}}}"#, wire::VERSION)
+}
+
+/// Returns the greeting without its source, and the source.
+fn parse_greeting(line: &str) -> Result<(Value, Value), Error> {
+    let mut greeting = parse_line(line, MAX_GREETING)?;
+    if let Some(error) = greeting.get("error") {
+        let place = greeting["line"].as_u64().map(|line| format!(" at line {line}"));
+        let error = excerpt(error.as_str().unwrap_or_default(), 400);
+        return Err(Error(format!(
+            "The program failed to start{}: {error}",
+            place.unwrap_or_default()
+        )));
+    }
+    let source = greeting.as_object_mut().and_then(|fields| fields.remove("source"));
+    Ok((greeting, source.unwrap_or_default()))
+}
+
+/// Returns the canonical form of the reply to request `id`, without that field, and its value.
+fn parse_reply(line: &str, id: usize) -> Result<(String, Value), Error> {
+    let mut reply = parse_line(line, MAX_REPLY)?;
+    let found = reply.as_object_mut().and_then(|fields| fields.remove("id"));
+    if found != Some(id.into()) {
+        let line = excerpt(line, 80);
+        return Err(Error(format!(
+            "The program wrote `{line}`, which does not have the request's `id`, {id}. Write exactly one line for \
+             each request, and print to standard error."
+        )));
+    }
+    Ok((wire::canonical(&reply), reply))
+}
+
+fn parse_line(line: &str, limit: usize) -> Result<Value, Error> {
+    if line.len() > limit {
+        let limit = limit / 1024;
+        return Err(Error(format!(
+            "The program wrote a line that is longer than the limit of {limit} KiB."
+        )));
+    }
+    let value = serde_json::from_str(line.trim_start_matches('\u{feff}')).ok();
+    value.filter(Value::is_object).ok_or_else(|| {
+        let line = excerpt(line, 80);
+        let line = if line.is_empty() { "an empty line".into() } else { format!("`{line}`") };
+        Error(format!(
+            "The program wrote {line}, which is not a JSON object. Print to standard error instead."
+        ))
+    })
+}
+
+/// Adds an `id` to a request.
+fn numbered(request: &str, id: usize) -> String {
+    format!(r#"{{"id":{id},{}"#, request.strip_prefix('{').unwrap_or(request))
+}

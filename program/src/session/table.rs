@@ -1,0 +1,161 @@
+//! The table of a program's replies, which grows as the core makes new requests.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    mem::replace,
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+};
+
+use coordinator_core::protocol::wire::{Exchange, Replies};
+
+use super::{Error, Transport, describe::situation, growth::Growth, numbered, parse_reply};
+
+/// The maximum number of distinct requests, and the maximum total size of requests and replies.
+const MAX_ROWS: usize = 100_000;
+const MAX_BYTES: usize = 128 << 20;
+/// The maximum number of rows that only speculation has needed.
+const MAX_SPECULATIVE_ROWS: usize = 30_000;
+
+/// A [`Table`] that a [`Program`](coordinator_core::protocol::Program) can share.
+pub(super) struct Shared(Mutex<Table>);
+
+pub(super) struct Table {
+    transport: Box<dyn Transport>,
+    /// The exchanges, oldest first. The index of a row is the `id` of its request.
+    pub(super) rows: Vec<Exchange>,
+    index: BTreeMap<Arc<str>, usize>,
+    bytes: usize,
+    /// The number of rows that a fresh instance of the program has confirmed.
+    pub(super) confirmed: usize,
+    /// The first error. The program gets no requests after it.
+    pub(super) failure: Option<Error>,
+    pub(super) is_at_limit: bool,
+    misses: u32,
+    /// The rows used since recording began.
+    recorded: Option<BTreeSet<usize>>,
+    /// During speculation, whether no reply has been withheld so far.
+    speculation: Option<bool>,
+    /// The rows that only speculation has needed. They do not count towards `growth`.
+    speculative: BTreeSet<usize>,
+    pub(super) growth: Growth,
+    speculative_growth: Growth,
+}
+
+impl Shared {
+    pub(super) fn new(transport: Box<dyn Transport>) -> Self {
+        Self(Mutex::new(Table {
+            transport,
+            rows: Vec::new(),
+            index: BTreeMap::new(),
+            bytes: 0,
+            confirmed: 0,
+            failure: None,
+            is_at_limit: false,
+            misses: 0,
+            recorded: None,
+            speculation: None,
+            speculative: BTreeSet::new(),
+            growth: Growth::default(),
+            speculative_growth: Growth::default(),
+        }))
+    }
+
+    pub(super) fn lock(&self) -> MutexGuard<'_, Table> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Table {
+    fn row(&mut self, request: &str) -> Option<usize> {
+        if self.failure.is_some() {
+            return None;
+        }
+        let row = self.index.get(request).copied().or_else(|| self.add(request))?;
+        if self.speculation.is_none() && self.speculative.remove(&row) {
+            let reply = serde_json::from_str(&self.rows[row].1).unwrap_or_default();
+            self.growth.observe(request, &reply);
+        }
+        if let Some(why) = self.growth.exceeded() {
+            return self.stop_at_limit(why);
+        }
+        Some(row)
+    }
+
+    /// Sends a new request to the program.
+    fn add(&mut self, request: &str) -> Option<usize> {
+        let is_full = self.rows.len() >= MAX_ROWS || self.bytes > MAX_BYTES;
+        if self.speculation.is_some() {
+            let is_spent = self.speculative.len() >= MAX_SPECULATIVE_ROWS;
+            if is_full || is_spent || self.speculative_growth.exceeded().is_some() {
+                return None;
+            }
+        } else if is_full {
+            let hint =
+                self.growth.hint().unwrap_or_else(|| "Use fewer participants or faults.".into());
+            return self.stop_at_limit(format!(
+                "The program has too many states: the limit is {MAX_ROWS} distinct requests or {} MiB. {hint}",
+                MAX_BYTES >> 20
+            ));
+        }
+        let row = self.rows.len();
+        let line = self.transport.exchange(&numbered(request, row));
+        let (text, reply) = match line.and_then(|line| parse_reply(&line, row)) {
+            Ok(reply) => reply,
+            Err(Error(why)) => {
+                self.failure =
+                    Some(Error(format!("{why} This happened when {}.", situation(request))));
+                return None;
+            }
+        };
+        if self.speculation.is_some() {
+            self.speculative.insert(row);
+            self.speculative_growth.observe(request, &reply);
+        } else {
+            self.growth.observe(request, &reply);
+        }
+        self.bytes += request.len() + text.len();
+        self.rows.push((request.into(), text.into()));
+        self.index.insert(self.rows[row].0.clone(), row);
+        Some(row)
+    }
+
+    fn stop_at_limit(&mut self, why: String) -> Option<usize> {
+        (self.failure, self.is_at_limit) = (Some(Error(why)), true);
+        None
+    }
+}
+
+impl Replies for Shared {
+    fn reply(&self, request: &str) -> Option<Arc<str>> {
+        let mut table = self.lock();
+        let Some(row) = table.row(request) else {
+            match &mut table.speculation {
+                Some(is_complete) => *is_complete = false,
+                None => table.misses = table.misses.saturating_add(1),
+            }
+            return None;
+        };
+        if let Some(recorded) = &mut table.recorded {
+            recorded.insert(row);
+        }
+        Some(table.rows[row].1.clone())
+    }
+
+    fn misses(&self) -> u32 {
+        self.lock().misses
+    }
+
+    fn record(&self, work: &mut dyn FnMut()) -> Vec<Exchange> {
+        self.lock().recorded = Some(BTreeSet::new());
+        work();
+        let mut table = self.lock();
+        let rows = table.recorded.take().unwrap_or_default();
+        rows.into_iter().map(|row| table.rows[row].clone()).collect()
+    }
+
+    fn speculate(&self, work: &mut dyn FnMut()) -> bool {
+        let outer = self.lock().speculation.replace(true);
+        work();
+        replace(&mut self.lock().speculation, outer) == Some(true)
+    }
+}

@@ -1,0 +1,182 @@
+//! The programming tasks of the course, which are defined by the files in `tasks/`.
+
+use std::sync::LazyLock;
+
+use coordinator_core::protocol::ProtocolFamily;
+use include_dir::{Dir, include_dir};
+use serde::{Deserialize, Serialize};
+
+use crate::{Error, Language};
+
+static FILES: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/tasks");
+
+static TASKS: LazyLock<Vec<Task>> = LazyLock::new(|| {
+    let files = FILES.files().filter(|it| it.path().extension().is_some_and(|it| it == "toml"));
+    let parse = |text| Task::parse(text).expect("a test parses every task");
+    let mut tasks: Vec<Task> = files.filter_map(|it| it.contents_utf8()).map(parse).collect();
+    tasks.sort_by_key(|task| task.number);
+    tasks
+});
+
+/// A specification, and the checks that a program must pass.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Task {
+    /// The task's number in the course.
+    pub number: u8,
+    /// The name of the lesson's page.
+    pub page: String,
+    /// The title of the exercise.
+    pub title: String,
+    /// The judge that a solution must declare: `commit`, `saga` or `store`. Any judge is accepted by default.
+    pub judge: Option<String>,
+    /// The file name of the starter, without its extension.
+    pub starter: String,
+    /// The file name of the model answer, without its extension.
+    pub answer: String,
+    /// The task whose solution a learner can start from.
+    pub continues: Option<u8>,
+    /// The task whose solution the [baseline](TaskCheck::baseline) checks apply to.
+    pub baseline: Option<u8>,
+    /// The specification, in Markdown.
+    pub specification: String,
+    /// The checks, in the order in which they run.
+    pub checks: Vec<TaskCheck>,
+    /// The hints for failed checks.
+    #[serde(default)]
+    pub hints: Vec<Hint>,
+    /// Plausible mistakes, which tests apply to the model answer.
+    #[serde(default)]
+    pub wrong: Vec<WrongAnswer>,
+}
+
+/// A search, or a count of the costs of a run without faults.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct TaskCheck {
+    /// A short id.
+    pub name: String,
+    /// The requirement, as shown to the learner.
+    pub say: String,
+    /// The search settings, in the format of Check's URL. A check without them counts costs.
+    pub query: Option<String>,
+    /// Whether a run must reach the goal. Otherwise, none may.
+    #[serde(default)]
+    pub finds: bool,
+    /// The numbers of participants to check.
+    #[serde(default = "two")]
+    pub participants: Vec<u8>,
+    /// Whether the check applies to the program that the learner's is compared with: an earlier solution, or else the
+    /// built-in two-phase commit.
+    #[serde(default)]
+    pub baseline: bool,
+    /// The transactions of a key-value store.
+    pub script: Option<String>,
+    /// The maximum number of messages in a run without faults.
+    pub max_messages: Option<u32>,
+    /// The maximum number of forced writes in a run without faults.
+    pub max_forced_writes: Option<u32>,
+}
+
+fn two() -> Vec<u8> {
+    vec![2]
+}
+
+/// Advice for one kind of failure, in increasing detail.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Hint {
+    /// The name of the failed check, or the [cause](crate::CheckOutcome::because) of its failure.
+    pub when: String,
+    /// The role that must crash first in the counterexample. `None` matches any run.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub crashed: Option<String>,
+    /// A leading question.
+    pub nudge: Option<String>,
+    /// A hint about where to look.
+    pub point: Option<String>,
+    /// The action to take.
+    pub act: Option<String>,
+}
+
+/// Edits that introduce a mistake into the model answer, and the failure that they cause.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct WrongAnswer {
+    /// A description of the mistake.
+    pub why: String,
+    /// The name of the check that fails.
+    pub check: String,
+    /// The [cause](crate::CheckOutcome::because) of the failure.
+    pub because: String,
+    /// Each text to replace in the Python answer, with its replacement.
+    pub python: Vec<(String, String)>,
+    /// Each text to replace in the JavaScript answer, with its replacement.
+    pub javascript: Vec<(String, String)>,
+}
+
+impl Task {
+    /// Returns the tasks of the course, in order.
+    pub fn all() -> &'static [Self] {
+        &TASKS
+    }
+
+    /// Returns a task of the course.
+    ///
+    /// # Errors
+    /// If no task has this number.
+    pub fn numbered(number: u8) -> Result<&'static Self, Error> {
+        Self::all().iter().find(|task| task.number == number).ok_or_else(|| {
+            Error(format!("There is no task {number}; the tasks are 1 to {}.", Self::all().len()))
+        })
+    }
+
+    /// Parses a task file.
+    ///
+    /// # Errors
+    /// If the text is not a task, or the task checks nothing.
+    pub fn parse(text: &str) -> Result<Self, Error> {
+        let task: Self = toml::from_str(text).map_err(|error| {
+            let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
+            Error(format!("Line {} of the task: {}", before.split('\n').count(), error.message()))
+        })?;
+        if task.checks.iter().all(|it| it.baseline)
+            || task.checks.iter().any(|it| it.participants.is_empty())
+        {
+            return Err(Error(
+                "A task needs a check, and each check needs a number of `participants`.".into(),
+            ));
+        }
+        if task.judge.is_some() && task.judge().is_none() {
+            return Err(Error("The task's `judge` must be `commit`, `saga` or `store`.".into()));
+        }
+        Ok(task)
+    }
+
+    /// Returns the name and the protocol family of the required judge.
+    pub(crate) fn judge(&self) -> Option<(&str, ProtocolFamily)> {
+        let name = self.judge.as_deref()?;
+        let family = match name {
+            "commit" => ProtocolFamily::AtomicCommit,
+            "saga" => ProtocolFamily::Saga,
+            "store" => ProtocolFamily::Transactions,
+            _ => return None,
+        };
+        Some((name, family))
+    }
+
+    /// Returns the source of the starter. It is empty unless the language [has tasks](Language::has_tasks).
+    pub fn starter(&self, language: Language) -> &'static str {
+        file(&self.starter, language)
+    }
+
+    /// Returns the source of the model answer. It is empty unless the language [has tasks](Language::has_tasks).
+    pub fn answer(&self, language: Language) -> &'static str {
+        file(&self.answer, language)
+    }
+}
+
+fn file(stem: &str, language: Language) -> &'static str {
+    let file = FILES.get_file(format!("{stem}.{}", language.extension()));
+    file.and_then(|it| it.contents_utf8()).unwrap_or_default()
+}
