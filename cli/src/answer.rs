@@ -130,7 +130,7 @@ fn complaint(sentence: &str) -> String {
 }
 
 /// Writes to standard error. Failures are ignored because they cannot be reported.
-fn tell(text: &str) {
+pub(crate) fn tell(text: &str) {
     let _ = write(io::stderr().lock(), text);
 }
 

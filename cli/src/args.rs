@@ -3,6 +3,7 @@
 mod conflicts;
 pub(crate) mod lab;
 mod participants;
+pub(crate) mod program;
 pub(crate) mod search;
 
 use std::{ops::Range, path::PathBuf};
@@ -167,6 +168,9 @@ pub(crate) enum Command {
     /// Checks, runs and formats your own protocols, written in the Lab language.
     #[command(subcommand)]
     Lab(lab::Lab),
+    /// Checks and runs your own protocols, written in Python, JavaScript or any other language.
+    #[command(subcommand)]
+    Program(program::Program),
     /// Prints a completion script for a shell.
     #[command(
         after_help = "For Bash, add this to ~/.bashrc: eval \"$(coordinator completions bash)\""

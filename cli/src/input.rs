@@ -87,11 +87,18 @@ pub(crate) fn with_lines(scenario: &Scenario, lines: &[String]) -> Result<Scenar
         text += &line.replace('\n', " ");
         text.push('\n');
     }
-    Scenario::from_text(&text).map_err(|why| match why {
+    let changed = Scenario::from_text(&text).map_err(|why| match why {
         // Its number is that of a line which no user has written.
         TextError::Line { why, .. } => Problem::new(why),
         why => Problem::new(why),
-    })
+    })?;
+    // The text cannot hold the connection to a running program.
+    match scenario.program.as_ref().filter(|it| it.is_external()) {
+        Some(program) => Draft { program: Some(program.clone()), ..changed.draft() }
+            .build()
+            .map_err(Problem::new),
+        None => Ok(changed),
+    }
 }
 
 /// Reads a text file, or standard input if it is called `-`.

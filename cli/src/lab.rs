@@ -1,6 +1,6 @@
 //! `coordinator lab`: commands for programs written in the Lab's language.
 
-mod story;
+pub(crate) mod story;
 
 use std::{
     fmt::{Display, Write},

@@ -16,6 +16,7 @@ mod export;
 mod input;
 mod lab;
 mod list;
+mod program;
 mod progress;
 mod run;
 mod shrink;
@@ -55,6 +56,7 @@ fn execute(args: &Args) -> Result<Answer, Problem> {
         Command::Table(args) => table::table(args, base),
         Command::Spec(args) => spec::spec(args),
         Command::Lab(command) => lab::lab(command, base),
+        Command::Program(command) => program::program(command, base),
         Command::Completions { shell } => Ok(completions::completions(*shell)),
     }
 }

@@ -1,4 +1,4 @@
-//! The steps of the run that `lab check` found, cut to the part that explains the result.
+//! The steps of the run that a check of a program found, cut to the part that explains the result.
 
 use std::{collections::BTreeSet, fmt::Write};
 
@@ -7,6 +7,7 @@ use coordinator_core::{
     explore::Witness,
     num::bounded,
     report::Step,
+    scenario::Scenario,
     simulate::simulate,
     trace::{End, Trace},
 };
@@ -17,7 +18,7 @@ use serde::Serialize;
 const MAX_ENDLESS_STEPS: usize = 200;
 
 #[derive(Default, Serialize)]
-pub(super) struct Story {
+pub(crate) struct Story {
     #[serde(rename = "story")]
     steps: Vec<Step>,
     /// Whether the run never ends, and `steps` is only its beginning.
@@ -29,17 +30,22 @@ pub(super) struct Story {
 
 impl Story {
     /// Returns the steps up to the one that shows the goal or violates the named property.
-    pub(super) fn of(witness: &Witness) -> Self {
-        let trace = simulate(&witness.scenario);
-        let violation = || witness.property.map(|id| first_violation(&trace, id));
-        let shown = witness.cursor.or_else(violation).unwrap_or(trace.len());
+    pub(crate) fn of(witness: &Witness) -> Self {
+        Self::until(&witness.scenario, witness.cursor, witness.property)
+    }
+
+    /// Returns the steps of a run up to a cursor, or else up to the first violation of a property.
+    pub(crate) fn until(scenario: &Scenario, cursor: Option<u32>, property: Option<&str>) -> Self {
+        let trace = simulate(scenario);
+        let violation = || property.map(|id| first_violation(&trace, id));
+        let shown = cursor.or_else(violation).unwrap_or(trace.len());
         let endless = shown == trace.len() && trace.end != End::Quiet;
         let printed = if endless { before_repetition(&trace) } else { shown };
         Self { steps: (0..shown).map(|step| Step::of(&trace, step)).collect(), endless, printed }
     }
 
     /// Formats the steps as a table with their source lines.
-    pub(super) fn text(&self) -> String {
+    pub(crate) fn text(&self) -> String {
         let mut text = String::new();
         if !self.steps.is_empty() {
             text.push_str("\n  step  line\n");

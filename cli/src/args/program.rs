@@ -1,0 +1,162 @@
+//! The arguments of the commands for programs in any language.
+
+use std::{ffi::OsString, path::PathBuf};
+
+use clap::{Args as Arguments, Subcommand, ValueEnum, value_parser};
+use coordinator_core::fault::BUDGET_KINDS;
+use coordinator_program::Language;
+
+use super::{
+    ASSERT, EXIT_STATUS, FINE_OR_BAD, Judging, Participants,
+    search::{CHECK_STATUS, Settings},
+};
+
+const CHECK: &str = "\
+Starts COMMAND and searches every schedule within the fault budget. Options, goals, defaults and the verdict table \
+are the same as in `coordinator lab check`. Before any verdict, COMMAND is started a second time and must give the \
+same replies. COMMAND is not sandboxed, and its standard error is shown.
+
+  coordinator program check --crashes 1 --recoveries 1 -- python3 mine/main.py
+  coordinator program check --task 2 -- python3 task2/main.py
+
+With --task, the task's own checks run instead, and the status is 0 if they all pass. Tasks 7 and 9 compare your \
+program with two-phase commit. To use yours instead of the built-in one, add its command after a second `--`.
+
+JSON: as `coordinator check`, and story and endless as in `lab check`, and calls (the number of distinct requests). \
+With --task: task, an object of number, passed and checks (array of {name, say, baseline, result (passed, failed, \
+inconclusive or skipped), because, why, link, hints}).";
+
+const RUN: &str = "\
+Simulates one run and shows the source line of each step. EVENT is a line of a scenario file, such as \
+'just before C\u{27}s 1st log write: crash C' or 'at tick 200: recover C'.
+
+JSON: as `coordinator run`; each step of story has its line.";
+
+const NEW: &str = "\
+Writes a main file and its kit, and prints the command that checks them. No existing file is overwritten.
+
+  coordinator program new 2pc --language python --output mine
+  coordinator program new --task 2 --language javascript --output task2";
+
+/// A subcommand of `program`.
+#[derive(Debug, Subcommand)]
+pub(crate) enum Program {
+    /// Searches every schedule of a program, or runs the checks of a task.
+    Check(Check),
+    /// Runs a program and shows the source line of each step.
+    Run(Run),
+    /// Writes a working example, or the starter of a task.
+    New(New),
+}
+
+#[derive(Debug, Arguments)]
+#[command(allow_negative_numbers = true, after_help = format!("{CHECK}\n\n{CHECK_STATUS}"))]
+pub(crate) struct Check {
+    /// Runs the checks of this task of the course, or of this task file.
+    #[arg(long, value_name = "NUMBER|FILE", conflicts_with_all = search_flags())]
+    pub(crate) task: Option<String>,
+    #[command(flatten)]
+    pub(crate) settings: Settings,
+    /// Saves the run found as a scenario file, which must not exist.
+    #[arg(long, value_name = "FILE")]
+    pub(crate) output: Option<PathBuf>,
+    /// Prints JSON.
+    #[arg(long)]
+    pub(crate) json: bool,
+    #[command(flatten)]
+    pub(crate) launch: Launch,
+}
+
+/// Returns the ids of the flags that a task sets by itself.
+fn search_flags() -> impl Iterator<Item = &'static str> {
+    let flags = "count votes partial-cuts timeouts total-failure timing grain symmetry memory unbounded \
+                 no_reduction goal skip expect output";
+    flags.split_whitespace().chain(BUDGET_KINDS.iter().map(|info| info.id))
+}
+
+#[derive(Debug, Arguments)]
+#[command(allow_negative_numbers = true, after_help = format!("{RUN}\n\n{ASSERT}\n\n{EXIT_STATUS}"))]
+pub(crate) struct Run {
+    #[command(flatten)]
+    pub(crate) participants: Participants,
+    /// Injects a fault, written as `trigger: fault`. Can be repeated.
+    #[arg(long, value_name = "EVENT")]
+    pub(crate) with: Vec<String>,
+    #[command(flatten)]
+    pub(crate) judging: Judging,
+    #[command(flatten)]
+    pub(crate) launch: Launch,
+}
+
+/// How to start a program and talk to it.
+#[derive(Debug, Arguments)]
+pub(crate) struct Launch {
+    /// Prints every request and reply on standard error.
+    #[arg(long)]
+    pub(crate) trace_wire: bool,
+    /// Leaves the source out of links and saved runs. They still contain the values of variables.
+    #[arg(long)]
+    pub(crate) no_source: bool,
+    /// The time that the program may take to start.
+    #[arg(long, value_name = "SECONDS", default_value = "30", value_parser = value_parser!(u16).range(1..))]
+    pub(crate) greeting_timeout: u16,
+    /// The time that the program may take for one reply.
+    #[arg(long, value_name = "SECONDS", default_value = "2", value_parser = value_parser!(u16).range(1..))]
+    pub(crate) reply_timeout: u16,
+    /// The command that starts the program, such as `python3 main.py`.
+    #[arg(last = true, required = true, value_name = "COMMAND")]
+    pub(crate) command: Vec<OsString>,
+}
+
+#[derive(Debug, Arguments)]
+#[command(after_help = format!("{NEW}\n\n{FINE_OR_BAD}"))]
+pub(crate) struct New {
+    /// The example to write.
+    #[arg(
+        value_enum,
+        ignore_case = true,
+        required_unless_present = "task",
+        conflicts_with = "task"
+    )]
+    pub(crate) example: Option<Example>,
+    /// Writes the starter of this task of the course.
+    #[arg(long, value_name = "NUMBER")]
+    pub(crate) task: Option<u8>,
+    /// Writes the task's model answer instead of its starter.
+    #[arg(long, requires = "task", conflicts_with = "example")]
+    pub(crate) answer: bool,
+    /// The language. Tasks are available in Python and JavaScript.
+    #[arg(long, value_enum, ignore_case = true, default_value = "python")]
+    pub(crate) language: LanguageName,
+    /// The folder to write to, which is created if necessary.
+    #[arg(long, value_name = "FOLDER")]
+    pub(crate) output: PathBuf,
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+pub(crate) enum Example {
+    /// Two-phase commit with recovery.
+    #[value(name = "2pc")]
+    TwoPhaseCommit,
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+pub(crate) enum LanguageName {
+    #[value(alias = "py")]
+    Python,
+    #[value(alias = "js")]
+    Javascript,
+    Go,
+    Rust,
+}
+
+impl From<LanguageName> for Language {
+    fn from(name: LanguageName) -> Self {
+        match name {
+            LanguageName::Python => Self::Python,
+            LanguageName::Javascript => Self::JavaScript,
+            LanguageName::Go => Self::Go,
+            LanguageName::Rust => Self::Rust,
+        }
+    }
+}

@@ -1,0 +1,179 @@
+//! `coordinator program`: commands for programs in any language, which run as child processes.
+
+mod child;
+mod new;
+mod pipe;
+mod task;
+
+use std::{ffi::OsString, fs::File, io::Write, path::Path};
+
+use coordinator_core::{
+    explore::{Exploration, QueryResult},
+    report::SearchResult,
+    scenario::{Draft, Link, Scenario},
+    simulate::recorded,
+};
+use coordinator_program::{Error, Session, Source, Transport};
+use serde::Serialize;
+
+use crate::{
+    answer::{Answer, Problem, json},
+    args::program::{self as args, Launch},
+    base_url::BaseUrl,
+    check,
+    input::{self, Origin},
+    lab::story::Story,
+    run,
+};
+use pipe::{Instance, Pipe};
+
+/// Runs a `program` subcommand.
+pub(crate) fn program(command: &args::Program, base: &BaseUrl) -> Result<Answer, Problem> {
+    match command {
+        args::Program::Check(args @ args::Check { task: Some(name), .. }) => {
+            task::check(name, args, base)
+        }
+        args::Program::Check(args) => {
+            Connection::with(&args.launch, &args.launch.command, |it| check(it, args, base))
+        }
+        args::Program::Run(args) => {
+            Connection::with(&args.launch, &args.launch.command, |it| play(it, args, base))
+        }
+        args::Program::New(args) => new::new(args),
+    }
+}
+
+impl From<Error> for Problem {
+    fn from(error: Error) -> Self {
+        Self::new(error)
+    }
+}
+
+/// A running program, and the command that starts another instance of it.
+struct Connection<'a> {
+    session: Session,
+    launch: &'a Launch,
+    command: &'a [OsString],
+}
+
+impl<'a> Connection<'a> {
+    fn start(launch: &'a Launch, command: &'a [OsString]) -> Result<Self, Error> {
+        let source = if launch.no_source { Source::Omitted } else { Source::Declared };
+        let pipe = Pipe::start(launch, command, Instance::First)?;
+        Ok(Self { session: Session::start(Box::new(pipe), source)?, launch, command })
+    }
+
+    /// Runs a command on a program. If the program has too many states, the result is inconclusive.
+    fn with(
+        launch: &'a Launch,
+        command: &'a [OsString],
+        work: impl FnOnce(&Self) -> Result<Answer, Problem>,
+    ) -> Result<Answer, Problem> {
+        let connection = Self::start(launch, command)?;
+        let answer = work(&connection);
+        match connection.session.check() {
+            Err(why) if connection.session.is_at_limit() => Ok(Answer::inconclusive(why)),
+            checked => checked.map_err(Problem::from).and(answer),
+        }
+    }
+
+    /// Returns the replies of a fresh instance to the requests made so far.
+    fn replies_again(&self) -> Result<Vec<String>, Error> {
+        self.session.check()?;
+        let mut pipe = Pipe::start(self.launch, self.command, Instance::Second)?;
+        let replies = self.session.questions().into_iter().map(|request| pipe.exchange(&request));
+        replies.collect::<Result<_, _>>().map_err(|Error(why)| {
+            Error(format!("The program failed when it was started again to check that it is deterministic. {why}"))
+        })
+    }
+
+    fn confirm(&self) -> Result<(), Error> {
+        self.session.confirm(&self.replies_again()?)
+    }
+
+    /// Returns the failure-free run at the default size.
+    fn scenario(&self) -> Result<Scenario, Problem> {
+        let program = self.session.program();
+        let participants = if program.info().script.is_some() { 2 } else { input::PARTICIPANTS };
+        Draft::of_program(program, participants).build().map_err(Problem::new)
+    }
+}
+
+#[derive(Serialize)]
+struct Checked {
+    #[serde(flatten)]
+    search: check::Report,
+    #[serde(flatten)]
+    story: Story,
+    calls: usize,
+}
+
+fn check(
+    connection: &Connection<'_>,
+    args: &args::Check,
+    base: &BaseUrl,
+) -> Result<Answer, Problem> {
+    let session = &connection.session;
+    let query = args.settings.query(&connection.scenario()?, Origin::Lab)?;
+    session.check_reports(&query.scenario)?;
+    let (search, mut check) = check::Report::of(&query, args.settings.method(), base)?;
+    connection.confirm()?;
+    let witness = match check.answer() {
+        QueryResult::Found(witness) => Some(witness),
+        _ => None,
+    };
+    let story = witness.as_deref().map(Story::of).unwrap_or_default();
+    let checked = Checked { search, story, calls: session.calls() };
+    let text = if args.json {
+        json(&checked)
+    } else {
+        checked.text(witness.as_ref().map(|it| &it.scenario))
+    };
+    let mut answer = checked.search.answer(text, args.settings.expect);
+    if checked.search.check.search.result == SearchResult::Limit {
+        answer.note = session.growth_hint();
+    }
+    if let (Some(path), Some(witness)) = (&args.output, witness) {
+        create(path, &witness.scenario.to_json())?;
+    }
+    Ok(answer)
+}
+
+impl Checked {
+    fn text(&self, found: Option<&Scenario>) -> String {
+        // The links are long, so only that of the run shown is printed. JSON has them all.
+        let lines = self.search.text();
+        let lines =
+            lines.split_inclusive('\n').filter(|line| !line.trim_start().starts_with("Run: "));
+        let mut text: String = lines.collect();
+        text += &self.story.text();
+        if let Some(scenario) = found {
+            text += &invitation(scenario, self.search.check.search.link.as_deref());
+        }
+        text
+    }
+}
+
+/// Returns the paragraph that links to a run, and says what the link reveals.
+fn invitation(scenario: &Scenario, link: Option<&str>) -> String {
+    let Some(link) = link else {
+        return "\nThis run is too long for a link. Use --output to save it as a file.\n".into();
+    };
+    let has_source = scenario.program.as_ref().is_some_and(|it| it.source().is_some());
+    let content =
+        if has_source { "your source (--no-source omits it)" } else { "the values of variables" };
+    format!("\nThis link opens the run in a browser. It contains {content}.\n{link}\n")
+}
+
+fn play(connection: &Connection<'_>, args: &args::Run, base: &BaseUrl) -> Result<Answer, Problem> {
+    let scenario = args.participants.for_run(&connection.scenario()?)?;
+    let scenario = recorded(input::with_lines(&scenario, &args.with)?);
+    connection.confirm()?;
+    run::judge(Link::new(scenario), &args.judging, base)
+}
+
+/// Writes a file that must not exist yet.
+fn create(path: &Path, text: &str) -> Result<(), Problem> {
+    let written = File::create_new(path).and_then(|mut file| file.write_all(text.as_bytes()));
+    written.map_err(|why| Problem::new(format_args!("cannot write `{}`: {why}", path.display())))
+}

@@ -1,0 +1,104 @@
+//! A child process that never outlives this one.
+//!
+//! On Unix, the child leads its own process group, so that the processes it starts (as `go run` does) are stopped too.
+//! The terminal's signals do not reach that group, so a signal that ends this process stops the group first.
+
+use std::{
+    io,
+    process::{self, ChildStdin, ChildStdout, Command, ExitStatus},
+};
+
+/// A child process, which is stopped when this is dropped.
+pub(super) struct Child(Option<process::Child>);
+
+impl Child {
+    /// Starts a command whose standard input and output are piped.
+    pub(super) fn spawn(mut command: Command) -> io::Result<(Self, ChildStdin, ChildStdout)> {
+        let mut child = group::spawn(&mut command)?;
+        let pipes = child.stdin.take().zip(child.stdout.take());
+        let child = Self(Some(child));
+        let (input, output) = pipes.ok_or(io::ErrorKind::BrokenPipe)?;
+        Ok((child, input, output))
+    }
+
+    /// Kills the child and its group. Returns its exit status the first time.
+    pub(super) fn stop(&mut self) -> Option<ExitStatus> {
+        let mut child = self.0.take()?;
+        group::kill(&child);
+        // This fails only if the child has already exited.
+        let _ = child.kill();
+        child.wait().ok()
+    }
+}
+
+impl Drop for Child {
+    fn drop(&mut self) {
+        self.stop();
+    }
+}
+
+#[cfg(unix)]
+mod group {
+    use std::{
+        io,
+        os::unix::process::CommandExt,
+        process::{Child, Command},
+        sync::{Mutex, MutexGuard, Once, PoisonError},
+        thread,
+    };
+
+    use rustix::process::{Pid, Signal, kill_process_group};
+    use signal_hook::{
+        consts::{SIGHUP, SIGINT, SIGQUIT, SIGTERM},
+        iterator::Signals,
+        low_level::emulate_default_handler,
+    };
+
+    fn running() -> MutexGuard<'static, Vec<Pid>> {
+        static GROUPS: Mutex<Vec<Pid>> = Mutex::new(Vec::new());
+        GROUPS.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(super) fn spawn(command: &mut Command) -> io::Result<Child> {
+        static WATCH: Once = Once::new();
+        WATCH.call_once(watch_signals);
+        // The lock is taken first, so that a signal cannot miss the new group.
+        let mut groups = running();
+        let child = command.process_group(0).spawn()?;
+        groups.push(Pid::from_child(&child));
+        Ok(child)
+    }
+
+    pub(super) fn kill(child: &Child) {
+        let group = Pid::from_child(child);
+        let _ = kill_process_group(group, Signal::KILL);
+        running().retain(|it| *it != group);
+    }
+
+    fn watch_signals() {
+        let Ok(mut signals) = Signals::new([SIGHUP, SIGINT, SIGQUIT, SIGTERM]) else { return };
+        thread::spawn(move || {
+            for signal in &mut signals {
+                let groups = running();
+                for group in groups.iter() {
+                    let _ = kill_process_group(*group, Signal::KILL);
+                }
+                let _ = emulate_default_handler(signal);
+            }
+        });
+    }
+}
+
+#[cfg(not(unix))]
+mod group {
+    use std::{
+        io,
+        process::{Child, Command},
+    };
+
+    pub(super) fn spawn(command: &mut Command) -> io::Result<Child> {
+        command.spawn()
+    }
+
+    pub(super) const fn kill(_child: &Child) {}
+}

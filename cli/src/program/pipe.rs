@@ -1,0 +1,134 @@
+//! Exchanges JSON lines with a child process, within time and size limits.
+
+use std::{
+    ffi::OsString,
+    io::{self, BufRead, BufReader, ErrorKind, Read, Write},
+    process::{ChildStdin, ChildStdout, Command, Stdio},
+    sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel},
+    thread,
+    time::Duration,
+};
+
+use coordinator_program::{Error, Session, Transport};
+
+use super::child::Child;
+use crate::{answer::tell, args::program::Launch};
+
+/// Which of a program's two instances to start.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Instance {
+    First,
+    /// The one for the determinism check. Its standard error is discarded, because it repeats the first one's.
+    Second,
+}
+
+/// The pipes to a child process, which is stopped when this is dropped.
+pub(super) struct Pipe {
+    child: Child,
+    requests: Sender<String>,
+    replies: Receiver<String>,
+    /// The time limit for the next reply and for later ones, in seconds.
+    timeouts: (u16, u16),
+    is_greeted: bool,
+    is_traced: bool,
+}
+
+impl Pipe {
+    pub(super) fn start(
+        launch: &Launch,
+        words: &[OsString],
+        instance: Instance,
+    ) -> Result<Self, Error> {
+        let Some((program, arguments)) = words.split_first() else {
+            return Err(Error("Expected a command after `--`, such as `python3 main.py`.".into()));
+        };
+        let mut command = Command::new(program);
+        command.args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped());
+        // Different seeds expose a loop over a set, and fixed ones make the result repeatable.
+        match instance {
+            Instance::First => command.env("PYTHONHASHSEED", "1"),
+            Instance::Second => command.env("PYTHONHASHSEED", "3").stderr(Stdio::null()),
+        };
+        let name = program.to_string_lossy();
+        let (child, input, output) = Child::spawn(command).map_err(|why| match why.kind() {
+            ErrorKind::NotFound => Error(format!(
+                "Cannot find the command `{name}`. Install it, or give its full path."
+            )),
+            _ => Error(format!("Cannot start `{name}`: {why}.")),
+        })?;
+        let ((requests, pending), (sender, replies)) = (channel(), channel());
+        // A blocked read or write has no time limit, so both happen on a thread that can be abandoned.
+        thread::spawn(move || relay(input, output, &pending, &sender));
+        Ok(Self {
+            child,
+            requests,
+            replies,
+            timeouts: (launch.greeting_timeout, launch.reply_timeout),
+            is_greeted: false,
+            is_traced: launch.trace_wire && instance == Instance::First,
+        })
+    }
+
+    fn trace(&self, direction: char, line: &str) {
+        if self.is_traced {
+            tell(&format!("{direction} {line}\n"));
+        }
+    }
+}
+
+impl Transport for Pipe {
+    fn exchange(&mut self, line: &str) -> Result<String, Error> {
+        let (seconds, awaited, flag) = if std::mem::replace(&mut self.is_greeted, true) {
+            (self.timeouts.1, "reply", "--reply-timeout")
+        } else {
+            (self.timeouts.0, "send its greeting", "--greeting-timeout")
+        };
+        self.trace('>', line);
+        // If the relay has ended, receiving fails too.
+        let _ = self.requests.send(format!("{line}\n"));
+        match self.replies.recv_timeout(Duration::from_secs(seconds.into())) {
+            Ok(reply) => {
+                self.trace('<', &reply);
+                Ok(reply)
+            }
+            Err(RecvTimeoutError::Timeout) => {
+                self.child.stop();
+                Err(Error(format!(
+                    "The program did not {awaited} within {seconds} s. Look for an endless loop or for output that \
+                     is not flushed, or raise {flag}."
+                )))
+            }
+            Err(RecvTimeoutError::Disconnected) => {
+                let ending = match self.child.stop().and_then(|status| status.code()) {
+                    Some(code) => format!("exited with status {code}"),
+                    None => "stopped or closed its output".into(),
+                };
+                Err(Error(format!(
+                    "The program {ending} before it could {awaited}. Any error that it printed is above."
+                )))
+            }
+        }
+    }
+}
+
+/// Writes each request and reads one line in reply, until either side closes.
+fn relay(
+    mut input: ChildStdin,
+    output: ChildStdout,
+    requests: &Receiver<String>,
+    replies: &Sender<String>,
+) -> io::Result<()> {
+    let mut output = BufReader::new(output);
+    for request in requests {
+        // A child that has exited may still have written the reason.
+        let _ = input.write_all(request.as_bytes());
+        let mut line = Vec::new();
+        // The session rejects a line that is cut off here, because it is too long.
+        (&mut output).take(Session::MAX_LINE as u64 + 3).read_until(b'\n', &mut line)?;
+        let text = String::from_utf8_lossy(&line);
+        if line.is_empty() || replies.send(text.trim_end_matches(['\r', '\n']).into()).is_err() {
+            break;
+        }
+    }
+    Ok(())
+}

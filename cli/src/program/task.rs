@@ -1,0 +1,87 @@
+//! `coordinator program check --task`: runs the checks of a task.
+
+use std::fmt::Write;
+
+use coordinator_core::scenario::Link;
+use coordinator_program::{CheckOutcome, CheckResult, Error, Job, Outcome, Task, TaskOutcome};
+
+use super::{Connection, invitation};
+use crate::{
+    answer::{Answer, Problem, Status, json},
+    args::program as args,
+    base_url::BaseUrl,
+    input,
+    lab::story::Story,
+};
+
+/// Checks a program against the task with this number or file name.
+pub(super) fn check(name: &str, args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
+    let task = match name.parse() {
+        Ok(number) => Task::numbered(number)?.clone(),
+        Err(_) => Task::parse(&input::text(name)?)?,
+    };
+    // In any other task, a second `--` belongs to the command.
+    let commands = &args.launch.command;
+    let split = commands
+        .iter()
+        .position(|it| it == "--")
+        .filter(|_| task.checks.iter().any(|it| it.baseline));
+    let (own, baseline) =
+        split.map_or((&commands[..], None), |at| (&commands[..at], Some(&commands[at + 1..])));
+    Connection::with(&args.launch, own, |connection| {
+        let mut outcome = run(connection, &task, false)?;
+        if let Some(command) = baseline {
+            let other = run(&Connection::start(&args.launch, command)?, &task, true)?;
+            outcome.passed &= other.passed;
+            for (check, other) in
+                outcome.checks.iter_mut().zip(other.checks).filter(|it| it.1.baseline)
+            {
+                *check = other;
+            }
+        }
+        base.apply(outcome.checks.iter_mut().flat_map(|check| &mut check.link));
+        let has = |result| outcome.checks.iter().any(|it| it.result == result);
+        let status = match outcome.passed {
+            false if !has(CheckResult::Failed) => Status::Inconclusive,
+            passed => Status::failed_if(!passed),
+        };
+        let text = if args.json { json(&Outcome::Task(outcome)) } else { text(&task, &outcome) };
+        Ok(Answer { text, note: None, status })
+    })
+}
+
+fn run(connection: &Connection<'_>, task: &Task, is_baseline: bool) -> Result<TaskOutcome, Error> {
+    let mut job = Job::of_task(&connection.session, task, is_baseline);
+    while job.advance()?.is_some() {}
+    match job.finish(&connection.replies_again()?)? {
+        Outcome::Task(outcome) => Ok(outcome),
+        Outcome::Run { .. } | Outcome::Check(_) => unreachable!("a task has a task's outcome"),
+    }
+}
+
+fn text(task: &Task, outcome: &TaskOutcome) -> String {
+    let mut text = format!("Task {}: {}\n\n", task.number, task.title);
+    for CheckOutcome { name, say, result, why, .. } in &outcome.checks {
+        let result = match result {
+            CheckResult::Passed => "passed",
+            CheckResult::Failed => "FAILED",
+            CheckResult::Inconclusive => "INCONCLUSIVE",
+            CheckResult::Skipped => "not run",
+        };
+        let _ = writeln!(text, "  {result:12}  {say} ({name})");
+        let _ = why.iter().try_for_each(|why| writeln!(text, "{:16}{why}", ""));
+    }
+    let Some(failed) = outcome.checks.iter().find(|it| it.result == CheckResult::Failed) else {
+        let note = "\nEvery check passed. With --json, each run that was found has a link.\n";
+        return text + if outcome.passed { note } else { "" };
+    };
+    let link = failed.link.as_deref().and_then(|link| Link::parse(link).ok());
+    if let Some(link) = &link {
+        text += &Story::until(&link.scenario, link.cursor, failed.because.as_deref()).text();
+    }
+    for hint in &failed.hints {
+        let advice = [&hint.nudge, &hint.point].into_iter().flatten().map(String::as_str);
+        let _ = writeln!(text, "\nHint: {}", advice.collect::<Vec<_>>().join(" "));
+    }
+    text + &link.map(|link| invitation(&link.scenario, failed.link.as_deref())).unwrap_or_default()
+}
