@@ -98,6 +98,11 @@ pub trait Machine: Copy + Debug + Eq + Hash + Send + Sync + 'static {
     /// The result must react to every input as the original does, and its status may differ only in its facts.
     fn forget_display(_node: &mut Self::Node) {}
 
+    /// Returns the source line of the handler that produced a state, for steps whose effects have no line.
+    fn line(_node: &Self::Node) -> Option<u32> {
+        None
+    }
+
     /// Returns the parts of a Lab program that [`Self::boot`] executes. Empty for a built-in protocol.
     fn reached_by_boot(_cx: Context<'_, Self>, _log: &[Self::Record]) -> Reached {
         Reached::new()

@@ -260,6 +260,7 @@ impl<'a> Simulation<'a> {
             return Err(why);
         }
         let line = carried_out.unwrap_or_else(|| self.first_line(first));
+        let line = line.or_else(|| self.handler_line(first));
         self.let_leave(first);
         self.trace.close_step(&mut self.last_of, line);
         self.actions.push((step, action.clone()));
@@ -282,6 +283,19 @@ impl<'a> Simulation<'a> {
         let process = events.iter().find_map(Event::process)?;
         let running = self.world.node(process).running.as_ref()?;
         running.queue.iter().find_map(Effect::line)
+    }
+
+    /// Returns the line of the handler that took an input or started work in the events from `first` on.
+    fn handler_line(&self, first: usize) -> Option<u32> {
+        let process = self.trace.events[first..].iter().find_map(|event| match event {
+            Event::Received { process, .. }
+            | Event::WorkBegan { process, .. }
+            | Event::WorkEnded { process, .. }
+            | Event::TimedOut { process, .. }
+            | Event::Recovered { process } => Some(*process),
+            _ => None,
+        })?;
+        self.setup.code.line(&self.world.node(process).running.as_ref()?.state)
     }
 
     /// Ignores the outcome that a READ voter assumes after restarting without a record, because it is not a decision.

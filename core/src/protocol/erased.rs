@@ -57,6 +57,11 @@ impl Code {
     pub const fn of<M: Machine>() -> Self {
         Self(&Of::<M>(PhantomData))
     }
+
+    /// Calls [`Machine::line`].
+    pub(crate) fn line(self, node: &AnyNode) -> Option<u32> {
+        self.0.line(node)
+    }
 }
 
 impl PartialEq for Code {
@@ -101,6 +106,7 @@ trait Operations: Sync {
     fn step(&self, cx: AnyContext<'_>, node: &mut AnyNode, input: AnyInput, out: &mut AnyOutbox);
     fn status(&self, cx: AnyContext<'_>, node: &AnyNode) -> Status;
     fn awaits(&self, cx: AnyContext<'_>, node: &AnyNode, timer: u8) -> ProcessSet;
+    fn line(&self, node: &AnyNode) -> Option<u32>;
 }
 
 struct Of<M>(PhantomData<fn() -> M>);
@@ -140,6 +146,10 @@ impl<M: Machine> Operations for Of<M> {
     fn awaits(&self, cx: AnyContext<'_>, node: &AnyNode, timer: u8) -> ProcessSet {
         let Timer { kind, .. } = Timer::from(timer).typed();
         M::awaits(known_context(cx), state::<M>(node), kind)
+    }
+
+    fn line(&self, node: &AnyNode) -> Option<u32> {
+        M::line(state::<M>(node))
     }
 }
 

@@ -5,6 +5,7 @@
 //! [`Replies::misses`](crate::protocol::wire::Replies::misses), and report no verdict.
 
 use alloc::{string::String, sync::Arc, vec::Vec};
+use core::hash::{Hash, Hasher};
 
 use crate::protocol::{
     self, Configuration, Effect, Fact, FactValue, Input, Note, Options, OutcomeStatus, Phase,
@@ -36,11 +37,27 @@ impl Configuration for Config {
 }
 
 /// The volatile state of a process.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug)]
 pub struct Node {
     /// The state after the last valid reply, if there was one.
     state: Option<Arc<State>>,
     halt: Option<Halt>,
+    /// The source line of the last handler, which is only displayed.
+    line: Option<u32>,
+}
+
+impl PartialEq for Node {
+    fn eq(&self, other: &Self) -> bool {
+        (&self.state, &self.halt) == (&other.state, &other.halt)
+    }
+}
+
+impl Eq for Node {}
+
+impl Hash for Node {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        (&self.state, &self.halt).hash(state);
+    }
 }
 
 /// The reason why a process ignores input until it restarts.
@@ -62,7 +79,7 @@ impl protocol::Machine for External {
 
     fn boot(cx: Cx<'_>, log: &[Record], out: &mut Out) -> Node {
         let request = wire::boot_request(&cx.external().declarations, cx.setup, cx.me, log);
-        let mut node = Node { state: None, halt: None };
+        let mut node = Node { state: None, halt: None, line: None };
         match cx.exchange(&request, 0) {
             reply if !log.is_empty() => node.apply(reply, out),
             // A failure is reported when the transaction starts, because nothing may happen before.
@@ -112,6 +129,10 @@ impl protocol::Machine for External {
         let awaits = node.state.as_ref().and_then(|it| it.awaits.get(usize::from(timer)));
         awaits.copied().unwrap_or_default()
     }
+
+    fn line(node: &Node) -> Option<u32> {
+        node.line
+    }
 }
 
 impl Protocol for External {
@@ -126,15 +147,15 @@ impl Protocol for External {
 impl Node {
     fn apply(&mut self, reply: Result<Reply, Halt>, out: &mut Out) {
         match reply {
-            Ok(Reply { state, effects, entry_notes }) => {
+            Ok(Reply { state, effects, entry_notes, line }) => {
                 out.effects_mut().extend(effects);
                 if self.state.as_ref().is_none_or(|it| it.status.state != state.status.state) {
                     out.effects_mut().extend(entry_notes.into_iter().map(Effect::Note));
                 }
-                self.state = Some(Arc::new(state));
+                (self.state, self.line) = (Some(Arc::new(state)), line);
             }
             Err(halt) => {
-                self.halt = Some(halt);
+                (self.halt, self.line) = (Some(halt), None);
                 self.report_failure(out);
             }
         }

@@ -106,6 +106,8 @@ pub(crate) struct Reply {
     pub(crate) effects: Vec<Effect<Message, Record>>,
     /// The notes to emit if the process has just entered its state.
     pub(crate) entry_notes: Vec<Note>,
+    /// The source line of the handler.
+    pub(crate) line: Option<u32>,
 }
 
 /// The information that is needed to validate one process's reply.
@@ -145,7 +147,7 @@ impl Reply {
                 return Err(at(line)(message));
             }
         }
-        Ok(Self { state, effects, entry_notes })
+        Ok(Self { state, effects, entry_notes, line: handler })
     }
 }
 
