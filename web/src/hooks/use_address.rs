@@ -4,7 +4,6 @@ use std::{cell::RefCell, rc::Rc};
 
 use coordinator_core::scenario::Link;
 use gloo_timers::callback::Timeout;
-use wasm_bindgen::JsValue;
 use web_sys::{Event, EventTarget};
 use yew::prelude::*;
 
@@ -55,6 +54,8 @@ pub fn use_address(state: &UseReducerHandle<State>, opened: &str) {
         hearer.seen.replace(page::fragment());
         let received = received();
         if !received.is_empty() {
+            // A throttled write holds the old state, and its timer can fire before the next render.
+            hearer.wanted.take();
             for action in opening::actions(&received) {
                 dispatcher.dispatch(action);
             }
@@ -162,9 +163,7 @@ fn write(state: &State, opened: bool) {
     };
     let new_place = route.screen != state.screen || (opened && !holds(&route.run));
     if new_place && !shown.is_empty() {
-        let history = web_sys::window().and_then(|window| window.history().ok());
-        // As where it is written over.
-        let _ = history.map(|it| it.push_state_with_url(&JsValue::NULL, "", Some(&address)));
+        page::push_address(&address);
     } else {
         page::write_address(&address);
     }

@@ -49,6 +49,13 @@ pub fn write_address(address: &str) {
     let _ = history.map(|it| it.replace_state_with_url(&JsValue::NULL, "", Some(address)));
 }
 
+/// Adds a history entry for a URL without loading it.
+pub fn push_address(address: &str) {
+    let history = web_sys::window().and_then(|window| window.history().ok());
+    // A browser that refuses keeps its old address; nothing else depends on it.
+    let _ = history.map(|it| it.push_state_with_url(&JsValue::NULL, "", Some(address)));
+}
+
 /// Returns the hash of this build's worker. Only the main page has it.
 pub fn worker_build() -> String {
     root_attribute("data-worker").unwrap_or_default()

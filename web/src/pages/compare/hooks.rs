@@ -1,15 +1,13 @@
 //! Connects the comparison to the URL, browser history and playback timer.
 
 use gloo_timers::callback::Timeout;
-use wasm_bindgen::JsValue;
-use web_sys::History;
 use yew::prelude::*;
 
 use super::state::{Action, State};
 use crate::{
     hooks::{
         use_address::of_link,
-        use_hash_change::use_hash_change,
+        use_hash_change::{UrlWriter, use_hash_change},
         use_pasted_link::{follow, use_pasted_link},
     },
     platform::page,
@@ -36,7 +34,7 @@ pub(super) fn whole_address(state: &State) -> String {
 #[hook]
 pub(super) fn use_address(state: &UseReducerHandle<State>) {
     let dispatcher = state.dispatcher();
-    use_hash_change(move |fragment| {
+    let url = use_hash_change(move |fragment| {
         if !redirect_to_lab(&fragment) {
             dispatcher.dispatch(Action::Open(fragment));
         }
@@ -45,16 +43,16 @@ pub(super) fn use_address(state: &UseReducerHandle<State>) {
         redirect_to_lab(&page::fragment());
     });
     use_pasted_link(follow);
-    use_way_back(state);
+    use_way_back(state, url.clone());
     // What could not be read stays in the address bar until something else is done.
     let settled = !state.playing && state.notice.is_none();
     let address = settled.then(|| whole_address(state));
-    use_effect_with(address, |address| {
+    use_effect_with(address, move |address| {
         let timer = address.clone().map(|address| {
             Timeout::new(REST_MS, move || {
                 // Rewriting the URL could cancel a redirect that is still loading.
                 if lab::url_of(&page::fragment()).is_none() {
-                    write(History::replace_state_with_url, &address);
+                    url.replace(&address);
                 }
             })
         });
@@ -78,23 +76,16 @@ fn redirect_to_lab(fragment: &str) -> bool {
 
 /// Adds a history entry for a presentation, so that Back leaves it.
 #[hook]
-fn use_way_back(state: &UseReducerHandle<State>) {
+fn use_way_back(state: &UseReducerHandle<State>, url: UrlWriter) {
     let shown = state.clone();
     // The first state came from an address, so it already has a history entry.
     let is_first = use_mut_ref(|| true);
     use_effect_with(state.is_presented(), move |is_presented| {
         let is_first = is_first.replace(false);
         if *is_presented && !is_first && !Address::parse(&page::fragment()).0.presented {
-            write(History::push_state_with_url, &whole_address(&shown));
+            url.push(&whole_address(&shown));
         }
     });
-}
-
-/// Pushes or replaces a history entry, depending on `how`.
-fn write(how: fn(&History, &JsValue, &str, Option<&str>) -> Result<(), JsValue>, address: &str) {
-    let history = web_sys::window().and_then(|window| window.history().ok());
-    // A browser that refuses keeps its old address; nothing else depends on it.
-    let _ = history.map(|history| how(&history, &JsValue::NULL, "", Some(address)));
 }
 
 /// Advances to the next row on a timer.

@@ -4,7 +4,6 @@ use std::rc::Rc;
 
 use coordinator_learn::stage::Stage;
 use gloo_timers::callback::Timeout;
-use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
@@ -34,7 +33,8 @@ const REST_MS: u32 = 250;
 #[hook]
 pub(super) fn use_address(state: &UseReducerHandle<Autosaved>) {
     let dispatcher = state.dispatcher();
-    use_hash_change(move |fragment| dispatcher.dispatch(Action::Open(lab::parse(&fragment))));
+    let url =
+        use_hash_change(move |fragment| dispatcher.dispatch(Action::Open(lab::parse(&fragment))));
     let dispatcher = state.dispatcher();
     use_pasted_link(move |link| {
         if lab::url_of(link).is_some() {
@@ -44,20 +44,10 @@ pub(super) fn use_address(state: &UseReducerHandle<Autosaved>) {
         }
     });
     let begins = state.stage.as_ref().is_some_and(|open| open.begins);
-    let fragment = page::fragment();
     use_effect_with(state.document.is_read_only() || begins, move |is_needed| {
-        // An address that came after this render has yet to be opened.
-        if fragment != page::fragment() {
-            return;
-        }
-        let holds_text = !matches!(lab::parse(&fragment), Opened::Nothing | Opened::Unreadable(_));
-        let history = web_sys::window().and_then(|window| window.history().ok());
-        if !is_needed
-            && holds_text
-            && let Some(history) = history
-        {
-            // A browser that refuses keeps the link, which opens the same text again.
-            let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(LAB_PAGE));
+        let opened = lab::parse(&page::fragment());
+        if !is_needed && !matches!(opened, Opened::Nothing | Opened::Unreadable(_)) {
+            url.replace(LAB_PAGE);
         }
     });
     let name = state.run.run.scenario().program.as_ref().map(|it| it.checked().name().to_owned());
