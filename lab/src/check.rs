@@ -126,9 +126,7 @@ impl Checker<'_> {
             if seen.len() == MAX_DECLARATIONS + 1 {
                 self.complain(
                     name.span,
-                    format!(
-                        "This {what} is one too many: at most {MAX_DECLARATIONS} can be declared."
-                    ),
+                    format!("Too many {what}s: at most {MAX_DECLARATIONS} can be declared."),
                 );
                 return;
             }
@@ -148,7 +146,7 @@ impl Checker<'_> {
         if let Some(last) = parameters.get(MAX_PARAMETERS) {
             self.complain(
                 last.name.span,
-                format!("Too many values: the limit is {MAX_PARAMETERS}."),
+                format!("Too many parameters: the limit is {MAX_PARAMETERS}."),
             );
         }
     }
@@ -188,7 +186,7 @@ impl Checker<'_> {
             let step = parameters.first().is_some_and(|first| first.kind == Kind::Number);
             if purpose.is_of_a_step() && !step {
                 let message = format!(
-                    "`{0}` refers to a saga step, so its first value must be the step number: `{0}(step: number)`.",
+                    "`{0}` refers to a saga step, so its first parameter must be the step number: `{0}(step: number)`.",
                     name.text,
                 );
                 self.complain(name.span, message);
@@ -213,8 +211,8 @@ impl Checker<'_> {
         };
         if !self.cast.contains(&works) {
             let message = match works {
-                Role::Service => "No role runs the steps: add `role service`.",
-                _ => "No role votes: add `role participant`.",
+                Role::Service => "A saga needs a role that runs its steps: add `role service`.",
+                _ => "A commit protocol needs a role that votes: add `role participant`.",
             };
             let start = Span { at: Position { line: 1, column: 1 }, ..Span::default() };
             let span = protocol.roles.last().map_or(start, |role| role.span);
@@ -227,7 +225,7 @@ impl Checker<'_> {
         if let Some(first) = protocol.steps.first().filter(|_| self.judge != Judge::Saga) {
             self.complain(
                 first.span,
-                "Only a saga has steps: remove `steps`, or write `judge saga`.",
+                "`steps` is allowed only in a saga: remove it, or write `judge saga`.",
             );
         }
         for line in &protocol.steps {
@@ -240,7 +238,7 @@ impl Checker<'_> {
             return design;
         };
         if self.judge != Judge::AtomicCommit {
-            let message = "Only a commit protocol has a last resource: remove this line, or write `judge commit`.";
+            let message = "`last resource` is allowed only in a commit protocol: remove this line, or write `judge commit`.";
             self.complain(named.span, message);
             return design;
         }

@@ -130,16 +130,14 @@ impl<'a> Lints<'a, '_> {
             });
             if !waits {
                 let message = format!(
-                    "If the decision is lost, a process in `{0}` waits forever. Arm a timer, and ask for the \
-                        decision when it fires in `{0}`.",
+                    "If the decision is lost, a process in state `{0}` waits forever. Arm a timer, and ask for the decision when the timer fires.",
                     state.name,
                 );
                 self.warn(state.span, message, "timeout-handling");
             }
             if !state.locks && self.info.role == Role::Participant {
                 let message = format!(
-                    "A process in doubt in `{}` may still have to commit. Add `locks`, or other transactions can \
-                        overwrite its changes.",
+                    "A process in state `{}` is in doubt and may still have to commit. Add `locks` to the state so that other transactions cannot overwrite its changes.",
                     state.name,
                 );
                 self.warn(state.span, message, "in-doubt");
@@ -163,14 +161,14 @@ impl<'a> Lints<'a, '_> {
                     match from.standing {
                         Standing::Decided(before) if before != decision => {
                             let message = format!(
-                                "A process in `{}` has already decided and must not change its decision.",
+                                "A process in state `{}` has already decided and must not change its decision.",
                                 from.name
                             );
                             wrong.push((statement.span, message, "ac2"));
                         }
                         Standing::InDoubt if times_out && !settles => {
                             let message = format!(
-                                "A process in doubt in `{}` must not decide alone, because the others may have \
+                                "A process in state `{}` is in doubt. It must not decide alone, because the others may have \
                                     decided differently.",
                                 from.name,
                             );

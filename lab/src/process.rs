@@ -210,10 +210,12 @@ impl Reason {
     /// Returns a one-sentence description.
     pub const fn sentence(self) -> &'static str {
         match self {
-            Self::Number => "A number went below 0 or above its maximum.",
+            Self::Number => "Arithmetic overflow: the result is negative or too large.",
             Self::NoProcess => "There is no process at that index.",
             Self::TooLong => "This handler executes too many operations.",
-            Self::TooManyEffects => "This handler produces too many effects.",
+            Self::TooManyEffects => {
+                "This handler performs too many actions, such as sends and log writes."
+            }
             Self::Foreign => "This input belongs to a different program.",
         }
     }

@@ -97,7 +97,7 @@ impl<'b, 'e, 'r, 'a> Body<'b, 'e, 'r, 'a> {
         if handler.states.is_empty() {
             states = u64::MAX;
         } else if self.boots {
-            let message = "A restarting process has no state yet: remove `in …`.";
+            let message = "`on boot` runs before the process has a state: remove `in …`.";
             self.complain(handler.span, message);
         }
         self.binds = true;
@@ -134,7 +134,7 @@ impl<'b, 'e, 'r, 'a> Body<'b, 'e, 'r, 'a> {
             }
         };
         if handler.events.len() > 1 && !event.arguments.is_empty() {
-            let message = "To name the values of an input, give that input its own handler.";
+            let message = "A handler for several inputs cannot have parameters. Give this input its own handler.";
             return Err(self.complain(event.span, message));
         }
         if !event.arguments.is_empty() && event.arguments.len() != carried.len() {
@@ -167,7 +167,7 @@ impl<'b, 'e, 'r, 'a> Body<'b, 'e, 'r, 'a> {
         if handler.events.iter().all(|event| matches!(event.kind, EventKind::Message(_))) {
             self.declare(from, Kind::Process);
         } else {
-            self.complain(from.span, "Only a message has a sender.");
+            self.complain(from.span, "`from` is allowed only in a message handler: remove it.");
         }
     }
 

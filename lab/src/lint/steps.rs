@@ -27,15 +27,15 @@ impl Lints<'_, '_> {
         for (span, record, read_only) in writes {
             let (problem, concept) = match record.purpose {
                 Purpose::Reserves if !releases => (
-                    "is never released if the saga is cancelled: write a record with the purpose `releases`",
+                    "makes a reservation that is never released if the saga is cancelled: also write a record declared as `releases`",
                     "tcc",
                 ),
                 Purpose::Releases if !reserves => (
-                    "has nothing to release: give the record of the reservation the purpose `reserves`",
+                    "releases a reservation, but no record makes one: declare the record that makes it as `reserves`",
                     "tcc",
                 ),
                 Purpose::Applies if read_only => (
-                    "records an effect of a `read-only` step: use a `progress` record, or remove the declaration",
+                    "records a change, but the step is declared `read-only`: use a `progress` record, or remove `read-only`",
                     "compensation",
                 ),
                 _ => continue,

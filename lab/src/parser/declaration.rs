@@ -120,15 +120,21 @@ impl<'a> Parser<'a> {
         Ok(Parameter { name, kind })
     }
 
-    /// Parses a list such as `commit(told: processes), abort` and its colon. `use_of` is an example for error messages.
+    /// Parses a list such as `commit(told: processes), abort` and its colon.
+    ///
+    /// `label` and `example` describe the text after the colon, for error messages.
     pub(super) fn declared(
         &mut self,
         what: &str,
-        use_of: &str,
+        label: &str,
+        example: &str,
     ) -> Parsed<Vec<(Name<'a>, Vec<Parameter<'a>>)>> {
         let names = self.list(|this| Ok((this.name(what)?, this.bracketed(Self::parameter)?)))?;
         if let Some((last, _)) = names.last().filter(|_| self.ends_item() && !self.sees(":")) {
-            let message = format!("`{0}` needs a purpose, such as `{0}: {use_of}`.", last.text);
+            let message = format!(
+                "Missing {label} after `{0}`. Add one after a colon, as in `{0}: {example}`.",
+                last.text
+            );
             return self.fail(Diagnostic::error(self.end_of_last(), message));
         }
         self.expect(":")?;
@@ -136,7 +142,7 @@ impl<'a> Parser<'a> {
     }
 
     pub(super) fn message(&mut self, messages: &mut Vec<MessageDeclaration<'a>>) -> Parsed<()> {
-        let names = self.declared("the name of a message", "recovery")?;
+        let names = self.declared("the name of a message", "protocol phase", "recovery")?;
         let mut phase = None;
         let mut vote = None;
         self.list(|this| {
@@ -165,7 +171,7 @@ impl<'a> Parser<'a> {
     }
 
     pub(super) fn record(&mut self, records: &mut Vec<RecordDeclaration<'a>>) -> Parsed<()> {
-        let names = self.declared("the name of a record", "prepare")?;
+        let names = self.declared("the name of a record", "record purpose", "prepare")?;
         let purpose = self.choose("purpose", PURPOSES)?;
         records.extend(names.into_iter().map(|(name, parameters)| RecordDeclaration {
             name,
@@ -297,7 +303,7 @@ impl<'a> Parser<'a> {
             let number = u8::try_from(self.number()?).unwrap_or(0);
             if !(1..=MAX_TIMEOUTS).contains(&number) {
                 let message = format!(
-                    "A timer's duration must be 1 to {MAX_TIMEOUTS} times the run's timeout."
+                    "A timer's duration is a multiple of the run's timeout, and must be between 1 and {MAX_TIMEOUTS}."
                 );
                 return self.fail(Diagnostic::error(span, message));
             }

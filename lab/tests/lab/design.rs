@@ -63,8 +63,8 @@ fn a_wrong_declaration_gives_one_error_at_its_position() {
         (saga("steps { read-only s1 }", ""), "2:19: Expected a step number"),
         (saga("steps { readonly 0 }", ""), "Did you mean `read-only`?"),
         (saga("", "steps { read-only 0 }"), "4:1: `steps` describes the whole protocol"),
-        (saga(last, ""), "2:15: Only a commit protocol has"),
-        (commit("steps { read-only 0 }", ""), "2:9: Only a saga has steps"),
+        (saga(last, ""), "2:15: `last resource` is allowed only in a commit protocol"),
+        (commit("steps { read-only 0 }", ""), "2:9: `steps` is allowed only in a saga"),
         (commit("last resource", ""), "2:14: Expected a participant"),
         (commit("last resource me", ""), "2:15: The last resource must be the same"),
         (commit("last resource v", "var v = me"), "2:15: Unknown value `v`"),
@@ -121,11 +121,17 @@ fn a_failed_prepare_needs_its_own_handler() {
 fn contradictory_step_records_are_warned_about() {
     let tcc = template("tcc");
     for (source, expected) in [
-        (tcc.replace(": releases", ": settles"), "`reserved` is never released"),
-        (tcc.replace(": reserves", ": progress"), "`released` has nothing to release"),
+        (
+            tcc.replace(": releases", ": settles"),
+            "`reserved` makes a reservation that is never released",
+        ),
+        (
+            tcc.replace(": reserves", ": progress"),
+            "`released` releases a reservation, but no record makes one",
+        ),
         (
             tcc.replace("confirmed(n)", "confirmed(0)") + "steps { read-only 0 }",
-            "a `read-only` step",
+            "the step is declared `read-only`",
         ),
     ] {
         let warnings = told(program(&source).warnings());

@@ -119,7 +119,11 @@ const MISTAKES: &[(&str, &str, &str)] = &[
         "if (yes = participants) {",
         "`=` assigns a value. To compare, write `==`.",
     ),
-    ("  ACK: ack", "  HELLO\n  ACK: ack", "`HELLO` needs a purpose, such as `HELLO: recovery`."),
+    (
+        "  ACK: ack",
+        "  HELLO\n  ACK: ack",
+        "Missing protocol phase after `HELLO`. Add one after a colon, as in `HELLO: recovery`.",
+    ),
     (
         "on boot when log has commit ",
         "on boot when commit ",
@@ -289,8 +293,5 @@ fn a_text_has_bounds() {
     assert_eq!(errors(&many).len(), Program::MAX_DIAGNOSTICS);
     let names: Vec<String> = (0..100).map(|place| format!("  M{place}: recovery\n")).collect();
     let declared = changed(&[("  ACK: ack", &format!("{}  ACK: ack", names.concat()))]);
-    assert_eq!(
-        errors(&declared)[0].message,
-        "This message is one too many: at most 64 can be declared."
-    );
+    assert_eq!(errors(&declared)[0].message, "Too many messages: at most 64 can be declared.");
 }

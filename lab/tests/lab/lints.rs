@@ -122,13 +122,13 @@ fn who_waits_in_doubt() {
     warns(
         &[("on timeout decision in READY", "on timeout decision in ABORTED")],
         &[
-            "106:5: If the decision is lost, a process in `READY` waits forever. Arm a timer, and ask for the decision when it fires in `READY`.",
+            "106:5: If the decision is lost, a process in state `READY` waits forever. Arm a timer, and ask for the decision when the timer fires.",
         ],
     );
     warns(
         &[("READY: in doubt, locks", "READY: in doubt")],
         &[
-            "106:5: A process in doubt in `READY` may still have to commit. Add `locks`, or other transactions can overwrite its changes.",
+            "106:5: A process in state `READY` is in doubt and may still have to commit. Add `locks` to the state so that other transactions cannot overwrite its changes.",
         ],
     );
     warns(
@@ -137,7 +137,7 @@ fn who_waits_in_doubt() {
             "on timeout decision in READY { abort() }",
         )],
         &[
-            "138:5: A process in doubt in `READY` must not decide alone, because the others may have decided differently.",
+            "138:5: A process in state `READY` is in doubt. It must not decide alone, because the others may have decided differently.",
         ],
     );
 }
@@ -149,7 +149,9 @@ fn a_decision_that_is_reversed() {
             "on ABORT in INITIAL, PREPARING, READY",
             "on ABORT in INITIAL, PREPARING, READY, COMMITTED",
         )],
-        &["138:5: A process in `COMMITTED` has already decided and must not change its decision."],
+        &[
+            "138:5: A process in state `COMMITTED` has already decided and must not change its decision.",
+        ],
     );
 }
 

@@ -176,7 +176,7 @@ impl Body<'_, '_, '_, '_> {
             return Ok(Expression::Log { last, record: place, first: None });
         }
         if !binds {
-            let message = "A record's values can be named only in a `when` clause whose conditions are joined by `and`.";
+            let message = "A record's fields can be bound to names only in a `when` clause, and not under `or` or `not`.";
             return Err(self.complain(record.span, message));
         }
         let parameters = &self.checker.records[usize::from(place)].parameters;
