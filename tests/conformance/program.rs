@@ -268,7 +268,7 @@ fn a_program_travels_in_links_and_files() {
         }
     }
     let error = Scenario::from_text("protocol: lab\n").expect_err("it has no program");
-    assert_eq!(error.to_string(), "the protocol `lab` needs a `program`");
+    assert_eq!(error.to_string(), "the `program` field is required when the protocol is `lab`");
     let error = Scenario::from_text("protocol: lab\nprogram:\n    lab 1\n    protocol\n");
     let error = error.expect_err("it ends too early").to_string();
     assert!(error.starts_with("`program`, ") && error.contains("judge commit"), "{error}");

@@ -66,10 +66,10 @@ pub enum ActionError {
     #[error("already has another transaction competing for its rows")]
     Wanted(ProcessId),
     /// The log has too few records.
-    #[error("has nothing in its log for this fault to remove")]
+    #[error("has no log records that this fault would remove")]
     ShortLog(ProcessId),
     /// The process is not about to force a record.
-    #[error("is not about to force a record at that point")]
+    #[error("is not about to make a forced write at that point")]
     NoForce(ProcessId),
     /// Every record is stable.
     #[error("has already flushed every record to stable storage")]

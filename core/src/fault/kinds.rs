@@ -91,19 +91,19 @@ pub const FAULTS: [FaultInfo; FaultKind::COUNT] = {
             K::Rival,
             "rival",
             Fault,
-            Worker { otherwise: "holds no rows that another transaction could request" },
+            Worker { otherwise: "has no rows that another transaction could try to lock" },
         )
         .budgeted(
             "rivals",
             ["rival transaction", "rival transactions"],
-            "Other transactions that ask a participant for the same rows",
+            "Other transactions that try to lock a participant's rows",
         ),
         row(K::Flush, "flush", Order, Process),
         row(K::Fail, "fail", Fault, Worker { otherwise: "does no local work that could fail" })
             .budgeted(
                 "work-failures",
                 ["work failure", "work failures"],
-                "Attempts at local work that fail and change nothing",
+                "Local operations that fail without changing any data",
             )
             .keyed("work_failures"),
         row(K::Advance, "advance", Order, Process),
@@ -152,7 +152,7 @@ pub const FAULTS: [FaultInfo; FaultKind::COUNT] = {
             .budgeted(
                 "uncertain-writes",
                 ["uncertain write", "uncertain writes"],
-                "Forced writes that reach the disk but report an error and crash the machine",
+                "Forced writes that reach the disk but return an error, which crashes the machine",
             )
             .keyed("uncertain_writes"),
     ]

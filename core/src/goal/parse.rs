@@ -310,7 +310,7 @@ impl<'a> Parser<'a> {
             return Ok(());
         }
         let why = format!(
-            "{what} cannot be used inside `ever`, because counters never decrease and violations are permanent: remove `ever`"
+            "{what} cannot be used inside `ever`, because it already includes all earlier steps: remove `ever`"
         );
         Err(self.scanner.error_at(begin, why))
     }

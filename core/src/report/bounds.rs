@@ -33,7 +33,9 @@ pub(super) fn bounds(check: &Check) -> Vec<BoundReport> {
     let is_found = matches!(check.result, QueryResult::Found(_));
     let own_run = (!is_found && !check.violated_by_run.is_empty()).then(|| {
         let properties = super::search::property_labels(query, &check.violated_by_run);
-        format!("violates {properties} with an order of events that this search did not cover")
+        format!(
+            "violates {properties}, but its order of events is outside the bounds of this search"
+        )
     });
     let is_about_ending = check.target.is_about_liveness() || check.target.is_about_blocking();
     let is_answered_by_proof =
@@ -49,7 +51,7 @@ pub(super) fn bounds(check: &Check) -> Vec<BoundReport> {
         (
             "Retries",
             (scenario.program.is_none() && !is_answered_by_proof).then(|| {
-                "a retry and its original count as one message while both are in flight".into()
+                "a message and its retry count as one message while both are in flight".into()
             }),
         ),
         (
@@ -186,7 +188,7 @@ fn faults(Query { scenario, budget, grain, .. }: &Query) -> String {
     let mut parts = vec![counts.as_str()];
     if budget.crashes > 0 {
         parts.push(match grain {
-            Grain::Effect => "crashes between any two effects",
+            Grain::Effect => "a process can crash between any two of its actions",
             Grain::Step => "no crashes while handling an event",
         });
     }

@@ -149,14 +149,14 @@ impl PropertyReport {
             }
             Finding::NotAsked => "This search checks a different property.",
             Finding::Open if check.query.skip > 0 => {
-                "This search skipped some faults in order to find a different run."
+                "This search excluded some faults to find a different example run."
             }
             Finding::Open if check.result == QueryResult::Unfinished => "The search was stopped.",
             Finding::Open => "The search ended early because another property is violated.",
             Finding::Holds => match untested(&check.query, info.id) {
                 Some(why) => why,
                 None if is_safety && *kind == PropertyKind::Both => {
-                    "Only partly checked: no event violates this property, but the search did not check whether runs get stuck or go on forever."
+                    "Partly checked: the search found no safety violation, but did not check whether every run finishes."
                 }
                 None => {
                     let caveat =
@@ -174,10 +174,10 @@ pub(super) fn untested(Query { scenario, budget, .. }: &Query, id: &str) -> Opti
     let refuses = |it: &WorkOutcome| matches!(it, WorkOutcome::Refused | WorkOutcome::Failed);
     match (id, scenario.info().family) {
         ("ISO", ProtocolFamily::AtomicCommit) if budget.rivals == 0 => Some(
-            "Testing isolation needs a rival transaction that competes for the same rows, and this search has none.",
+            "Isolation was not tested, because no other transaction competes for the same rows in this search.",
         ),
         ("ISO", ProtocolFamily::Saga) if scenario.setup().leaders().len() < 2 => {
-            Some("Testing isolation needs at least two sagas, and this search has only one.")
+            Some("Isolation was not tested, because this search has only one saga.")
         }
         ("AC4" | "S8", _) if !budget.all_votes && scenario.votes.iter().any(refuses) => Some(
             "This property applies only if every participant succeeds, but with the chosen votes at least one does not.",

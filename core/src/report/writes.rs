@@ -70,7 +70,7 @@ impl WriteReport {
         let (id, sentence, run) = match need {
             Need::Unreached => (
                 "unreached",
-                "This write is never executed in any of the runs searched.".into(),
+                "None of the runs that were searched reaches this write.".into(),
                 None,
             ),
             Need::Unneeded => (

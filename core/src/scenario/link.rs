@@ -110,7 +110,7 @@ pub enum LinkError {
         length: usize,
     },
     /// The checksum is correct, but the fields contradict each other.
-    #[error("this link is invalid because its contents are inconsistent: ask for a new link")]
+    #[error("this link contains inconsistent data: ask for a new link")]
     Malformed,
     /// The text is a URL that does not refer to a run.
     #[error("this URL does not point to a run: expected `#/play/` followed by a code")]

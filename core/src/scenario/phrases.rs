@@ -266,10 +266,7 @@ fn timer(text: &str, info: &ProtocolInfo) -> Result<u8, String> {
     let found = found.or_else(|| timers().find(|(_, it)| it.awaits.eq_ignore_ascii_case(text)));
     found.map(|(place, _)| place).ok_or_else(|| {
         let known: Vec<&str> = info.timers.iter().map(|timer| &*timer.awaits).collect();
-        format!(
-            "no timer waits for `{text}`; a process can time out waiting for {}",
-            known.join(", ")
-        )
+        format!("unknown timeout `{text}`; a process can time out waiting for {}", known.join(", "))
     })
 }
 

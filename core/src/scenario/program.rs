@@ -46,7 +46,7 @@ impl Draft {
     pub(super) fn check_program(&self) -> Result<(), Invalid> {
         let wrong = match (self.protocol.takes_program(), &self.program) {
             (true, Some(_)) | (false, None) => return Ok(()),
-            (true, None) => "the protocol `lab` needs a `program`".into(),
+            (true, None) => "the `program` field is required when the protocol is `lab`".into(),
             (false, Some(_)) => {
                 let name = self.protocol.info().name;
                 format!("{name} does not take a `program`: only the protocol `lab` does")

@@ -400,7 +400,7 @@ mod tests {
             ),
             (
                 "protocol: 2pc\nat tick 5: C times out waiting for tea",
-                "line 2: no timer waits for `tea`; a process can time out waiting for votes, acknowledgements, a request to vote, the decision, the end of its recovery",
+                "line 2: unknown timeout `tea`; a process can time out waiting for votes, acknowledgements, a request to vote, the decision, the end of its recovery",
             ),
             ("protocol: 2pc\nseed: x", "line 2: `x` is not a whole number in the allowed range"),
             (

@@ -229,12 +229,12 @@ fn options_that_contradict_each_other_are_refused_with_a_sentence() {
     let cases = [
         (
             saga(4).with_option("pivot", 3).with_option("retriable-from", 2),
-            "after a retriable step",
+            "after the first retriable step",
         ),
         (saga(3).with_option("pivot", 2), "has to be retriable"),
         (saga(4).with_option("pivot", 2).with_option("retriable-from", 4), "has to be retriable"),
-        (saga(3).with_option("pivot", 4), "must be a step number"),
-        (saga(3).with_option("retriable-from", 4), "must be a step number"),
+        (saga(3).with_option("pivot", 4), "cannot exceed the number of steps"),
+        (saga(3).with_option("retriable-from", 4), "cannot exceed the number of steps"),
         (draft("checkout", 4), "three steps"),
         (draft("checkout", 3).with_option("retriable-from", 2), "only shipping"),
         (saga(3).with_option("mistake", 8), "M22"),

@@ -83,7 +83,8 @@ impl Blocking {
     pub(super) fn sentence(self, trace: &Trace, prepared: &str) -> String {
         let (processes, fault, bound) = match self {
             Self::Unknown => {
-                return "This run has too many interventions to check for blocked processes in reasonable time.".into();
+                return "Blocking was not checked, because this run has too many interventions."
+                    .into();
             }
             Self::None => return "No process is blocked.".into(),
             Self::Impossible => {

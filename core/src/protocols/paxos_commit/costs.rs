@@ -26,7 +26,7 @@ pub(super) fn costs(case: &Case) -> Costs {
     let mut costs = writes(case, config);
     if !by_participant {
         costs.remark = Some(
-            "Gray and Lamport count messages only when one participant starts the commit. When all participants prepare at once, as they do here, the paper gives only the write delays (two).",
+            "Gray and Lamport count messages only when one participant starts the commit. Here all participants prepare at once. For that case, the paper says only that the commit waits for two disk writes in sequence.",
         );
     } else if config.machines == Machines::Separate {
         costs.remark = Some(

@@ -16,8 +16,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
             outcome does not depend on any single process staying up.",
     source: "Gray, Lamport, \"Consensus on Transaction Commit\", ACM TODS 31(1), 2006",
     assumptions: "Processes crash and restart from stable storage; messages may be lost, \
-                  repeated, delayed and reordered. Safety does not depend on timing. To \
-                  decide, F+1 of the 2F+1 acceptors must be up and connected to a leader.",
+                  repeated, delayed and reordered. Safety does not depend on timing. A decision needs F+1 of the 2F+1 acceptors to be up and connected to a leader.",
     how_it_fails: "Paxos Commit is always safe, but it stalls while no leader can reach F+1 \
                    acceptors. A participant that is cut off from every leader waits for the \
                    network to heal. Without timing assumptions, two leaders can also interrupt each other forever.",

@@ -12,8 +12,7 @@ options! {
         learners: Learners = OptionInfo {
             id: "learners",
             name: "Acceptors tell",
-            about: "Where acceptors send their 2b messages, which report the votes they have accepted. Normally they go to the leader, \
-                    which announces the outcome. Sending them to every participant saves one \
+            about: "Where acceptors report the votes that they have accepted (Paxos phase 2b). Normally they report to the leader, which announces the outcome. Reporting to every participant saves one \
                     message delay but takes more messages.",
             kind: Learners::CHOICES,
             default: 0,
@@ -67,7 +66,7 @@ options! {
 pub(super) const ROUNDS: OptionInfo = OptionInfo {
     id: "rounds",
     name: "Ballots per leader",
-    about: "The maximum number of ballots that each of the two leaders can start. The limit \
+    about: "The maximum number of ballots (rounds of Paxos) that each of the two leaders can start. The limit \
             keeps an exhaustive search finite.",
     kind: OptionKind::Number { least: 1, greatest: 16 },
     default: 3,
@@ -111,7 +110,7 @@ mistakes! {
         id: "M10",
         choice: "m10",
         name: "An acceptor ignores its promise to a higher ballot (M10)",
-        about: "An acceptor accepts a proposal even though it has promised a higher ballot.",
+        about: "An acceptor accepts a proposal from an old ballot after promising a newer ballot that it would not.",
         breaks: "AC1",
         scenario: "m10-ignores-mbal",
     }

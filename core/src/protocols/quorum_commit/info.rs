@@ -10,13 +10,11 @@ use crate::protocol::{ProtocolFamily, ProtocolInfo, Variant, WorkOutcomeInfo, st
 pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     id: "3pc-quorum",
     name: "Quorum-based three-phase commit",
-    about: "A variant of three-phase commit that decides only when a majority of all sites is ready, not just the sites that appear to be up.",
+    about: "A variant of three-phase commit that needs a majority of all processes to decide, rather than only those that appear to be up.",
     source: "Skeen, 6th Berkeley Workshop, 1982; Keidar, Dolev, JCSS 57(3), 1998",
     assumptions: "Processes crash and restart from stable storage; messages may be lost, repeated, delayed and \
-        reordered, and the network may split. Safety does not depend on timing. To decide, a majority of sites must \
-        be up and connected.",
-    how_it_fails: "The protocol is always safe, but a site that cannot reach a majority is blocked. After several \
-        failures, Q3PC can block even a connected majority if one site is pre-committed and another is pre-aborted. \
+        reordered, and the network may split. Safety does not depend on timing. A decision needs a majority of the processes to be up and connected.",
+    how_it_fails: "The protocol is always safe, but a process that cannot reach a majority is blocked. After several failures, Q3PC can block even a connected majority if one process is pre-committed and another is pre-aborted. \
         E3PC does not block a connected majority unless the limit on elections is reached.",
     family: ProtocolFamily::AtomicCommit,
     independent: |_| false,

@@ -9,7 +9,7 @@ options! {
         rules: Rules = OptionInfo {
             id: "rules",
             name: "Termination rule",
-            about: "How an elected coordinator decides from the states that the other sites report.",
+            about: "How an elected coordinator decides from the states that the other processes report.",
             kind: Rules::CHOICES,
             default: 0,
         };
@@ -22,7 +22,7 @@ options! {
 pub(super) const ELECTIONS: OptionInfo = OptionInfo {
     id: "elections",
     name: "Elections",
-    about: "Limits the number of elections so that a search can finish. A value of 1 lets each site be elected once, and each higher value allows one more election.",
+    about: "Limits the number of elections so that a search can finish. With a value of 1, each process can be elected once. Each increase by 1 allows one more election.",
     kind: OptionKind::Number { least: 1, greatest: 8 },
     default: 1,
 };

@@ -38,8 +38,7 @@ options! {
         failure: Failure = OptionInfo {
             id: "failure",
             name: "Report a failure to",
-            about: "Reporting to the previous service undoes the steps one by one, in reverse order. Reporting to \
-                all earlier services lets them compensate in any order.",
+            about: "If a failure is reported only to the previous service, the steps are undone one by one, in reverse order. If it is reported to all earlier services, they undo their steps in any order.",
             kind: Failure::CHOICES,
             default: 0,
         };
@@ -71,7 +70,7 @@ mistakes! {
         id: "M21",
         choice: "m21",
         name: "No outbox (M21)",
-        about: "An event is published outside the local transaction.",
+        about: "A service publishes its event separately from its local transaction, so a crash between the two loses the event.",
         breaks: "S5",
         scenario: "m21-no-outbox",
     }

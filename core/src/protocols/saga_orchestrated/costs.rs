@@ -40,7 +40,7 @@ fn completed(n: u32, lock: bool) -> Costs {
         forced_writes: Some(writes()),
         write_delays: Some(writes()),
         remark: Some(
-            "A saga costs the same under every counting convention, because it has no final acknowledgements and needs all its forced writes to reach the outcome.",
+            "Every counting convention gives the same cost for a saga, because no messages or forced writes follow the outcome.",
         ),
     };
     if !lock {

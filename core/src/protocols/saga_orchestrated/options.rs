@@ -12,8 +12,7 @@ options! {
         business: Business = OptionInfo {
             id: "business",
             name: "Steps",
-            about: "Use abstract numbered steps, or a checkout with Inventory, Payment and \
-                    Shipping services.",
+            about: "Whether the saga runs generic numbered steps or a checkout with Inventory, Payment and Shipping services.",
             kind: Business::CHOICES,
             default: 0,
         };
@@ -30,8 +29,7 @@ options! {
         retries: u8 = OptionInfo {
             id: "retries",
             name: "Retries per step",
-            about: "How many times a step is retried before the saga rolls back. The pivot \
-                    and retriable steps are retried until the service replies.",
+            about: "How many times a step is retried before the saga rolls back. This limit does not apply to retriable steps or to the pivot (the step that cannot be undone): those are retried until the service replies.",
             kind: OptionKind::Number { least: 0, greatest: 8 },
             default: 2,
         };
@@ -56,7 +54,7 @@ options! {
         retriable_from: u8 = OptionInfo {
             id: "retriable-from",
             name: "Retriable from",
-            about: "The first retriable step. It and all later steps are retried until they succeed. Use 0 for \
+            about: "The first step that is retried until it succeeds. All later steps are retried in the same way. Use 0 for \
                     no retriable steps.",
             kind: OptionKind::Number { least: 0, greatest: 64 },
             default: 0,
@@ -122,7 +120,7 @@ mistakes! {
         id: "M17",
         choice: "m17",
         name: "No tombstone (M17)",
-        about: "A compensation that arrives before its step does not record the cancellation, so the step still runs when it arrives.",
+        about: "If a compensation arrives before the step it undoes, the service does not record it, so the late step still runs.",
         breaks: "S4",
         scenario: "m17-no-tombstone",
     }
@@ -186,7 +184,7 @@ mistakes! {
         id: "M29",
         choice: "m29",
         name: "A compensated step reports success (M29)",
-        about: "A step that was compensated reports success when its command is repeated.",
+        about: "A service that receives a repeated command reports success even though it has already undone the step.",
         breaks: "S1",
         scenario: "m29-undone-says-done",
     }
@@ -230,18 +228,16 @@ impl Config {
             );
         }
         if pivot > participants {
-            return Err(
-                "the pivot must be a step number no higher than the number of participants",
-            );
+            return Err("`pivot` cannot exceed the number of steps, which is one per participant");
         }
         if retriable > participants {
             return Err(
-                "`retriable-from` must be a step number no higher than the number of participants",
+                "`retriable-from` cannot exceed the number of steps, which is one per participant",
             );
         }
         if retriable != 0 && pivot > retriable {
             return Err(
-                "the pivot cannot come after a retriable step, because a saga never rolls back once it reaches a retriable step: set `pivot` no higher than `retriable-from`",
+                "the pivot cannot come after the first retriable step, where rolling back is already impossible: set `pivot` no higher than `retriable-from`",
             );
         }
         if pivot != 0 && pivot < participants && !(1..=pivot + 1).contains(&retriable) {

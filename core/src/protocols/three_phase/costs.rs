@@ -26,7 +26,7 @@ pub(super) fn costs(case: &Case) -> Costs {
         ),
         Convention::RStar | Convention::Bernstein if by_participant || config.colocated => {
             Costs::without(
-                "The formulas of this counting convention apply only when the coordinator has its own machine.",
+                "The selected counting convention has formulas only for a coordinator that runs on its own machine.",
             )
         }
         Convention::RStar => r_star(case, config),
@@ -38,7 +38,7 @@ pub(super) fn costs(case: &Case) -> Costs {
     Costs {
         forced_writes: None,
         remark: Some(
-            "No formula is shown for forced writes. This timeout rule is usually taught without a write that it needs: the coordinator must log that it has started sending PRE-COMMIT.",
+            "No formula is shown for forced writes. With this timeout rule, the coordinator must also log that it has started sending PRE-COMMIT, and the usual formula omits that write.",
         ),
         ..costs
     }

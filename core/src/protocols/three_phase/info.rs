@@ -16,7 +16,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
         the survivors can decide without it.",
     source: "Skeen, SIGMOD 1981; Bernstein, Hadzilacos, Goodman, 1987, chapter 7; Skeen, Stonebraker, \
              IEEE TSE 9(3), 1983",
-    assumptions: "Processes crash and restart from stable storage, but they do not all fail. Messages always arrive \
+    assumptions: "Processes may crash and restart from stable storage, but at least one never crashes. Messages always arrive \
         on time, so a silent process must have crashed. If messages are lost or late, processes may reach different \
         decisions.",
     how_it_fails: "The protocol avoids blocking by assuming that a silent process has crashed, which can be unsafe. \
@@ -39,7 +39,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
         },
         Variant {
             id: "3pc-course-abort",
-            name: "3PC, simple timeouts, and a recovering coordinator aborts (a mistake)",
+            name: "3PC, simple timeouts with abort on restart (a mistake)",
             set: &[("rule", Rule::CourseAbort as u8)],
         },
         Variant {

@@ -58,11 +58,11 @@ choices! {
         /// Participants elect the next coordinator (Skeen; Bernstein, Hadzilacos, Goodman).
         Elected: "elected", "elect a new coordinator (as published)";
         /// A participant decides on its own: it aborts if it is in READY, and commits if it is in PRECOMMITTED.
-        Naive: "naive", "READY aborts, PRECOMMITTED commits (naive)";
+        Naive: "naive", "commit if pre-committed, otherwise abort (naive)";
         /// A participant in PRECOMMITTED commits and notifies the others. A participant in READY keeps waiting.
-        Course: "course", "PRECOMMITTED commits and notifies, READY waits";
+        Course: "course", "commit and tell the others if pre-committed, otherwise wait";
         /// Like `Course`, but a coordinator that recovers without a logged decision aborts, whatever it had sent.
-        CourseAbort: "course-abort", "READY waits, and an undecided coordinator aborts on recovery";
+        CourseAbort: "course-abort", "wait unless pre-committed; the coordinator aborts on restart";
     }
 }
 
@@ -160,7 +160,7 @@ impl Config {
                 if self.recovered != Recovered::Asks || self.outdated != Outdated::Ignored =>
             {
                 Err(
-                    "the options for recovered participants and the view rule apply only when a new coordinator is elected: set `rule` to `elected`",
+                    "`recovered` and `view-rule` apply only when a new coordinator is elected: set `rule` to `elected`",
                 )
             }
             None | Some(AbortsWithoutAcks) => Ok(()),

@@ -23,7 +23,7 @@ pub(super) fn costs(case: &Case) -> Costs {
             "Gray and Lamport assume that a participant starts the transaction, but here the coordinator does.",
         ),
         Convention::RStar | Convention::Bernstein if by_participant || colocated => Costs::without(
-            "The formulas of this counting convention apply only when the coordinator has its own machine.",
+            "The selected counting convention has formulas only for a coordinator that runs on its own machine.",
         ),
         Convention::RStar => r_star(case, presumption),
         Convention::Bernstein => bernstein(case, presumption),
@@ -55,7 +55,7 @@ fn gray_lamport(case: &Case, presumption: Presumption, colocated: bool) -> Costs
         forced_writes: Some(Formula::new("N+1", format!("{n}+1"), n + 1)),
         write_delays: Some(Formula::constant(writes)),
         remark: (n == 1).then_some(
-            "The only participant starts the commit itself, so the coordinator requests no votes, which saves two message delays. Gray and Lamport do not cover this case.",
+            "This run has a single participant, which starts the commit itself. The coordinator does not need to request a vote, which saves two message delays. Gray and Lamport do not cover this case.",
         ),
     }
 }

@@ -17,8 +17,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     source: "Mohan, Lindsay, Obermarck, ACM TODS 11(4), 1986; Bernstein, Hadzilacos, Goodman, \
              1987, chapter 7; Gray, Lamport, ACM TODS 31(1), 2006",
     assumptions: "Processes crash and restart from stable storage; messages may be lost, repeated, delayed and \
-        reordered. Safety does not depend on timing. To reach a decision, the coordinator must eventually be up and \
-        reachable.",
+        reordered. Safety does not depend on timing. A decision is reached only if the coordinator is eventually up and reachable.",
     how_it_fails: "The protocol is always safe, but it can block, because a participant that has voted YES cannot \
         decide alone. If the coordinator is down and every reachable participant is also in doubt, the participant must hold its locks until the coordinator recovers.",
     family: ProtocolFamily::AtomicCommit,

@@ -15,7 +15,7 @@ mistakes! {
         id: "M1",
         choice: "m1",
         name: "YES is sent before the prepare record is on disk (M1)",
-        about: "YES is sent before the prepare record is forced.",
+        about: "A participant sends YES before its prepare record is on disk.",
         breaks: "AC1",
         scenario: "m1-yes-before-force",
     }
@@ -23,7 +23,7 @@ mistakes! {
         id: "M2",
         choice: "m2",
         name: "COMMIT is sent before the decision is on disk (M2)",
-        about: "COMMIT is sent before the decision is forced.",
+        about: "The coordinator sends COMMIT before its decision is on disk.",
         breaks: "AC1",
         scenario: "m2-commit-before-force",
     }
@@ -39,7 +39,7 @@ mistakes! {
         id: "M4",
         choice: "m4",
         name: "A participant in doubt aborts alone (M4)",
-        about: "A participant in READY times out and aborts alone.",
+        about: "A participant that has voted YES times out and aborts without waiting for the decision.",
         breaks: "AC1",
         scenario: "m4-aborts-alone",
     }
@@ -55,7 +55,7 @@ mistakes! {
         id: "M6",
         choice: "m6",
         name: "Presumed commit without a collecting record (M6)",
-        about: "Under presumed commit, the coordinator requests votes without first forcing a collecting record.",
+        about: "Under presumed commit, the coordinator requests votes before it has written the list of participants (the collecting record) to disk.",
         breaks: "AC1",
         scenario: "m6-no-collecting-record",
     }
@@ -71,7 +71,7 @@ mistakes! {
         id: "M24",
         choice: "m24",
         name: "The coordinator presumes the outcome too early (M24)",
-        about: "The coordinator answers an inquiry with the presumed outcome while it is still collecting votes.",
+        about: "When a participant asks for the decision, the coordinator replies with the presumed outcome even though it is still collecting votes.",
         breaks: "AC1",
         scenario: "m24-presumes-while-counting",
     }
@@ -95,7 +95,7 @@ mistakes! {
         id: "M27",
         choice: "m27",
         name: "A READ vote is treated as YES (M27)",
-        about: "The coordinator sends the decision to a participant that voted READ and waits for its ACK.",
+        about: "The coordinator sends the decision to a read-only participant, then waits for an ACK from it.",
         breaks: "FORGET",
         scenario: "m27-ignores-read",
     }

@@ -12,8 +12,7 @@ options! {
         presumption: Presumption = OptionInfo {
             id: "presumption",
             name: "Presumption",
-            about: "The outcome that the coordinator reports when it has no record of a transaction. A presumption \
-                makes some log writes and acknowledgements unnecessary.",
+            about: "The outcome that the coordinator reports when it has no record of a transaction. Agreeing on this default saves some log writes and acknowledgements.",
             kind: Presumption::CHOICES,
             default: 0,
         };
@@ -33,8 +32,7 @@ options! {
         start_record: bool = OptionInfo {
             id: "start-record",
             name: "Start record",
-            about: "Whether the coordinator writes an unforced record when it requests votes, so that it can send \
-                ABORT after a crash. Under presumed commit, the coordinator always forces a record that lists the participants instead.",
+            about: "Whether the coordinator logs the start of voting, so that it can send ABORT after a crash. The write is not forced. Under presumed commit, the coordinator always force-writes the list of participants instead.",
             kind: OptionKind::Choice(&[
                 Choice { id: "no", name: "none" },
                 Choice { id: "yes", name: "written, not forced" },

@@ -68,7 +68,7 @@ pub enum FileError {
         why: String,
     },
     /// The number of participants does not match the number of votes.
-    #[error("`participants` is {participants}, but `votes` has {votes}")]
+    #[error("`participants` is {participants}, but the length of `votes` is {votes}")]
     Votes {
         /// The number of participants.
         participants: u32,

@@ -138,7 +138,7 @@ impl SagaReason {
                 names.effect(place, compensation),
                 place.at + 1,
             ),
-            Self::Founded => "No failed work was recorded as successful.".into(),
+            Self::Founded => "Every step that was recorded as successful did succeed.".into(),
             Self::NonTriviality(reason) => non_triviality(trace, reason),
             Self::Release(reason) => reason.sentence(trace, "No reservation or lock is held."),
         }
