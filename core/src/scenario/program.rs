@@ -66,7 +66,7 @@ impl Draft {
                 format!("this `program` needs the protocol `{}`, not `{id}`", program.info().id)
             }
             (true, Some(_)) | (false, None) => return Ok(()),
-            (true, None) => format!("the protocol `{id}` needs a `program`"),
+            (true, None) => format!("the `program` field is required when the protocol is `{id}`"),
             (false, Some(_)) => {
                 let name = self.protocol.info().name;
                 format!("{name} does not take a `program`: only the protocol `lab` does")
