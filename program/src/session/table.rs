@@ -66,23 +66,24 @@ impl Shared {
 }
 
 impl Table {
+    /// Returns the row of a request. Known rows stay available after a failure, because drivers replay their steps.
     fn row(&mut self, request: &str) -> Option<usize> {
-        if self.failure.is_some() {
-            return None;
-        }
         let row = self.index.get(request).copied().or_else(|| self.add(request))?;
         if self.speculation.is_none() && self.speculative.remove(&row) {
             let reply = serde_json::from_str(&self.rows[row].1).unwrap_or_default();
             self.growth.observe(request, &reply);
         }
         if let Some(why) = self.growth.exceeded() {
-            return self.stop_at_limit(why);
+            self.stop_at_limit(why);
         }
         Some(row)
     }
 
     /// Sends a new request to the program.
     fn add(&mut self, request: &str) -> Option<usize> {
+        if self.failure.is_some() {
+            return None;
+        }
         let is_full = self.rows.len() >= MAX_ROWS || self.bytes > MAX_BYTES;
         if self.speculation.is_some() {
             let is_spent = self.speculative.len() >= MAX_SPECULATIVE_ROWS;
@@ -92,10 +93,11 @@ impl Table {
         } else if is_full {
             let hint =
                 self.growth.hint().unwrap_or_else(|| "Use fewer participants or faults.".into());
-            return self.stop_at_limit(format!(
+            self.stop_at_limit(format!(
                 "The program has too many states: the limit is {MAX_ROWS} distinct requests or {} MiB. {hint}",
                 MAX_BYTES >> 20
             ));
+            return None;
         }
         let row = self.rows.len();
         let line = self.transport.exchange(&numbered(request, row));
@@ -119,9 +121,10 @@ impl Table {
         Some(row)
     }
 
-    fn stop_at_limit(&mut self, why: String) -> Option<usize> {
-        (self.failure, self.is_at_limit) = (Some(Error(why)), true);
-        None
+    fn stop_at_limit(&mut self, why: String) {
+        if self.failure.is_none() {
+            (self.failure, self.is_at_limit) = (Some(Error(why)), true);
+        }
     }
 }
 
