@@ -26,6 +26,9 @@ use crate::{
 const EXACT_STATES: u64 = 5_000;
 /// The length of a turn, in states.
 const TURN: u32 = 256;
+/// The length of a tabulation's turn beside the search of a program in another language. Each of its transitions needs a
+/// reply from the program, whereas the search reuses a few replies for many states.
+const EXTERNAL_TURN: u32 = TURN / 16;
 
 /// A way to search. Whenever two methods are conclusive, they agree on whether the goal can be reached.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -174,6 +177,8 @@ impl Strategy {
         if !self.needs_smaller_model() && self.claim.is_none() {
             self.helper = Helper::Done;
         }
+        let is_external = self.query.scenario.program.as_ref().is_some_and(Program::is_external);
+        let table_turn = if is_external && self.search.is_some() { EXTERNAL_TURN } else { TURN };
         match &mut self.helper {
             Helper::Waiting if self.search.is_none() || self.progress.states > EXACT_STATES => {
                 self.restart(Reduction::Undeliverable);
@@ -181,7 +186,7 @@ impl Strategy {
             }
             Helper::Waiting | Helper::Done => {}
             Helper::Tabulating(tabulation) => {
-                match speculate(&self.query, || tabulation.advance(TURN))
+                match speculate(&self.query, || tabulation.advance(table_turn))
                     .unwrap_or(Tabulated::TooLarge(QueryLimit::Tables))
                 {
                     Tabulated::Unfinished => return tabulation.bytes(),
