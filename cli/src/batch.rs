@@ -7,6 +7,7 @@ use coordinator_core::{
     compare::MOST_RUNS,
     explore::{Method, Query, Timing},
     num::bounded,
+    protocol::Program,
     protocol::ProtocolFamily,
     scenario::{Draft, Latency, Link, Scenario, View},
 };
@@ -89,6 +90,11 @@ pub(crate) fn batch(args: &args::Batch, base: &BaseUrl) -> Result<Answer, Proble
     }
     let scenarios = args.runs.iter().map(|text| scenario(text, args));
     let scenarios: Vec<Scenario> = scenarios.collect::<Result<_, _>>()?;
+    if scenarios.iter().flat_map(|it| &it.program).any(Program::is_recording) {
+        return Err(Problem::new(
+            "a recording contains only the replies of one run, so it cannot be run with other seeds or random faults",
+        ));
+    }
     let runs =
         scenarios.iter().map(|it| Summary::of(it, args, base)).collect::<Result<Vec<_>, _>>()?;
     let report = Report {

@@ -95,7 +95,13 @@ impl<'a> Connection<'a> {
     fn scenario(&self) -> Result<Scenario, Problem> {
         let program = self.session.program();
         let participants = if program.info().script.is_some() { 2 } else { input::PARTICIPANTS };
-        Draft::of_program(program, participants).build().map_err(Problem::new)
+        let mut draft = Draft::of_program(program, participants);
+        if let Some(script) = &self.launch.script {
+            draft = draft
+                .scripted(script)
+                .map_err(|why| Problem::new(format_args!("--script: {why}")))?;
+        }
+        draft.build().map_err(Problem::new)
     }
 }
 

@@ -70,7 +70,7 @@ pub(crate) struct Check {
 /// Returns the ids of the flags that a task sets by itself.
 fn search_flags() -> impl Iterator<Item = &'static str> {
     let flags = "count votes partial-cuts timeouts total-failure timing grain symmetry memory unbounded \
-                 no_reduction goal skip expect output";
+                 no_reduction goal skip expect output script";
     flags.split_whitespace().chain(BUDGET_KINDS.iter().map(|info| info.id))
 }
 
@@ -91,6 +91,9 @@ pub(crate) struct Run {
 /// How to start a program and talk to it.
 #[derive(Debug, Arguments)]
 pub(crate) struct Launch {
+    /// The transactions of a program whose judge is `store`, as in 'T1: r(x) w(y); T2: r(y) w(x)'.
+    #[arg(long, value_name = "SCRIPT")]
+    pub(crate) script: Option<String>,
     /// Prints every request and reply on standard error.
     #[arg(long)]
     pub(crate) trace_wire: bool,
