@@ -68,7 +68,7 @@ struct File {
     /// The transactions of the key-value store, in textbook notation: `T1: r(x) w(x); T2: r(y)`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     script: Option<String>,
-    /// The source of the Lab program to run when the protocol is `lab`.
+    /// The source of the program if the protocol is `lab`, or its recording if the protocol is `program`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     program: Option<String>,
     /// The durations of simulated operations.

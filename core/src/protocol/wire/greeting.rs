@@ -29,7 +29,7 @@ pub(crate) const ANY_EXTERNAL: ProtocolInfo = ProtocolInfo {
     name: "Recorded program",
     about: "A protocol implemented in a programming language. The run replays its recorded replies.",
     source: "The recording included in this run.",
-    how_it_fails: "Check the program to find out how it can fail.",
+    how_it_fails: "Run the model checker on this program to find out how it can fail.",
     variants: &[Variant { id: EXTERNAL, name: "Recorded program", set: &[] }],
     costs: |_| Costs::without("There are no published cost formulas for a program."),
     ..ANY_PROGRAM
@@ -196,7 +196,9 @@ impl Declarations {
             records: table(&greeting["records"], "records", |it, at| word(RECORDS, it, at))?,
             timers: table(&greeting["timers"], "timers", |it, at| {
                 let timeouts = it.as_u64().and_then(|it| u8::try_from(it).ok());
-                timeouts.filter(|it| *it > 0).ok_or_else(|| format!("{at} must be 1 to 255."))
+                timeouts
+                    .filter(|it| *it > 0)
+                    .ok_or_else(|| format!("{at} must be an integer from 1 to 255."))
             })?,
         };
         declarations.check_roles()?;
