@@ -20,6 +20,7 @@
 mod bounds;
 mod mutants;
 mod operators;
+mod programs;
 mod random;
 mod report;
 mod runs;

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { ROOT, VERSION, run, scratch, unpack } from './harness.mjs';
 
-const LIBRARIES = ['coordinator-checker', 'coordinator-core', 'coordinator-lab'];
+const LIBRARIES = ['coordinator-checker', 'coordinator-core', 'coordinator-lab', 'coordinator-program'];
 
 // Both installations are unoptimised and share their compiled dependencies.
 process.env.CARGO_PROFILE_RELEASE_OPT_LEVEL = '0';

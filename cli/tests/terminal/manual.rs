@@ -10,6 +10,8 @@ const SLOW: [&str; 5] = ["batch", "check", "spec", "table", "writes"];
 #[test]
 fn documented_commands_are_accepted() {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("manual");
+    // `program new` refuses to overwrite the files of an earlier run.
+    let _ = fs::remove_dir_all(&folder);
     fs::create_dir_all(&folder).unwrap();
     let pages = ["../docs/cli.md", "../README.md", "README.md"];
     let text = pages.map(|page| fs::read_to_string(page).unwrap()).concat();
@@ -17,7 +19,7 @@ fn documented_commands_are_accepted() {
     assert!(lines.len() > 20);
     for line in lines {
         let words = shlex::split(line).expect(line);
-        let args = words.iter().take_while(|word| !matches!(word.as_str(), ">" | "|"));
+        let args = words.iter().take_while(|word| !matches!(word.as_str(), ">" | "|" | "--"));
         let is_slow = words.iter().take(2).any(|word| SLOW.contains(&word.as_str()));
         let help = is_slow.then_some("--help");
         let output = program().current_dir(&folder).args(args).args(help).output().unwrap();

@@ -1,0 +1,188 @@
+//! The tasks of the course: starters fail, model answers pass, and wrong answers fail for the stated reason.
+
+use std::{fs, path::Path};
+
+use coordinator_program::{Language, Task};
+use serde_json::Value;
+
+use super::{Project, edited};
+use crate::heard::{say, say_with};
+
+const LANGUAGES: [Language; 2] = [Language::Python, Language::JavaScript];
+
+/// Checks a source against a task, and returns the check that failed.
+fn failure(test: &str, task: &Task, language: Language, source: &str) -> Option<Value> {
+    let project = Project::new(&format!("{test}-{}", task.number), language, source);
+    let heard = project.run(&format!("check --task {} --json", task.number));
+    assert!(heard.status < 2, "task {} in {language:?}: {}{}", task.number, heard.out, heard.err);
+    let outcome = &heard.json()["task"];
+    let failed = outcome["checks"].as_array().unwrap().iter().find(|it| it["result"] == "failed");
+    assert_eq!(
+        (outcome["passed"] == true, heard.status == 0),
+        (failed.is_none(), failed.is_none())
+    );
+    failed.cloned()
+}
+
+#[test]
+fn every_lesson_has_a_complete_task() {
+    assert_eq!(Task::all().iter().map(|it| it.number).collect::<Vec<_>>(), Vec::from_iter(1..=15));
+    for task in Task::all() {
+        let page = fs::read_to_string(Path::new("../docs/tasks").join(format!("{}.md", task.page)))
+            .unwrap();
+        assert!(page.contains(&format!("\nnumber = {}\n", task.number)), "{}", task.page);
+        assert!(
+            task.judge.is_some() && task.wrong.len() >= 3 && !task.hints.is_empty(),
+            "{}",
+            task.page
+        );
+        assert!(
+            task.continues.into_iter().chain(task.baseline).all(|it| it < task.number),
+            "{}",
+            task.page
+        );
+        for language in LANGUAGES {
+            assert!(
+                !task.starter(language).is_empty() && !task.answer(language).is_empty(),
+                "{}",
+                task.page
+            );
+        }
+    }
+}
+
+fn assert_task(task: &Task, language: Language) {
+    let context = format!("task {} in {language:?}", task.number);
+    let check = |source: &str| failure(language.extension(), task, language, source);
+    let starter =
+        check(task.starter(language)).unwrap_or_else(|| panic!("the starter of {context} passes"));
+    assert_ne!(starter["because"], "RUNS", "the starter of {context} has an error");
+    assert_ne!(
+        starter["hints"],
+        Value::Array(vec![]),
+        "the starter of {context} gets no hint: {}",
+        starter["why"]
+    );
+    assert_eq!(check(task.answer(language)).map(|it| it["why"].clone()), None, "{context}");
+    for wrong in &task.wrong {
+        let edits = if language == Language::Python { &wrong.python } else { &wrong.javascript };
+        let failed = check(&edited(task.answer(language), edits)).unwrap_or_default();
+        let found = (failed["name"].as_str(), failed["because"].as_str());
+        assert_eq!(found, (Some(&*wrong.check), Some(&*wrong.because)), "{context}: {}", wrong.why);
+    }
+}
+
+#[test]
+#[ignore = "long: `cargo xtask test` runs it"]
+fn tasks_accept_their_answers_and_reject_their_mistakes_in_python() {
+    for task in Task::all() {
+        assert_task(task, Language::Python);
+    }
+}
+
+#[test]
+#[ignore = "long: `cargo xtask test` runs it"]
+fn tasks_accept_their_answers_and_reject_their_mistakes_in_javascript() {
+    for task in Task::all() {
+        assert_task(task, Language::JavaScript);
+    }
+}
+
+/// Statements that sabotage each role `cls` of a model answer.
+const SHORTCUTS: [(&str, &str); 5] = [
+    ("do nothing", "cls.on_start = cls.on_message = lambda *_: None"),
+    (
+        "always abort",
+        "cls.on_finished = lambda self, work, outcome, step, old=cls.on_finished: \
+         old(self, work, 'no' if work == 'prepare' else 'refused', step)",
+    ),
+    (
+        "ignore refusals",
+        "cls.on_finished = lambda self, work, outcome, step, old=cls.on_finished: \
+         old(self, work, 'yes' if work == 'prepare' else 'done', step)",
+    ),
+    ("label no state", "cls.states = dict.fromkeys(cls.states, 'not involved')"),
+    (
+        "label abort as commit",
+        "cls.states = {name: it.replace('decided abort', 'decided commit') for name, it in cls.states.items()}",
+    ),
+];
+
+#[test]
+#[ignore = "long: `cargo xtask test` runs it"]
+fn shortcuts_fail_every_task() {
+    for task in Task::all() {
+        for (name, statement) in SHORTCUTS {
+            let sabotage =
+                format!("\nfor cls in Process.__subclasses__():\n    {statement}\nserve(");
+            let source = edited(task.answer(Language::Python), &[("\nserve(", sabotage)]);
+            let failed = failure("shortcut", task, Language::Python, &source);
+            assert!(failed.is_some(), "a program can {name} and pass task {}", task.number);
+        }
+    }
+}
+
+#[test]
+fn a_failed_task_shows_the_run_a_hint_and_a_link() {
+    let folder = super::folder("starter");
+    say(&["program", "new", "--task", "2", "--output", folder.to_str().unwrap()]).exits(0);
+    assert!(fs::read_to_string(folder.join("README.md")).unwrap().starts_with("# Task 2: "));
+    let out = Project { main: folder.join("main.py"), interpreter: "python3" }
+        .run("check --task 2")
+        .exits(1)
+        .out;
+    assert!(
+        ["  FAILED  ", "  step  line\n", "\nHint: "].iter().all(|it| out.contains(it)),
+        "{out}"
+    );
+    say(&["run", out.lines().last().unwrap()]).exits(1);
+}
+
+#[test]
+fn a_task_refuses_a_program_with_another_judge() {
+    Project::example("judge", &[])
+        .run("check --task 4")
+        .is_refused_with(&["whose judge is `saga`"]);
+}
+
+#[test]
+fn a_store_runs_the_given_script_and_replays_it() {
+    let project = Project::new(
+        "script",
+        Language::Python,
+        Task::numbered(5).unwrap().answer(Language::Python),
+    );
+    let run = project.run_with(&["run", "--script", "T1: w(z) r(z)", "--json"]).exits(0).json();
+    let file = say(&["export", run["link"].as_str().unwrap(), "--format", "json"]).exits(0).out;
+    assert!(file.contains(r#""script": "T1: w(z) r(z)""#), "{file}");
+    let replayed = say_with(&["run", "-", "--json"], &file).exits(0).json();
+    assert_eq!(replayed["story"], run["story"]);
+    project.run("run --script T1:r(q)").is_refused_with(&["--script", "unknown key `q`"]);
+}
+
+#[test]
+fn a_store_that_reports_nothing_gets_no_verdict() {
+    let answer = Task::numbered(5).unwrap().answer(Language::Python);
+    let silent = "\nProcess.report_read = Process.report_write = lambda *_: None\nserve(";
+    let project =
+        Project::new("silent-store", Language::Python, &edited(answer, &[("\nserve(", silent)]));
+    for command in ["check", "check --task 5"] {
+        project.run(command).is_refused_with(&["was never reported"]);
+    }
+}
+
+#[test]
+#[ignore = "long: `cargo xtask test` runs it"]
+fn a_comparison_uses_the_learners_own_two_phase_commit() {
+    let answer = |number| Task::numbered(number).unwrap().answer(Language::Python);
+    let three = Project::new("own-3pc", Language::Python, answer(9));
+    let two = Project::new("own-2pc", Language::Python, answer(2));
+    let flags = ["program", "check", "--task", "9", "--reply-timeout", "120", "--"];
+    let built_in = say(&[&flags[..], &three.command()].concat()).exits(0).out;
+    let own = say(&[&flags[..], &three.command(), &["--"], &two.command()].concat()).exits(0).out;
+    assert!(built_in.contains("With the built-in two-phase commit"), "{built_in}");
+    assert!(
+        !own.contains("With the built-in") && own.matches(" messages and ").count() >= 2,
+        "{own}"
+    );
+}
