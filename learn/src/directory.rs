@@ -93,7 +93,7 @@ fn missing(Found { texts, unknown, mentioned }: &Found) -> Option<String> {
     }
     if !mentioned.is_empty() && !texts.is_empty() {
         sentences.push(format!(
-            "No page has {} as its main topic, but the pages below mention it.",
+            "No page is specifically about {}, but the pages below mention it.",
             quoted(mentioned)
         ));
     }
@@ -129,7 +129,7 @@ mod tests {
         assert_eq!(missing("block zebra"), "No results for “zebra”.");
         assert_eq!(
             missing("raft"),
-            "No page has “raft” as its main topic, but the pages below mention it."
+            "No page is specifically about “raft”, but the pages below mention it."
         );
     }
 }

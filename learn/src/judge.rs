@@ -42,7 +42,7 @@ pub fn offer(id: &str) -> Option<&'static str> {
         FaultKind::Advance => "choose which process acts next",
         FaultKind::Finish => "choose when local work finishes",
         FaultKind::LoseLog => "erase a crashed process’s log",
-        FaultKind::SetBackLog => "restore an older log",
+        FaultKind::SetBackLog => "restore an old copy of a log",
         FaultKind::FailWrite => "make a forced write fail",
         FaultKind::UncertainWrite => "report a successful write as failed",
     })

@@ -38,7 +38,7 @@ impl Prove {
         let mut rows = protocol(scenario);
         let votes: Vec<_> = scenario.votes.iter().map(|vote| info.outcome(*vote)).collect();
         let (label, any) = if info.family.info().has_steps {
-            ("Services", "any step may be refused")
+            ("Services", "any service may refuse its step")
         } else {
             ("Participants", "any combination of votes")
         };
@@ -46,7 +46,10 @@ impl Prove {
         rows.push((label, format!("{} ({which})", votes.len())));
         rows.push(("Faults", if budget.has_faults() { budget.to_string() } else { "none".into() }));
         if query.grain == Grain::Step {
-            rows.push(("Crashes", "only between input handlers, never partway through one".into()));
+            rows.push((
+                "Crashes",
+                "only between inputs, never while a process is handling one".into(),
+            ));
         }
         if query.timing == Timing::Asynchronous {
             rows.push(("Timing", "a timeout can fire while a message is still in flight".into()));

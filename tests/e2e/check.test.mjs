@@ -36,7 +36,7 @@ suite('every schedule', (test) => {
     await open('#/check/2pc');
     await page.getByRole('combobox', { name: /mistake/i }).selectOption({ label: await page.locator('option', { hasText: '(M7)' }).textContent() });
     await page.getByRole('button', { name: 'Is it safe?' }).click();
-    await answer(page).getByText(/^A known mistake is enabled/).waitFor();
+    await answer(page).getByText(/^A known implementation mistake is enabled/).waitFor();
     assert.equal(await headline.getAttribute('class'), 'answer limit');
   });
 

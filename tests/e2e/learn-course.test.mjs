@@ -114,7 +114,7 @@ suite('the task builder', (test) => {
     assert.equal(await page.getByLabel('Starting run').inputValue(), '2pc-coordinator-crash');
     await page.getByLabel('Title').fill('Block <p1>');
     await button(page, 'p1 is blocked').click();
-    await button(page, 'Start with the faults removed').click();
+    await button(page, 'Remove the faults from the starting run').click();
     await link(page, 'Open the task').waitFor();
 
     const other = await context.newPage();

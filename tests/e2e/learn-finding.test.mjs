@@ -50,7 +50,7 @@ suite('a question', (test) => {
   test('about what is not here is told so', async ({ page, open }) => {
     await open('learn/search.html');
     await question(page).fill('zebra carrier');
-    await search(page).getByText('No results for “zebra”. No page has “carrier” as its main topic, but the pages below mention it.').waitFor();
+    await search(page).getByText('No results for “zebra”. No page is specifically about “carrier”, but the pages below mention it.').waitFor();
     await answers(page).first().waitFor();
     await question(page).fill('zebra');
     await search(page).getByText('No results for “zebra”.').waitFor();

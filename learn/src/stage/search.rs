@@ -156,7 +156,7 @@ impl Schedules {
 
     fn inconclusive(&self, check: usize, limit: QueryLimit) -> String {
         let advice = if matches!(limit, QueryLimit::States | QueryLimit::Memory) {
-            ". Look for a variable that grows without bound, or messages that this stage does not need"
+            ". Look for a variable that grows without bound, or for messages that this stage does not need"
         } else {
             ""
         };

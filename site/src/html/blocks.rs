@@ -191,7 +191,7 @@ impl Writer<'_, '_> {
         let faults = self.picture(
             &fix.run,
             None,
-            Some("Each answer is tested by replaying the faults from this run."),
+            Some("Each option is tested against the same faults as in this run."),
         );
         format!(r#"{ask}{goal}<ul class="choices">{choices}</ul>{faults}{answers}"#)
     }

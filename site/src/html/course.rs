@@ -8,7 +8,7 @@ use crate::{
 };
 
 const INTRODUCTION: &str = "start-here";
-const SUMMARY: &str = "One order touches three databases, and any of them can crash. Learn how two-phase commit, Paxos \
+const SUMMARY: &str = "A customer’s order updates three databases, and any of them can crash. Learn how two-phase commit, Paxos \
                        Commit and sagas deal with that by running them, breaking them and fixing them.";
 
 /// Returns Learn's home page.

@@ -24,7 +24,7 @@ pub async fn one_file(address: &str, title: &str, folder: &str) -> Option<String
 <style>{style}</style>
 </head>
 <body data-run="{address}">
-<noscript>This run plays in a browser with JavaScript.</noscript>
+<noscript>Enable JavaScript to play this run.</noscript>
 <script type="module">
 import start from "{script}";
 if (!location.hash) location.hash = document.body.dataset.run;

@@ -19,7 +19,7 @@ pub(crate) fn smaller_cases(
     }
     let (heading, remark) = if is_running {
         (
-            "So far: smaller cases only",
+            "Results so far (smaller cases only)",
             "Now checking a larger case. The case that you asked about has no result yet.",
         )
     } else {

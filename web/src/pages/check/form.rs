@@ -172,7 +172,7 @@ fn searched_votes(ask: &Asking, choices: &Choices) -> Html {
     let scopes = [(true, "every combination"), (false, "this run’s votes")];
     html! {
         <>
-            { field(("votes", "Votes"), "Which votes (or, for a saga, step results) the search tries", None,
+            { field(("votes", "Votes"), "The votes that the search tries (for a saga, the step results)", None,
                 ask.choice("votes", all_votes, scopes, |settings, it| settings.budget.all_votes = it)) }
             if !all_votes {
                 { votes(choices) }

@@ -62,7 +62,7 @@ pub(crate) fn outcome(
                 { smaller_cases(&search.state.cases, true, &runs(dispatch)) }
                 { smaller.map(|case| offer(search, case)) }
                 { figures(&so_far.unwrap_or_default()) }
-                <p class="about">{ "These numbers describe the current search. They start again when the checker changes its method or moves to another case." }</p>
+                <p class="about">{ "These counters cover only the current search. They reset when the checker switches to another search method or problem size." }</p>
             </>
         },
         Stage::Failed(why) => html! {
@@ -117,7 +117,7 @@ fn idle() -> Html {
                 { ": all orderings of messages, log writes and timeouts, with faults injected at each step, up to the fault budget." }
             </p>
             <p>
-                { "Choose a question to start. If the checker finds a problem, it gives you a short run to replay. If it finds none, it lists the limits of the search, and problems may still exist beyond them." }
+                { "Choose a question to start. If the checker finds a problem, it gives you a short run to replay. Otherwise it lists the bounds of the search. Problems may still exist outside those bounds." }
             </p>
         </>
     }
@@ -185,7 +185,7 @@ fn undetected_defect(run: &Run, checked: &Checked) -> Option<String> {
     }
     let scenario = run.scenario();
     (scenario.options.get(scenario.info().option("mistake")?) != 0).then(|| {
-        "A known mistake is enabled, but this check found no violation caused by it.".into()
+        "A known implementation mistake is enabled, but this check found no violation.".into()
     })
 }
 

@@ -48,7 +48,7 @@ const BLOCKING: Question = Question {
 /// A saga counts as blocked only after every failure is repaired, so without a recovery the check would pass trivially.
 const SAGA_BLOCKING: Question = Question {
     title: "Can it block?",
-    description: "Looks for a saga that cannot finish after up to 1 crash followed by a recovery.",
+    description: "Looks for a saga that can never finish, with up to 1 crash and 1 recovery.",
     goal: Goal::Blocked,
     budget: Budget { recoveries: 1, ..ONE_CRASH },
 };
@@ -85,7 +85,7 @@ pub(super) fn questions(state: &State, search: &SearchHandle, dispatch: &Dispatc
             { button(if scenario.info().id == "paxos-commit" { PAXOS_SAFETY } else { SAFETY }) }
             { button(if is_saga { SAGA_BLOCKING } else { BLOCKING }) }
             <p class="about">
-                { format!("Both questions check {} (N = {}) with every combination of votes, a reliable network and no premature timeouts. A large search answers smaller cases first.",
+                { format!("Both questions check {} (N = {}) with every combination of votes, a reliable network and no premature timeouts. If the search is large, smaller cases are checked first.",
                     state.run.protocol(), scenario.votes.len()) }
             </p>
         </section>

@@ -104,7 +104,7 @@ fn introduction() -> Html {
             { term("fault-class", "class of faults") }
             { ". “Safe” means that the " }{ term("safety-vs-liveness", "safety properties") }
             { " hold when every participant votes YES. Select a cell to see its bounds or an example run, or to check it again. " }
-            { format!("{EXCEPTION} marks a cell with an exception, and {CHECKED_HERE} a cell that was checked in this tab.") }
+            { format!("Cells marked {EXCEPTION} have an explanatory note. Cells marked {CHECKED_HERE} were checked in this browser tab.") }
         </p>
     }
 }

@@ -62,7 +62,7 @@ pub(super) fn ManyRuns(props: &ManyRunsProps) -> Html {
         <section class="batch" aria-labelledby="many-runs">
             <h2 id="many-runs" tabindex="-1">{ "Many runs" }</h2>
             <p class="about">
-                { "Each run uses a different seed to generate random latencies and faults. Every protocol is run with the same seeds, plus the faults shown above." }
+                { "Each run has its own random latencies and faults, in addition to the faults shown above. All protocols use the same set of random seeds." }
             </p>
             { form(&like[0].scenario, settings, &wrong, &dispatch) }
             <div class="batch-run">

@@ -82,7 +82,7 @@ pub(super) fn Showing(props: &ShowingProps) -> Html {
                 { entry("SVG image (for browsers)", draw(svg)) }
             </ul>
             <p class="about">
-                { "For another format, open one of the runs in Play." }
+                { "To export in another format, open one of the runs in Play." }
             </p>
         </>
     };

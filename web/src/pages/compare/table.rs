@@ -103,7 +103,7 @@ fn differences(state: &State, differ: &[&Measure]) -> Html {
                 <p class="about">{ "All runs have the same outcome and the same costs." }</p>
             }
             if unended {
-                <p class="about">{ "A plus sign (+) after a duration means that the period had not ended when the simulation stopped." }</p>
+                <p class="about">{ "A duration marked with a plus sign (+) was still increasing when the simulation stopped." }</p>
             }
             if state.parted.is_none() {
                 <p class="about">{ "Each process has the same outcome in every run." }</p>

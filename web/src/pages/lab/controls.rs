@@ -28,7 +28,7 @@ pub(super) fn text_bar(state: &UseReducerHandle<Autosaved>, is_kept: bool) -> Ht
     let kept = match (document.is_read_only(), is_kept) {
         (true, _) => "Read-only",
         (false, true) => "Saved locally",
-        (false, false) => "Autosave failed. Use Files to save a copy.",
+        (false, false) => "Autosave failed. Save a copy from the Files menu.",
     };
     let arrange = {
         let (text, dispatch) = (document.text.clone(), state.dispatcher());
@@ -93,7 +93,7 @@ fn texts(state: &UseReducerHandle<Autosaved>) -> Html {
                     <p class="about">{ "Opening an earlier version or a file replaces your solution to this stage. To keep your solution, leave the stage first." }</p>
                 }
                 if versions.all().is_empty() {
-                    <p class="about">{ "When you replace or delete a program, a backup appears here. The ten most recent are saved." }</p>
+                    <p class="about">{ "When you replace or delete a program, a backup appears here. The last ten backups are kept." }</p>
                 }
                 <ul>{ for versions.all().iter().map(version) }</ul>
             }
@@ -167,7 +167,7 @@ pub(super) fn from_link(state: &UseReducerHandle<Autosaved>) -> Html {
     html! {
         <div class="told">
             <p>
-                { "This shared program is read-only, but you can run and check it. If you edit a copy, it opens in the editor and your previous program is saved under Files." }
+                { "This shared program is read-only, but you can run and check it. To change it, choose “Edit a copy”. Your previous program will be saved in the Files menu." }
             </p>
             <div class="actions">
                 <button type="button" class="primary" onclick={adopt}>{ "Edit a copy" }</button>

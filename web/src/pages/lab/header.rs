@@ -130,7 +130,7 @@ fn share(state: &UseReducerHandle<Autosaved>) {
                 dispatch.dispatch(Action::Say(if copied {
                     "Copied a link to this program and its run.".into()
                 } else {
-                    "The browser blocked clipboard access. Use Files to save the program instead."
+                    "The browser blocked clipboard access. Save the program from the Files menu instead."
                         .into()
                 }));
             });

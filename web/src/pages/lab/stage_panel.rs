@@ -128,7 +128,7 @@ fn resume(state: &UseReducerHandle<Autosaved>, text: &str) -> Html {
         Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Resume(js_sys::Date::now())));
     html! {
         <p class="welcome">
-            { format!("Your previous program ({}) is saved under Files. ", summary(text)) }
+            { format!("Your previous program ({}) is saved in the Files menu. ", summary(text)) }
             <button type="button" class="plain" {onclick}>{ "Use it for this stage" }</button>
         </p>
     }
@@ -210,7 +210,7 @@ fn still_violated(state: &State) -> Option<String> {
     let verdict = Verdict::at(trace, trace.len());
     let property = verdict.violated().filter(|_| state.is_followed())?;
     Some(format!(
-        "Your run still violates “{}” ({}): {} This stage misses the violation because its checks use a different number of participants, or other faults or properties.",
+        "Your run still violates “{}” ({}): {} This stage does not detect the violation because it checks different properties, different faults or a different number of participants.",
         property.name, property.id, property.why
     ))
 }
@@ -248,7 +248,7 @@ fn texts(state: &UseReducerHandle<Autosaved>, stage: &Rc<Stage>) -> Html {
     html! {
         <details>
             <summary>{ "Start over, or see an answer" }</summary>
-            <p class="about">{ "Either button replaces your solution, but you can restore it from the Files menu." }</p>
+            <p class="about">{ "Both buttons overwrite your solution, but you can restore it from the Files menu." }</p>
             <div class="actions">
                 <button type="button" onclick={write(|stage| &stage.start)}>{ "Start over" }</button>
                 <button type="button" onclick={write(|stage| &stage.answer)}>{ "Show an answer" }</button>

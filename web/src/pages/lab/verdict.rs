@@ -46,7 +46,7 @@ pub(super) fn verdict(
                     <Headline state={state.clone()} checked={checked.clone()} {is_same_run} />
                 } else {
                     <p class="about">
-                        { "The checker tries every order of events and every combination of votes, injecting the selected faults at each step. If it finds what you are looking for, that run opens in the player." }
+                        { "The checker tries every order of events and every combination of votes, injecting the selected faults at each step. If it finds a matching run, it opens that run in the player." }
                     </p>
                 }
             </div>

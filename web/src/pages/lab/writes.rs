@@ -45,7 +45,7 @@ fn words(Weighed { writes, unknown, covered, remarks }: &Weighed) -> String {
         (_, 0) if *unknown == 0 => "Yes, every log write is needed.".into(),
         (_, needless) => {
             format!(
-                "{needless} of {writes} could be removed or need not be forced. See the notes below the editor."
+                "{needless} of {writes} log writes could be removed or made lazy. See the notes below the editor."
             )
         }
     };

@@ -71,7 +71,7 @@ fn table(chosen: &[String], aspects: &[&Aspect<'_>]) -> Html {
         let cell = |(name, cell): (&String, Option<&str>)| {
             html! {
                 <td key={name.clone()} data-of={name.clone()}>
-                    { cell.map_or_else(|| html! { <span title="Not in this table">{ "–" }</span> }, rich) }
+                    { cell.map_or_else(|| html! { <span title="No data for this protocol">{ "–" }</span> }, rich) }
                 </td>
             }
         };

@@ -86,7 +86,7 @@ pub(super) fn Finish() -> Html {
     }
     html! {
         <>
-            <p><strong>{ format!("{tally}. ") }</strong>{ "You can go back to these exercises now, or move on and return later." }</p>
+            <p><strong>{ format!("{tally}. ") }</strong>{ "You can finish the exercises below now, or move on and return later." }</p>
             <ul class="chips">
                 for exercise in exercises.into_iter().filter(|it| it.grade != Grade::Done) {
                     <li key={exercise.href.clone()}><a href={exercise.href.clone()}>{ exercise.title }</a></li>

@@ -68,7 +68,7 @@ pub(super) fn Drill() -> Html {
     html! {
         <section class="drill block" aria-labelledby="drill-title">
             <h2 id="drill-title">{ "Drill" }</h2>
-            <p>{ "Practise with flash cards, starting with the basics. Each question is repeated until you know the answer, and then reviewed after 2, 4, 8 and 16 days." }</p>
+            <p>{ "Practise with flash cards, starting with the basics. Each question is repeated until you know the answer, and then comes up again after 2, 4, 8 and 16 days." }</p>
             <p class="player-row">
                 <label for="drill-topic">{ "Topic" }</label>
                 <select id="drill-topic" {onchange}>

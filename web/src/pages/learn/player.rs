@@ -204,7 +204,7 @@ fn fault_buttons(may: Option<&[String]>, dispatch: &Dispatch) -> Html {
     html! {
         <div class="player-row player-faults" role="group" aria-label="Inject a fault">
             { for FaultButton::ALL.into_iter().filter(is_allowed).map(button) }
-            <span class="may">{ "Select a process or message to see all its actions." }</span>
+            <span class="may">{ "Select a process or message to see what you can do to it." }</span>
         </div>
     }
 }

@@ -120,7 +120,7 @@ fn remove_faults(form: &Form) -> Option<Html> {
     let run = reference(run.build().ok()?);
     let onclick = form.on(move |draft, _: MouseEvent| draft.task.run.clone_from(&run));
     Some(
-        html! { <button type="button" class="primary" {onclick}>{ "Start with the faults removed" }</button> },
+        html! { <button type="button" class="primary" {onclick}>{ "Remove the faults from the starting run" }</button> },
     )
 }
 

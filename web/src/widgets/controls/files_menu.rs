@@ -53,7 +53,7 @@ pub fn FilesMenu(props: &ExportsProps) -> Html {
                 <span>{ "JSON file" }</span>
                 <input type="file" accept=".json,application/json" {onchange} />
             </label>
-            <p class="about">{ "To open a run, you can also paste or drop a file or link onto the page." }</p>
+            <p class="about">{ "You can also open a run by pasting or dropping a file or link onto the page." }</p>
         </>
     }
 }

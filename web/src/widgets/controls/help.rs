@@ -12,10 +12,10 @@ const KEYS: [(&str, &str); 15] = [
     ("P, Shift P", "Next or previous phase"),
     ("Home End", "Go to the start or the end"),
     ("[ ]", "Slow down or speed up"),
-    ("F", "Jump between the steps where a message is sent and received"),
+    ("F", "Jump to the step where a message is received, or back to where it is sent"),
     (
         "K",
-        "Highlight the events that the selected process (or the last one to act) could know about",
+        "Highlight the events that a process could know about (the selected process, or else the last to act)",
     ),
     ("R", "Restart the run"),
     ("Ctrl Z", "Undo"),
@@ -52,7 +52,7 @@ const MARKS_AND_ARROWS: [(&str, &str, &str); 5] = [
     (
         "st-mark st-mark-vote",
         "M15 4.5a3.5 3.5 0 1 1 0 7a3.5 3.5 0 1 1 0 -7z",
-        "a vote, or the end of a step",
+        "a vote, or the end of a saga step",
     ),
     ("st-mark st-mark-timeout", "M11 2h8L11 14h8z", "a timeout"),
     ("st-arrow is-lost", "M1 8H25m-4-4l8 8m0-8l-8 8", "a lost message"),
@@ -105,7 +105,7 @@ pub fn Help() -> Html {
                  Compare, or write your own in the Lab. To inject a fault in Play, use Crash, Drop, Delay \
                  or Partition. For more choices, click a process, a message or a link." }
             </p>
-            <h3>{ "Keyboard shortcuts for a run" }</h3>
+            <h3>{ "Keyboard shortcuts while a run is open" }</h3>
             <dl class="keys">
                 for (key, does) in KEYS {
                     <div key={key}><dt><kbd>{ key }</kbd></dt><dd>{ does }</dd></div>

@@ -22,7 +22,7 @@ const STYLE: &str = include_str!("library.css");
 /// The id of the library's popover.
 pub(super) const POPOVER: &str = "picker";
 /// The description of the course exercise groups.
-const OF_A_COURSE: &str = "These runs come from a distributed systems course. They cover each protocol both as taught in the course and as published.";
+const OF_A_COURSE: &str = "These runs come from a distributed systems course. They include both the course’s version and the published version of each protocol.";
 /// The heading of the search results.
 const FOUND: &str = "Best matches first";
 /// The selector of the search field.

@@ -131,7 +131,7 @@ pub(super) fn sends(around: &Around<'_>, id: ProcessId) -> Group {
         Entry::plan("crash-after-k", label, when, Fault::Crash(id))
             .with_note(planned.get(usize::from(more) - 1).cloned())
     };
-    Group::new("Crash after its next messages", (1..=MOST_SENDS).map(entry).collect())
+    Group::new("Crash after sending messages", (1..=MOST_SENDS).map(entry).collect())
 }
 
 fn timers(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Vec<Entry> {

@@ -156,7 +156,7 @@ pub(super) fn conventions(family: ProtocolFamily, chosen: Convention, dispatch: 
     if !family.info().has_conventions {
         return html! {
             <p class="about">
-                { "All counting conventions give the same result for sagas. They differ only in how they \
+                { "All counting conventions give the same result for sagas. The conventions differ only in how they \
                  count final acknowledgements and outcome records, and a saga has neither." }
             </p>
         };
@@ -258,7 +258,7 @@ fn by_process(run: &Run, so_far: &MeasuredCosts) -> Html {
                     if has_steps {
                         <th
                             scope="col"
-                            title="The time during which other transactions can see a step that may still be compensated"
+                            title="How long other transactions can see changes that the saga may still undo"
                         >
                             { "semantic lock" }
                         </th>

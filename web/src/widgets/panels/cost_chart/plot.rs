@@ -229,7 +229,7 @@ fn key(curves: &[Curve], run: &Run, here: Option<&Here>) -> Html {
                 { "Lines show the published formulas, and points show simulated failure-free runs. " }
                 { match here {
                     Some(Here { value: Some(_), .. }) => "The diamond marks this run.",
-                    Some(_) => "The formulas do not apply to this run, so the chart marks its number of participants but not its cost.",
+                    Some(_) => "The formulas do not apply to this run, so the chart marks only its participant count, not its cost.",
                     None => "The chart does not show this run, because it uses a different kind of protocol.",
                 } }
             </li>
