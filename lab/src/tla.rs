@@ -80,7 +80,7 @@ impl Program {
             Some(format!("IF message = {} THEN {{{vote}}}\n    ELSE ", quoted(&message.name)))
         });
         format!(
-            "\\* {name}: a protocol from Coordinator's Lab. Each branch names the line of its handler there.\n\n\
+            "\\* {name}: a protocol from Coordinator's Lab. Each branch gives the source line of its handler.\n\n\
              EXTENDS Naturals, Sequences, FiniteSets\n\n\
              CONSTANTS\n    \
              N,           \\* the number of participants: processes 1 to N\n\
@@ -90,7 +90,7 @@ impl Program {
              Crashes,     \\* the maximum number of each fault\n    \
              Restarts,\n    \
              Losses,      \\* of messages\n    \
-             Synchronous  \\* whether a timer fires only if what it waits for is missing\n\n\
+             Synchronous  \\* whether a timer fires only if the expected message is missing\n\n\
              {sets}Processes == {all}\n\n\
              \\* The vote that a message carries.\n\
              Vote(message) ==\n    {votes}{{}}\n\n",

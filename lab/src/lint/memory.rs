@@ -29,7 +29,7 @@ impl Lints<'_, '_> {
             let Some(writes) = writes.filter(|_| info.purpose != Purpose::Begin) else { continue };
             if !asked.iter().any(|expression| expression.any(&reads)) {
                 let message = format!(
-                    "`{0}` is never read after a crash: add `on boot when log has {0} {{ … }}` to recover from it.",
+                    "`{0}` is never read after a crash: add `on boot when log has {0} {{ … }}` to recover from this record.",
                     info.name,
                 );
                 self.warn(writes.span, message, "failure-recovery");

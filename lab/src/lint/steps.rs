@@ -31,7 +31,7 @@ impl Lints<'_, '_> {
                     "tcc",
                 ),
                 Purpose::Releases if !reserves => (
-                    "releases a reservation, but no record makes one: declare the record that makes it as `reserves`",
+                    "releases a reservation, but no record makes one: use `reserves` for the record that makes the reservation",
                     "tcc",
                 ),
                 Purpose::Applies if read_only => (

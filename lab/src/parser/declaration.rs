@@ -303,7 +303,7 @@ impl<'a> Parser<'a> {
             let number = u8::try_from(self.number()?).unwrap_or(0);
             if !(1..=MAX_TIMEOUTS).contains(&number) {
                 let message = format!(
-                    "A timer's duration is a multiple of the run's timeout, and must be between 1 and {MAX_TIMEOUTS}."
+                    "A timer's duration must be between 1 and {MAX_TIMEOUTS} times the run's timeout."
                 );
                 return self.fail(Diagnostic::error(span, message));
             }

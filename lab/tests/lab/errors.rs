@@ -25,7 +25,7 @@ const MISTAKES: &[(&str, &str, &str)] = &[
     (
         "yes += p",
         "yes += 1",
-        "`+` cannot be applied to a set of processes and a number. A set holds processes: add one with `yes += p`.",
+        "`+` cannot be applied to a set of processes and a number. A set contains processes, not numbers: add a process, as in `yes += p`.",
     ),
     (
         "yes += p",
@@ -74,7 +74,7 @@ const MISTAKES: &[(&str, &str, &str)] = &[
     (
         "on start in INITIAL {",
         "on start in INITIAL {\n    let x = log has end",
-        "The log can be read only in `on boot`. Store the value you need in a variable.",
+        "Only `on boot` can read the log. Store the value you need in a variable.",
     ),
     ("perform prepare", "perform step", "Expected `prepare`, `step(n)` or `compensate(n)`."),
     ("perform prepare", "perform prepare(1)", "Expected `prepare`, `step(n)` or `compensate(n)`."),
@@ -132,7 +132,7 @@ const MISTAKES: &[(&str, &str, &str)] = &[
     (
         "if yes == participants {",
         "if commit {",
-        "`commit` is a record, and the log can be read only in `on boot`. Store the value you need in a variable.",
+        "`commit` is a log record, but only `on boot` can read the log. Store the value you need in a variable.",
     ),
     ("perform prepare", "return", "The language has no `return`. Use `if` to skip statements."),
     ("send YES to", "YES to", "To send a message, write `send YES to …`."),

@@ -66,7 +66,7 @@ fn a_record_that_nothing_reads() {
     warns(
         &[("  on boot when log has prepare { goto READY; inquire() }\n", "")],
         &[
-            "118:5: `prepare` is never read after a crash: add `on boot when log has prepare { … }` to recover from it.",
+            "118:5: `prepare` is never read after a crash: add `on boot when log has prepare { … }` to recover from this record.",
         ],
     );
 }

@@ -126,7 +126,7 @@ impl Body<'_, '_, '_, '_> {
         if self.checker.records.iter().any(|record| record.name == name.text) {
             if !self.boots {
                 let message = format!(
-                    "`{}` is a record, and the log can be read only in `on boot`. Store the value you need in a \
+                    "`{}` is a log record, but only `on boot` can read the log. Store the value you need in a \
                         variable.",
                     name.text
                 );
@@ -168,7 +168,7 @@ impl Body<'_, '_, '_, '_> {
         if !self.boots {
             return Err(self.complain(
                 record.span,
-                "The log can be read only in `on boot`. Store the value you need in a variable.",
+                "Only `on boot` can read the log. Store the value you need in a variable.",
             ));
         }
         let first = number(self.locals.len());
@@ -176,7 +176,7 @@ impl Body<'_, '_, '_, '_> {
             return Ok(Expression::Log { last, record: place, first: None });
         }
         if !binds {
-            let message = "A record's fields can be bound to names only in a `when` clause, and not under `or` or `not`.";
+            let message = "A record's fields can be bound to names only in a `when` clause, outside any `or` or `not`.";
             return Err(self.complain(record.span, message));
         }
         let parameters = &self.checker.records[usize::from(place)].parameters;
@@ -239,7 +239,7 @@ impl Body<'_, '_, '_, '_> {
                 let sign = sign.unwrap_or_default();
                 let instead = match (operator, left, right) {
                     (Add | Subtract, Processes, Number) => {
-                        " A set holds processes: add one with `yes += p`."
+                        " A set contains processes, not numbers: add a process, as in `yes += p`."
                     }
                     (_, Processes, Number) | (_, Number, Processes) => {
                         " Use `count(…)` to get the size of a set."
