@@ -26,7 +26,7 @@ suite('what a process can know', (test) => {
   test('is shown and closed by a key', async ({ page, open }) => {
     await open(DECIDED);
     await page.keyboard.press('k');
-    await tells(page, 'C could already know about every decision and crash so far.');
+    await tells(page, 'C could already know about all decisions and crashes so far.');
     await page.keyboard.press('k');
     await words(page).waitFor({ state: 'detached' });
   });

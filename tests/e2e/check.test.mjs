@@ -238,7 +238,7 @@ suite('a run with faults', (test) => {
     const before = await listed.count();
     assert.ok(before > 1, `${before} faults`);
     await button(page, 'Minimise').click();
-    await eventually(async () => assert.match(await said(page), /enough for the same outcome/));
+    await eventually(async () => assert.match(await said(page), /enough to produce the same outcome/));
     await eventually(async () => assert.ok((await listed.count()) < before));
     await page.keyboard.press('End');
     await stage(page).getByText(/^blocked: /).waitFor();

@@ -40,7 +40,7 @@ suite('the fault matrix', (test) => {
     assert.match(await marked.textContent(), /\*$/);
     assert.doesNotMatch(await cell(page, '2pc under crash-stop').textContent(), /\*/);
     await marked.tap();
-    await details(page).getByText(/Exception: Blocking is searched with one crash/).waitFor();
+    await details(page).getByText(/Exception: Blocking is checked with one crash/).waitFor();
     await settled(page);
     const isOnTop = (it) => {
       const { x, y, width, height } = it.getBoundingClientRect();

@@ -78,7 +78,7 @@ impl CausalPast {
         let clauses: Vec<String> =
             self.unknown(trace).into_iter().map(|(fact, who)| clause(trace, fact, who)).collect();
         match clauses.split_last() {
-            None => format!("{name} could already know about every decision and crash so far."),
+            None => format!("{name} could already know about all decisions and crashes so far."),
             Some((only, [])) => format!("{name} cannot yet know {only}."),
             Some((last, rest)) => {
                 format!("{name} cannot yet know {} or {last}.", rest.join(", "))
@@ -176,7 +176,7 @@ mod tests {
     fn no_participant_can_know_a_decision_before_it_is_told() {
         let decides = |event: &Event| matches!(Fact::of(event), Some(Fact::Decided(_)));
         let told = told_after("2pc-commit", decides);
-        assert_eq!(told[0], "C could already know about every decision and crash so far.");
+        assert_eq!(told[0], "C could already know about all decisions and crashes so far.");
         assert_eq!(
             told[2],
             "p2 cannot yet know that C decided to commit or that p1 and p3 voted YES."

@@ -174,7 +174,7 @@ fn work_ended(name: &str, work: Work, outcome: WorkOutcome) -> String {
         WorkOutcome::Refused => format!("{name} refuses to {does} step {number}."),
         WorkOutcome::ReadOnly => format!("{name} has nothing to do for step {number}."),
         WorkOutcome::Failed => {
-            format!("{name} fails to {does} step {number}, and nothing changes.")
+            format!("{name} fails to {does} step {number}, and its data is unchanged.")
         }
     }
 }

@@ -87,7 +87,7 @@ pub(crate) fn measures_of(runs: &[Run<'_>]) -> Vec<Measure> {
         row("verdict", "Violated", &|run| words(run.violated())),
         row("promise", "Promises", &|run| words(run.family().info().promise.into())),
         row("messages", "Messages", &|run| Value::Count(run.total.messages)),
-        row("delays", "Message delays to the outcome", &|run| {
+        row("delays", "Message delays until the outcome", &|run| {
             let known = run.verdict.decisions.iter().any(Option::is_some);
             if known { Value::Count(run.total.delays) } else { words("not known".into()) }
         }),

@@ -85,16 +85,16 @@ impl fmt::Display for QueryLimit {
         f.write_str(match self {
             Self::States => "too many states",
             Self::Engine => "this engine cannot search every order of events for a Lab program. Use the default engine",
-            Self::Tables => "with any number of faults, a process has too many states, for example because it counts messages or restarts. Use fewer participants, or a fault budget",
+            Self::Tables => "a process has too many states when faults are unlimited, for example because it keeps a count of messages or restarts. Use fewer participants, or set a fault budget",
             Self::Memory => "out of memory",
             Self::Interventions => "the run that was found needs more interventions than a scenario can hold",
             Self::Bound => "some runs reach the limit on timeouts, ballots or elections before they finish. Try the goal `safety`, which does not require runs to finish",
             Self::Copies => {
-                return write!(f, "the search tracks at most {MAX_COPIES} identical messages in flight, and more could change the result");
+                return write!(f, "the search tracks at most {MAX_COPIES} identical messages in flight, and tracking more could change the result");
             }
             Self::Timing => "under synchronous timing, a timer may never fire, because processes can exchange messages forever. Use asynchronous timing",
             Self::Replay => "the search found a possible violation, such as a livelock, but could not reproduce it in a single run",
-            Self::Run => "the given run violates a property, but its faults occur in a way that this search does not cover. Try asynchronous timing, partial cuts or total failure",
+            Self::Run => "the given run violates a property, but its faults occur in a way that this search does not cover. Try asynchronous timing, or allow partial partitions or total failure",
         })
     }
 }

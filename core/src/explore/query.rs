@@ -94,7 +94,7 @@ pub enum QueryError {
     NotSearchable(NotSearchable),
     /// The goal expression refers to blocked processes, but the processes of a saga never block.
     #[error(
-        "a goal expression cannot test for blocked processes in a saga, because they are never in doubt: to find sagas that cannot finish, use `blocked` as the whole goal"
+        "a goal expression cannot test for blocked processes in a saga, because saga processes are never in doubt: to find sagas that cannot finish, use the goal `blocked` on its own"
     )]
     NoneBlocked,
     /// Symmetry reduction was requested, but the participants are not interchangeable.
@@ -121,7 +121,9 @@ pub enum QueryError {
     )]
     Votes(usize),
     /// The number of machines exceeds this limit for partial cuts.
-    #[error("a search with partial cuts supports at most {0} machines: use fewer participants")]
+    #[error(
+        "a search with partial partitions supports at most {0} machines: use fewer participants"
+    )]
     PartialCuts(usize),
 }
 
@@ -181,7 +183,7 @@ impl Query {
 
     fn check_unbounded(&self, target: &Target) -> core::result::Result<(), QueryError> {
         let why = if !target.is_about_safety_only(&self.scenario) {
-            "an unbounded search checks only safety: use the goal `safety`, or a property that has nothing to do with finishing, such as `violated(AC1)`"
+            "an unbounded search checks only safety: use the goal `safety`, or name a safety property, as in `violated(AC1)`"
         } else if self.skip > 0 {
             "an unbounded search cannot skip counterexamples"
         } else {

@@ -74,9 +74,7 @@ impl Strategy {
     pub(super) fn new(query: &Query, target: Target, method: Method) -> Result<Self, QueryError> {
         let method = match method {
             Method::Exact | Method::Reduced if query.budget.unbounded => {
-                return Err(not_applicable(
-                    "an unbounded search cannot be done without reductions",
-                ));
+                return Err(not_applicable("an unbounded search needs reductions to be enabled"));
             }
             _ if query.budget.unbounded => Method::Monotonic,
             // A skipped fault is identified by the exact state of its process.

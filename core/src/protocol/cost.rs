@@ -65,7 +65,7 @@ impl Convention {
                     Lindsay and Obermarck 1986)"
             }
             Self::Bernstein => {
-                "the coordinator is a separate process and final ACKs are not counted; all forced writes are counted, although the book gives no formula for them (Bernstein, Hadzilacos and Goodman 1987)"
+                "the coordinator is a separate process and final ACKs are not counted (Bernstein, Hadzilacos and Goodman 1987); all forced writes are counted, although that book gives no formula for them"
             }
         }
     }

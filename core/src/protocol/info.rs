@@ -158,7 +158,7 @@ impl OptionInfo {
         id: "initiator",
         name: "Who initiates",
         about: "Either a separate coordinator starts the transaction, or a participant does. In the second case, \
-            the participant's first message to the coordinator is counted.",
+            the cost includes the participant's first message to the coordinator.",
         kind: Initiator::CHOICES,
         default: 0,
     };
@@ -167,7 +167,7 @@ impl OptionInfo {
     pub const COLOCATED: Self = Self {
         id: "colocated",
         name: "Coordinator's machine",
-        about: "Whether the coordinator shares a machine with p1. If it does, the two crash together, and messages between them are not counted.",
+        about: "Whether the coordinator shares a machine with p1. If it does, the two crash together, and the cost excludes messages between them.",
         kind: OptionKind::Choice(&[
             Choice { id: "no", name: "a separate machine" },
             Choice { id: "yes", name: "shared with p1" },

@@ -47,7 +47,7 @@ pub(crate) const ANY_PROGRAM: ProtocolInfo = ProtocolInfo {
     id: BY_PROGRAM,
     name: "Protocol from the Lab",
     about: "A protocol defined by a Lab program.",
-    source: "The source included in this run.",
+    source: "The program text included in this run.",
     assumptions: "Processes crash and restart from stable storage; messages may be lost, repeated, \
                   delayed and reordered.",
     how_it_fails: "Run a search to find out how this protocol can fail.",

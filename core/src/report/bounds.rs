@@ -51,7 +51,7 @@ pub(super) fn bounds(check: &Check) -> Vec<BoundReport> {
         (
             "Retries",
             (scenario.program.is_none() && !is_answered_by_proof).then(|| {
-                "a message and its retry count as one message while both are in flight".into()
+                "a message and its retry are treated as one message while both are in flight".into()
             }),
         ),
         (

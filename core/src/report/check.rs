@@ -149,7 +149,7 @@ impl PropertyReport {
             }
             Finding::NotAsked => "This search checks a different property.",
             Finding::Open if check.query.skip > 0 => {
-                "This search excluded some faults to find a different example run."
+                "This search excluded some faults in order to find a different example run."
             }
             Finding::Open if check.result == QueryResult::Unfinished => "The search was stopped.",
             Finding::Open => "The search ended early because another property is violated.",

@@ -65,7 +65,7 @@ impl CellReport {
         let searched = |goal| cases(&class.queries(row, goal, Limits::default()));
         let safety = match row.proof(Limits::default()) {
             Some(proof) => format!(
-                "Safety is proved for {} participants, any votes, and any number of crashes, network faults and timeouts.",
+                "Safety is proved for {} participants, any combination of votes, and any number of crashes, network faults and timeouts.",
                 proof.scenario.votes.len()
             ),
             None => format!("Safety is checked for {}.", searched(Goal::Safety)),

@@ -342,7 +342,7 @@ impl ShrinkReport {
             _ => {
                 let be = if few == 1 { "is" } else { "are" };
                 let enough = counted(least).among(counted(before));
-                format!("{enough} {be} enough for the same outcome.")
+                format!("{enough} {be} enough to produce the same outcome.")
             }
         };
         Self {

@@ -68,11 +68,9 @@ impl WriteReport {
     fn new(text: &str, (write, need): &(Write, Need)) -> Self {
         let Write { forced, span, .. } = write;
         let (id, sentence, run) = match need {
-            Need::Unreached => (
-                "unreached",
-                "None of the runs that were searched reaches this write.".into(),
-                None,
-            ),
+            Need::Unreached => {
+                ("unreached", "No run in this search reaches this write.".into(), None)
+            }
             Need::Unneeded => (
                 "unneeded",
                 "Not needed: every property still holds without this write.".into(),

@@ -101,7 +101,7 @@ fn a_cell_states_the_bounds_of_each_result_that_has_no_run() {
         let report = CellReport::stored(row(variant), class).expect("every cell is stored");
         report.bounds(row(variant), class)
     };
-    let proof = "Safety is proved for 3 participants, any votes, and any number of crashes, network faults and timeouts.";
+    let proof = "Safety is proved for 3 participants, any combination of votes, and any number of crashes, network faults and timeouts.";
     assert_eq!(bounds("2pc", FaultClass::CrashStop), [proof]);
     let cases =
         "3 participants (at most 1 crash) and 2 participants (at most 2 crashes), all voting YES";

@@ -55,7 +55,7 @@ impl Unrepaired {
             Self::Down(down) => subject(trace, down, "is down", "are down"),
             Self::Cut => "links are cut".into(),
             Self::Failing(failing) => {
-                format!("the work of {} keeps failing", trace.setup.display_names(failing))
+                format!("local work at {} keeps failing", trace.setup.display_names(failing))
             }
         }
     }

@@ -27,9 +27,10 @@ pub(super) fn verdict(trace: &Trace, cursor: u32) -> Verdict {
     let blocked = || Blocking::at(trace, monitor.faults(), cursor);
     let (blocking, prepared) = match trace.scenario.info().family {
         ProtocolFamily::AtomicCommit => (blocked(), "voted YES and cannot decide alone"),
-        ProtocolFamily::Transactions => {
-            (blocked(), "prepared a transaction and cannot decide it or release its locks alone")
-        }
+        ProtocolFamily::Transactions => (
+            blocked(),
+            "prepared a transaction and cannot decide its outcome or release its locks alone",
+        ),
         ProtocolFamily::Saga => (Blocking::Impossible, ""),
     };
     Verdict {

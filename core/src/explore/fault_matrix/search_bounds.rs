@@ -58,29 +58,26 @@ const fn blocking(why: &'static str, cases: &'static [Case]) -> Exception {
 }
 
 const QUORUM_RECOVERY: Exception = blocking(
-    "Blocking is searched with two permanent crashes instead of two crashes and two recoveries.",
+    "Blocking is checked with two permanent crashes instead of two crashes and two recoveries.",
     &[crashes(2, 1, 1), crashes(2, 2, 0)],
 );
 const QUORUM_ASYNCHRONY: Exception = blocking(
-    "Blocking is searched with two permanent crashes and synchronous timing, because one crash leaves a quorum.",
+    "Blocking is checked with two permanent crashes and synchronous timing, because a quorum survives a single crash.",
     &[crashes(2, 2, 0)],
 );
 const MINORITY_CRASH: Exception = blocking(
-    "Blocking is searched with one crash, because Paxos Commit with three acceptors tolerates only one.",
+    "Blocking is checked with one crash, because Paxos Commit with three acceptors tolerates only one.",
     &[crashes(2, 1, 0), crashes(REALISTIC, 1, 0)],
 );
 const COMPETING_BALLOTS: Exception =
-    blocking("Blocking is not searched, because competing ballots produce too many states.", &[]);
+    blocking("Blocking is not checked, because competing ballots produce too many states.", &[]);
 const ELECTED_RECOVERY: Exception = Exception {
-    why: "Only two participants are searched. With three, one crash and recovery produce too many states, and two crashes \
-        allow the wrong suspicion that is described for crash-stop.",
+    why: "The search uses only two participants. With three, one crash and recovery produce too many states, and two crashes can cause a running process to be suspected, as described for crash-stop.",
     safety: Some(&[crashes(2, 1, 1), crashes(2, 2, 2)]),
     blocking: None,
 };
 const FALSE_SUSPICION: Exception = Exception {
-    why: "With three participants and two crashes, this result needs a perfect failure detector. The checker's timing is \
-        weaker: it lets one participant time out twice and suspect another that is still running, and then finds a \
-        disagreement.",
+    why: "With three participants and two crashes, this result assumes a perfect failure detector. The checker assumes less: one participant can time out twice and suspect another that is still running, which leads to conflicting decisions.",
     safety: None,
     blocking: None,
 };

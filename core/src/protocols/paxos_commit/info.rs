@@ -19,7 +19,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
                   repeated, delayed and reordered. Safety does not depend on timing. A decision needs F+1 of the 2F+1 acceptors to be up and connected to a leader.",
     how_it_fails: "Paxos Commit is always safe, but it stalls while no leader can reach F+1 \
                    acceptors. A participant that is cut off from every leader waits for the \
-                   network to heal. Without timing assumptions, two leaders can also interrupt each other forever.",
+                   network to heal. Without timing assumptions, two leaders can also preempt each other's ballots forever.",
     family: ProtocolFamily::AtomicCommit,
     independent: |_| false,
     options: Config::TABLE,

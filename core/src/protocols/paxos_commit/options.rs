@@ -42,7 +42,7 @@ options! {
         machines: Machines = OptionInfo {
             id: "machines",
             name: "Machines",
-            about: "Which processes share a machine. Such processes crash together, and messages between them are not counted.",
+            about: "Which processes share a machine. Such processes crash together, and the cost excludes messages between them.",
             kind: Machines::CHOICES,
             default: Machines::Shared as u8,
         };
@@ -110,7 +110,7 @@ mistakes! {
         id: "M10",
         choice: "m10",
         name: "An acceptor ignores its promise to a higher ballot (M10)",
-        about: "An acceptor accepts a proposal from an old ballot after promising a newer ballot that it would not.",
+        about: "An acceptor accepts a proposal from an old ballot, breaking the promise that it made in a newer ballot.",
         breaks: "AC1",
         scenario: "m10-ignores-mbal",
     }

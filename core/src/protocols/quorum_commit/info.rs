@@ -10,7 +10,7 @@ use crate::protocol::{ProtocolFamily, ProtocolInfo, Variant, WorkOutcomeInfo, st
 pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     id: "3pc-quorum",
     name: "Quorum-based three-phase commit",
-    about: "A variant of three-phase commit that needs a majority of all processes to decide, rather than only those that appear to be up.",
+    about: "A variant of three-phase commit in which a decision needs a majority of all processes, including those that appear to be down.",
     source: "Skeen, 6th Berkeley Workshop, 1982; Keidar, Dolev, JCSS 57(3), 1998",
     assumptions: "Processes crash and restart from stable storage; messages may be lost, repeated, delayed and \
         reordered, and the network may split. Safety does not depend on timing. A decision needs a majority of the processes to be up and connected.",

@@ -9,7 +9,7 @@ options! {
         rules: Rules = OptionInfo {
             id: "rules",
             name: "Termination rule",
-            about: "How an elected coordinator decides from the states that the other processes report.",
+            about: "How an elected coordinator chooses the outcome, given the states that the other processes report.",
             kind: Rules::CHOICES,
             default: 0,
         };

@@ -19,7 +19,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     assumptions: "Processes crash and restart from stable storage; messages may be lost, repeated, delayed and \
         reordered. There are no timing assumptions. Compensations eventually succeed.",
     how_it_fails: "A choreographed saga has no isolation and stays half finished while a service is down. No process \
-        tracks overall progress. If the next service has crashed, a service can time out and cancel the next step, but the cancellation must also wait for the crashed service to recover.",
+        tracks overall progress. If a service crashes, the previous service can time out and cancel the crashed service's step, but the cancellation is not confirmed until the crashed service recovers.",
     family: ProtocolFamily::Saga,
     independent: |options| Config::of(options).failure == Failure::FannedOut,
     options: Config::TABLE,

@@ -136,7 +136,7 @@ mistakes! {
         id: "M19",
         choice: "m19",
         name: "Compensations in forward order (M19)",
-        about: "Compensations run in forward order.",
+        about: "Compensations run in the same order as the steps, not in reverse.",
         breaks: "S3",
         scenario: "m19-forward-order",
     }
@@ -168,7 +168,7 @@ mistakes! {
         id: "X16",
         choice: "x16",
         name: "The saga log is in memory",
-        about: "The saga log is kept in memory.",
+        about: "The saga log is kept only in memory.",
         breaks: "S5",
         scenario: "x16-log-in-memory",
     }
@@ -191,7 +191,7 @@ mistakes! {
     LogNotResumed {
         id: "M30",
         choice: "m30",
-        name: "The saga log is not resumed (M30)",
+        name: "The saga is not resumed after a restart (M30)",
         about: "The orchestrator saves its log but does not resume the saga after a restart.",
         breaks: "S5",
         scenario: "m30-log-not-resumed",
@@ -237,7 +237,7 @@ impl Config {
         }
         if retriable != 0 && pivot > retriable {
             return Err(
-                "the pivot cannot come after the first retriable step, where rolling back is already impossible: set `pivot` no higher than `retriable-from`",
+                "the pivot cannot come after the first retriable step, because by then the saga can no longer roll back: set `pivot` no higher than `retriable-from`",
             );
         }
         if pivot != 0 && pivot < participants && !(1..=pivot + 1).contains(&retriable) {

@@ -27,7 +27,7 @@ options! {
         outdated: Outdated = OptionInfo {
             id: "view-rule",
             name: "PRE-COMMIT from an earlier coordinator",
-            about: "How a participant handles PRE-COMMIT from the old coordinator after it has answered a newly elected one.",
+            about: "What a participant does if it answers a newly elected coordinator and then receives PRE-COMMIT from the old one.",
             kind: Outdated::CHOICES,
             default: 0,
         };

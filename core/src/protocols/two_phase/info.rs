@@ -13,7 +13,7 @@ use crate::protocol::{
 pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     id: "2pc",
     name: "Two-phase commit",
-    about: "A coordinator asks every participant for a vote, and decides commit if all say YES.",
+    about: "A coordinator asks every participant for a vote, and commits if all of them vote YES.",
     source: "Mohan, Lindsay, Obermarck, ACM TODS 11(4), 1986; Bernstein, Hadzilacos, Goodman, \
              1987, chapter 7; Gray, Lamport, ACM TODS 31(1), 2006",
     assumptions: "Processes crash and restart from stable storage; messages may be lost, repeated, delayed and \

@@ -73,7 +73,7 @@ choices! {
         /// The participant asks the coordinator and every other participant (BHG 7.4).
         Cooperative: "cooperative", "everybody (cooperative termination)";
         /// The participant never asks. As in XA, it waits for the transaction manager to contact it.
-        Nobody: "nobody", "nobody (an XA resource manager)";
+        Nobody: "nobody", "nobody (like an XA resource manager)";
     }
 }
 

@@ -30,7 +30,7 @@ pub enum FileError {
         known: String,
     },
     /// The protocol has no such option.
-    #[error("`options.{found}`: {protocol} has no such option; it has {known}")]
+    #[error("`options.{found}`: {protocol} has no such option; its options are {known}")]
     Option {
         /// The protocol's name.
         protocol: &'static str,

@@ -160,7 +160,7 @@ fn a_vote_or_an_option_is_none() {
     );
     assert!(
         with(r#""options":{"colour":"red"}"#)
-            .starts_with("`options.colour`: Two-phase commit has no such option; it has ")
+            .starts_with("`options.colour`: Two-phase commit has no such option; its options are ")
     );
     assert!(
         with(r#""options":{"presumption":"both"}"#)

@@ -102,7 +102,7 @@ impl AtomicCommitReason {
                 trace.setup.names(unprepared),
             ),
             Self::CommittedLostWork { process, step } => format!(
-                "{}, but had lost its prepared work: it crashed before logging that work.",
+                "{}, but it had crashed before logging its prepared work, so that work was lost.",
                 committed(process, step),
             ),
             Self::FalseRead { process, step } => format!(
@@ -125,9 +125,10 @@ impl AtomicCommitReason {
                     .into()
             }
             Self::ForgottenInDoubt { process, step, in_doubt } => format!(
-                "{}, while {} still in doubt. If asked now, it would report the opposite outcome.",
+                "{}, while {} still in doubt. If asked now, {} would report the opposite outcome.",
                 did(process, "forgot its decision", step),
                 subject(trace, in_doubt, "was", "were"),
+                name(process),
             ),
             Self::Forgetting(reason) => {
                 reason.sentence(trace, "No coordinator is waiting for an acknowledgement.")
@@ -186,7 +187,7 @@ impl NonTriviality {
                 "No failure occurred and every participant was able to prepare, but nothing was decided.".into()
             }
             Self::Committed => {
-                "No failure occurred, no participant voted NO, and the transaction commits.".into()
+                "No failure occurred, no participant voted NO, and the transaction committed.".into()
             }
             Self::AllReadOnly => {
                 "Every participant voted READ-ONLY: there is nothing to commit.".into()

@@ -99,7 +99,7 @@ impl SagaReason {
                 let effect = names.effect(place, compensation);
                 format!("{effect} took effect again at step {} of the run.", place.at + 1)
             }
-            Self::NoneRepeated => "No step and no compensation took effect more than once.".into(),
+            Self::NoneRepeated => "No step or compensation took effect more than once.".into(),
             Self::OutOfOrder { place, later } => {
                 format!("{}.", names.out_of_order(place, later))
             }
@@ -233,8 +233,8 @@ fn non_triviality(trace: &Trace, reason: NonTriviality) -> String {
         NonTriviality::VotedNo(set) => {
             return format!("{} refused a step.", trace.setup.display_names(set));
         }
-        NonTriviality::Aborted => "but the saga gave up",
-        NonTriviality::EndedUndecided => "but the saga never completes",
+        NonTriviality::Aborted => "but the saga was rolled back or parked",
+        NonTriviality::EndedUndecided => "but the saga never completed",
         NonTriviality::Committed | NonTriviality::AllReadOnly => "and the saga completed",
         NonTriviality::Pending => "and the saga has not ended yet",
     };

@@ -84,7 +84,7 @@ impl TransactionReason {
                     None => "is undecided",
                 };
                 format!(
-                    "{} read the value of {} written by {writer} and committed in step {}, \
+                    "{} read the value of {} written by {writer}, then committed in step {}, \
                      before {writer} had committed: {writer} {end}.",
                     name(*reader),
                     key(trace, *at),
@@ -94,7 +94,11 @@ impl TransactionReason {
             }
             Self::NoDirtyRead => "Committed transactions read only committed values.".into(),
             Self::OwnWriteUnseen { reader, key: at } => {
-                format!("{} wrote {} and then read another value.", name(*reader), key(trace, *at))
+                format!(
+                    "{} wrote {} and then read back a different value.",
+                    name(*reader),
+                    key(trace, *at)
+                )
             }
             Self::OwnWritesSeen => "Every committed transaction read its own writes.".into(),
             Self::Termination(reason) => {
