@@ -36,7 +36,7 @@ suite('every schedule', (test) => {
     await open('#/check/2pc');
     await page.getByRole('combobox', { name: /mistake/i }).selectOption({ label: await page.locator('option', { hasText: '(M7)' }).textContent() });
     await page.getByRole('button', { name: 'Is it safe?' }).click();
-    await answer(page).getByText(/^A known mistake is enabled/).waitFor();
+    await answer(page).getByText(/^A known implementation mistake is enabled/).waitFor();
     assert.equal(await headline.getAttribute('class'), 'answer limit');
   });
 
@@ -238,7 +238,7 @@ suite('a run with faults', (test) => {
     const before = await listed.count();
     assert.ok(before > 1, `${before} faults`);
     await button(page, 'Minimise').click();
-    await eventually(async () => assert.match(await said(page), /enough for the same outcome/));
+    await eventually(async () => assert.match(await said(page), /enough to produce the same outcome/));
     await eventually(async () => assert.ok((await listed.count()) < before));
     await page.keyboard.press('End');
     await stage(page).getByText(/^blocked: /).waitFor();
