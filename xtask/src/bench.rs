@@ -1,6 +1,7 @@
 //! `cargo xtask bench`: measures engine speed, page size, time to the first run and playback smoothness against their
 //! targets.
 pub(crate) mod checker;
+pub(crate) mod programs;
 
 use std::fs;
 use std::process::{Command, Stdio};

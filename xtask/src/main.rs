@@ -40,6 +40,7 @@ cargo xtask package [--no-build]       build and test the crates, the npm tarbal
 cargo xtask test [STEP...]             run every check, or only the named steps
 cargo xtask bench [page|checker]       benchmark the simulator and the site; `page` measures the existing
                                        build only, and `checker` compares the checker with stateright
+cargo xtask bench programs             time checks of Python and JavaScript programs beside the Lab's
 cargo xtask screens                    take screenshots of the built site
 
 Every command accepts --yes (-y): install system packages with sudo without asking.";
@@ -81,6 +82,7 @@ fn run(words: &[&str]) -> Result<ExitCode> {
         ["bench"] => bench::bench(Scope::All)?,
         ["bench", "page"] => bench::bench(Scope::Page)?,
         ["bench", "checker"] => bench::checker::bench()?,
+        ["bench", "programs"] => bench::programs::bench()?,
         ["screens"] => bench::screens()?,
         ["seal"] => page::preview::finish_trunk_build()?,
         [] | ["help"] => println!("{USAGE}"),
