@@ -1,6 +1,5 @@
 //! Incremental work on a program, whose result is released only after the determinism check.
 
-mod reports;
 mod task_run;
 
 use coordinator_core::{
@@ -98,7 +97,6 @@ impl Job {
             Request::Check { participants, query } => {
                 let scenario = Draft::of_program(session.program(), *participants).build();
                 let query = every_vote(query, scenario.map_err(sentence)?)?;
-                session.check_reports(&query.scenario)?;
                 Check::new(&query).map(|check| Work::Check(Box::new(check))).map_err(sentence)
             }
             Request::Task { number, baseline } => {

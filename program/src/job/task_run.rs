@@ -3,7 +3,7 @@
 use coordinator_core::{
     analysis::{costs::MeasuredCosts, verdict::Verdict},
     checker::Limits,
-    explore::{Exploration, Query, QueryResult, explore},
+    explore::{Exploration, Query, QueryError, QueryResult, Target, explore},
     fault::Fault,
     protocol::{Convention, Decision, ProtocolFamily},
     protocols::ProtocolId,
@@ -168,28 +168,28 @@ impl TaskRun {
         scenario: &Scenario,
     ) -> Result<Option<Finding>, Error> {
         let Some((query, search)) = &mut self.search else {
-            self.session.check_reports(scenario)?;
             let query = every_vote(settings, scenario.clone())?;
             let query = Query { limits: Limits { states: MAX_STATES, bytes: MAX_BYTES }, ..query };
-            let search = explore(&query).map_err(sentence)?;
-            self.search = Some((query, search));
+            match explore(&query) {
+                Ok(search) => self.search = Some((query, search)),
+                Err(QueryError::NoGoal { why, .. }) => {
+                    return Ok(Some(undeclared(&query, &why.what)));
+                }
+                Err(error) => return Err(sentence(error)),
+            }
             return Ok(None);
         };
         self.states.1 = search.advance(SLICE).states;
-        let (goal, verdict) =
-            (
-                query.goal.to_string(),
-                |ok| if ok { CheckResult::Passed } else { CheckResult::Failed },
-            );
+        let goal = query.goal.to_string();
         let finding = match search.answer() {
             QueryResult::Unfinished => return Ok(None),
             QueryResult::Found(run) => Finding {
-                result: verdict(finds),
+                result: if finds { CheckResult::Passed } else { CheckResult::Failed },
                 because: run.property.map_or(goal, Into::into),
                 run: Some(run.link()),
                 why: Some(run.why),
             },
-            QueryResult::None if finds => missed(goal, scenario.clone()),
+            QueryResult::None if finds => missed(query),
             QueryResult::None => {
                 Finding { result: CheckResult::Passed, because: goal, why: None, run: None }
             }
@@ -230,12 +230,32 @@ impl TaskRun {
     }
 }
 
+/// Reports a goal that names a state or process which the program does not declare.
+fn undeclared(query: &Query, error: &str) -> Finding {
+    // A suggestion of a similar name is meant for the author of the goal, not of the program.
+    let error = error.split(". Did you mean").next().unwrap_or(error);
+    let why = format!("The check needs a name that the program does not declare: {error}.");
+    Finding {
+        result: CheckResult::Failed,
+        because: query.goal.to_string(),
+        why: Some(why),
+        run: None,
+    }
+}
+
 /// Explains why no run reaches a required goal. A runtime error is the likeliest cause, so it is reported first.
-fn missed(goal: String, scenario: Scenario) -> Finding {
-    let scenario = recorded(scenario);
+fn missed(query: &Query) -> Finding {
+    let (goal, scenario) = (query.goal.to_string(), recorded(query.scenario.clone()));
     let trace = simulate(&scenario);
     let verdict = Verdict::at(&trace, trace.len());
-    let why = format!("No run reaches the goal `{goal}`. The run shown has no faults.");
+    let condition = match query.target() {
+        Ok(Target::Expression(expression)) => expression.sentence(&trace.setup),
+        Ok(Target::Decided(decision)) => format!("a process decides {}", decision.name()),
+        Ok(Target::Blocked) => "a process is blocked".into(),
+        Ok(Target::Properties(ids)) => format!("{} is violated", ids.join(" or ")),
+        _ => format!("the goal `{goal}` is reached"),
+    };
+    let why = format!("There is no run in which {condition}. The run shown has no faults.");
     let runs = verdict.violated().filter(|property| property.id == "RUNS");
     let (because, why) = runs.map_or((goal, why), |runs| (runs.id.into(), runs.why.clone()));
     Finding { result: CheckResult::Failed, because, why: Some(why), run: Some(Link::new(scenario)) }

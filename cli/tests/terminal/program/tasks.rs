@@ -26,7 +26,7 @@ fn failure(test: &str, task: &Task, language: Language, source: &str) -> Option<
 
 #[test]
 fn every_lesson_has_a_complete_task() {
-    assert_eq!(Task::all().iter().map(|it| it.number).collect::<Vec<_>>(), Vec::from_iter(1..=15));
+    assert!(Task::all().iter().map(|it| it.number).eq(1..=15));
     for task in Task::all() {
         let page = fs::read_to_string(Path::new("../docs/tasks").join(format!("{}.md", task.page)))
             .unwrap();
@@ -139,6 +139,15 @@ fn a_failed_task_shows_the_run_a_hint_and_a_link() {
 }
 
 #[test]
+fn a_solution_that_carries_over_fails_the_next_task_with_a_hint() {
+    for task in Task::all().iter().filter(|it| [2, 3].contains(&it.number)) {
+        let earlier = Task::numbered(task.continues.unwrap()).unwrap().answer(Language::Python);
+        let failed = failure("carried", task, Language::Python, earlier).unwrap();
+        assert_ne!(failed["hints"], Value::Array(vec![]), "{}", failed["why"]);
+    }
+}
+
+#[test]
 fn a_task_refuses_a_program_with_another_judge() {
     Project::example("judge", &[])
         .run("check --task 4")
@@ -161,13 +170,36 @@ fn a_store_runs_the_given_script_and_replays_it() {
 }
 
 #[test]
-fn a_store_that_reports_nothing_gets_no_verdict() {
+fn a_store_is_judged_by_the_values_that_it_returns() {
     let answer = Task::numbered(5).unwrap().answer(Language::Python);
-    let silent = "\nProcess.report_read = Process.report_write = lambda *_: None\nserve(";
-    let project =
-        Project::new("silent-store", Language::Python, &edited(answer, &[("\nserve(", silent)]));
-    for command in ["check", "check --task 5"] {
-        project.run(command).is_refused_with(&["was never reported"]);
+    let reporting =
+        |statement: &str| format!("\nreport = Process.report_read\n{statement}\nserve(");
+    for (statement, property, words) in [
+        ("Process.report_read = lambda *_: None", "RUNS", "was never reported"),
+        (
+            "Process.report_read = lambda self, txn, key, _: report(self, txn, key, None)",
+            "SER",
+            "without seeing the write",
+        ),
+        (
+            "Process.report_read = lambda self, txn, key, _: report(self, txn, key, txn)",
+            "RUNS",
+            "did not write that key",
+        ),
+    ] {
+        let source = edited(answer, &[("\nserve(", reporting(statement))]);
+        let script = "T1: r(x) w(x); T2: r(y) r(x) w(x)";
+        let heard = Project::new("wrong-store", Language::Python, &source).run_with(&[
+            "check",
+            "--participants",
+            "1",
+            "--script",
+            script,
+            "--json",
+        ]);
+        let why = heard.property(property)["why"].to_string();
+        assert!(why.contains(words), "{why}");
+        heard.finds(property);
     }
 }
 

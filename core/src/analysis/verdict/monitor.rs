@@ -144,7 +144,15 @@ impl Monitor {
         }
         match &mut self.memory {
             Memory::AtomicCommit(observed) => observed.observe(setup, event, step),
-            Memory::Transactions(observed) => observed.observe(setup, event, step),
+            Memory::Transactions(observed) => {
+                observed.observe(setup, event, step);
+                if self.program == Some(ProgramReason::Runs)
+                    && let Some((process, why)) = observed.misreported(setup)
+                {
+                    self.program =
+                        Some(ProgramReason::Broken { process, step, line: 0, column: 0, why });
+                }
+            }
             Memory::Saga(observed) => observed.observe(setup, event, step),
         }
     }

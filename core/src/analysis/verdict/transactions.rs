@@ -4,6 +4,7 @@
 mod conflicts;
 mod observations;
 mod reason;
+mod versions;
 
 pub use conflicts::Conflict;
 pub(super) use observations::Observations;

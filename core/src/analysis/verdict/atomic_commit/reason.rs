@@ -97,7 +97,7 @@ impl AtomicCommitReason {
                 "Every participant had voted YES or READ-ONLY before the first commit.".into()
             }
             Self::CommittedOnFalseVotes { process, step, unprepared } => format!(
-                "{}, but {} had voted YES without preparing its work.",
+                "{}, but {} had voted YES without preparing.",
                 committed(process, step),
                 trace.setup.names(unprepared),
             ),

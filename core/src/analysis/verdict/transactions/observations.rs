@@ -3,12 +3,21 @@
 
 use alloc::{vec, vec::Vec};
 
-use super::conflicts::{Access, Conflict, Operation};
+use super::{
+    conflicts::{Access, Conflict, Operation},
+    versions,
+};
 use crate::{
     analysis::verdict::{Unfinished, decisions::DecisionTimes, faults::Faults},
     event::Event,
     protocol::{Decision, Note, OutcomeStatus, ProcessId, ProcessSet, Role, Setup},
 };
+
+/// The index of `w` among the verbs of a script.
+const WRITE: u8 = 1;
+const UNREPORTED: &str = "The transaction committed, but one of its reads or writes was never reported or was lost in a crash.";
+const INVENTED: &str =
+    "The transaction reported reading a value from a transaction that did not write that key.";
 
 /// The step and process of a first occurrence.
 type First = (u32, ProcessId);
@@ -25,6 +34,8 @@ pub(in super::super) struct Observations {
     /// The processes that hold locks or are in doubt.
     pub(super) unfinished: ProcessSet,
     pub(in super::super) faults: Faults,
+    /// Whether the store is a user's program, whose reads may return any version.
+    is_multiversion: bool,
 }
 
 impl Observations {
@@ -35,6 +46,7 @@ impl Observations {
             dirty: None,
             unfinished: ProcessSet::EMPTY,
             faults: Faults::default(),
+            is_multiversion: setup.program.is_some(),
         }
     }
 
@@ -70,6 +82,10 @@ impl Observations {
                 let access = Access::Write;
                 self.accessed(key, Operation { by: ProcessId(transaction), at, access });
             }
+            // A committed transaction stays in the history, even if a shard forgets it.
+            Note::Undid { transaction }
+                if self.is_multiversion
+                    && self.deciders(Decision::Commit).contains(ProcessId(transaction)) => {}
             Note::Undid { transaction } => {
                 let lost = |it: &Operation| it.by == ProcessId(transaction) && it.at == at;
                 self.history.iter_mut().for_each(|(_, key)| key.retain(|it| !lost(it)));
@@ -168,11 +184,40 @@ impl Observations {
         None
     }
 
+    /// Returns a committed transaction whose reported operations cannot be judged, and the reason. A store that
+    /// reported nothing would otherwise be serialisable.
+    pub(in super::super) fn misreported(&self, setup: &Setup) -> Option<(ProcessId, &'static str)> {
+        let committed = self.deciders(Decision::Commit);
+        let count = |by, key, is_write| {
+            let operations = self.history.iter().filter(|it| it.0 == key).flat_map(|it| &it.1);
+            operations.filter(|it| it.by == by && (it.access == Access::Write) == is_write).count()
+        };
+        let scripts = (0..).map(ProcessId).zip(&setup.script.transactions);
+        let mut scripts = scripts.filter(|(id, _)| committed.contains(*id));
+        let incomplete = scripts.find(|(id, script)| {
+            script.iter().any(|it| {
+                count(*id, it.object, it.verb == WRITE)
+                    < script.iter().filter(|other| *other == it).count()
+            })
+        });
+        let invented = self.history.iter().find_map(|(key, operations)| {
+            operations.iter().find(|it| {
+                matches!(it.access, Access::Read(Some(writer))
+                    if committed.contains(it.by) && committed.contains(writer) && count(writer, *key, true) == 0)
+            })
+        });
+        incomplete.map(|(id, _)| (id, UNREPORTED)).or_else(|| invented.map(|it| (it.by, INVENTED)))
+    }
+
     /// Returns the conflicts between committed transactions.
     pub(super) fn conflicts(&self) -> Vec<Conflict> {
         let committed = self.deciders(Decision::Commit);
         let mut found = vec![];
         for (key, operations) in &self.history {
+            if self.is_multiversion {
+                found.extend(versions::conflicts(*key, operations, committed));
+                continue;
+            }
             let mut before: Vec<Operation> = vec![];
             for later in operations.iter().copied().filter(|it| committed.contains(it.by)) {
                 found.extend(before.iter().filter_map(|it| Conflict::between(*it, later, *key)));

@@ -110,6 +110,15 @@ impl TransactionReason {
 
 /// Explains why one transaction precedes another.
 fn clause(trace: &Trace, conflict: Conflict) -> String {
+    // A program may return an old version after a newer one was written.
+    if trace.setup.program.is_some() && !conflict.wrote_before {
+        let (reader, writer) =
+            (trace.setup.name(conflict.before), trace.setup.name(conflict.after));
+        return format!(
+            "{reader} read {} without seeing the write of {writer}",
+            key(trace, conflict.key)
+        );
+    }
     let verb = |writes: bool| if writes { "wrote" } else { "read" };
     format!(
         "{} {} {} before {} {} it",
