@@ -140,12 +140,15 @@ impl Task {
             let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
             Error(format!("Line {} of the task: {}", before.split('\n').count(), error.message()))
         })?;
-        if task.checks.iter().all(|it| it.baseline)
-            || task.checks.iter().any(|it| it.participants.is_empty())
+        if task.checks.iter().all(|it| it.baseline) {
+            return Err(Error("A task needs at least one check without `baseline`.".into()));
+        }
+        if let Some(TaskCheck { name, .. }) =
+            task.checks.iter().find(|it| it.participants.is_empty())
         {
-            return Err(Error(
-                "A task needs a check, and each check needs a number of `participants`.".into(),
-            ));
+            return Err(Error(format!(
+                "The check `{name}` needs at least one number in `participants`."
+            )));
         }
         if task.judge.is_some() && task.judge().is_none() {
             return Err(Error("The task's `judge` must be `commit`, `saga` or `store`.".into()));

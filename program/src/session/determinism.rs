@@ -58,7 +58,7 @@ impl Session {
             }
             let first: Value = serde_json::from_str(first).unwrap_or_default();
             // The text of an exception may contain a memory address.
-            if first.get("error").is_none() || second.get("error").is_none() {
+            if first["error"].is_null() || second["error"].is_null() {
                 return Err(Error(format!(
                     "The program is not deterministic, so there is no verdict. When {}, {}. {ADVICE}",
                     situation(request),

@@ -1,7 +1,7 @@
-//! Detects a variable that grows without bound, such as a message counter.
+//! Detects a value that grows without bound, such as a message counter.
 //!
-//! Such a variable multiplies the states of a search long before the table of replies becomes large, so each variable
-//! is watched separately.
+//! Such a value multiplies the states of a search long before the table of replies becomes large, so each variable, and
+//! each field of a message or record, is watched separately.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,24 +14,27 @@ const MAX_VALUES: usize = 32;
 /// The number of values from which a variable is suspected when a search reaches a limit.
 const SUSPICIOUS: usize = 4;
 
-/// The values of each process's variables.
+/// The values of all variables and fields.
 #[derive(Default)]
 pub(super) struct Growth {
-    /// The values seen, by process and variable.
-    variables: BTreeMap<(String, String), Values>,
-    /// The variable that has the most values relative to the number of processes.
+    /// The values seen, by the process or the type of message or record, and by name.
+    watched: BTreeMap<(String, String), Values>,
+    /// The variable or field that has the most values relative to the number of processes.
     largest: Option<Largest>,
 }
 
+/// The values seen at one position of a JSON document, and at the positions inside it.
 #[derive(Default)]
 struct Values {
     numbers: BTreeSet<i64>,
     lengths: BTreeSet<usize>,
+    items: Vec<Self>,
+    fields: BTreeMap<String, Self>,
 }
 
 struct Largest {
-    process: String,
-    name: String,
+    /// A phrase such as "The variable `n` of C".
+    subject: String,
     values: usize,
     /// The number of values beyond one for each process.
     excess: usize,
@@ -40,17 +43,24 @@ struct Largest {
 impl Growth {
     pub(super) fn observe(&mut self, request: &str, reply: &Value) {
         let request: Value = serde_json::from_str(request).unwrap_or_default();
-        let process = request["node"].as_str().unwrap_or_default();
         let roles = request["nodes"].as_object().into_iter().flat_map(|it| it.values());
         let processes: usize = roles.filter_map(Value::as_array).map(Vec::len).sum();
-        for (name, value) in reply["state"].as_object().into_iter().flatten() {
-            let seen = self.variables.entry((process.into(), name.clone())).or_default();
-            seen.add(value);
-            let values = seen.numbers.len().max(seen.lengths.len());
-            let excess = values.saturating_sub(processes);
-            if excess > self.largest.as_ref().map_or(0, |it| it.excess) {
-                let (process, name) = (process.into(), excerpt(name, 40));
-                self.largest = Some(Largest { process, name, values, excess });
+        let effects = reply["do"].as_array().into_iter().flatten();
+        let bodies = effects.flat_map(|effect| ["body", "force", "append"].map(|key| &effect[key]));
+        let bodies = bodies.map(|body| ("field", &body["type"], body));
+        for (kind, owner, object) in bodies.chain([("variable", &request["node"], &reply["state"])])
+        {
+            let owner = owner.as_str().unwrap_or_default();
+            let fields = object.as_object().into_iter().flatten();
+            for (name, value) in fields.filter(|(_, value)| !value.is_string()) {
+                let values =
+                    self.watched.entry((owner.into(), name.clone())).or_default().add(value);
+                let excess = values.saturating_sub(processes);
+                if excess > self.largest.as_ref().map_or(0, |it| it.excess) {
+                    let subject =
+                        format!("The {kind} `{}` of {}", excerpt(name, 40), excerpt(owner, 40));
+                    self.largest = Some(Largest { subject, values, excess });
+                }
             }
         }
     }
@@ -66,30 +76,37 @@ impl Growth {
     }
 
     fn message(&self, least: usize) -> Option<String> {
-        let Largest { process, name, values, .. } =
+        let Largest { subject, values, .. } =
             self.largest.as_ref().filter(|it| it.excess >= least)?;
         Some(format!(
-            "The variable `{name}` of {process} has had {values} values and keeps growing, so the search may never \
-             end. Give it a maximum, or remove it."
+            "{subject} has had {values} values and keeps growing, so the search may never end. Give it a maximum, \
+             or remove it."
         ))
     }
 }
 
 impl Values {
-    fn add(&mut self, value: &Value) {
-        match value {
-            Value::Number(number) => self.numbers.extend(number.as_i64()),
+    /// Adds a value, and returns the most numbers or lengths that any position in it has had.
+    fn add(&mut self, value: &Value) -> usize {
+        let inside = match value {
+            Value::Number(number) => {
+                self.numbers.extend(number.as_i64());
+                None
+            }
             Value::Array(items) => {
                 self.lengths.insert(items.len());
-                for item in items {
-                    self.add(item);
-                }
+                self.items.resize_with(self.items.len().max(items.len()), Self::default);
+                self.items.iter_mut().zip(items).map(|(seen, item)| seen.add(item)).max()
             }
             Value::Object(fields) => {
                 self.lengths.insert(fields.len());
-                fields.values().for_each(|item| self.add(item));
+                fields
+                    .iter()
+                    .map(|(key, item)| self.fields.entry(key.clone()).or_default().add(item))
+                    .max()
             }
-            Value::Null | Value::Bool(_) | Value::String(_) => {}
-        }
+            Value::Null | Value::Bool(_) | Value::String(_) => None,
+        };
+        inside.unwrap_or(0).max(self.numbers.len()).max(self.lengths.len())
     }
 }
