@@ -34,8 +34,9 @@ use crate::{
     world::{Action, World},
 };
 
-/// The maximum number of log records, or pieces of pending work, that a process of a Lab program may have before its
-/// run is cut off. Snapshots copy both, so their memory would grow quadratically.
+/// The maximum number of log records, or pieces of pending work, that a process of a program may have before its
+/// run is cut off. Snapshots copy both, so their memory would grow quadratically. For a program in another language, the
+/// limit also applies to the messages in flight.
 const MAX_BACKLOG: usize = 4_096;
 
 /// Runs a scenario to its end and returns the trace.
@@ -168,7 +169,9 @@ impl<'a> Simulation<'a> {
         let Some((_, Action::Advance(id))) = self.actions.last() else { return false };
         let node = self.world.node(*id);
         let work = node.running.as_ref().map_or(0, |running| running.work.len());
-        self.setup.program.is_some() && node.log.records().len().max(work) > MAX_BACKLOG
+        let Some(program) = &self.setup.program else { return false };
+        let flights = if program.is_external() { self.world.network().flights().len() } else { 0 };
+        node.log.records().len().max(work).max(flights) > MAX_BACKLOG
     }
 
     fn lacks_reply(&self) -> bool {
@@ -179,7 +182,7 @@ impl<'a> Simulation<'a> {
         outlook::outlook(&self.setup, &self.world, &self.clockwork.work)
     }
 
-    /// Returns whether to extend the run to tick `at`, past its deadline. A Lab program may behave differently on a
+    /// Returns whether to extend the run to tick `at`, past its deadline. A program may behave differently on a
     /// later retry. If that could change a process, the run continues until further retries would all behave
     /// identically.
     fn is_prolonged(&mut self, at: Tick) -> bool {

@@ -177,7 +177,7 @@ suite(
     test('throws an error with a sentence, whatever it is given', async ({ page, open }) => {
       await ready(page, open);
       for (const [expression, said] of [
-        ["simulate('')", /its code is empty/],
+        ["simulate('')", /contains no run/],
         ['simulate(undefined)', /^a scenario must be a link, a code/],
         ['simulate(7)', /^a scenario must be a link, a code/],
         ['simulate(() => 1)', /^a scenario must be a link, a code/],

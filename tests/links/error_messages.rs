@@ -14,7 +14,7 @@ fn an_invalid_link_is_explained() {
         (&CODE[..CODE.len() - 9], "incomplete or was changed"),
         ("1AAAA/../index.php?id=7", "invalid character `/` at position 6"),
         (&CODE.replacen('1', "2", 1), "format version `2`, but only version `1` is supported"),
-        ("", "its code is empty"),
+        ("", "contains no run"),
         ("2pc-commit@soon", "`soon` after the `@` is not a step number"),
     ] {
         let message = parse(code).expect_err(code).to_string();

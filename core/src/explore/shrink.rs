@@ -8,7 +8,7 @@ use crate::{
     num::bounded,
     protocol::{Decision, ProcessSet},
     scenario::{Fault, Intervention, Scenario, Trigger},
-    simulate::simulate,
+    simulate::{is_recorded, simulate},
     trace::Trace,
 };
 
@@ -79,7 +79,8 @@ impl Shrinking {
         draft.interventions.extend_from_slice(these);
         let scenario = draft.build().ok()?;
         let trace = simulate(&scenario);
-        (trace.refused.is_empty() && self.symptom.shows(&trace)).then_some(scenario)
+        (trace.refused.is_empty() && self.symptom.shows(&trace) && is_recorded(&scenario))
+            .then_some(scenario)
     }
 
     /// Delta debugging (Zeller, Hildebrandt, 2002): leaves out halves, then quarters, then single ones.

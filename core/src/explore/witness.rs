@@ -76,7 +76,7 @@ impl Witness {
                 (None, why, who)
             }
             Target::Expression(expression) => {
-                // Who is blocked stays so while the run goes on, and is seen best at its end.
+                // A blocked process stays blocked, so the end of the run is shown.
                 let stays = expression.is_about_blocking() && expression.holds_in_the_end(&trace);
                 cursor = if stays { None } else { expression.first_cursor(&trace) };
                 let why = format!("At this step, {}.", expression.sentence(&trace.setup));

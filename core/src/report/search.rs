@@ -19,7 +19,7 @@ use crate::{
         Goal, Query, QueryError, QueryLimit, QueryResult, Symptom, Target, Witness,
         fault_matrix::{Cell, FaultClass, Row},
     },
-    protocol::WorkOutcome,
+    protocol::{Program, WorkOutcome},
     scenario::{Link, Scenario},
     simulate::simulate,
 };
@@ -336,6 +336,9 @@ impl ShrinkReport {
         let counted = |it: &Scenario| Counted::from_iter(&it.interventions);
         let sentence = match few {
             0 => "The run has the same outcome without any of its interventions.".into(),
+            _ if few == many && before.program.as_ref().is_some_and(Program::is_recording) => {
+                "No intervention could be removed, but the recording covers only some of the shorter runs.".into()
+            }
             _ if few == many => {
                 "Every intervention is needed: removing any of them changes the outcome.".into()
             }

@@ -47,7 +47,7 @@ impl Default for View {
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum LinkError {
     /// The link is empty.
-    #[error("there is no run in this link: its code is empty")]
+    #[error("this link contains no run: check that you copied the whole URL")]
     Empty,
     /// The text is not the name of a library run, but resembles one.
     #[error("no run in the library is called `{name}`; the nearest name is `{nearest}`")]

@@ -75,7 +75,7 @@ impl<P: Protocol> Local<P> {
 /// The processes of a run of one protocol.
 pub(in crate::explore) struct ProcessesOf<P: Protocol> {
     nodes: Interner<Local<P>>,
-    /// The size of the logs and pending work of all states, which a protocol may let grow without a bound.
+    /// The size of the logs, pending work and pending effects of all states, which a protocol may let grow without a bound.
     log_bytes: u64,
     horizons: AttemptHorizons,
     /// Whether duplicate records can be dropped. Unless its log is rolled back, a Lab program reads only the latest.
@@ -120,6 +120,8 @@ impl<P: Protocol> ProcessesOf<P> {
         }
         let records = size_of_val(local.node.log.records())
             + local.node.running.as_ref().map_or(0, |it| size_of_val(&*it.work));
+        let queued = local.node.running.as_ref().map_or(0, |it| it.queue.len());
+        let records = records + queued * size_of::<Effect<P::Message, P::Record>>();
         let known = self.nodes.len();
         let number = self.nodes.number(local);
         self.log_bytes += (records * (self.nodes.len() - known)) as u64;

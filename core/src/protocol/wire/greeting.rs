@@ -318,7 +318,12 @@ fn state(value: &Value, at: &str, ends_saga: bool) -> Result<StateDeclaration, S
     let outcome_status = match knows[..] {
         [] => OutcomeStatus::Undecided,
         [only] => only,
-        _ => return Err(format!("{at} describes the outcome twice: remove one of its clauses.")),
+        _ => {
+            return Err(format!(
+                "{at} is {}, but a state can have only one outcome.",
+                quoted(value)
+            ));
+        }
     };
     if let (OutcomeStatus::Decided(decision), true) = (outcome_status, ends_saga) {
         notes.push(Note::Ended { transaction: 0, decision });

@@ -130,7 +130,7 @@ impl Reply {
         let reply: Value = serde_json::from_str(text).unwrap_or_default();
         let at = |line| move |message: String| Failure { line, message: shortened(&message, 400) };
         let handler = line(&reply);
-        if let Some(error) = reply.get("error") {
+        if let Some(error) = reply.get("error").filter(|it| !it.is_null()) {
             return Err(at(handler)(display(error)));
         }
         let reader = Reader { declarations, setup, next_attempt: attempt.saturating_add(1) };
@@ -165,7 +165,7 @@ fn listed_effects(reply: &Value) -> Result<&[Value], String> {
 
 impl Reader<'_> {
     fn state(self, reply: &Value, me: ProcessId) -> Result<(State, Vec<Note>), String> {
-        only_fields(reply, &["is", "state", "awaits", "do", "line"], "the reply")?;
+        only_fields(reply, &["is", "state", "awaits", "do", "line", "error"], "the reply")?;
         let role = self.declarations.role(self.setup.processes[me.index()].role);
         let known = role.map_or(&[][..], |role| &role.states);
         let (_, (name, declared)) = declared(known, &reply["is"], "state")?;

@@ -48,7 +48,11 @@ impl Reader<'_> {
             return Err(format!("{effect} is not an effect; expected one of the keys {keys}."));
         };
         only_fields(effect, &[&[kind, "line"], others].concat(), "an effect")?;
-        let (value, again) = (&effect[kind], effect["again"] == true);
+        let (value, again) = match &effect["again"] {
+            Value::Null => (&effect[kind], false),
+            Value::Bool(again) => (&effect[kind], *again),
+            other => return Err(format!("`again` is {}; expected true or false.", quoted(other))),
+        };
         match kind {
             "dest" => {
                 let to = self.process(value)?;
