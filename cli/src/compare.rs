@@ -3,9 +3,10 @@
 use coordinator_core::{
     compare::{MOST_RUNS, Under, as_variant},
     protocols::ProtocolId,
+    report::NOT_RECORDED,
     report::{Comparison, Played},
     scenario::{Invalid, Scenario},
-    simulate::simulate,
+    simulate::{is_recorded, simulate},
 };
 
 use crate::{
@@ -55,6 +56,9 @@ pub(crate) fn compare(args: &args::Compare, base: &BaseUrl) -> Result<Answer, Pr
             }
         };
         let under = under.map_err(|why: Invalid| Problem::new(format_args!("`{text}`: {why}")))?;
+        if !is_recorded(&under.scenario) {
+            return Err(Problem::new(NOT_RECORDED));
+        }
         let trace = simulate(&under.scenario);
         Ok((under, trace))
     };

@@ -17,7 +17,7 @@ use coordinator_program::{Error, Session, Source, Transport};
 use serde::Serialize;
 
 use crate::{
-    answer::{Answer, Problem, json},
+    answer::{Answer, Problem, Status, json, tell},
     args::program::{self as args, Launch},
     base_url::BaseUrl,
     check,
@@ -119,9 +119,17 @@ fn check(
     args: &args::Check,
     base: &BaseUrl,
 ) -> Result<Answer, Problem> {
+    if let Some(path) = args.output.as_ref().filter(|path| path.exists()) {
+        let path = path.display();
+        return Err(Problem::new(format_args!("`{path}` already exists: choose another --output")));
+    }
+    if args.settings.schedules.symmetry {
+        return Err(Problem::new(
+            "--symmetry is not available for programs in other languages: remove it",
+        ));
+    }
     let session = &connection.session;
     let query = args.settings.query(&connection.scenario()?, Origin::Lab)?;
-    session.check_reports(&query.scenario)?;
     let (search, mut check) = check::Report::of(&query, args.settings.method(), base)?;
     connection.confirm()?;
     let witness = match check.answer() {
@@ -140,7 +148,11 @@ fn check(
         answer.note = session.growth_hint();
     }
     if let (Some(path), Some(witness)) = (&args.output, witness) {
-        create(path, &witness.scenario.to_json())?;
+        // The verdict is still printed if the run cannot be saved.
+        if let Err(problem) = create(path, &witness.scenario.to_json()) {
+            tell(&problem.to_string());
+            answer.status = Status::BadInput;
+        }
     }
     Ok(answer)
 }

@@ -225,10 +225,8 @@ impl Arguments for FaultBudget {
         let flag = |id: &'static str| Arg::new(id).long(id).action(ArgAction::SetTrue);
         for info in BUDGET_KINDS {
             command = command.arg(if info.id == WORK_FAILURES {
-                count(info.id).help(format!(
-                    "{} [default: 1 for a saga written in the Lab, else 0]",
-                    info.about
-                ))
+                count(info.id)
+                    .help(format!("{} [default: 1 for a saga that you wrote, else 0]", info.about))
             } else {
                 count(info.id).default_value("0").help(info.about)
             });

@@ -1,11 +1,11 @@
-//! A child process that never outlives this one.
+//! A child process that is stopped when this one ends, unless this one is killed with SIGKILL.
 //!
 //! On Unix, the child leads its own process group, so that the processes it starts (as `go run` does) are stopped too.
 //! The terminal's signals do not reach that group, so a signal that ends this process stops the group first.
 
 use std::{
     io,
-    process::{self, ChildStdin, ChildStdout, Command, ExitStatus},
+    process::{self, ChildStderr, ChildStdin, ChildStdout, Command, ExitStatus},
 };
 
 /// A child process, which is stopped when this is dropped.
@@ -19,6 +19,11 @@ impl Child {
         let child = Self(Some(child));
         let (input, output) = pipes.ok_or(io::ErrorKind::BrokenPipe)?;
         Ok((child, input, output))
+    }
+
+    /// Returns the child's standard error, if it is piped.
+    pub(super) fn take_errors(&mut self) -> Option<ChildStderr> {
+        self.0.as_mut()?.stderr.take()
     }
 
     /// Kills the child and its group. Returns its exit status the first time.
@@ -40,7 +45,7 @@ impl Drop for Child {
 #[cfg(unix)]
 mod group {
     use std::{
-        io,
+        io::{self, IsTerminal},
         os::unix::process::CommandExt,
         process::{Child, Command},
         sync::{Mutex, MutexGuard, Once, PoisonError},
@@ -76,7 +81,12 @@ mod group {
     }
 
     fn watch_signals() {
-        let Ok(mut signals) = Signals::new([SIGHUP, SIGINT, SIGQUIT, SIGTERM]) else { return };
+        // Handling SIGHUP would defeat `nohup`, which redirects standard error away from the terminal.
+        let hangup = io::stderr().is_terminal().then_some(SIGHUP);
+        let Ok(mut signals) = Signals::new([SIGINT, SIGQUIT, SIGTERM].into_iter().chain(hangup))
+        else {
+            return;
+        };
         thread::spawn(move || {
             for signal in &mut signals {
                 let groups = running();

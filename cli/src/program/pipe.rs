@@ -18,7 +18,7 @@ use crate::{answer::tell, args::program::Launch};
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Instance {
     First,
-    /// The one for the determinism check. Its standard error is discarded, because it repeats the first one's.
+    /// The one for the determinism check. Its standard error repeats the first one's, so it is shown only if it exits.
     Second,
 }
 
@@ -27,6 +27,8 @@ pub(super) struct Pipe {
     child: Child,
     requests: Sender<String>,
     replies: Receiver<String>,
+    /// The end of the second instance's standard error, which is sent once that closes.
+    errors: Receiver<String>,
     /// The time limit for the next reply and for later ones, in seconds.
     timeouts: (u16, u16),
     is_greeted: bool,
@@ -47,10 +49,10 @@ impl Pipe {
         // Different seeds expose a loop over a set, and fixed ones make the result repeatable.
         match instance {
             Instance::First => command.env("PYTHONHASHSEED", "1"),
-            Instance::Second => command.env("PYTHONHASHSEED", "3").stderr(Stdio::null()),
+            Instance::Second => command.env("PYTHONHASHSEED", "3").stderr(Stdio::piped()),
         };
         let name = program.to_string_lossy();
-        let (child, input, output) = Child::spawn(command).map_err(|why| match why.kind() {
+        let (mut child, input, output) = Child::spawn(command).map_err(|why| match why.kind() {
             ErrorKind::NotFound => Error(format!(
                 "Cannot find the command `{name}`. Install it, or give its full path."
             )),
@@ -59,8 +61,13 @@ impl Pipe {
         let ((requests, pending), (sender, replies)) = (channel(), channel());
         // A blocked read or write has no time limit, so both happen on a thread that can be abandoned.
         thread::spawn(move || relay(input, output, &pending, &sender));
+        let (last_words, errors) = channel();
+        if let Some(stream) = child.take_errors() {
+            thread::spawn(move || last_words.send(tail(stream)));
+        }
         Ok(Self {
             child,
+            errors,
             requests,
             replies,
             timeouts: (launch.greeting_timeout, launch.reply_timeout),
@@ -103,12 +110,23 @@ impl Transport for Pipe {
                     Some(code) => format!("exited with status {code}"),
                     None => "stopped or closed its output".into(),
                 };
+                tell(&self.errors.recv_timeout(Duration::from_secs(1)).unwrap_or_default());
                 Err(Error(format!(
                     "The program {ending} before it could {awaited}. Any error that it printed is above."
                 )))
             }
         }
     }
+}
+
+/// Reads a stream to its end, and returns its last few kilobytes.
+fn tail(mut stream: impl Read) -> String {
+    let (mut text, mut chunk) = (Vec::new(), [0; 2048]);
+    while let Ok(length @ 1..) = stream.read(&mut chunk) {
+        text.drain(..text.len().saturating_sub(chunk.len()));
+        text.extend(&chunk[..length]);
+    }
+    String::from_utf8_lossy(&text).into()
 }
 
 /// Writes each request and reads one line in reply, until either side closes.

@@ -31,7 +31,13 @@ pub(super) fn check(name: &str, args: &args::Check, base: &BaseUrl) -> Result<An
     Connection::with(&args.launch, own, |connection| {
         let mut outcome = run(connection, &task, false)?;
         if let Some(command) = baseline {
-            let other = run(&Connection::start(&args.launch, command)?, &task, true)?;
+            let connection = Connection::start(&args.launch, command)?;
+            let other = match run(&connection, &task, true) {
+                Err(why) if connection.session.is_at_limit() => {
+                    return Ok(Answer::inconclusive(why));
+                }
+                other => other?,
+            };
             outcome.passed &= other.passed;
             for (check, other) in
                 outcome.checks.iter_mut().zip(other.checks).filter(|it| it.1.baseline)

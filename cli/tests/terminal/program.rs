@@ -1,4 +1,5 @@
 //! `coordinator program`: checks, runs, recordings and determinism. These tests need Python and Node.js.
+#![cfg(test)]
 
 mod bad_input;
 mod tasks;
@@ -106,7 +107,9 @@ fn a_counterexample_replays_without_the_program() {
     let saved = project.main.with_file_name("run.json");
     let words = [CRASH.split(' ').collect(), vec!["--json", "--output", saved.to_str().unwrap()]];
     let checked = project.run_with(&words.concat());
-    let (link, line) = (checked.json()["link"].clone(), project.line("self.append(\"commit\")"));
+    let (link, lazy_write) =
+        (checked.json()["link"].clone(), project.line("self.append(\"commit\")"));
+    project.run_with(&words.concat()).is_refused_with(&["already exists: choose another --output"]);
     fs::remove_file(&project.main).unwrap();
     checked.finds("AC1");
     for run in [link.as_str().unwrap(), saved.to_str().unwrap()] {
@@ -114,7 +117,7 @@ fn a_counterexample_replays_without_the_program() {
         let writes = |step: &&serde_json::Value| {
             step["sentence"].as_str().unwrap().starts_with("C lazily writes “commit”")
         };
-        assert_eq!(story.as_array().unwrap().iter().find(writes).unwrap()["line"], line);
+        assert_eq!(story.as_array().unwrap().iter().find(writes).unwrap()["line"], lazy_write);
         assert!(say(&["export", run, "--format", "mermaid"]).exits(0).out.contains("VOTE-REQ"));
         assert!(say(&["compare", run, "3pc"]).out.contains("AC1: agreement"));
     }
@@ -130,6 +133,8 @@ fn a_recording_gives_no_verdict_beyond_its_replies() {
     say(&["run", link, "--with", "just after C's 1st log write: crash C"])
         .is_refused_with(&["The recording does not contain", "coordinator program run"]);
     say(&["check", link]).is_refused_with(&["cannot be searched"]);
+    say(&["compare", link, "2pc", "--faults-of", "2pc-coordinator-crash"])
+        .is_refused_with(&["The recording does not"]);
     say(&["batch", link]).is_refused_with(&["recording"]);
     say(&["export", link, "--format", "tla"]).is_refused_with(&["Lab's language"]);
 }

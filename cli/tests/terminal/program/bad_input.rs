@@ -61,6 +61,17 @@ fn a_child_that_dies_gives_no_verdict() {
 }
 
 #[test]
+fn a_failure_of_the_second_instance_is_shown() {
+    let once = "import os\nassert os.environ['PYTHONHASHSEED'] == '1', 'the port is taken'";
+    let heard = on_vote("second", once, "pass").run("run").exits(2);
+    assert!(
+        heard.err.contains("the port is taken") && heard.err.contains("started again"),
+        "{}",
+        heard.err
+    );
+}
+
+#[test]
 fn an_oversized_reply_gives_no_verdict() {
     on_vote("oversized", "", "self.junk = \"x\" * 5_000_000")
         .run(CRASH)

@@ -37,6 +37,35 @@ fn byte_order_marks_and_crlf_are_accepted() {
 }
 
 #[test]
+fn a_constant_table_and_a_null_error_are_accepted() {
+    alone("constant", "{\"state\": now}", "{\"table\": list(range(90))}, \"error\": None")
+        .run(CHECK)
+        .exits(0);
+}
+
+#[test]
+fn a_counter_in_a_message_is_inconclusive() {
+    let echo = "if \"src\" in event or \"outcome\" in event:";
+    let count = "\"VOTE\", \"hops\": event.get(\"body\", {}).get(\"hops\", 0) + 1}}]";
+    let source =
+        edited(ALONE, &[("if event.get(\"outcome\") == \"yes\":", echo), ("\"VOTE\"}}]", count)]);
+    let heard = Project::new("hops", Language::Python, &source).run(CHECK).exits(3);
+    assert!(heard.err.contains("The field `hops` of VOTE has had"), "{}", heard.err);
+}
+
+#[test]
+fn a_flood_of_messages_is_cut_off() {
+    let echo = "if \"src\" in event or \"outcome\" in event:";
+    let source = edited(
+        ALONE,
+        &[("if event.get(\"outcome\") == \"yes\":", echo), ("\"VOTE\"}}]", "\"VOTE\"}}] * 1000")],
+    );
+    let run =
+        Project::new("flood", Language::Python, &source).run("run --participants 1 --json").json();
+    assert!(run["story"].as_array().unwrap().len() < 10_000);
+}
+
+#[test]
 fn a_broken_wire_gives_no_verdict() {
     for (old, new, words) in [
         (
@@ -54,7 +83,7 @@ fn a_broken_wire_gives_no_verdict() {
             "\"aborted\"",
             "`roles.participant.NO` is `aborted`; expected one of undecided",
         ),
-        ("\"decided abort\"", "\"decided abort, in doubt\"", "describes the outcome twice"),
+        ("\"decided abort\"", "\"decided abort, in doubt\"", "can have only one outcome"),
         ("\"nap\": 1", "\"nap\": 0", "`timers.nap` must be an integer from 1 to 255"),
         ("\"nap\"", "\"a\\\"b\"", "is not a valid name"),
         ("\"participant\"", "\"coordinator\"", "`roles` needs `participant`"),
@@ -79,6 +108,7 @@ fn an_invalid_reply_violates_runs() {
         ),
         (" if \"start\" in event else []", "", "boots with an empty log must not have effects"),
         (start, "{\"arm\": \"nap\"}", "`awaits` has no entry for it"),
+        (start, "{\"arm\": \"nap\", \"again\": 1}", "`again` is `1`; expected true or false"),
         (start, "{\"sleep\": 1}", "is not an effect"),
         (start, "{\"force\": {\"type\": \"x\"}}", "The record type `x` is not declared"),
         (start, "{\"write\": \"x\", \"transaction\": \"T1\"}", "needs the judge `store`"),
