@@ -37,7 +37,7 @@ suite('breaking a run', (test) => {
 
   test('by mouse: local work that fails is a vote NO', async ({ page, open }) => {
     await open('#/play/2pc-commit@1');
-    await choose(page, process(page, 'p1'), /^Local work, locks/, 'Make its local work fail every time');
+    await choose(page, process(page, 'p1'), /^Prepare, locks/, 'Make every prepare fail');
     await page.keyboard.press('End');
     await stage(page).getByText(/^aborted: /).waitFor();
   });

@@ -64,7 +64,7 @@ pub struct Arrow {
 /// The font size of arrow labels.
 pub const LABEL_FONT: i32 = 10;
 
-/// Lays out every message in send order. Arrow labels avoid the labels of marks and spans.
+/// Lays out every message in send order. Arrow labels avoid marks, and the labels of marks and spans.
 pub fn arrows(
     trace: &Trace,
     columns: &Columns,
@@ -165,6 +165,8 @@ struct Labels<'a> {
 const NARROW: i32 = 30;
 /// The number of previous labels checked for overlap.
 const LOOK_BACK: usize = 80;
+/// Half the width and height of a mark's shape.
+const MARK_RADIUS: i32 = 6;
 
 impl Labels<'_> {
     /// Finds a label position on the arrow, preferring its start.
@@ -193,15 +195,20 @@ impl Labels<'_> {
         Some(spot)
     }
 
-    /// Returns whether a label with half-width `half` would cover a mark's label.
+    /// Returns whether a label with half-width `half` would cover a mark or its label.
     fn hides_a_mark(&self, spot: Point, half: i32) -> bool {
         const WIDEST: i32 = 300;
         let first = self.marks.partition_point(|mark| mark.at.x < spot.x - WIDEST);
-        let near = self.marks[first..].iter().take_while(|mark| mark.at.x < spot.x + WIDEST);
-        near.filter_map(|mark| Some((mark, mark.label?))).any(|(mark, label)| {
-            let end = label.x + mark.label_width();
-            let (left, right) = (spot.x - half, spot.x + half);
-            left < end && label.x < right && (label.y - 3 - spot.y).abs() < LABEL_FONT + 1
+        let mut near = self.marks[first..].iter().take_while(|mark| mark.at.x < spot.x + WIDEST);
+        near.any(|mark| {
+            let on_shape = (mark.at.x - spot.x).abs() < half + MARK_RADIUS
+                && (mark.at.y - spot.y).abs() < LABEL_FONT / 2 + MARK_RADIUS;
+            on_shape
+                || mark.label.is_some_and(|label| {
+                    let end = label.x + mark.label_width();
+                    let (left, right) = (spot.x - half, spot.x + half);
+                    left < end && label.x < right && (label.y - 3 - spot.y).abs() < LABEL_FONT + 1
+                })
         })
     }
 
@@ -273,6 +280,13 @@ mod tests {
                     let (at, width) = (it.label?, text_width(&it.name, LABEL_FONT));
                     Some((Point { x: at.x - width / 2, y: at.y + 3 }, width))
                 });
+                for (at, width) in arrows.clone() {
+                    let covers = |mark: &Mark| {
+                        (at.x..at.x + width).contains(&mark.at.x)
+                            && (at.y - 3 - mark.at.y).abs() < LABEL_FONT
+                    };
+                    assert!(!picture.marks.iter().any(covers), "{}, {height} px: {at:?}", entry.id);
+                }
                 let labels: Vec<_> = marks.chain(arrows).collect();
                 for (nth, (at, width)) in labels.iter().enumerate() {
                     let is_inside = at.x >= 0 && at.x + width <= picture.columns.width();

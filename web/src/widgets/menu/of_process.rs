@@ -37,7 +37,7 @@ pub(super) fn groups(around: &Around<'_>, id: ProcessId) -> Vec<Group> {
     groups.push(Group::new("Network", network(around, id)));
     groups.push(Group::new("Inspect", look(around, id)));
     if around.run.vote_place(id).is_some() {
-        groups.push(Group::rare("Local work", work(id, view)));
+        groups.push(work(around, id, view));
         groups.push(Group::rare("Locks", vec![rival(around, id, view)]));
     }
     let log = [vec![flush(around, id, view)], disk(around, id, view)].concat();
@@ -175,20 +175,28 @@ fn votes(around: &Around<'_>, id: ProcessId) -> Vec<Entry> {
     info.outcomes.iter().map(vote).collect()
 }
 
-/// Returns the entries for local work. Failed work has no effect and may be retried.
-fn work(id: ProcessId, view: &ProcessView) -> Vec<Entry> {
+/// Returns the entries for local work, named after the protocol's operation. Failed work has no effect and may be retried.
+fn work(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Group {
+    let (title, operation) = if around.run.scenario().info().family.info().has_steps {
+        ("Steps", "step or compensation")
+    } else {
+        ("Prepare", "prepare")
+    };
     let fails = |times| {
         let why =
             (view.failing == Some(times)).then(|| "This failure is already scheduled".to_string());
         (Fault::Fail { process: id, times }, why)
     };
     let (once, always) = (fails(1), fails(0));
-    let idle = view.work.is_empty().then(|| "No local work is in progress".to_string());
-    vec![
-        Entry::now("fail-once", "Make its local work fail once", once.0).unless(once.1),
-        Entry::now("fail-always", "Make its local work fail every time", always.0).unless(always.1),
-        Entry::now("finish", "Finish its local work now", Fault::Finish(id)).unless(idle),
-    ]
+    let idle = view.work.is_empty().then(|| format!("No {operation} is in progress"));
+    let entries = vec![
+        Entry::now("fail-once", format!("Make its next {operation} fail"), once.0).unless(once.1),
+        Entry::now("fail-always", format!("Make every {operation} fail"), always.0)
+            .unless(always.1),
+        Entry::now("finish", format!("Finish its current {operation} now"), Fault::Finish(id))
+            .unless(idle),
+    ];
+    Group::rare(title, entries)
 }
 
 fn rival(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Entry {
