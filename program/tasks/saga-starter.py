@@ -1,0 +1,108 @@
+"""A saga that runs its steps in order and undoes them after a refusal."""
+
+from __future__ import annotations
+
+from coordinator import Body, Process, serve
+
+
+class Orchestrator(Process):
+    states = {
+        "PENDING": "undecided",
+        "EXECUTING": "undecided",
+        "COMPENSATING": "undecided",
+        "COMPLETED": "decided commit",
+        "COMPENSATED": "decided abort",
+    }
+
+    def on_boot(self, log: list[Body]) -> None:
+        self.step = 0  # the step whose reply is awaited
+
+    def on_start(self) -> None:
+        self.state = "EXECUTING"
+        self.send(self.services[0], "DO", step=0)
+
+    def on_message(self, src: str, body: Body) -> None:
+        # TODO: after DONE, request the next step. After the last step, enter COMPLETED.
+        # TODO: after REFUSED, undo the earlier steps, newest first. Then enter COMPENSATED.
+        pass
+
+
+class Service(Process):
+    """Complete. It runs one step, and handles repeated and late commands."""
+
+    states = {
+        "IDLE": "not involved",
+        "WORKING": "not involved",
+        "DONE": "not involved",
+        "REFUSED": "not involved",
+        "UNDOING": "not involved",
+        "UNDONE": "not involved",
+        "CANCELLED": "not involved",  # UNDO arrived before the step ran
+    }
+
+    def on_boot(self, log: list[Body]) -> None:
+        if log:
+            self.state = STATE_AFTER[log[-1]["type"]]
+
+    def on_message(self, src: str, body: Body) -> None:
+        # A busy service ignores commands. The orchestrator will retry.
+        if body["type"] == "DO":
+            self.do(body["step"])
+        elif body["type"] == "UNDO":
+            self.undo(body["step"])
+
+    def do(self, step: int) -> None:
+        if self.state == "IDLE":
+            self.state = "WORKING"
+            self.perform("step", step)
+        elif self.state == "DONE":
+            self.resend(self.orchestrator, "DONE", step=step)
+        elif self.state in ("REFUSED", "UNDONE", "CANCELLED"):
+            self.resend(self.orchestrator, "REFUSED", step=step)
+
+    def undo(self, step: int) -> None:
+        if self.state == "DONE":
+            self.state = "UNDOING"
+            self.perform("compensate", step)
+        elif self.state == "IDLE":
+            self.save_and_reply("tombstone", "UNDONE", step)  # stops a late DO
+        elif self.state in ("REFUSED", "UNDONE", "CANCELLED"):
+            self.resend(self.orchestrator, "UNDONE", step=step)
+
+    def on_finished(self, work: str, outcome: str, step: int | None) -> None:
+        if outcome == "failed":
+            self.state = "IDLE" if work == "step" else "DONE"
+        elif work == "compensate":
+            self.save_and_reply("undid", "UNDONE", step)
+        elif outcome == "refused":
+            self.save_and_reply("refused", "REFUSED", step)
+        else:
+            self.save_and_reply("did", "DONE", step)
+
+    def save_and_reply(self, record: str, reply: str, step: int | None) -> None:
+        self.force(record, step=step)
+        self.state = STATE_AFTER[record]
+        self.send(self.orchestrator, reply, step=step)
+
+
+STATE_AFTER = {"did": "DONE", "refused": "REFUSED", "undid": "UNDONE", "tombstone": "CANCELLED"}
+
+serve(
+    Orchestrator,
+    Service,
+    name="Orchestrated saga",
+    judge="saga",
+    messages={
+        "DO": "forward",
+        "DONE": "forward",
+        "REFUSED": "forward",
+        "UNDO": "compensation",
+        "UNDONE": "compensation",
+    },
+    records={
+        "did": "applies",
+        "refused": "refuses",
+        "undid": "compensates",
+        "tombstone": "settles",
+    },
+)
