@@ -88,9 +88,20 @@ fn tasks_accept_their_answers_and_reject_their_mistakes_in_javascript() {
     }
 }
 
+/// A Python expression for the classes of a program.
+const ROLES: &str =
+    "[it for it in globals().values() if isinstance(it, type) and Process in it.__mro__[1:]]";
+
 /// Statements that sabotage each role `cls` of a model answer.
-const SHORTCUTS: [(&str, &str); 5] = [
+const SHORTCUTS: [(&str, &str); 3] = [
     ("do nothing", "cls.on_start = cls.on_message = lambda *_: None"),
+    ("label no state", "cls.states = dict.fromkeys(cls.states, 'not involved')"),
+    (
+        "label abort as commit",
+        "cls.states = {name: it.replace('decided abort', 'decided commit') for name, it in cls.states.items()}",
+    ),
+];
+const VOTE_SHORTCUTS: [(&str, &str); 2] = [
     (
         "always abort",
         "cls.on_finished = lambda self, work, outcome, step, old=cls.on_finished: \
@@ -101,20 +112,21 @@ const SHORTCUTS: [(&str, &str); 5] = [
         "cls.on_finished = lambda self, work, outcome, step, old=cls.on_finished: \
          old(self, work, 'yes' if work == 'prepare' else 'done', step)",
     ),
-    ("label no state", "cls.states = dict.fromkeys(cls.states, 'not involved')"),
-    (
-        "label abort as commit",
-        "cls.states = {name: it.replace('decided abort', 'decided commit') for name, it in cls.states.items()}",
-    ),
 ];
+const STORE_SHORTCUTS: [(&str, &str); 1] =
+    [("always abort", "Shard.on_message = lambda self, src, body: self.send(src, 'NO')")];
 
 #[test]
 #[ignore = "long: `cargo xtask test` runs it"]
 fn shortcuts_fail_every_task() {
     for task in Task::all() {
-        for (name, statement) in SHORTCUTS {
-            let sabotage =
-                format!("\nfor cls in Process.__subclasses__():\n    {statement}\nserve(");
+        let others = if task.judge.as_deref() == Some("store") {
+            &STORE_SHORTCUTS[..]
+        } else {
+            &VOTE_SHORTCUTS
+        };
+        for (name, statement) in SHORTCUTS.iter().chain(others) {
+            let sabotage = format!("\nfor cls in {ROLES}:\n    {statement}\nserve(");
             let source = edited(task.answer(Language::Python), &[("\nserve(", sabotage)]);
             let failed = failure("shortcut", task, Language::Python, &source);
             assert!(failed.is_some(), "a program can {name} and pass task {}", task.number);
