@@ -48,7 +48,7 @@ impl Prove {
         if query.grain == Grain::Step {
             rows.push((
                 "Crashes",
-                "only between inputs, never while a process is handling one".into(),
+                "never while a process is handling a message, timeout or other input".into(),
             ));
         }
         if query.timing == Timing::Asynchronous {

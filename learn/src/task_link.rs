@@ -55,7 +55,7 @@ pub enum TaskLinkError {
     )]
     TooLong(usize),
     /// The instructions are too long.
-    #[error("the instructions have {0} characters, but the limit is {MAX_TEXT}")]
+    #[error("the instructions have {0} characters, but the limit is {MAX_TEXT}. Shorten them")]
     Text(usize),
     /// The run is invalid.
     #[error(transparent)]

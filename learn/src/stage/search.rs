@@ -188,8 +188,8 @@ fn queries(program: &Program, check: &Check) -> Result<Vec<Query>, String> {
 fn require_judged(search: &WriteSearch) -> Result<(), String> {
     match search.writes().iter().find(|(write, need)| write.forced && *need == Need::Unknown) {
         Some((write, _)) => Err(format!(
-            "line {}: the checker could not determine whether `force {}` is needed. Remove that write and check again \
-             to see why",
+            "line {}: the checker could not determine whether `force {}` is needed. Remove that write and run the \
+             checks again to see what happens without it",
             write.span.at.line, write.record
         )),
         None => Ok(()),

@@ -308,7 +308,7 @@ fn counted_faults(ask: &Asking) -> Html {
                     html! { <>{ term("network-partition", "partitions") }{ " may be one-way, and may overlap" }</> },
                     ask.settings.budget.partial_cuts, |settings, is_so| settings.budget.partial_cuts = is_so) }
             </details>
-            { ask.tick(("total-failure", "Any process may crash"), term("total-failure", "total failure"),
+            { ask.tick(("total-failure", "Every process may crash"), term("total-failure", "total failure"),
                 ask.settings.budget.total_failure, |settings, is_so| settings.budget.total_failure = is_so) }
         </>
     }
@@ -317,7 +317,7 @@ fn counted_faults(ask: &Asking) -> Html {
 fn schedules(ask: &Asking) -> Html {
     let SearchSettings { budget, timing, grain, symmetry, .. } = ask.settings.clone();
     let timings = [(Timing::Synchronous, "synchronous"), (Timing::Asynchronous, "asynchronous")];
-    let grains = [(Grain::Effect, "each write and send"), (Grain::Step, "each input handler")];
+    let grains = [(Grain::Effect, "at any write or send"), (Grain::Step, "only between inputs")];
     let timeouts: [(Option<u8>, &str); 6] = [
         (None, "any number"),
         (Some(0), "0"),

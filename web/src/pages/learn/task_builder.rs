@@ -73,7 +73,7 @@ pub(super) fn TaskBuilder() -> Html {
             <label for="task-run">{ "Starting run" }</label>
             <input id="task-run" type="text" value={task.run.clone()} oninput={form.typed(|it| &mut it.task.run)} aria-describedby="task-run-help" />
             <p id="task-run-help" class="may">
-                <strong>{ run_title(&task.run) }</strong>{ " To use another run, enter its library name or paste a link from Play." }
+                <strong>{ run_title(&task.run) }</strong>{ " To use another run, paste a link from Play or enter a built-in run’s name, such as 2pc-commit." }
             </p>
             { allowed_actions(&form) }
             <label for="task-goal">{ "Goal" }</label>

@@ -8,14 +8,14 @@ use crate::{hooks::use_keys::HELP_DIALOG, run::model::markers::MarkerKind};
 const KEYS: [(&str, &str); 15] = [
     ("Space or .", "Play or pause"),
     ("← →", "Previous or next event"),
-    ("Shift ← →", "Previous or next key event"),
+    ("Shift ← →", "Previous or next key event (marked on the timeline)"),
     ("P, Shift P", "Next or previous phase"),
     ("Home End", "Go to the start or the end"),
     ("[ ]", "Slow down or speed up"),
     ("F", "Jump to the step where a message is received, or back to where it is sent"),
     (
         "K",
-        "Highlight the events that a process could know about (the selected process, or else the last to act)",
+        "Highlight the events that the selected process could know about (by default, the process that acted last)",
     ),
     ("R", "Restart the run"),
     ("Ctrl Z", "Undo"),
@@ -32,7 +32,7 @@ const MARKS: [(MarkerKind, &str); 9] = [
     (MarkerKind::Crashed(ANY), "a crash"),
     (MarkerKind::Recovered(ANY), "a recovery"),
     (MarkerKind::TimedOut(ANY), "a timeout"),
-    (MarkerKind::Cut, "a cut link"),
+    (MarkerKind::Cut, "a network link failure"),
     (MarkerKind::Healed, "a healed network"),
     (MarkerKind::Lost, "a lost message"),
     (MarkerKind::Violated, "a violated property"),
@@ -41,14 +41,14 @@ const MARKS: [(MarkerKind, &str); 9] = [
 
 /// The legend for the diagram's lanes: CSS class, shape and description.
 const LANES: [(&str, &str, &str); 5] = [
-    ("st-span st-work", "M1 8H29", "local work"),
+    ("st-span st-work", "M1 8H29", "a prepare, saga step or compensation"),
     ("st-span st-locks", "M1 8H29", "locks are held"),
     ("st-span st-in-doubt", "M1 8H29", "in doubt: voted YES and cannot decide alone"),
     ("st-span st-blocked", "M1 8H29", "blocked: cannot decide until a failure is repaired"),
     ("st-mark st-mark-forced", "M11 4h8v8h-8z", "a record forced to the log"),
 ];
 const MARKS_AND_ARROWS: [(&str, &str, &str); 5] = [
-    ("st-mark st-mark-lazy", "M11 4h8v8h-8z", "a record written lazily"),
+    ("st-mark st-mark-lazy", "M11 4h8v8h-8z", "a record written without waiting for the disk"),
     (
         "st-mark st-mark-vote",
         "M15 4.5a3.5 3.5 0 1 1 0 7a3.5 3.5 0 1 1 0 -7z",
@@ -81,7 +81,7 @@ fn pictures() -> Html {
             <h3>{ "Network view" }</h3>
             <p>
                 { "Each card shows a process with its state and latest log records. Forced records have a \
-                 solid outline, and lazy records a dashed one. A card is hatched when the process is in \
+                 solid outline, and unforced records a dashed one. A card is hatched when the process is in \
                  doubt, has a thick border when it is blocked, and turns grey when it is down. A padlock \
                  means that the process holds locks. “2 pending” means that it has two actions left to \
                  perform, and it can crash between them. The moving labels are messages, coloured by phase." }

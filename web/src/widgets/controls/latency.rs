@@ -13,7 +13,8 @@ const MOST_TICKS: u16 = 1_000;
 
 /// The default slowdown factor, small enough to cause no timeouts in a failure-free run.
 const USUAL_TIMES: u8 = 2;
-const ABOUT_SLOW: &str = "Slows down this participant's messages, forced writes and local work";
+const ABOUT_SLOW: &str =
+    "Slows down this participant's messages, forced writes, prepares, saga steps and compensations";
 
 /// Renders the latency fields. Given a field's id, `error_at` returns its error, and `edit` returns the callback that
 /// receives the new latency or an error.

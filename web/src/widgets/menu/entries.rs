@@ -231,7 +231,7 @@ impl Around<'_> {
     /// Returns the entry that heals every cut.
     pub(super) fn heal(&self) -> Entry {
         Entry::now("heal", "Heal the network", Fault::Heal)
-            .unless(self.world.cuts.is_empty().then(|| "No link is cut".into()))
+            .unless(self.world.cuts.is_empty().then(|| "All network links are working".into()))
     }
 }
 

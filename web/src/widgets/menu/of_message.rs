@@ -64,7 +64,7 @@ fn in_flight(
 fn what_becomes(around: &Around<'_>, message: &MessageView) -> Option<String> {
     let name = around.name(message.to);
     if !message.local && !around.world.connected(message.from, message.to) {
-        return Some("The link is cut, so the message will be lost".into());
+        return Some("The network link is cut, so the message will be lost".into());
     }
     let down = around.process(message.to).is_some_and(|process| !process.up);
     down.then(|| format!("{name} is down, so the message will be lost"))

@@ -219,7 +219,7 @@ fn flush(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Entry {
         (true, true) => Some("All of this process’s log records are already on disk".into()),
         (true, false) => None,
     };
-    Entry::now("flush", "Flush its lazy writes to disk", Fault::Flush(id))
+    Entry::now("flush", "Flush its unforced log records to disk", Fault::Flush(id))
         .with_note(Some(lazy.join(", ")))
         .unless(why)
 }

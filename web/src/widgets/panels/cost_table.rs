@@ -181,7 +181,7 @@ fn extras(so_far: &Counts, whole: &Counts) -> Html {
         ("lazy writes", "forced-write", |it| it.lazy_writes),
         ("messages lost", "message-loss", |it| it.lost),
         ("messages duplicated", "duplicate-message", |it| it.duplicated),
-        ("messages repeated", "message-retries", |it| it.repeated),
+        ("messages retried", "message-retries", |it| it.repeated),
         ("ticks under lock", "lock-time", |it| it.lock_ticks),
         ("ticks in doubt", "in-doubt", |it| it.doubt_ticks),
         ("ticks blocked", "blocking", |it| it.blocked_ticks),

@@ -93,7 +93,7 @@ fn message(run: &Run, id: MessageId) -> Option<String> {
         Fate::Lost(step, why) => {
             let why = match why {
                 Loss::Dropped => "dropped",
-                Loss::Cut => "the link was cut",
+                Loss::Cut => "the network link was cut",
                 Loss::ReceiverDown => "the receiver was down",
             };
             format!("lost in step {}: {why}", step + 1)

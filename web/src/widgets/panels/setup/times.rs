@@ -34,7 +34,7 @@ pub(crate) fn times(props: &Choices) -> Html {
                     { format!("A reply can take up to {ticks} ticks, so a timeout can occur even when nothing has failed.") }
                 </p>
             }
-            { number(props, "patience-ticks", "Maximum ticks without progress",
+            { number(props, "patience-ticks", "Ticks without progress before the run ends",
                 environment.patience_ticks, 1, 1_000_000, |it, ticks| it.patience_ticks = ticks) }
             { field(
                 ("seed", "Random seed"),
