@@ -133,15 +133,16 @@ fn environment_sentence(trace: &Trace, event: &Event) -> Option<String> {
             format!("The other transaction writes to {}'s rows.", name(process))
         }
         Event::Fault { process, fault: Fault::Flush(_) } => {
-            format!("The lazy writes of {} reach stable storage.", name(process))
+            format!("The non-forced log records of {} reach stable storage.", name(process))
         }
         Event::Fault { process, fault: Fault::Fail { times, .. } } => {
-            let often = match times {
-                0 => "from now on".into(),
-                1 => "once".into(),
-                times => format!("{times} times"),
+            let attempts = match times {
+                0 => "All further attempts".into(),
+                1 => "The next attempt".into(),
+                times => format!("The next {times} attempts"),
             };
-            format!("The local work of {} will fail {often}.", name(process))
+            let work = trace.scenario.info().family.work_verb();
+            format!("{attempts} by {} to {work} will fail.", name(process))
         }
         Event::Fault { process: _, fault } => {
             // What has its own events is told by them, so no fault at a message comes here.
@@ -355,11 +356,11 @@ pub fn end(trace: &Trace) -> String {
     match trace.end {
         End::Quiet => "The run ends: no events remain.".into(),
         End::Patience => {
-            format!("The run is cut off: retries made no progress for {patience} ticks.")
+            format!("The simulation stops because retries made no progress for {patience} ticks.")
         }
         End::StepLimit if trace.scenario.program.as_ref().is_some_and(Program::is_recording) => {
-            "The run is cut off at the step limit or at the end of the recording.".into()
+            "The simulation stops at the step limit or at the end of the recording.".into()
         }
-        End::StepLimit => "The run is cut off because it reached the step limit.".into(),
+        End::StepLimit => "The simulation stops because it reached the step limit.".into(),
     }
 }

@@ -87,7 +87,7 @@ impl fmt::Display for QueryLimit {
             Self::Engine => "this engine cannot search every order of events for a Lab program. Use the default engine",
             Self::Tables => "a process has too many states when faults are unlimited, for example because it keeps a count of messages or restarts. Use fewer participants, or set a fault budget",
             Self::Memory => "out of memory",
-            Self::Interventions => "the run that was found needs more interventions than a scenario can hold",
+            Self::Interventions => "the run that was found needs more faults, repairs and reorderings than a scenario can hold",
             Self::Bound => "some runs reach the limit on timeouts, ballots or elections before they finish. Try the goal `safety`, which does not require runs to finish",
             Self::Copies => {
                 return write!(f, "the search tracks at most {MAX_COPIES} identical messages in flight, and tracking more could change the result");

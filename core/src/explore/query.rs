@@ -159,7 +159,7 @@ impl Query {
     /// If the goal does not apply to the protocol, or conflicts with the budget or with symmetry reduction.
     pub fn check(&self) -> core::result::Result<(), QueryError> {
         if self.scenario.program.as_ref().is_some_and(Program::is_recording) {
-            let why = "a recording contains only the replies of one run, so it cannot be searched: check the program itself";
+            let why = "a recording contains only the replies of one run, so it cannot be searched: run the model checker on the program itself";
             return Err(QueryError::GoalNotApplicable(why.into()));
         }
         let target = self.target()?;

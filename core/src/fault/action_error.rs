@@ -54,10 +54,10 @@ pub enum ActionError {
     #[error("has no pending action at that point")]
     Idle(ProcessId),
     /// The process has no local work in progress.
-    #[error("is not doing local work at that point")]
+    #[error("is not preparing, executing a step or compensating at that point")]
     NoWork(ProcessId),
     /// The process is doing different local work.
-    #[error("is not doing the specified local work at that point")]
+    #[error("is not running the specified prepare, step or compensation at that point")]
     OtherWork(ProcessId),
     /// The timer is not armed.
     #[error("does not have that timer running at that point")]

@@ -99,11 +99,11 @@ pub const FAULTS: [FaultInfo; FaultKind::COUNT] = {
             "Other transactions that try to lock a participant's rows",
         ),
         row(K::Flush, "flush", Order, Process),
-        row(K::Fail, "fail", Fault, Worker { otherwise: "does no local work that could fail" })
+        row(K::Fail, "fail", Fault, Worker { otherwise: "has no prepare or step that could fail" })
             .budgeted(
                 "work-failures",
                 ["work failure", "work failures"],
-                "Local operations that fail without changing any data",
+                "Prepares, saga steps or compensations that fail without changing any data",
             )
             .keyed("work_failures"),
         row(K::Advance, "advance", Order, Process),

@@ -71,6 +71,11 @@ impl ProtocolFamily {
         }
     }
 
+    /// Returns the local work of a participant as a verb phrase, to follow "an attempt to".
+    pub(crate) const fn work_verb(self) -> &'static str {
+        if self.info().has_steps { "execute or compensate a step" } else { "prepare" }
+    }
+
     /// Returns a property's name and code for use in a sentence, such as `agreement (AC1)`.
     ///
     /// Names of several words are quoted. A code that this family lacks is looked up in the others, and an

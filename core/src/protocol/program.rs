@@ -190,7 +190,7 @@ impl Program {
     /// Returns a sentence naming the construct that cannot be translated.
     pub(crate) fn tla(&self) -> Result<String, String> {
         if self.is_external() {
-            return Err("Only a program in the Lab's language can be translated.".into());
+            return Err("Only a program in the Lab's language can be exported to TLA+.".into());
         }
         self.checked().tla().map_err(|why| why.to_string())
     }

@@ -68,7 +68,7 @@ enum Halt {
 }
 
 const EFFECTS_AT_FIRST_BOOT: &str = "A process that boots with an empty log must not have effects, because it cannot \
-    tell its first start from a restart. Move them to the handler for `start`.";
+    tell its first start from a restart. Move the effects to the handler for `start`.";
 
 impl protocol::Machine for External {
     type Config = Config;

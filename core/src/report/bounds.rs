@@ -214,7 +214,7 @@ fn timing(query: &Query) -> String {
     let timing = if budget.unbounded { Timing::Asynchronous } else { *timing };
     let mut words = String::from(match timing {
         Timing::Synchronous => {
-            "synchronous: timeouts are longer than any sequence of messages and local work"
+            "synchronous: timeouts are longer than any sequence of message delays and processing"
         }
         Timing::Asynchronous => "asynchronous: a timer may fire at any time",
     });

@@ -335,12 +335,12 @@ impl ShrinkReport {
         let (many, few) = (before.interventions.len(), least.interventions.len());
         let counted = |it: &Scenario| Counted::from_iter(&it.interventions);
         let sentence = match few {
-            0 => "The run has the same outcome without any of its interventions.".into(),
+            0 => "The run has the same outcome with no injected faults, repairs or reorderings.".into(),
             _ if few == many && before.program.as_ref().is_some_and(Program::is_recording) => {
-                "No intervention could be removed, but the recording covers only some of the shorter runs.".into()
+                "No fault, repair or reordering could be removed, but the recording covers only some of the shorter runs.".into()
             }
             _ if few == many => {
-                "Every intervention is needed: removing any of them changes the outcome.".into()
+                "The run is already minimal: removing any fault, repair or reordering changes the outcome.".into()
             }
             _ => {
                 let be = if few == 1 { "is" } else { "are" };

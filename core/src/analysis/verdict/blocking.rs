@@ -83,7 +83,7 @@ impl Blocking {
     pub(super) fn sentence(self, trace: &Trace, prepared: &str) -> String {
         let (processes, fault, bound) = match self {
             Self::Unknown => {
-                return "Blocking was not checked, because this run has too many interventions."
+                return "Blocking was not checked, because this run has too many faults, repairs and reorderings."
                     .into();
             }
             Self::None => return "No process is blocked.".into(),

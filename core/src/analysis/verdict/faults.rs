@@ -53,9 +53,10 @@ impl Unrepaired {
     pub(super) fn clause(self, trace: &Trace) -> String {
         match self {
             Self::Down(down) => subject(trace, down, "is down", "are down"),
-            Self::Cut => "links are cut".into(),
+            Self::Cut => "the network is partitioned".into(),
             Self::Failing(failing) => {
-                format!("local work at {} keeps failing", trace.setup.display_names(failing))
+                let work = trace.scenario.info().family.work_verb();
+                format!("attempts by {} to {work} keep failing", trace.setup.display_names(failing))
             }
         }
     }

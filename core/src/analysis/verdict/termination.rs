@@ -97,7 +97,7 @@ impl Termination {
                 format!("Every failure was repaired, but {} forever.", it.clause(trace))
             }
             Self::CutOff(it) => {
-                format!("The run was cut off, and {}.", it.clause(trace))
+                format!("The simulation stopped early, and {}.", it.clause(trace))
             }
         }
     }

@@ -72,7 +72,7 @@ const MINORITY_CRASH: Exception = blocking(
 const COMPETING_BALLOTS: Exception =
     blocking("Blocking is not checked, because competing ballots produce too many states.", &[]);
 const ELECTED_RECOVERY: Exception = Exception {
-    why: "The search uses only two participants. With three, one crash and recovery produce too many states, and two crashes can cause a running process to be suspected, as described for crash-stop.",
+    why: "The search uses only two participants. With three, one crash and recovery produce too many states, and two crashes can cause a running process to be mistaken for a crashed one, as in the crash-stop case.",
     safety: Some(&[crashes(2, 1, 1), crashes(2, 2, 2)]),
     blocking: None,
 };

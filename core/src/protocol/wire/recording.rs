@@ -39,7 +39,7 @@ impl Recording {
                 }
                 _ => {
                     return Err(format!(
-                        "Line {number} must be a list of a request and its reply."
+                        "Line {number} must be an array of two objects: a request and its reply."
                     ));
                 }
             }

@@ -106,7 +106,7 @@ impl AtomicCommitReason {
                 committed(process, step),
             ),
             Self::FalseRead { process, step } => format!(
-                "{}, but its local work was not read-only.",
+                "{}, but its part of the transaction was not read-only.",
                 did(process, "voted READ-ONLY", step)
             ),
             Self::Release(reason) => reason.sentence(trace, "No process holds locks."),

@@ -134,7 +134,7 @@ impl SagaReason {
             }
             Self::NoneReversed => "No saga changed its outcome.".into(),
             Self::Unfounded { place, compensation } => format!(
-                "{} was recorded as successful at step {} of the run, but its local work had not succeeded.",
+                "{} was recorded as successful at step {} of the run, but its local transaction had not succeeded.",
                 names.effect(place, compensation),
                 place.at + 1,
             ),
@@ -233,7 +233,7 @@ fn non_triviality(trace: &Trace, reason: NonTriviality) -> String {
         NonTriviality::VotedNo(set) => {
             return format!("{} refused a step.", trace.setup.display_names(set));
         }
-        NonTriviality::Aborted => "but the saga was rolled back or parked",
+        NonTriviality::Aborted => "but the saga was rolled back or escalated to an operator",
         NonTriviality::EndedUndecided => "but the saga never completed",
         NonTriviality::Committed | NonTriviality::AllReadOnly => "and the saga completed",
         NonTriviality::Pending => "and the saga has not ended yet",
