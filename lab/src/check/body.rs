@@ -185,7 +185,10 @@ impl<'b, 'e, 'r, 'a> Body<'b, 'e, 'r, 'a> {
         self.checker.free(name);
         let known = self.scope.variables.iter().any(|variable| variable.name == name.text);
         if known || self.locals.iter().any(|(local, _)| local == name.text) {
-            self.complain(name.span, format!("`{}` is already defined here.", name.text));
+            self.complain(
+                name.span,
+                format!("`{}` is already defined in this scope. Choose another name.", name.text),
+            );
         }
         if self.locals.len() == MAX_LOCALS {
             self.complain(

@@ -337,7 +337,7 @@ impl<'a> Parser<'a> {
 
     fn event(&mut self) -> Parsed<Event<'a>> {
         let word =
-            self.name("a message, `boot`, `start`, `timeout` or the result of local work")?;
+            self.name("a message, `boot`, `start`, `timeout`, `prepare`, `step` or `compensate`")?;
         let mut arguments = vec![];
         let kind = match word.text {
             "boot" => EventKind::Boot,
