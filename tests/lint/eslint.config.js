@@ -60,10 +60,11 @@ export default [
   js.configs.recommended,
   {
     files: ['web/**/*.js', 'xtask/src/**/*.js'],
-    ignores: ['web/offline/*.js', `!${PAGE_SCRIPT}`],
+    ignores: ['web/runner/sandbox/*.js', 'web/offline/*.js', `!${PAGE_SCRIPT}`],
     languageOptions: { globals: globals.browser },
   },
   { files: ['web/offline/*.js'], ignores: [PAGE_SCRIPT], languageOptions: { globals: globals.serviceworker } },
+  { files: ['web/runner/sandbox/*.js'], languageOptions: { globals: { ...globals.worker, port: 'readonly' } } },
   { files: ['js/**/*.{js,mjs}'], languageOptions: { globals: globals.nodeBuiltin } },
   // Tests and benchmarks run in Node.js and pass functions to the browser.
   {

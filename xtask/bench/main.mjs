@@ -10,6 +10,7 @@ import { measureFirstLoad } from './first_load.mjs';
 import { measureLab } from './lab.mjs';
 import { measureMemory } from './memory.mjs';
 import { measurePaint, measurePlaying, measureScrubbing, measureTask } from './page.mjs';
+import { measurePrograms } from './programs.mjs';
 import { measureProofs } from './proofs.mjs';
 import { measuredSteps } from './steps.mjs';
 
@@ -29,6 +30,7 @@ try {
   rows.push(...(await measureFirstLoad(launch, gzipped.url)));
   await gzipped.close();
   rows.push(...(await measureTask(launch, server.url)));
+  rows.push(...(await measurePrograms(launch, server.url)));
   const browser = await launch();
   try {
     rows.push(...(await measurePlaying(browser, server.url, controlUrl)));

@@ -241,7 +241,7 @@ fn other_engines(environment: &Environment) -> Result<Verdict> {
     if is_ci() {
         command.env("REQUIRE_ENGINES", "1");
     }
-    run(command.arg("engines/visit.test.mjs"))?;
+    run(command.args(["engines/visit.test.mjs", "engines/runner.test.mjs"]))?;
     Ok(Verdict::Passed)
 }
 

@@ -1,0 +1,68 @@
+// The program runner in Firefox and WebKit, which differ from Chromium in their isolation and their stack traces.
+import assert from 'node:assert/strict';
+import { after, before, describe, test } from 'node:test';
+import { assertIsolated } from '../harness/isolation.mjs';
+import { eventually } from '../harness/patience.mjs';
+import { EXAMPLES, RUN, executeInPage, insert } from '../harness/runner.mjs';
+import { serve } from '../harness/server.mjs';
+import { DIST } from '../harness/suite.mjs';
+import { ENGINES, stop } from './drivers.mjs';
+
+/** What a driver reports after its browser has crashed, which WebKitGTK sometimes does on a busy machine. */
+const CRASHED = /invalid session id/;
+
+/** Awaits a function in the page. The drivers themselves return only synchronous results. */
+async function evaluate(visit, work, argument) {
+  const call = `(async () => (${work})(${JSON.stringify(argument) ?? ''}))()`;
+  await visit.run(`() => {
+    window.settled = null;
+    ${call}.then((value) => ({ value }), (error) => ({ error: String(error) })).then((result) => (window.settled = JSON.stringify(result)));
+    return null;
+  }`);
+  const settled = await eventually(async () => (await visit.run(() => window.settled)) ?? assert.fail('the call has not returned'));
+  const { value, error } = JSON.parse(settled);
+  if (error) throw new Error(error);
+  return value;
+}
+
+for (const { name, start } of ENGINES) {
+  describe(`programs in ${name}`, () => {
+    let visit;
+    let missing;
+    before(async () => {
+      visit = await start().catch((error) => void (missing = `${name} does not start here: ${error.message}`));
+    });
+    after(stop);
+    const browser = { open: (url) => visit.open(url), evaluate: (...call) => evaluate(visit, ...call) };
+    const check = (title, body) =>
+      test(title, async (context) => {
+        if (missing && process.env.REQUIRE_ENGINES) assert.fail(missing);
+        if (missing) return context.skip(missing);
+        await body(context).catch(async (error) => {
+          if (!CRASHED.test(error.message)) throw error;
+          await stop();
+          visit = await start();
+          await body(context);
+        });
+      });
+
+    for (const language of ['javascript', 'python']) {
+      check(`a ${language} program reaches neither the server nor the site’s storage`, (context) => assertIsolated(context, language, browser));
+    }
+
+    check('errors name their line, and an endless loop is stopped', async (context) => {
+      const server = await serve(DIST, '/');
+      context.after(() => server.close());
+      await browser.open(`${server.url}lab.html`);
+      const run = (source, request = RUN) => browser.evaluate(executeInPage, { language: 'javascript', source, request });
+      const inHandler = (text) => insert(EXAMPLES.javascript, "this.force('prepare')", text);
+      for (const { source, line } of [inHandler('let = = 1;'), insert(EXAMPLES.javascript, 'serve([', 'null.field;')]) {
+        assert.equal((await run(source)).error.line, line);
+      }
+      assert.match((await run(inHandler('for (;;);').source)).error.message, /within 2 s when p\d in PREPARING finished prepare with yes/);
+      const { source, line } = inHandler('null.field;');
+      const { outcome } = await run(source, { check: { participants: 2, query: 'crashes=0&goal=violated' } });
+      assert.match(JSON.stringify(outcome), new RegExp(`(main\\.mjs:|line )${line}\\b`));
+    });
+  });
+}

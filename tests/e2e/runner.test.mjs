@@ -1,0 +1,183 @@
+// The runner of Python and JavaScript programs, through `runner/client.js`. `offline.test.mjs` runs both offline.
+import assert from 'node:assert/strict';
+import { after, before, describe, test } from 'node:test';
+import { launch } from './harness/browser.mjs';
+import { watch } from './harness/problems.mjs';
+import { CHECK, EXAMPLES, RUN, downloadInPage, executeInPage, insert } from './harness/runner.mjs';
+import { serve } from './harness/server.mjs';
+import { DIST, suite } from './harness/suite.mjs';
+
+/** The places at which the tests insert code, and the code in each language. */
+const SYNTAX = {
+  javascript: {
+    top: 'class Coordinator',
+    handler: "this.force('prepare')",
+    file: 'main.mjs',
+    invalid: 'let = = 1;',
+    raise: "throw new RangeError('planted');",
+    loop: 'for (;;);',
+    print: "console.info('vote', new Set([this.me]));",
+    printed: "vote Set(1) { 'p1' }",
+    flood: 'for (let i = 0; i < 5000; i += 1) console.info(i);',
+    global: ['const voters = [];', "voters.push(1);\nthis.first = voters.length === 1;"],
+    foreign: "import fs from 'node:fs';",
+    leave: 'globalThis.left = true;\nsetTimeout(() => { for (;;); }, 500);',
+    expectClean: "if (globalThis.left) throw new Error('not fresh');",
+  },
+  python: {
+    top: 'class Coordinator',
+    handler: 'self.force("prepare")',
+    file: 'main.py',
+    invalid: 'x = = 1',
+    raise: 'raise ValueError("planted")',
+    loop: 'while True: pass',
+    print: 'print("vote", {self.me}, end="")',
+    printed: "vote {'p1'}",
+    flood: 'for i in range(5000): print(i)',
+    global: ['voters = []', 'voters.append(1)\nself.first = len(voters) == 1'],
+    foreign: 'import numpy',
+    leave: 'import builtins, coordinator\nleft = builtins.left = coordinator.left = True',
+    expectClean: 'import builtins, coordinator\nassert not any("left" in names for names in (globals(), vars(builtins), vars(coordinator)))',
+  },
+};
+
+// Python takes seconds to start, so the tests of a language share one page. That also tests the reuse of engines.
+for (const [language, syntax] of Object.entries(SYNTAX)) {
+  describe(`a ${language} program`, () => {
+    let server;
+    let browser;
+    let page;
+    let problems;
+    before(async () => {
+      server = await serve(DIST, '/some/sub/folder/');
+      browser = await launch();
+      page = await browser.newPage({ serviceWorkers: 'block' });
+      problems = watch(page.context(), new URL(server.url).origin);
+      await page.addInitScript(() => delete Navigator.prototype.serviceWorker);
+      await page.goto(`${server.url}lab.html`);
+      if (language === 'python') await page.evaluate(downloadInPage);
+    });
+    after(async () => {
+      await browser?.close();
+      await server?.close();
+    });
+    const example = EXAMPLES[language];
+    const run = (source, request = RUN, abortIn = undefined) => page.evaluate(executeInPage, { language, source, request, abortIn });
+    const atTop = (text, source = example) => insert(source, syntax.top, text);
+    const inHandler = (text) => insert(example, syntax.handler, text);
+    const assertRuns = async (source = example) => assert.equal((await run(source)).error, undefined);
+
+    test('is run and checked', async () => {
+      assert.equal(typeof (await run(example)).outcome.run.link, 'string');
+      const { outcome, phases } = await run(example, CHECK);
+      assert.deepEqual(phases, ['starting', 'searching', 'verifying']);
+      assert.equal(outcome.check.result, 'none');
+    });
+
+    test('fails at the line of an error while it loads', async () => {
+      const messages = { invalid: 'SyntaxError', raise: 'Error: planted', foreign: 'In the browser, import only' };
+      for (const [kind, message] of Object.entries(messages)) {
+        const { source, line } = atTop(syntax[kind]);
+        const { error } = await run(source);
+        assert.equal(error.line, line, error.message);
+        assert.match(error.message, new RegExp(`^${syntax.file}:${line}: .*${message}`));
+      }
+      assert.match((await run('')).error.message, /did not call `serve`/);
+      assert.match((await run(' '.repeat(70_000))).error.message, /larger than 64 KiB/);
+    });
+
+    test('violates RUNS if a handler throws', async () => {
+      const { source, line } = inHandler(syntax.raise);
+      const { outcome } = await run(source, CHECK);
+      assert.match(JSON.stringify(outcome), /RUNS/);
+      assert.match(JSON.stringify(outcome), new RegExp(`(${syntax.file}:|line )${line}\\b`));
+    });
+
+    test('is stopped in an endless loop, and the next run works', async () => {
+      const { source, line } = inHandler(syntax.loop);
+      const { error } = await run(source);
+      assert.match(error.message, /did not reply within 2 s when p\d in PREPARING finished prepare with yes/);
+      assert.equal(error.line, language === 'python' ? line : undefined);
+      assert.match((await run(atTop(syntax.loop).source)).error.message, /did not load within 10 s/);
+      await assertRuns();
+    });
+
+    test('gets no outcome if it keeps state in a global', async () => {
+      const [declaration, use] = syntax.global;
+      const { outcome, error } = await run(atTop(declaration, inHandler(use).source).source, CHECK);
+      assert.equal(outcome, undefined);
+      assert.match(error.message, /global/);
+    });
+
+    test('prints once per request, up to a limit', async () => {
+      const { printed } = await run(inHandler(syntax.print).source);
+      assert.deepEqual(printed.filter((line) => line.includes('p1')), [syntax.printed]);
+      const flood = (await run(atTop(syntax.flood).source)).printed;
+      assert.deepEqual(flood.slice(999), ['999', 'The program printed too much. Further output is not shown.']);
+    });
+
+    test('does not inherit anything from the previous program', async () => {
+      await run(`${syntax.leave}\n`);
+      await assertRuns(`${example}\n${syntax.expectClean}`);
+    });
+
+    test('can be cancelled', async () => {
+      const { error, phases } = await run(example, CHECK, 'searching');
+      assert.equal(error.name, 'AbortError');
+      assert.deepEqual(phases, ['starting', 'searching']);
+      await assertRuns();
+    });
+
+    if (language === 'javascript') {
+      test('cannot pass off a malformed message as an outcome', async () => {
+        const forge = `const post = MessagePort.prototype.postMessage;
+          MessagePort.prototype.postMessage = function (message) {
+            post.call(this, typeof message.value === 'string' ? { ...message, value: '{"task":1}' } : message);
+          };`;
+        assert.match((await run(atTop(forge).source)).error.message, /interfered with the runner/);
+      });
+    } else {
+      test('gets no outcome if it depends on the order of a set', async () => {
+        const { error } = await run(inHandler('self.order = list(set(self.participants))').source);
+        assert.match(error.message, /order of a set/);
+      });
+    }
+
+    test('causes no problems in the page', () => assert.deepEqual(problems, []));
+  });
+}
+
+suite('the download of Python', (test) => {
+  const status = (page) => page.evaluate(async () => (await import(new URL('runner/client.js', location.href))).pythonStatus());
+
+  test('happens only on request, reports its progress and replaces older versions', async ({ page, url }) => {
+    const requests = [];
+    page.on('request', (request) => request.url().includes('/pyodide-') && requests.push(request));
+    await page.goto(`${url}lab.html`);
+    const [older, otherSite] = [`coordinator-python ${url} pyodide-0.1.0`, `coordinator-python ${url}preview/ pyodide-0.1.0`];
+    await page.evaluate((names) => Promise.all(names.map((name) => caches.open(name))), [older, otherSite]);
+    const { error } = await page.evaluate(executeInPage, { language: 'python', source: EXAMPLES.python, request: RUN });
+    assert.equal(error.name, 'PythonMissing');
+    const { cached, bytes } = await status(page);
+    assert.deepEqual([cached, requests], [false, []]);
+
+    const loaded = (await page.evaluate(downloadInPage)).map((report) => report.loaded);
+    assert.deepEqual(loaded, loaded.toSorted((one, other) => one - other));
+    assert.deepEqual([loaded[0], loaded.at(-1)], [0, bytes]);
+    const sizes = await Promise.all(requests.map(async (request) => (await (await fetch(request.url())).arrayBuffer()).byteLength));
+    assert.equal(sizes.reduce((sum, size) => sum + size), bytes);
+    await page.reload();
+    assert.equal((await status(page)).cached, true);
+    const names = await page.evaluate(() => caches.keys());
+    assert.deepEqual([names.includes(older), names.includes(otherSite)], [false, true]);
+  });
+
+  test('rejects a damaged file, and succeeds on the next attempt', async ({ page, url }) => {
+    await page.route('**/python_stdlib.zip', (route) => route.fulfill({ body: 'damaged' }), { times: 1 });
+    await page.goto(`${url}lab.html`);
+    await assert.rejects(page.evaluate(downloadInPage), /python_stdlib.zip does not match its checksum/);
+    assert.equal((await status(page)).cached, false);
+    await page.evaluate(downloadInPage);
+    assert.equal((await status(page)).cached, true);
+  });
+});

@@ -1,0 +1,178 @@
+// Runs a Python or JavaScript program in the tab. This is the only module of the runner that the page imports.
+//
+// Each language has two engines. The first runs the program and the search. The second asks a fresh instance of the
+// program the same questions again, and there is no outcome unless the replies are equal.
+import { Engine } from './engine.js';
+import { FILE_NAMES, RunError, unreadable } from './errors.js';
+
+export { downloadPython, pythonStatus } from './python-cache.js';
+
+/**
+ * @typedef {import('./errors.js').Language} Language
+ * @typedef {{ phase: 'starting' | 'searching' | 'verifying', states: number, check: number | null }} Progress
+ *
+ * @typedef {object} Options
+ * @property {Language} language
+ * @property {string} source
+ * @property {object} request A `Request` of `coordinator-program`.
+ * @property {(progress: Progress) => void} [onProgress]
+ * @property {(line: string) => void} [onPrint] Receives each printed line, without its line break.
+ * @property {AbortSignal} [signal]
+ */
+
+const MAX_SOURCE_BYTES = 64 * 1024;
+const MAX_OUTCOME_LENGTH = 32 * 1024 * 1024;
+const MAX_PRINTED = { lines: 1_000, characters: 100_000 };
+/** WebAssembly memory never shrinks, so an engine that has grown beyond this is replaced. */
+const MAX_IDLE_BYTES = 128 * 1024 * 1024;
+/** With these seeds, Python iterates over small sets of process names in different orders. */
+const HASH_SEEDS = [2, 7];
+
+/** The engines of each language, and the end of its queue of runs. */
+const pools = {
+  python: { engines: /** @type {Engine[]} */ ([]), queue: Promise.resolve() },
+  javascript: { engines: /** @type {Engine[]} */ ([]), queue: Promise.resolve() },
+};
+
+/**
+ * Starts the engines of a language in the background, so that the first run is quick. Never downloads Python.
+ * @param {Language} language
+ */
+export function prepare(language) {
+  const { engines } = pools[language];
+  for (const [index, seed] of HASH_SEEDS.entries()) {
+    if (!engines[index] || engines[index].hasEnded) engines[index] = new Engine(language, seed);
+  }
+}
+
+/**
+ * Runs a request on a program, and returns the `Outcome` of `coordinator-program`. Calls are queued.
+ *
+ * Rejects with the signal's reason, or with an error that has a `message` for the user and possibly a `line`. Its `name`
+ * is `PythonMissing` if `downloadPython` must be called first.
+ * @param {Options} options
+ * @returns {Promise<object>}
+ */
+export async function execute(options) {
+  const { language, source, signal } = options;
+  if (!Object.hasOwn(pools, language)) throw new RunError('Only Python and JavaScript programs run in the browser.');
+  if (new TextEncoder().encode(source).length > MAX_SOURCE_BYTES) {
+    throw new RunError(`${FILE_NAMES[language]} is larger than ${MAX_SOURCE_BYTES / 1024} KiB. Shorten it.`);
+  }
+  signal?.throwIfAborted();
+  const pool = pools[language];
+  const outcome = pool.queue.then(() => run(options));
+  pool.queue = outcome.catch(() => {}).then(() => recycle(language));
+  // The caller does not wait for the worker's current call, which keeps Python's engines usable.
+  return new Promise((resolve, reject) => {
+    const abort = () => reject(signal?.reason);
+    signal?.addEventListener('abort', abort);
+    outcome.then(resolve, reject).finally(() => signal?.removeEventListener('abort', abort));
+  });
+}
+
+/** @param {Options} options */
+async function run({ language, source, request, onProgress, onPrint, signal }) {
+  /** @type {Progress} */
+  let progress = { phase: 'starting', states: 0, check: null };
+  /** @param {Partial<Progress>} change */
+  const report = (change) => {
+    signal?.throwIfAborted();
+    progress = { ...progress, ...change };
+    onProgress?.(progress);
+  };
+  const print = limitOutput((line) => signal?.aborted || onPrint?.(line));
+
+  report({});
+  const searcher = await responsiveEngine(language, 0);
+  signal?.throwIfAborted();
+  await searcher.call('load', source, print);
+  await searcher.call('begin', { name: FILE_NAMES[language], source, request: JSON.stringify(request) }, print);
+  report({ phase: 'searching' });
+  for (let slice; (slice = await searcher.call('advance', undefined, print)); ) report(readProgress(slice));
+
+  report({ phase: 'verifying' });
+  const questions = readLines(await searcher.call('questions'));
+  const verifier = await responsiveEngine(language, 1);
+  await verifier.call('load', source);
+  const replies = readLines(await verifier.call('answer', questions));
+  return readOutcome(await searcher.call('finish', replies, print), request);
+}
+
+/**
+ * Returns an engine, after replacing it if a background task of an earlier program has blocked it.
+ * @param {Language} language
+ * @param {number} index
+ */
+async function responsiveEngine(language, index) {
+  const { engines } = pools[language];
+  if (engines[index]) await release(engines[index]);
+  prepare(language);
+  return engines[index];
+}
+
+/**
+ * Makes an engine forget its program, and ends it if it does not respond or uses too much memory.
+ * @param {Engine} engine
+ */
+async function release(engine) {
+  const bytes = await engine.call('release').catch(() => undefined);
+  if (typeof bytes !== 'number' || bytes > MAX_IDLE_BYTES) engine.end();
+}
+
+/**
+ * Gets the engines ready for the next run. Python takes seconds to start, so its engines are reused. JavaScript's are
+ * replaced, because only that unloads a module and clears its timers and globals.
+ * @param {Language} language
+ */
+async function recycle(language) {
+  const { engines } = pools[language];
+  if (!(await engines[0]?.started)) return;
+  if (language === 'javascript') for (const engine of engines) engine.end();
+  else await release(engines[0]);
+  prepare(language);
+}
+
+/**
+ * Returns a function that passes lines on until the limit is reached, and then reports that once.
+ * @param {(line: string) => void} onPrint
+ */
+function limitOutput(onPrint) {
+  let { lines, characters } = MAX_PRINTED;
+  return (/** @type {string} */ line) => {
+    if (lines < 0 || characters < 0) return;
+    if (lines > 0) onPrint(line.slice(0, characters));
+    lines -= 1;
+    characters -= line.length;
+    if (lines < 0 || characters < 0) onPrint('The program printed too much. Further output is not shown.');
+  };
+}
+
+/** @param {any} value */
+function readProgress({ states, check }) {
+  /** @param {any} number */
+  const isCount = (number) => Number.isSafeInteger(number) && number >= 0;
+  if (!isCount(states) || !(check === null || isCount(check))) throw unreadable();
+  return { states, check };
+}
+
+/** @param {unknown} value */
+function readLines(value) {
+  if (!Array.isArray(value) || value.findIndex((line) => typeof line !== 'string') >= 0) throw unreadable();
+  return value;
+}
+
+/**
+ * Checks that an outcome is JSON of the requested kind. The page validates its content.
+ * @param {unknown} text
+ * @param {object} request
+ */
+function readOutcome(text, request) {
+  try {
+    const outcome = typeof text === 'string' && text.length <= MAX_OUTCOME_LENGTH && JSON.parse(text);
+    if (String(Object.keys(outcome)) === String(Object.keys(request))) return outcome;
+  } catch {
+    // Reported below.
+  }
+  throw unreadable();
+}

@@ -1,0 +1,47 @@
+// Loads the runner's own files from the site.
+import { RunError } from './errors.js';
+
+/**
+ * Returns a function that calls `load` once, and again only after it has failed.
+ * @template T
+ * @param {() => Promise<T>} load
+ */
+export function once(load) {
+  /** @type {Promise<T> | undefined} */
+  let result;
+  return () =>
+    (result ??= load().catch((error) => {
+      result = undefined;
+      throw error;
+    }));
+}
+
+/** @param {string} path */
+export const urlOf = (path) => new URL(path, import.meta.url).href;
+
+/** @param {string} path */
+export const downloadFailed = (path) =>
+  new RunError(`Could not download runner/${path}. Check your connection and try again, or reload the page.`);
+
+/**
+ * Fetches a file from the runner's folder, and reads it with `read`.
+ * @template T
+ * @param {string} path
+ * @param {(response: Response) => Promise<T>} read
+ * @param {AbortSignal} [signal]
+ */
+export async function download(path, read, signal) {
+  try {
+    const response = await fetch(urlOf(path), { signal });
+    // Some hosts send their home page in place of a missing file.
+    if (response.ok && !response.headers.get('content-type')?.startsWith('text/html')) return await read(response);
+  } catch {
+    signal?.throwIfAborted();
+  }
+  throw downloadFailed(path);
+}
+
+/** The bundle of `sandbox/`. A worker cannot fetch anything itself. */
+export const workerScript = once(() => download('sandbox.js', (response) => response.text()));
+
+export const searchModule = once(() => download('runner_bg.wasm', (response) => response.arrayBuffer()));

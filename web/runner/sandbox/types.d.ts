@@ -1,0 +1,24 @@
+// The contracts between the worker and its language hosts.
+
+/** The argument of the worker's `start` method. */
+export interface Setup {
+  language: 'python' | 'javascript';
+  /** The WebAssembly module of the search. */
+  search: ArrayBuffer;
+  /** Pyodide's files. */
+  files: Record<string, ArrayBuffer>;
+  hashSeed: number;
+  /** In seconds. */
+  limits: { reply: number; load: number };
+}
+
+/** Replies to one line of the wire protocol. */
+export type Respond = (request: string) => string;
+
+/** Runs programs in one language. */
+export interface Host {
+  /** Runs a program's top level, and returns what it passed to `serve`, if anything. */
+  load(source: string): Promise<Respond | undefined>;
+  /** Returns the size of the host's WebAssembly memory. */
+  memoryBytes(): number;
+}

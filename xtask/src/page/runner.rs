@@ -1,0 +1,86 @@
+//! Writes `runner/`, which runs Python and JavaScript programs in the tab.
+use std::fs;
+use std::path::Path;
+
+use anyhow::{Context, Result, ensure};
+use base64::prelude::{BASE64_STANDARD, Engine};
+
+use super::scripts::esbuild;
+use super::source;
+use crate::environment::Environment;
+use crate::files::root;
+use crate::npm::lock;
+use crate::process::run;
+
+/// The crate of the search. It is compiled together with the worker, so that they share the core.
+pub(super) const PACKAGE: &str = "coordinator-runner";
+/// The name of its binary, and the file that wasm-bindgen makes of it.
+pub(super) const MODULE: &str = "runner";
+pub(super) const WASM: &str = "runner_bg.wasm";
+/// The folder in the site. The caller puts [`WASM`] into it.
+pub(super) const FOLDER: &str = "runner";
+/// The start of the URL of Pyodide's files, which the page downloads and caches only on request.
+pub(super) const PYTHON: &str = "runner/pyodide-";
+
+const SOURCES: &str = "web/runner";
+/// The files that Pyodide needs, and whether each is binary. A host may rewrite the others, so they get no checksum.
+const PYTHON_FILES: [(&str, bool); 5] = [
+    ("pyodide.mjs", false),
+    ("pyodide.asm.mjs", false),
+    ("pyodide-lock.json", false),
+    ("pyodide.asm.wasm", true),
+    ("python_stdlib.zip", true),
+];
+
+/// Writes everything but the WebAssembly of the search. `bindings` is wasm-bindgen's output folder.
+pub(super) fn write(environment: &Environment, bindings: &Path, site: &Path) -> Result<()> {
+    let folder = site.join(FOLDER);
+    run(esbuild(environment, &folder)?.args(["--format=esm", "web/runner/client.js"]))?;
+    // The worker evaluates this bundle as a function, where `import.meta` is a syntax error.
+    let mut command = esbuild(environment, &folder)?;
+    command.args(["--format=iife", "--loader:.py=text", "--define:import.meta.url=undefined"]);
+    command.arg(format!("--alias:{PACKAGE}={}", bindings.join("runner.js").display()));
+    run(command.arg("sandbox=web/runner/sandbox/worker.js"))?;
+    let frame = frame(&source("web/runner/runner.html")?, &source("web/runner/frame.js")?)?;
+    fs::write(folder.join("runner.html"), frame)?;
+    write_python(site)
+}
+
+/// Returns the frame with its script as a `data:` URL, the only kind that its policy allows.
+fn frame(template: &str, script: &str) -> Result<String> {
+    let placeholder = r#"src="frame.js""#;
+    ensure!(template.contains(placeholder), "runner.html must contain `{placeholder}`");
+    let attribute = format!(r#"src="data:text/javascript;base64,{}""#, BASE64_STANDARD.encode(script));
+    Ok(template.replace(placeholder, &attribute))
+}
+
+/// Copies Pyodide into a folder that is named after its version, and lists its files in `python.json`.
+fn write_python(site: &Path) -> Result<()> {
+    let packages = lock::packages(&root().join(SOURCES))?;
+    let package = packages.iter().find(|package| package.name == "pyodide");
+    let package = package.with_context(|| format!("{SOURCES} must depend on pyodide"))?;
+    let folder = site.join(format!("{PYTHON}{}", package.version));
+    fs::create_dir_all(&folder)?;
+    let mut entries = Vec::new();
+    for (name, is_binary) in PYTHON_FILES {
+        let file = root().join(SOURCES).join(&package.path).join(name);
+        let content = fs::read(&file).with_context(|| format!("cannot read {}", file.display()))?;
+        entries.push(entry(name, &content, is_binary));
+        fs::write(folder.join(name), content)?;
+    }
+    let notice = source("web/runner/pyodide-notice.txt")?.replace("{version}", &package.version);
+    fs::write(folder.join("NOTICE.txt"), notice)?;
+    let manifest =
+        format!(r#"{{"folder":"pyodide-{}","files":[{}]}}"#, package.version, entries.join(","));
+    Ok(fs::write(site.join(FOLDER).join("python.json"), manifest)?)
+}
+
+/// Returns a file's entry in `python.json`, which `web/runner/python-cache.js` reads.
+fn entry(name: &str, content: &[u8], has_checksum: bool) -> String {
+    let checksum = if has_checksum {
+        format!(r#","sha256":"{}""#, BASE64_STANDARD.encode(hmac_sha256::Hash::hash(content)))
+    } else {
+        String::new()
+    };
+    format!(r#"{{"name":"{name}","bytes":{}{checksum}}}"#, content.len())
+}
