@@ -65,14 +65,6 @@ pub(crate) const WASM_OPT: Tool = Tool {
     minimum: Some("121"),
     prebuilt: Some("121"),
 };
-pub(crate) const ESBUILD: Tool = Tool {
-    package: "esbuild",
-    programs: &["esbuild"],
-    source: Source::Npm,
-    version: Version::Pinned("0.28.2"),
-    minimum: Some("0.28"),
-    prebuilt: None,
-};
 pub(crate) const WASM_PACK: Tool = Tool {
     package: "wasm-pack",
     programs: &["wasm-pack"],
@@ -107,8 +99,8 @@ pub(crate) const NODE: Tool = Tool {
 };
 
 /// Every tool, in the order of their folders on the PATH.
-pub(crate) const ALL: [Tool; 8] =
-    [WASM_BINDGEN, WASM_SPLIT, WASM_OPT, ESBUILD, WASM_PACK, CARGO_DENY, TRUNK, NODE];
+pub(crate) const ALL: [Tool; 7] =
+    [WASM_BINDGEN, WASM_SPLIT, WASM_OPT, WASM_PACK, CARGO_DENY, TRUNK, NODE];
 
 impl Tool {
     fn version(&self) -> Result<String> {

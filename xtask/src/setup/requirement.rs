@@ -11,7 +11,7 @@ use crate::{apt, browser, debian, npm, postgres};
 /// A task that needs more than Cargo.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Purpose {
-    /// Serving the site locally. It does not need Node.js.
+    /// Serving the site locally. It needs Node.js only as a way to download npm packages.
     Serve,
     /// Building the optimised site and the JavaScript package.
     Build,
@@ -62,16 +62,18 @@ impl Purpose {
         use Requirement::{Chromium, OtherEngines, Packages, Postgres, Target, Tool};
         let extend = |base: Self, more: &[Requirement]| [&base.requirements(), more].concat();
         match self {
-            Self::Serve => vec![Target(WASM), Tool(&tools::WASM_BINDGEN)],
+            Self::Serve => {
+                let packages = npm::SERVED;
+                let needs_npm = !packages.into_iter().all(npm::is_installed) && !npm::has_client();
+                [Target(WASM), Tool(&tools::WASM_BINDGEN)]
+                    .into_iter()
+                    .chain(needs_npm.then_some(NODE))
+                    .chain(packages.map(Packages))
+                    .collect()
+            }
             Self::Build => extend(
                 Self::Serve,
-                &[
-                    NODE,
-                    Tool(&tools::WASM_SPLIT),
-                    Tool(&tools::WASM_OPT),
-                    Tool(&tools::ESBUILD),
-                    Packages("web/offline"),
-                ],
+                &[NODE, Tool(&tools::WASM_SPLIT), Tool(&tools::WASM_OPT), Packages("web/offline")],
             ),
             Self::Test => extend(
                 Self::Build,
@@ -79,8 +81,11 @@ impl Purpose {
             ),
             Self::OtherEngines => vec![NODE, OtherEngines, Packages("tests/e2e")],
             Self::Licences => vec![Tool(&tools::CARGO_DENY)],
-            // The type check reads Workbox's declarations.
-            Self::Lint => vec![NODE, Packages("tests/lint"), Packages("web/offline")],
+            // The type check reads the declarations of the site's dependencies.
+            Self::Lint => [NODE, Packages("tests/lint"), Packages("web/offline")]
+                .into_iter()
+                .chain(npm::SERVED.map(Packages))
+                .collect(),
             Self::Sql => vec![NODE, Postgres],
             Self::Trunk => extend(Self::Serve, &[Tool(&tools::TRUNK)]),
         }
@@ -130,7 +135,9 @@ impl Requirement {
             }
             NODE => Some(format!(
                 "install Node.js {} or newer, with npm (https://nodejs.org/en/download), or \
-                 install micromamba so that the set-up can download it; then run the command again",
+                 install micromamba so that the set-up can download it; then run the command again. \
+                 `cargo xtask serve` also works without Node.js if NPM_CONFIG_REGISTRY is the URL \
+                 of an npm registry",
                 tools::NODE.minimum?
             )),
             Self::Chromium => Some(
@@ -199,11 +206,11 @@ mod tests {
     }
 
     #[test]
-    fn serving_needs_only_rust_tools() {
-        assert_eq!(
-            names(&[Purpose::Serve]),
-            ["Rust for wasm32-unknown-unknown", "wasm-bindgen-cli"]
-        );
+    fn serving_needs_only_rust_tools_and_npm_packages() {
+        let mut tools = names(&[Purpose::Serve]);
+        tools.retain(|name| !name.starts_with("the npm packages"));
+        tools.retain(|name| npm::has_client() || name != "nodejs");
+        assert_eq!(tools, ["Rust for wasm32-unknown-unknown", "wasm-bindgen-cli"]);
     }
 
     #[test]
