@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test as nodeTest } from 'node:test';
 import { exercises } from '../compatibility/exercises.mjs';
+import { source } from './harness/editor.mjs';
 import { eventually } from './harness/patience.mjs';
 import { button, fragment, library } from './harness/play.mjs';
 import { DIST, suite } from './harness/suite.mjs';
@@ -16,7 +17,6 @@ const progress = fixture('coordinator-progress.json');
 const versions = JSON.parse(local['coordinator-lab-versions']);
 const STILL = { reducedMotion: 'reduce' };
 
-const editor = (page) => page.locator('textarea').first();
 const slider = (page) => page.getByRole('slider').first();
 const shows = (page, text) => page.getByText(text).and(page.locator(':visible')).first().waitFor();
 const becomes = (actual, expected) => eventually(async () => assert.deepEqual(await actual(), expected));
@@ -79,7 +79,7 @@ suite('data saved by e5ffda5', (test) => {
     await shows(page, 'Stop p1 & explain “why”.');
 
     await page.goto(url + links.lab);
-    await becomes(() => editor(page).inputValue(), versions[0].text);
+    await becomes(() => source(page), versions[0].text);
     await becomes(() => slider(page).inputValue(), '9');
 
     await page.goto(url + links.progress);
@@ -110,12 +110,12 @@ suite('data saved by e5ffda5', (test) => {
     // Opening a stage replaces the source, unless the Lab remembers that this stage was started.
     await page.goto(`${url}lab.html#/stage/${local['coordinator-lab-stage']}`);
     await page.locator(`a[href*="stages/${local['coordinator-lab-stage']}"]`).first().waitFor({ state: 'attached' });
-    await becomes(() => editor(page).inputValue(), local['coordinator-lab']);
+    await becomes(() => source(page), local['coordinator-lab']);
     for (const { text, at } of versions) {
       await button(page, 'Files').click();
       const date = await page.evaluate((time) => new Date(time).toLocaleString(), at);
       await page.getByRole('button', { name: date }).click();
-      await becomes(() => editor(page).inputValue(), text);
+      await becomes(() => source(page), text);
     }
   }, STILL);
 });

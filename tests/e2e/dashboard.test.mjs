@@ -75,7 +75,7 @@ suite('the Play screen', (test) => {
       document.body.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true }));
     }, `${url}lab.html#/lab/3pc`);
     await page.waitForURL(/lab\.html/);
-    await page.locator('textarea').waitFor();
+    await page.getByRole('textbox', { name: 'Protocol' }).waitFor();
     await open('#/play/2pc-commit');
     await page.evaluate(() => { location.hash = '#/stage/collect-votes'; });
     await page.waitForURL(/lab\.html#\/stage\/collect-votes/);

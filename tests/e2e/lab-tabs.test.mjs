@@ -1,10 +1,10 @@
 // Tabs share the Lab's storage. A reload must restore a text together with its own stage.
 import assert from 'node:assert/strict';
+import { setSource, source } from './harness/editor.mjs';
 import { eventually } from './harness/patience.mjs';
 import { button } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
-const editor = (page) => page.getByRole('textbox', { name: 'Protocol', exact: true });
 const stored = (page, key) => page.evaluate((key) => localStorage.getItem(key), key);
 
 suite('the Lab in two tabs', (test) => {
@@ -14,7 +14,7 @@ suite('the Lab in two tabs', (test) => {
     await other.goto(`${page.url()}#/stage/collect-votes`);
     await button(other, 'Leave this stage').waitFor();
     const write = async (tab, text, stage) => {
-      await editor(tab).fill(text);
+      await setSource(tab, text);
       await eventually(async () => {
         for (const reader of [page, other]) {
           assert.equal(await stored(reader, 'coordinator-lab'), text);
@@ -28,7 +28,7 @@ suite('the Lab in two tabs', (test) => {
 
     await page.reload();
     await button(page, 'Leave this stage').waitFor();
-    assert.equal(await editor(page).inputValue(), 'second answer');
+    assert.equal(await source(page), 'second answer');
     assert.match(await stored(page, 'coordinator-lab-versions'), /my own protocol/);
 
     // A tab that only leaves its stage must not replace newer work.
@@ -43,11 +43,11 @@ suite('the Lab in two tabs', (test) => {
     const other = await page.context().newPage();
     await other.goto(`${url}lab.html#/stage/collect-votes`);
     for (const tab of [page, other]) await button(tab, 'Leave this stage').waitFor();
-    await editor(page).fill('first tab');
+    await setSource(page, 'first tab');
     // After this, the first tab's edit exists only as the stage's solution.
     await open('lab.html#/stage/presume-abort');
     await eventually(async () => assert.equal(await stored(other, 'coordinator-lab-stage'), 'presume-abort'));
-    await editor(other).fill('second tab');
+    await setSource(other, 'second tab');
     assert.equal(await stored(other, 'coordinator-lab-solution-collect-votes'), 'second tab');
     assert.match(await stored(other, 'coordinator-lab-versions'), /first tab/);
   });

@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { assertAccessible } from './harness/axe.mjs';
+import { editor, setSource, source } from './harness/editor.mjs';
 import { eventually } from './harness/patience.mjs';
 import { button, link } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const STILL = { reducedMotion: 'reduce' };
 const STAGES = ['collect-votes', 'survive-a-participant'];
-const editor = (page) => page.getByRole('textbox', { name: 'Protocol', exact: true });
-const hasSource = (page, pattern) => eventually(async () => assert.match(await editor(page).inputValue(), pattern));
+const hasSource = (page, pattern) => eventually(async () => assert.match(await source(page), pattern));
 const paste = (target, text) =>
   target.evaluate((element, text) => {
     const clipboardData = new DataTransfer();
@@ -27,7 +27,7 @@ suite('work in the Lab', (test) => {
     const answer = await readFile(new URL('../../docs/stages/votes-counted.lab', import.meta.url), 'utf8');
     for (const number of [1, 2]) {
       await openStage(page, open, number);
-      await editor(page).fill(`${answer}// solution ${number}`);
+      await setSource(page, `${answer}// solution ${number}`);
     }
     await page.goto('about:blank');
     await openStage(page, open, 1);
@@ -73,7 +73,7 @@ suite('work in the Lab', (test) => {
   test('a stage opens at the line to edit, with only its own warnings', async ({ page, open }) => {
     await openStage(page, open, 1);
     await eventually(async () => {
-      const line = await page.locator('.line.to-edit').boundingBox();
+      const line = await page.locator('.editor .to-edit').boundingBox();
       const box = await page.locator('.editor').boundingBox();
       assert.ok(line.y > box.y && line.y + line.height < box.y + box.height && box.height >= 20 * line.height);
     });
@@ -106,7 +106,7 @@ suite('work in the Lab', (test) => {
     await hasSource(page, /"Three-phase commit"/);
     await page.goto(`${url}compare.html#/lab/2pc`, { waitUntil: 'commit' });
     await button(page, 'Edit a copy').click();
-    await editor(page).fill('my work');
+    await setSource(page, 'my work');
     await paste(editor(page), `${url}lab.html#/lab/3pc`);
     await button(page, 'Back to my program').click();
     await hasSource(page, /^my work$/);

@@ -1,6 +1,7 @@
 // A protocol of one's own: written, played, searched and sent, by keyboard.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
+import { caretAfter, editor, markedLines, select, selection, source } from './harness/editor.mjs';
 import { live, record, tabTo } from './harness/learn.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import { button, fragment, lastStep, slider, stage } from './harness/play.mjs';
@@ -8,21 +9,8 @@ import { suite } from './harness/suite.mjs';
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 
-const editor = (page) => page.getByRole('textbox', { name: 'Protocol', exact: true });
 const problems = (page) => page.getByRole('region', { name: 'Errors and warnings' });
 const check = (page) => page.getByRole('region', { name: 'Check' });
-const text = (page) => editor(page).inputValue();
-
-/** Where the cursor is in the text. */
-const cursor = (page) => editor(page).evaluate((field) => field.selectionStart);
-
-/** Puts the cursor behind a part of the text, as the arrow keys would in the end. */
-const behind = (page, part) =>
-  editor(page).evaluate((field, part) => {
-    const place = field.value.indexOf(part) + part.length;
-    field.focus();
-    field.setSelectionRange(place, place);
-  }, part);
 
 /** Opens another text by the menu. */
 async function begin(page, name) {
@@ -36,7 +24,7 @@ suite('the Lab', (test) => {
   test('plays what one writes, and leads to what is wrong, with the keyboard alone', async ({ page, open }) => {
     await open('lab.html');
     await tabTo(page, editor(page));
-    await behind(page, 'goto WAIT');
+    await caretAfter(page, 'goto WAIT');
     await page.keyboard.press('Backspace');
     const error = problems(page).getByRole('button', { name: /^Error, line \d+.*WAI/ });
     await error.waitFor();
@@ -44,7 +32,7 @@ suite('the Lab', (test) => {
     await page.keyboard.press('Escape');
     await tabTo(page, error);
     await page.keyboard.press('Enter');
-    assert.equal(await editor(page).evaluate((field) => field.value.slice(field.selectionStart, field.selectionEnd)), 'WAI');
+    assert.equal(await selection(page), 'WAI');
     await page.keyboard.type('WAIT');
     await problems(page).getByText('No errors').waitFor();
     await page.getByText(/^The source has errors/).waitFor({ state: 'detached' });
@@ -54,10 +42,8 @@ suite('the Lab', (test) => {
     await open('lab.html');
     await tabTo(page, editor(page));
     // A decision that is not written down is forgotten in a crash.
-    await editor(page).evaluate((field) => {
-      const at = field.value.indexOf('force commit');
-      field.setSelectionRange(at, at + 'force commit'.length);
-    });
+    const at = (await source(page)).indexOf('force commit');
+    await select(page, at, at + 'force commit'.length);
     await page.keyboard.type('append commit');
     await problems(page).getByText(/^\d+ warnings?$/).waitFor();
     await page.keyboard.press('Escape');
@@ -65,9 +51,9 @@ suite('the Lab', (test) => {
     await page.keyboard.press('Enter');
     await check(page).getByText(/^A property can be violated/).waitFor();
     await stage(page).getByText(/violated/).waitFor();
-    await eventually(async () => assert.equal(await page.locator('.line.acts').count(), 1));
+    await eventually(async () => assert.equal((await markedLines(page, 'acts')).length, 1));
     // The text stays where it was edited.
-    const seen = await page.locator('.layer .line', { hasText: 'append commit' }).first().evaluate((line) =>
+    const seen = await page.locator('.cm-line', { hasText: 'append commit' }).first().evaluate((line) =>
       new Promise((resolve) => {
         new IntersectionObserver(([entry]) => resolve(entry.isIntersecting)).observe(line);
       }));
@@ -82,44 +68,44 @@ suite('the Lab', (test) => {
 
   test('loses no text: not by a reload, nor by a wrong key, nor by a template', async ({ page, open }) => {
     await open('lab.html');
-    await behind(page, 'protocol "Two-phase commit');
+    await caretAfter(page, 'protocol "Two-phase commit');
     await page.keyboard.type(', mine');
-    await eventually(async () => assert.match(await text(page), /commit, mine"/));
+    await eventually(async () => assert.match(await source(page), /commit, mine"/));
     await page.reload();
-    await eventually(async () => assert.match(await text(page), /commit, mine"/));
+    await eventually(async () => assert.match(await source(page), /commit, mine"/));
     await editor(page).focus();
     await page.keyboard.press('Control+a');
     await page.keyboard.press('Delete');
-    assert.equal(await text(page), '');
+    assert.equal(await source(page), '');
     await page.reload();
-    await eventually(async () => assert.equal(await text(page), ''));
+    await eventually(async () => assert.equal(await source(page), ''));
     await begin(page, /^Two-phase commit, mine, /);
-    await eventually(async () => assert.match(await text(page), /commit, mine"/));
+    await eventually(async () => assert.match(await source(page), /commit, mine"/));
     await begin(page, 'Three-phase commit');
-    await eventually(async () => assert.match(await text(page), /"Three-phase commit"/));
+    await eventually(async () => assert.match(await source(page), /"Three-phase commit"/));
     await page.keyboard.press('Control+z');
-    await eventually(async () => assert.match(await text(page), /commit, mine"/));
+    await eventually(async () => assert.match(await source(page), /commit, mine"/));
   }, { reducedMotion: 'reduce' });
 
   test('indents like an editor, and lets go of the focus after Escape', async ({ page, open }) => {
     await open('lab.html');
-    await behind(page, 'on start in INITIAL {');
+    await caretAfter(page, 'on start in INITIAL {');
     await page.keyboard.press('Enter');
     await page.keyboard.type('print');
-    assert.match(await text(page), /on start in INITIAL \{\n {4}print\n/);
+    assert.match(await source(page), /on start in INITIAL \{\n {4}print\n/);
     await page.keyboard.press('Tab');
-    assert.match(await text(page), /print {2}\n/);
+    assert.match(await source(page), /print {2}\n/);
     await page.keyboard.press('Escape');
     await page.getByRole('status').filter({ hasText: 'Tab now moves to the next control.' }).waitFor({ state: 'attached' });
-    const before = await cursor(page);
+    const before = await source(page);
     await page.keyboard.press('Tab');
     assert.ok(await editor(page).evaluate((field) => field !== document.activeElement));
-    assert.equal(await cursor(page), before);
+    assert.equal(await source(page), before);
   }, { reducedMotion: 'reduce' });
 
   test('completes a word that has begun', async ({ page, open }) => {
     await open('lab.html');
-    await behind(page, 'on start in INITIAL {');
+    await caretAfter(page, 'on start in INITIAL {');
     await page.keyboard.press('Enter');
     await page.keyboard.type('rep');
     await page.getByRole('listbox', { name: 'Completions' }).getByRole('option', { name: 'repeat' }).waitFor();
@@ -129,7 +115,7 @@ suite('the Lab', (test) => {
     await page.keyboard.press('ArrowDown');
     await page.keyboard.press('Enter');
     await page.keyboard.type(' to participants');
-    await eventually(async () => assert.match(await text(page), /\n {4}repeat VOTE-REQ to participants\n/));
+    await eventually(async () => assert.match(await source(page), /\n {4}repeat VOTE-REQ to participants\n/));
     await problems(page).getByText('No errors').waitFor();
   }, { reducedMotion: 'reduce' });
 
@@ -141,34 +127,33 @@ suite('the Lab', (test) => {
     await page.keyboard.press('End');
     await coordinator.getByRole('listitem').filter({ hasText: /^END\s*C$/ }).waitFor();
     await coordinator.getByRole('button', { name: /^INITIAL to WAIT on start, line / }).click();
-    const line = await editor(page).evaluate((field) => field.value.slice(field.selectionStart, field.selectionEnd));
-    assert.equal(line, '  on start in INITIAL {');
+    await eventually(async () => assert.equal(await selection(page), '  on start in INITIAL {'));
     await assertAccessible(page);
   }, { reducedMotion: 'reduce' });
 
   test('opens a link to read, and makes it ours only when told to', async ({ page, open, url }) => {
     await open('lab.html');
-    await behind(page, 'protocol "Two-phase commit');
+    await caretAfter(page, 'protocol "Two-phase commit');
     await page.keyboard.type(', mine');
-    await eventually(async () => assert.match(await text(page), /commit, mine"/));
+    await eventually(async () => assert.match(await source(page), /commit, mine"/));
     // Leaves the page, since only another fragment would not.
     await page.goto('about:blank');
     await page.goto(`${url}#/lab/3pc`);
     await page.waitForURL(/lab\.html#\/lab\/3pc/);
     await button(page, 'Edit a copy').waitFor();
-    assert.match(await text(page), /"Three-phase commit"/);
+    assert.match(await source(page), /"Three-phase commit"/);
     await editor(page).focus();
     await page.keyboard.type('x');
-    assert.match(await text(page), /"Three-phase commit"/);
+    assert.match(await source(page), /"Three-phase commit"/);
     await button(page, 'Back to my program').click();
-    await eventually(async () => assert.match(await text(page), /commit, mine"/));
+    await eventually(async () => assert.match(await source(page), /commit, mine"/));
     await eventually(async () => assert.equal(await fragment(page), ''));
     await open('lab.html#/lab/3pc');
     await button(page, 'Edit a copy').click();
-    await eventually(async () => assert.equal(await editor(page).getAttribute('readonly'), null));
+    await eventually(async () => assert.equal(await editor(page).getAttribute('aria-readonly'), null));
     await eventually(async () => assert.equal(await fragment(page), ''));
     await page.reload();
-    await eventually(async () => assert.match(await text(page), /"Three-phase commit"/));
+    await eventually(async () => assert.match(await source(page), /"Three-phase commit"/));
     await button(page, 'Files').click();
     await page.getByRole('button', { name: /^Two-phase commit, mine, / }).waitFor();
   }, { reducedMotion: 'reduce' });
@@ -176,7 +161,7 @@ suite('the Lab', (test) => {
   test('sends a text with its run as a link', async ({ page, open, context, browserContext }) => {
     await context.grantPermissions(['clipboard-read', 'clipboard-write']);
     await open('lab.html');
-    await behind(page, 'protocol "Two-phase commit');
+    await caretAfter(page, 'protocol "Two-phase commit');
     await page.keyboard.type(', mine');
     await eventually(async () => assert.ok((await lastStep(page)) > 0));
     await slider(page).fill('9');
@@ -186,7 +171,7 @@ suite('the Lab', (test) => {
     const other = await (await browserContext()).newPage();
     await other.goto(link);
     await button(other, 'Edit a copy').waitFor();
-    assert.equal(await text(other), await text(page));
+    assert.equal(await source(other), await source(page));
     assert.equal(await slider(other).inputValue(), '9');
   }, { reducedMotion: 'reduce' });
 
@@ -212,33 +197,29 @@ suite('the Lab', (test) => {
     const remarks = problems(page).getByRole('button', { name: /^Note, line \d+/ });
     await remarks.filter({ hasText: 'This code never ran during the check.' }).first().waitFor();
     const unreached = await remarks.count();
-    assert.equal(await page.locator('.line.has-remark').count(), unreached);
+    assert.equal((await markedLines(page, 'has-remark')).length, unreached);
     await check(page).getByText('More faults').click();
     await check(page).getByLabel('Lost logs').waitFor();
     await button(page, 'Is each log write needed?').click();
     await remarks.filter({ hasText: /force abort.*Not needed/ }).first().waitFor();
     await assertAccessible(page);
     // They are about the text as it was.
-    await behind(page, 'protocol "Two-phase commit');
+    await caretAfter(page, 'protocol "Two-phase commit');
     await page.keyboard.type('!');
     await eventually(async () => assert.equal(await remarks.count(), 0));
   }, { reducedMotion: 'reduce' });
 
   test('leads through a stage of Learn, with the keyboard alone', async ({ page, open }) => {
     const press = async (name) => {
-      await behind(page, 'protocol');
+      await caretAfter(page, 'protocol');
       await page.keyboard.press('Escape');
       await tabTo(page, page.getByRole('button', { name, exact: typeof name === 'string' }));
       await page.keyboard.press('Enter');
     };
     /** Replaces the line that ignores votes, or what was written instead of it. */
     const write = async (handlers) => {
-      await editor(page).evaluate((field) => {
-        const before = 'send VOTE-REQ to participants\n  }\n';
-        const start = field.value.indexOf(before) + before.length;
-        field.focus();
-        field.setSelectionRange(start, field.value.indexOf('}\n\nrole participant'));
-      });
+      const [text, before] = [await source(page), 'send VOTE-REQ to participants\n  }\n'];
+      await select(page, text.indexOf(before) + before.length, text.indexOf('}\n\nrole participant'));
       await page.keyboard.insertText(handlers);
       await problems(page).getByText(/^(No errors|\d+ warnings?)$/).waitFor();
     };
@@ -247,7 +228,7 @@ suite('the Lab', (test) => {
     await tabTo(page, page.getByRole('link', { name: 'Start in the Lab' }));
     await page.keyboard.press('Enter');
     await page.getByRole('heading', { name: '1. Collect votes' }).waitFor();
-    await eventually(async () => assert.match(await text(page), /ignore YES, NO \/\/ count them here/));
+    await eventually(async () => assert.match(await source(page), /ignore YES, NO \/\/ count them here/));
     await press('Check');
     await check(page).getByText('A check failed.').waitFor();
     await press('Show a hint');
@@ -264,7 +245,7 @@ suite('the Lab', (test) => {
     await press('Check');
     await check(page).getByText('The coordinator commits after the first YES').waitFor();
     await stage(page).getByText(/violated/).waitFor();
-    await eventually(async () => assert.equal(await page.locator('.line.acts').count(), 1));
+    await eventually(async () => assert.equal((await markedLines(page, 'acts')).length, 1));
     await assertAccessible(page);
     await write(`  on YES from who in WAIT {
     yes += who
@@ -279,10 +260,10 @@ suite('the Lab', (test) => {
     await eventually(async () => assert.deepEqual((await record(page))?.solved, ['stages/collect-votes#write-1']));
     await press(/^Next: 2\. /);
     await page.getByRole('heading', { name: /^2\. / }).waitFor();
-    assert.match(await text(page), /on YES from who in WAIT/, 'one goes on with one’s own text');
+    assert.match(await source(page), /on YES from who in WAIT/, 'one goes on with one’s own text');
     await page.reload();
     await page.getByRole('heading', { name: /^2\. / }).waitFor();
-    assert.match(await text(page), /on YES from who in WAIT/);
+    assert.match(await source(page), /on YES from who in WAIT/);
   }, { reducedMotion: 'reduce' });
 
   test('plays the same faults on the model answer, and marks where the two part', async ({ page, open }) => {
@@ -290,7 +271,7 @@ suite('the Lab', (test) => {
     await check(page).getByRole('button', { name: 'Check' }).click();
     await check(page).getByText('A check failed.').waitFor();
     const same = button(page, 'Run the model answer with the same faults');
-    await behind(page, 'protocol');
+    await caretAfter(page, 'protocol');
     await page.keyboard.press('Escape');
     await tabTo(page, same);
     await page.keyboard.press('Enter');
@@ -299,7 +280,7 @@ suite('the Lab', (test) => {
     await own.waitFor();
     await model.waitFor();
     assert.equal(await page.locator('.st-parting').count(), 2);
-    assert.doesNotMatch(await text(page), /log has prepare/, 'its text is no part of it');
+    assert.doesNotMatch(await source(page), /log has prepare/, 'its text is no part of it');
     await assertAccessible(page);
     // Both runs have one cursor.
     const parted = await slider(page).inputValue();
@@ -332,11 +313,11 @@ suite('the Lab', (test) => {
   test('offers the previous program when a stage is first opened', async ({ page, open }) => {
     await open('lab.html');
     await page.getByRole('link', { name: 'Start with stage 1' }).waitFor();
-    await behind(page, 'protocol "Two-phase commit');
+    await caretAfter(page, 'protocol "Two-phase commit');
     await page.keyboard.type(', mine');
     await open('lab.html#/stage/collect-votes');
     await button(page, 'Use it for this stage').click();
-    await eventually(async () => assert.match(await text(page), /commit, mine"/));
+    await eventually(async () => assert.match(await source(page), /commit, mine"/));
     await button(page, 'Use it for this stage').waitFor({ state: 'detached' });
   }, { reducedMotion: 'reduce' });
 
@@ -347,13 +328,9 @@ suite('the Lab', (test) => {
     // The last line that is seen, if only by half.
     const line = await sheet.evaluate((sheet) => {
       const bottom = sheet.getBoundingClientRect().bottom;
-      return [...sheet.querySelectorAll('.line')].findLastIndex((line) => line.getBoundingClientRect().top < bottom - 4);
+      return [...sheet.querySelectorAll('.cm-line')].findLastIndex((line) => line.getBoundingClientRect().top < bottom - 4);
     });
-    await editor(page).evaluate((field, line) => {
-      const end = field.value.split('\n').slice(0, line + 1).join('\n').length;
-      field.focus({ preventScroll: true });
-      field.setSelectionRange(end, end);
-    }, line);
+    await select(page, (await source(page)).split('\n').slice(0, line + 1).join('\n').length);
     await page.keyboard.press('Enter');
     await page.keyboard.type('on YES from p in WA');
     const word = page.getByRole('option', { name: 'WAIT' });
@@ -368,7 +345,7 @@ suite('the Lab', (test) => {
     test(`on a ${device}: axe finds nothing`, async ({ page, open }) => {
       await open('lab.html');
       await assertAccessible(page);
-      await behind(page, 'goto WAIT');
+      await caretAfter(page, 'goto WAIT');
       await page.keyboard.press('Backspace');
       await problems(page).getByRole('button').first().waitFor();
       await assertAccessible(page);

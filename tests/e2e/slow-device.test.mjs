@@ -1,12 +1,11 @@
 // On a slow device the page is drawn before its effects have run. What a visitor does in between is not lost.
 import assert from 'node:assert/strict';
+import { editor, source } from './harness/editor.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import { button, fragment, lastStep, library, step } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const STILL = { reducedMotion: 'reduce' };
-
-const editor = (page) => page.getByRole('textbox', { name: 'Protocol', exact: true });
 
 /**
  * Runs in the page. Makes Yew miss every 16 ms deadline by advancing `Date.now`, and holds the zero-delay timers that
@@ -50,7 +49,7 @@ suite('a slow device', (test) => {
       assert.match(await page.evaluate(() => Object.values(localStorage).join()), saved, 'not saved by the event handler');
       await page.goto('about:blank');
       await open('lab.html');
-      assert.match(await editor(page).inputValue(), saved);
+      assert.match(await source(page), saved);
     }, STILL);
   }
 

@@ -1,6 +1,7 @@
 // The verdict table on Check, in the Lab and in Learn, and the votes, sizes and faults that a verdict covers.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
+import { setSource, source } from './harness/editor.mjs';
 import { block, live, prove, tabTo } from './harness/learn.mjs';
 import { eventually } from './harness/patience.mjs';
 import { button, choose, fragment, lastStep, link, onStage, playToEnd, process, seek, stage, step } from './harness/play.mjs';
@@ -16,7 +17,6 @@ const headline = (page, name) => page.getByRole('heading', { name });
 const results = (page, result) => page.getByRole('table', { name: 'Properties' }).getByText(result, { exact: true });
 const bounds = (page) => page.getByRole('group', { name: 'Bounds' });
 const counterexample = (page) => page.getByRole('link', { name: /^Play the run that violates/ }).first();
-const editor = (page) => page.getByRole('textbox', { name: 'Protocol', exact: true });
 const panel = (page) => page.getByRole('region', { name: 'Check' });
 const colour = (element) => element.evaluate((it) => getComputedStyle(it).color);
 
@@ -25,12 +25,12 @@ const assertChosen = (page, name, text) =>
 
 /** Applies `[old, new]` replacements to the source in the Lab's editor. */
 async function edit(page, ...replacements) {
-  let source = await editor(page).inputValue();
+  let text = await source(page);
   for (const [before, after] of replacements) {
-    assert.ok(source.includes(before), before);
-    source = source.replace(before, after);
+    assert.ok(text.includes(before), before);
+    text = text.replace(before, after);
   }
-  await editor(page).fill(source);
+  await setSource(page, text);
 }
 
 async function openTemplate(page, open, id) {

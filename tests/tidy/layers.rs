@@ -50,7 +50,7 @@ pub(crate) fn stray_urls(source: &Source) -> Vec<Complaint> {
 
 fn module_of(source: &Source) -> Option<Vec<&str>> {
     let path = source.path.strip_prefix("web/src/")?.strip_suffix(".rs")?;
-    (!matches!(path, "lib" | "compat")).then(|| path.split('/').collect())
+    (!matches!(path.split('/').next(), Some("lib" | "compat"))).then(|| path.split('/').collect())
 }
 
 /// Reports paths into the web crate that start with none of `allowed`. `module` is empty for a client.

@@ -20,6 +20,9 @@ pub mod compare {
 }
 
 pub mod dom {
+    #[cfg_attr(not(test), deprecated(note = "the Lab's editor is now CodeMirror"))]
+    pub mod text_area;
+
     pub use crate::{
         hooks::target,
         platform::*,
@@ -36,6 +39,13 @@ pub mod embed {
 }
 
 pub mod lab {
+    #[cfg_attr(not(test), deprecated(note = "the Lab's editor is now CodeMirror"))]
+    pub mod completion;
+    #[cfg_attr(not(test), deprecated(note = "the Lab's editor is now CodeMirror"))]
+    pub mod layer;
+    #[cfg_attr(not(test), deprecated(note = "the Lab's editor is now CodeMirror"))]
+    pub mod typing;
+
     use coordinator_core::{
         num::bounded,
         scenario::{Draft, Scenario},

@@ -1,6 +1,7 @@
 //! Browser APIs that Yew does not cover: focus, dialogs, clipboard, files, storage and workers.
 
 pub mod clipboard;
+pub(crate) mod code_editor;
 pub mod dialog;
 pub mod files;
 pub mod focus;
@@ -12,5 +13,4 @@ pub mod panic_banner;
 pub mod pending_effects;
 pub(crate) mod progress;
 pub mod storage;
-pub mod text_area;
 pub mod worker;

@@ -1,4 +1,5 @@
 // How long one who writes a protocol waits: from a key to its errors, and from a change to the verdict on a stage.
+import { caretAfter } from '../../tests/e2e/harness/editor.mjs';
 import { PATIENCE_MS } from '../../tests/e2e/harness/patience.mjs';
 
 const VIEWPORT = { width: 1280, height: 800 };
@@ -12,7 +13,7 @@ export async function measureLab(browser, url) {
   await page.goto(`${url}lab.html#/lab/2pc`);
   await page.getByRole('button', { name: 'Edit a copy' }).click();
   const problems = '[aria-label="Errors and warnings"]';
-  await behind(page, 'goto WAIT');
+  await caretAfter(page, 'goto WAIT');
   const errors = [];
   for (let round = 0; round < ROUNDS; round += 1) {
     // A state that is not there, and then is.
@@ -21,7 +22,7 @@ export async function measureLab(browser, url) {
   await page.goto('about:blank');
   await page.goto(`${url}lab.html#/stage/collect-votes`);
   await page.getByRole('heading', { name: '1. Collect votes' }).waitFor();
-  await behind(page, 'protocol "');
+  await caretAfter(page, 'protocol "');
   const verdicts = [];
   for (let round = 0; round < ROUNDS; round += 1) verdicts.push(await shown(page, '.verdict .answer', 'x', 'form:has(+ .verdict) button'));
   await page.close();
@@ -29,17 +30,6 @@ export async function measureLab(browser, url) {
     row('the Lab: from a key to its errors', errors, ERRORS_GOAL_MS),
     row('the Lab: from a change to the verdict on the first stage', verdicts, VERDICT_GOAL_MS),
   ];
-}
-
-/** Puts the cursor behind a part of the text. */
-async function behind(page, part) {
-  const editor = page.getByRole('textbox', { name: 'Protocol', exact: true });
-  await editor.and(page.locator(':not([readonly])')).waitFor();
-  await editor.evaluate((field, part) => {
-    const place = field.value.indexOf(part) + part.length;
-    field.focus();
-    field.setSelectionRange(place, place);
-  }, part);
 }
 
 /**

@@ -1,7 +1,9 @@
 //! Builds the site, either for a host ([`build`]) or quickly for this machine ([`preview`]).
+mod editor;
 mod html;
 pub(crate) mod preview;
 mod release;
+mod scripts;
 mod split;
 mod wasm;
 

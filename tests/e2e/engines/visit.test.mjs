@@ -73,6 +73,7 @@ for (const { name, start } of ENGINES) {
     });
     screen('two protocols are compared', 'compare.html', () => visit.sees('aborted'));
     screen('the Lab checks a program', 'lab.html', async () => {
+      await visit.sees('protocol "Two-phase commit"');
       await visit.click('button', 'Check');
       await visit.sees('No property can be violated');
     });

@@ -1,23 +1,29 @@
 //! Opens links to this application that are pasted into the Lab or Compare.
 
+use gloo_events::{EventListener, EventListenerOptions, EventListenerPhase};
 use wasm_bindgen::JsCast;
-use web_sys::{ClipboardEvent, Element, EventTarget};
+use web_sys::{ClipboardEvent, Element};
 use yew::prelude::*;
 
-use super::use_listener::use_listener;
 use crate::routes;
 
 /// Calls `open` with the fragment of a pasted link. Text fields receive the paste as usual, except that a field marked
 /// `data-opens-links` opens Lab links.
 #[hook]
 pub(crate) fn use_pasted_link(open: impl Fn(&str) + 'static) {
-    let on_paste = use_callback((), move |event: Event, ()| {
-        if let Some(fragment) = pasted_fragment(&event) {
-            event.prevent_default();
-            open(&fragment);
-        }
+    use_effect_with((), |()| {
+        // In the capture phase, because the editor inserts the text before the event bubbles.
+        let options = EventListenerOptions { phase: EventListenerPhase::Capture, passive: false };
+        let listener = web_sys::window().map(|window| {
+            EventListener::new_with_options(&window, "paste", options, move |event| {
+                if let Some(fragment) = pasted_fragment(event) {
+                    event.prevent_default();
+                    open(&fragment);
+                }
+            })
+        });
+        move || drop(listener)
     });
-    use_listener(|| web_sys::window().map(EventTarget::from), "paste", on_paste);
 }
 
 fn pasted_fragment(event: &Event) -> Option<String> {
@@ -25,8 +31,8 @@ fn pasted_fragment(event: &Event) -> Option<String> {
     let link = Some(text.trim()).filter(|text| routes::is_link(text))?;
     let fragment = &link[link.find('#')?..];
     let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-    let field =
-        target.and_then(|it| it.closest("input:not([type=range]), textarea").ok().flatten());
+    let fields = "input:not([type=range]), textarea, [contenteditable]";
+    let field = target.and_then(|it| it.closest(fields).ok().flatten());
     field
         .is_none_or(|it| {
             it.has_attribute("data-opens-links") && routes::lab::url_of(fragment).is_some()

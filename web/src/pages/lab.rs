@@ -6,14 +6,13 @@
 
 mod beside;
 mod check;
-pub mod completion;
+mod code_editor;
 mod controls;
 pub mod document;
 mod editor;
 mod guidance;
 mod header;
 mod hooks;
-pub mod layer;
 pub mod model_run;
 mod problems;
 pub mod requests;
@@ -21,7 +20,6 @@ mod stage_panel;
 pub mod state;
 pub mod state_diagram;
 mod storage;
-pub mod typing;
 mod verdict;
 pub mod versions;
 mod writes;
@@ -226,13 +224,12 @@ fn drawings(state: &UseReducerHandle<Autosaved>) -> Html {
 
 /// Returns a callback that jumps to a source line, if the run matches the current source.
 fn on_line(state: &UseReducerHandle<Autosaved>) -> Option<Callback<u32>> {
-    let (text, dispatch) = (state.document.text.clone(), state.dispatcher());
+    let dispatch = state.dispatcher();
     state.is_followed().then(|| {
         Callback::from(move |line: u32| {
             dispatch.dispatch(Action::Front(Part::Editor));
-            let text = text.clone();
             // Once the editor is there to take the focus.
-            Timeout::new(0, move || editor::show_line(&text, line)).forget();
+            Timeout::new(0, move || code_editor::show_line(line)).forget();
         })
     })
 }

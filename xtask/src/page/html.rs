@@ -18,6 +18,8 @@ pub(super) struct Pages<'a> {
     pub(super) template: &'a str,
     pub(super) policy: &'a str,
     pub(super) stylesheet: &'a str,
+    /// The tag that loads the code editor.
+    pub(super) editor: &'a str,
     /// Returns the tags that start the application on the named page.
     pub(super) start: &'a dyn Fn(&str) -> Result<String>,
     /// The styles and scripts of `index.html`.
@@ -29,7 +31,7 @@ pub(super) struct Pages<'a> {
 impl Pages<'_> {
     /// Writes every page into a folder that already holds the worker. `learn` runs `coordinator-site`.
     pub(super) fn write(&self, folder: &Path, mut learn: Command) -> Result<()> {
-        let Self { template, policy, stylesheet, start, index_head, index_body } = self;
+        let Self { template, policy, stylesheet, editor, start, index_head, index_body } = self;
         let write = |name: &str, attribute: &str, head: &str, body: &str| -> Result<()> {
             let page = fill(template, attribute, &format!("{policy}{head}"), body)?;
             Ok(fs::write(folder.join(format!("{name}.html")), page)?)
@@ -39,8 +41,9 @@ impl Pages<'_> {
         let icon = icon()?;
         let attribute = format!(r#" data-worker="{worker}""#);
         write("index", &attribute, &format!("{icon}{index_head}"), index_body)?;
-        for name in ["compare", "lab"] {
-            let head = format!("{icon}{stylesheet}{}", start(name)?);
+        // Module scripts run in order, so the editor is defined before the Lab starts.
+        for (name, scripts) in [("compare", ""), ("lab", editor)] {
+            let head = format!("{icon}{stylesheet}{scripts}{}", start(name)?);
             write(name, &format!(r#" data-mounts="{name}""#), &head, "")?;
         }
         write("embed", "", &format!("{icon}{stylesheet}{}", script("embed_loader.js")), "")?;

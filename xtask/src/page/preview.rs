@@ -7,7 +7,7 @@ use std::thread;
 use anyhow::{Context, Result};
 
 use super::html::{self, POLICY, Pages};
-use super::{source, wasm};
+use super::{editor, source, wasm};
 use crate::environment::Environment;
 use crate::files::{self, built};
 use crate::process::run;
@@ -53,6 +53,7 @@ fn write_pages(
     for name in MODULES {
         wasm::write_loader(name, folder)?;
     }
+    editor::write(environment, folder)?;
     fs::write(folder.join("style.css"), html::styles()?)?;
     // Otherwise a browser that has cached a release build at this URL would show that one forever.
     fs::write(folder.join("sw.js"), source("web/offline/retired.js")?)?;
@@ -62,6 +63,7 @@ fn write_pages(
         template,
         policy,
         stylesheet: &stylesheet,
+        editor: &html::script(editor::SCRIPT),
         start: &|_| Ok(start.clone()),
         index_head: &format!("{stylesheet}{start}"),
         index_body: "",

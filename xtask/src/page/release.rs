@@ -10,8 +10,9 @@ use anyhow::{Context, Result};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
 use super::html::{self, POLICY, Pages};
+use super::scripts::esbuild;
 use super::split::Chunks;
-use super::{folder, hash, read, source, wasm};
+use super::{editor, folder, hash, read, source, wasm};
 use crate::environment::Environment;
 use crate::files::{self, built, root};
 use crate::process::{output_of, run, run_quietly};
@@ -70,6 +71,7 @@ fn write_modules(environment: &Environment, site: &Path) -> Result<Chunks> {
     command.arg(format!("--alias:app={}", work.join("app.js").display()));
     command.arg(format!("style={}", work.join("style.css").display()));
     run(command.args(entries).arg("--format=esm"))?;
+    editor::write(environment, &assets)?;
     // A run that is saved as one HTML file includes `embed.js`.
     let entries = ["worker_loader.js", "embed_loader.js", "embed.js"];
     run(esbuild(environment, site)?.arg("--format=esm").args(entries.map(|it| work.join(it))))?;
@@ -115,6 +117,7 @@ fn write_pages(
         template: &source("index.html")?,
         policy: POLICY,
         stylesheet: &html::link("stylesheet", &asset("style.css")),
+        editor: &html::script(&asset(editor::SCRIPT)),
         start: &start,
         index_head: &index_head.concat(),
         index_body: &first_view,
@@ -150,16 +153,6 @@ fn manifest_entry(url: &str, content: &[u8], assets: &str) -> String {
         String::new()
     };
     format!(r#"{{"url":{url:?},"revision":{revision}{integrity}}}"#)
-}
-
-/// Returns the command that bundles entry points into a folder. Minifying also selects Workbox's production mode.
-fn esbuild(environment: &Environment, folder: &Path) -> Result<Command> {
-    let mut command = environment.command("esbuild")?;
-    command.args(["--bundle", "--minify", "--charset=utf8", "--log-level=warning"]);
-    // wasm-bindgen repeats the chunk loader's key for each split point.
-    command.arg("--log-override:duplicate-object-key=silent");
-    command.arg(format!("--outdir={}", folder.display()));
-    Ok(command)
 }
 
 #[cfg(test)]

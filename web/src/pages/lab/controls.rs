@@ -8,8 +8,8 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::{
+    code_editor,
     document::Document,
-    editor,
     state::Action,
     storage::Autosaved,
     versions::{Version, file_name, summary},
@@ -148,8 +148,8 @@ pub(super) fn replace(dispatch: &UseReducerDispatcher<Autosaved>, text: &Rc<str>
 }
 
 fn write_whole(text: &str, with: &str) {
-    editor::write_over(text, 0..text.len(), with);
-    editor::show(with, 0..0, 1);
+    code_editor::replace(text, 0..text.len(), with);
+    code_editor::select(with, 0..0);
 }
 
 /// Renders the banner and actions for a program opened from a link.

@@ -9,8 +9,8 @@ use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use super::{
+    code_editor,
     document::Document,
-    editor,
     guidance::{WarningFilter, line_to_edit},
     state::{Action, State},
     storage::Autosaved,
@@ -138,7 +138,7 @@ pub(super) fn use_line_to_edit(state: &State) -> Option<u32> {
     let revealed = use_mut_ref(|| None);
     // On a phone, the editor cannot scroll until its tab is selected.
     use_effect_with((stage, state.front), move |(stage, _)| {
-        if *revealed.borrow() != *stage && line.is_none_or(|line| editor::reveal(&source, line)) {
+        if *revealed.borrow() != *stage && line.is_none_or(code_editor::reveal) {
             revealed.borrow_mut().clone_from(stage);
         }
     });

@@ -6,10 +6,7 @@ use coordinator_core::lab::{Diagnostic, Severity};
 use coordinator_worker::messages::Remark;
 use yew::prelude::*;
 
-use super::{
-    document::Document,
-    editor::{self, mark_class},
-};
+use super::{code_editor, document::Document};
 use crate::{
     run::model::labels,
     widgets::controls::{
@@ -71,7 +68,7 @@ fn remark(document: &Document, Remark { line, start, end, words }: &Remark) -> H
 /// Renders a message that links to its source location.
 fn place(document: &Document, kind: &str, (line, part): (u32, Range<usize>), words: &str) -> Html {
     let text = document.text.clone();
-    let onclick = Callback::from(move |_: MouseEvent| editor::show(&text, part.clone(), line));
+    let onclick = Callback::from(move |_: MouseEvent| code_editor::select(&text, part.clone()));
     html! {
         <button type="button" class="place" {onclick}>
             <span class="visually-hidden">{ kind }{ ", line " }</span>
@@ -89,16 +86,16 @@ fn item(document: &Document, (nth, problem): (usize, &Diagnostic)) -> Html {
         let name =
             if fix.text.is_empty() { "Remove".into() } else { format!("Use {}", fix.text.trim()) };
         let onclick = Callback::from(move |_: MouseEvent| {
-            editor::write_over(&text, fix.span.start as usize..fix.span.end as usize, &fix.text);
+            code_editor::replace(&text, fix.span.start as usize..fix.span.end as usize, &fix.text);
         });
         html! { <button type="button" class="plain" {onclick}>{ name }</button> }
     });
-    let kind = match severity {
-        Severity::Error => "Error",
-        Severity::Warning => "Warning",
+    let (kind, class) = match severity {
+        Severity::Error => ("Error", "has-error"),
+        Severity::Warning => ("Warning", "has-warning"),
     };
     html! {
-        <li key={nth} class={mark_class(*severity)}>
+        <li key={nth} {class}>
             { place(document, kind, (span.at.line, part), message) }
             { mend }
             if let Some(concept) = concept {

@@ -1,0 +1,124 @@
+// The code editor. `lab.test.mjs` covers how the Lab uses it.
+import assert from 'node:assert/strict';
+import { assertAccessible } from './harness/axe.mjs';
+import { caretAfter, editor, markedLines, selection, setSource, source } from './harness/editor.mjs';
+import { eventually, settled } from './harness/patience.mjs';
+import { button } from './harness/play.mjs';
+import { suite } from './harness/suite.mjs';
+
+const STILL = { reducedMotion: 'reduce' };
+const hasSource = (page, text) => eventually(async () => assert.equal(await source(page), text));
+
+/** Returns whether an element is entirely inside the editor's frame. */
+async function isInView(page, element) {
+  const [inner, outer] = [await element.boundingBox(), await page.locator('.editor').boundingBox()];
+  return inner.y >= outer.y && inner.y + inner.height <= outer.y + outer.height;
+}
+
+suite('the editor', (test) => {
+  test('is loaded only by the Lab, and each language pack only for its language', async ({ page, open }) => {
+    const loaded = [];
+    page.on('request', (request) => loaded.push(request.url()));
+    const scripts = () => loaded.filter((url) => url.includes('/editor/')).length;
+    await open();
+    await settled(page);
+    assert.equal(scripts(), 0);
+    await open('lab.html');
+    await page.locator('.editor .is-keyword').first().waitFor();
+    const forLab = scripts();
+    await open('lab.html#/program/python');
+    await page.locator('.editor .is-keyword', { hasText: /^import$/ }).first().waitFor();
+    assert.ok(forLab > 0 && scripts() > forLab, loaded.join('\n'));
+  }, STILL);
+
+  for (const [language, url, lines, expected] of [
+    ['the Lab language', 'lab.html', ['a {', 'b { // c', 'd', '}', '', '}'], 'a {\n  b { // c\n    d\n  }\n\n}'],
+    ['Python', 'lab.html#/program/python', ['if a:', 'b', 'else:', 'c'], 'if a:\n    b\nelse:\n    c'],
+    ['JavaScript', 'lab.html#/program/javascript', ['if (a) {', 'b;', '}'], 'if (a) {\n  b;\n}'],
+  ]) {
+    test(`indents ${language}`, async ({ page, open }) => {
+      await open(url);
+      await page.locator('.editor .is-keyword', { hasText: /^(protocol|import)$/ }).first().waitFor();
+      assert.equal(await editor(page).getAttribute('data-language'), url.split('/program/')[1] ?? null);
+      await setSource(page, '');
+      await page.keyboard.type(lines.join('\n'));
+      await hasSource(page, expected);
+      await assertAccessible(page);
+    }, STILL);
+  }
+
+  test('indents and outdents selected lines with Tab', async ({ page, open }) => {
+    await open('lab.html');
+    await setSource(page, 'a\n  b');
+    await page.keyboard.press('Control+a');
+    await page.keyboard.press('Tab');
+    await hasSource(page, '  a\n    b');
+    await page.keyboard.press('Shift+Tab');
+    await hasSource(page, 'a\n  b');
+  }, STILL);
+
+  test('marks, selects and fixes an error that follows characters of several bytes', async ({ page, open }) => {
+    await open('lab.html');
+    const original = `// ü€𝄞\n${await source(page)}`;
+    await setSource(page, original.replace('goto WAIT', 'goto WAIX'));
+    await page.getByRole('button', { name: /^Error, line/ }).click();
+    assert.equal(await selection(page), 'WAIX');
+    await page.locator('.cm-lintRange-error', { hasText: /^WAIX$/ }).waitFor();
+    assert.equal(await page.locator('.number-has-error').count(), 1);
+    await button(page, 'Use WAIT').click();
+    await hasSource(page, original);
+    await page.keyboard.press('Control+z');
+    assert.match(await source(page), /goto WAIX/);
+  }, STILL);
+
+  test('scrolls to the line that the run executes', async ({ page, open }) => {
+    await open('lab.html');
+    await editor(page).waitFor();
+    await eventually(async () => {
+      await page.keyboard.press('ArrowRight');
+      assert.ok((await markedLines(page, 'acts'))[0] > 80);
+    });
+    await eventually(async () => assert.ok(await isInView(page, page.locator('.editor .acts'))));
+  }, STILL);
+
+  test('keeps the caret in view when an error takes space from the editor', async ({ page, open }) => {
+    await open('lab.html');
+    await caretAfter(page, 'on start in INITIAL {');
+    await page.keyboard.type('\nzz');
+    await page.getByRole('button', { name: /^Error, line/ }).waitFor();
+    await settled(page);
+    assert.ok(await isInView(page, page.locator('.cm-lintRange-error').first()));
+  }, { ...STILL, viewport: { width: 390, height: 844 } });
+
+  test('finds text that is scrolled out of view', async ({ page, open }) => {
+    await open('lab.html');
+    await caretAfter(page, 'lab 1');
+    await page.keyboard.press('Control+f');
+    await page.keyboard.type('force prepare\n');
+    await eventually(async () => assert.ok(await isInView(page, page.locator('.cm-searchMatch-selected').first())));
+    await assertAccessible(page);
+  }, STILL);
+
+  test('does not undo into a shared program, which no key edits', async ({ page, open }) => {
+    await open('lab.html');
+    await setSource(page, 'mine');
+    await open('lab.html#/lab/3pc');
+    await button(page, 'Edit a copy').waitFor();
+    const shared = await source(page);
+    await editor(page).focus();
+    for (const key of ['x', 'Enter', 'Delete', 'Control+z', 'Tab']) await page.keyboard.press(key);
+    assert.equal(await source(page), shared);
+    assert.ok(await editor(page).evaluate((field) => field !== document.activeElement));
+    await button(page, 'Back to my program').click();
+    await hasSource(page, 'mine');
+    await editor(page).press('Control+z');
+    assert.equal(await source(page), 'mine');
+  }, STILL);
+
+  test('reports that its script is missing', async ({ page, open, expectProblem }) => {
+    expectProblem(/editor\.js/);
+    await page.route('**/editor/editor.js', (route) => route.abort());
+    await open('lab.html');
+    await page.getByRole('alert').filter({ hasText: 'Could not load the editor' }).waitFor();
+  }, STILL);
+});

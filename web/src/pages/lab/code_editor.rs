@@ -1,0 +1,150 @@
+//! The code editor for the Lab's language, Python and JavaScript. A page has at most one.
+
+mod source;
+
+use core::{cell::RefCell, ops::Range};
+use std::rc::Rc;
+
+use coordinator_core::lab::Diagnostic;
+use serde::Serialize;
+use wasm_bindgen::closure::Closure;
+use web_sys::Element;
+use yew::prelude::*;
+
+use crate::platform::code_editor::CodeEditor as Handle;
+use source::{Offsets, Source};
+
+thread_local! {
+    /// The mounted editor, for the controls that are outside it.
+    static MOUNTED: RefCell<Option<Handle>> = const { RefCell::new(None) };
+}
+
+/// A language that the editor supports.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub(super) enum Language {
+    Lab,
+    Python,
+    JavaScript,
+}
+
+/// The properties of a [`CodeEditor`]. Lines count from 1.
+#[derive(Clone, PartialEq, Properties)]
+pub(super) struct CodeEditorProps {
+    pub(super) language: Language,
+    /// The source. A text that is not the user's last edit replaces the content and clears the undo history.
+    pub(super) text: Rc<str>,
+    #[prop_or_default]
+    pub(super) read_only: bool,
+    /// The accessible name.
+    pub(super) label: AttrValue,
+    /// The line that the run executed last.
+    #[prop_or_default]
+    pub(super) acting: Option<u32>,
+    /// The digest of that run.
+    #[prop_or_default]
+    pub(super) run: u32,
+    /// The line that the learner is asked to edit.
+    #[prop_or_default]
+    pub(super) to_edit: Option<u32>,
+    /// The lines that a search annotated.
+    #[prop_or_default]
+    pub(super) remarks: Vec<u32>,
+    /// The errors and warnings of a Lab source.
+    #[prop_or_default]
+    pub(super) problems: Rc<[Diagnostic]>,
+    /// The line and message of an error that has no column.
+    #[prop_or_default]
+    pub(super) error: Option<(u32, AttrValue)>,
+    /// Called with the source after every edit.
+    pub(super) on_change: Callback<String>,
+}
+
+/// Renders the code editor.
+#[component]
+pub(super) fn CodeEditor(props: &CodeEditorProps) -> Html {
+    let parent = use_node_ref();
+    let has_failed = use_editor(&parent, &props.on_change);
+    use_effect_with(Source::new(props), |source| {
+        with_editor(|editor| editor.set_source(&source.to_json()));
+    });
+    let lines = [(props.acting, "acts"), (props.to_edit, "to-edit")];
+    let lines = lines.into_iter().filter_map(|(line, class)| Some((line?, class)));
+    let lines: Vec<_> = lines.chain(props.remarks.iter().map(|&it| (it, "has-remark"))).collect();
+    use_effect_with(lines, |lines| {
+        with_editor(|editor| editor.set_lines(&source::json(lines)));
+    });
+    // A new run does not scroll, so that an edit stays visible after it is checked.
+    let last_run = use_mut_ref(|| props.run);
+    use_effect_with((props.run, props.acting), move |&(run, acting)| {
+        if last_run.replace(run) == run
+            && let Some(line) = acting
+        {
+            with_editor(|editor| editor.follow(line));
+        }
+    });
+    html! {
+        <div class="editor" ref={parent}>
+            if has_failed {
+                <p class="told" role="alert">{ "Could not load the editor. Check your connection and reload the page." }</p>
+            }
+        </div>
+    }
+}
+
+/// Mounts the editor in `parent`. Returns `true` if that failed.
+#[hook]
+fn use_editor(parent: &NodeRef, on_change: &Callback<String>) -> bool {
+    let has_failed = use_state_eq(|| false);
+    let latest = use_mut_ref(Callback::noop);
+    latest.borrow_mut().clone_from(on_change);
+    let set_failed = has_failed.setter();
+    use_effect_with(parent.clone(), move |parent| {
+        let on_change = Closure::new(move |text: String| {
+            let callback = latest.borrow().clone();
+            callback.emit(text);
+        });
+        let complete = Closure::new(|before: String, after: String| {
+            source::json(&source::complete(&before, &after))
+        });
+        let parent = parent.cast::<Element>();
+        let editor = parent.and_then(|parent| Handle::new(&parent, &on_change, &complete).ok());
+        set_failed.set(editor.is_none());
+        MOUNTED.set(editor.clone());
+        move || {
+            if let Some(editor) = editor {
+                editor.destroy();
+                // The next editor may already be mounted.
+                MOUNTED.with_borrow_mut(|mounted| mounted.take_if(|it| **it == *editor));
+            }
+            drop((on_change, complete));
+        }
+    });
+    *has_failed
+}
+
+fn with_editor<T>(action: impl FnOnce(&Handle) -> T) -> Option<T> {
+    MOUNTED.with_borrow(Clone::clone).as_ref().map(action)
+}
+
+/// Replaces a byte range of `text`, the editor's content, as one step that the user can undo.
+pub(super) fn replace(text: &str, range: Range<usize>, with: &str) {
+    let offsets = Offsets::new(text);
+    with_editor(|editor| editor.replace(offsets.at(range.start), offsets.at(range.end), with));
+}
+
+/// Focuses the editor, selects a byte range of its content `text`, and scrolls to it.
+pub(super) fn select(text: &str, range: Range<usize>) {
+    let offsets = Offsets::new(text);
+    with_editor(|editor| editor.select(offsets.at(range.start), offsets.at(range.end)));
+}
+
+/// Focuses the editor, selects a line and scrolls to it.
+pub(super) fn show_line(line: u32) {
+    with_editor(|editor| editor.select_line(line));
+}
+
+/// Centres a line and puts the caret at its end, without taking the focus. Returns `false` if the editor is hidden.
+pub(super) fn reveal(line: u32) -> bool {
+    with_editor(|editor| editor.reveal(line)) == Some(true)
+}
