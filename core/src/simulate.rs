@@ -10,6 +10,7 @@ mod local_work;
 mod other_rules;
 mod outlook;
 mod random;
+mod recording;
 mod repairs;
 mod scheduler;
 mod to_interventions;
@@ -19,6 +20,7 @@ use alloc::{vec, vec::Vec};
 pub use anchor::{Edited, anchored, anchored_at, edited};
 use interventions::Interventions;
 pub(crate) use random::Random;
+pub use recording::{is_recorded, recorded};
 pub use repairs::{Repair, repairs};
 use scheduler::{Due, Scheduler};
 pub use to_interventions::steer;
@@ -79,11 +81,14 @@ struct Simulation<'a> {
     prolonged: Option<(Tick, Tick)>,
     /// The processes that have voted READ, and so have left the transaction.
     left: ProcessSet,
+    /// The value of [`Setup::misses`] before the run.
+    misses: u32,
 }
 
 impl<'a> Simulation<'a> {
     fn new(scenario: &'a Scenario) -> Self {
         let setup = scenario.setup();
+        let misses = setup.misses();
         let world = World::new(&setup);
         Self {
             trace: Trace::new(scenario.clone(), setup.clone(), world.snapshot()),
@@ -95,6 +100,7 @@ impl<'a> Simulation<'a> {
             changed_at: Tick(0),
             prolonged: None,
             left: ProcessSet::EMPTY,
+            misses,
             scenario,
             setup,
             world,
@@ -115,13 +121,18 @@ impl<'a> Simulation<'a> {
         self.interventions.unmet().for_each(|refused| self.trace.refuse(refused));
         let blocked = blocked::over_time(self.scenario, &self.setup, &self.trace, &self.actions);
         (self.trace.blocked, self.trace.blocked_until) = blocked;
+        // A process that got no reply is idle, so looking ahead has wrongly found it stuck.
+        if self.lacks_reply() {
+            (self.trace.blocked, self.trace.blocked_until) = (Vec::new(), 0);
+            self.trace.outlook = self.trace.outlook.filter(|_| self.trace.end == End::Quiet);
+        }
         self.trace
     }
 
     /// Runs the simulation, and returns the reason why it ended.
     fn play(&mut self) -> End {
         loop {
-            if self.trace.len() >= MAX_STEPS || self.is_overgrown() {
+            if self.trace.len() >= MAX_STEPS || self.is_overgrown() || self.lacks_reply() {
                 break End::StepLimit;
             }
             let next = self.clockwork.next().map(|entry| entry.at);
@@ -158,6 +169,10 @@ impl<'a> Simulation<'a> {
         let node = self.world.node(*id);
         let work = node.running.as_ref().map_or(0, |running| running.work.len());
         self.setup.program.is_some() && node.log.records().len().max(work) > MAX_BACKLOG
+    }
+
+    fn lacks_reply(&self) -> bool {
+        self.setup.misses() != self.misses
     }
 
     fn outlook(&self) -> Option<Vec<Event>> {
@@ -245,6 +260,7 @@ impl<'a> Simulation<'a> {
             return Err(why);
         }
         let line = carried_out.unwrap_or_else(|| self.first_line(first));
+        let line = line.or_else(|| self.handler_line(first));
         self.let_leave(first);
         self.trace.close_step(&mut self.last_of, line);
         self.actions.push((step, action.clone()));
@@ -262,11 +278,24 @@ impl<'a> Simulation<'a> {
             _ => None,
         });
         if broken.is_some() {
-            return broken;
+            return broken.filter(|line| *line > 0);
         }
         let process = events.iter().find_map(Event::process)?;
         let running = self.world.node(process).running.as_ref()?;
         running.queue.iter().find_map(Effect::line)
+    }
+
+    /// Returns the line of the handler that took an input or started work in the events from `first` on.
+    fn handler_line(&self, first: usize) -> Option<u32> {
+        let process = self.trace.events[first..].iter().find_map(|event| match event {
+            Event::Received { process, .. }
+            | Event::WorkBegan { process, .. }
+            | Event::WorkEnded { process, .. }
+            | Event::TimedOut { process, .. }
+            | Event::Recovered { process } => Some(*process),
+            _ => None,
+        })?;
+        self.setup.code.line(&self.world.node(process).running.as_ref()?.state)
     }
 
     /// Ignores the outcome that a READ voter assumes after restarting without a record, because it is not a decision.
