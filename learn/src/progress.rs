@@ -5,7 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
-use crate::drill::{self, Card};
+use crate::{
+    drill::{self, Card},
+    solution::Solution,
+};
 
 /// The format version. Fields may be added, but never changed.
 const VERSION: u32 = 1;
@@ -13,8 +16,12 @@ const VERSION: u32 = 1;
 const MOST: usize = 2_000;
 /// The maximum length of an exercise or question name, in bytes.
 const LONGEST: usize = 200;
+/// The maximum size of all serialised answers, in bytes.
+const MAX_ANSWERS: usize = 500_000;
 /// The maximum size of a serialised record, in bytes.
-const MOST_BYTES: usize = 1_000_000;
+const MAX_FILE: usize = 4_000_000;
+/// The maximum number of solutions.
+const MAX_SOLUTIONS: usize = 40;
 /// The maximum size of a saved answer, in bytes.
 const MAX_ANSWER: usize = 4_000;
 
@@ -57,7 +64,7 @@ pub enum RecordError {
     Version(u32),
     /// The record exceeds the size limits.
     #[error(
-        "the record is too large (the limits for saved progress are {MOST} exercises or questions, {LONGEST} bytes per exercise or question ID, {MAX_ANSWER} bytes per answer and 1 MB in total)"
+        "the record is too large (the limits for saved progress are {MOST} exercises or questions, {LONGEST} bytes per exercise or question ID, {MAX_ANSWER} bytes per answer, {MAX_SOLUTIONS} programs of 64 KiB each and 4 MB in total)"
     )]
     TooLarge,
     /// A question has an invalid box number.
@@ -77,6 +84,9 @@ pub struct Record {
     /// The latest answer to each exercise. Older records have none.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     answers: BTreeMap<String, Answer>,
+    /// The learner's programs, by [slot name](crate::solution::Slot::name). Older records have none.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    solutions: BTreeMap<String, Solution>,
 }
 
 impl Default for Record {
@@ -86,6 +96,7 @@ impl Default for Record {
             solved: BTreeSet::new(),
             cards: BTreeMap::new(),
             answers: BTreeMap::new(),
+            solutions: BTreeMap::new(),
         }
     }
 }
@@ -97,7 +108,7 @@ impl Record {
         struct Head {
             version: u32,
         }
-        if text.len() > MOST_BYTES {
+        if text.len() > MAX_FILE {
             return Err(RecordError::TooLarge);
         }
         let Head { version } = serde_json::from_str(text)?;
@@ -110,12 +121,15 @@ impl Record {
     }
 
     fn check(&self) -> Result<(), RecordError> {
-        let mut names = self.solved.iter().chain(self.cards.keys()).chain(self.answers.keys());
+        let names = self.solved.iter().chain(self.cards.keys()).chain(self.answers.keys());
+        let mut names = names.chain(self.solutions.keys());
         if self.solved.len() > MOST
             || self.cards.len() > MOST
             || self.answers.len() > MOST
             || self.answers.values().any(|answer| answer.value.len() > MAX_ANSWER)
             || !self.answers_fit()
+            || self.solutions.len() > MAX_SOLUTIONS
+            || !self.solutions.values().all(Solution::fits)
             || names.any(|name| name.len() > LONGEST)
         {
             return Err(RecordError::TooLarge);
@@ -126,9 +140,9 @@ impl Record {
         }
     }
 
-    /// Answers may fill only half of a record, so that solved exercises can still be added.
+    /// Answers may fill only part of a record, so that solved exercises can still be added.
     fn answers_fit(&self) -> bool {
-        serde_json::to_string(&self.answers).is_ok_and(|text| text.len() <= MOST_BYTES / 2)
+        serde_json::to_string(&self.answers).is_ok_and(|text| text.len() <= MAX_ANSWERS)
     }
 
     /// Saves an answer, and marks the exercise as solved if the answer is correct. An answer that exceeds the size limits
@@ -163,13 +177,26 @@ impl Record {
         on_page.filter(|name| self.grade(name) == Grade::Wrong).count()
     }
 
-    /// Serialises the record as JSON.
+    /// Serialises the record as JSON, without the backups of its solutions.
     ///
     /// # Panics
     ///
     /// Never, because strings and numbers always serialise.
     pub fn text(&self) -> String {
-        serde_json::to_string(self).expect("a record serialises")
+        let mut record = self.clone();
+        record.solutions.values_mut().for_each(|solution| solution.backups.clear());
+        serde_json::to_string(&record).expect("a record serialises")
+    }
+
+    /// Returns the solutions by slot name.
+    pub const fn solutions(&self) -> &BTreeMap<String, Solution> {
+        &self.solutions
+    }
+
+    /// Replaces the record's solutions.
+    #[must_use]
+    pub fn with_solutions(self, solutions: BTreeMap<String, Solution>) -> Self {
+        Self { solutions, ..self }
     }
 
     /// Marks an exercise as solved and returns whether the record changed. A full record accepts no new entries.
@@ -210,7 +237,10 @@ impl Record {
 
     /// Returns whether the record is empty.
     pub fn is_empty(&self) -> bool {
-        self.solved.is_empty() && self.cards.is_empty() && self.answers.is_empty()
+        self.solved.is_empty()
+            && self.cards.is_empty()
+            && self.answers.is_empty()
+            && self.solutions.is_empty()
     }
 
     /// Merges two records, keeping the later answer to each question.
@@ -228,6 +258,10 @@ impl Record {
             if is_better || !self.answers.contains_key(name) {
                 both.answers.insert(name.clone(), answer.clone());
             }
+        }
+        for (name, solution) in &other.solutions {
+            let own = self.solutions.get(name);
+            both.solutions.insert(name.clone(), own.unwrap_or(solution).with(solution));
         }
         both.check()?;
         Ok(both)
@@ -253,135 +287,10 @@ impl Change {
         since.solved.retain(|name| !self.after.solved.contains(name));
         since.cards.retain(|question, card| self.after.cards.get(question) != Some(card));
         since.answers.retain(|name, answer| self.after.answers.get(name) != Some(answer));
+        since.solutions.retain(|name, solution| self.after.solutions.get(name) != Some(solution));
         since.with(&self.before)
     }
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn record(solved: &[&str], cards: &[(&str, usize, u32)]) -> Record {
-        Record {
-            solved: solved.iter().map(|&name| name.to_owned()).collect(),
-            cards: cards
-                .iter()
-                .map(|&(question, place, seen)| (question.to_owned(), Card { place, seen }))
-                .collect(),
-            ..Record::default()
-        }
-    }
-
-    #[test]
-    fn a_record_comes_back() {
-        let record = record(&["tasks/saga#break-2"], &[("pivot", 4, 20_000)]);
-        assert_eq!(Record::parse(&record.text()).unwrap(), record);
-        let text = r#"{"version":1,"solved":["tasks/saga#break-2"]}"#;
-        let old = Record::parse(text).unwrap();
-        assert!(old.has_solved("tasks/saga#break-2") && !old.has_solved("tasks/saga#break-1"));
-        assert_eq!((old.solved(), old.solved_on("tasks/saga"), old.solved_on("saga")), (1, 1, 0));
-    }
-
-    #[test]
-    fn a_broken_record_is_refused_with_its_reason() {
-        let many: Vec<String> = (0..=MOST).map(|nth| nth.to_string()).collect();
-        let many = format!(r#"{{"version":1,"solved":{many:?}}}"#);
-        let long = format!(r#"{{"version":1,"solved":[{:?}]}}"#, "x".repeat(LONGEST + 1));
-        let huge = " ".repeat(MOST_BYTES + 1);
-        for (text, why) in [
-            ("", "the data is not a progress record (EOF"),
-            ("{}", "the data is not a progress record (missing field `version`"),
-            ("[1]", "the data is not a progress record ("),
-            (r#"{"version":1,"solved":[1]}"#, "the data is not a progress record (invalid type"),
-            (
-                r#"{"version":2,"stars":3}"#,
-                "the record has version 2, but this page only supports version 1",
-            ),
-            (
-                r#"{"version":1,"solved":[],"cards":{"a":{"box":5,"seen":1}}}"#,
-                "a question is at drill level 6, but the highest is 5",
-            ),
-            (&many, "the record is too large"),
-            (&long, "the record is too large"),
-            (&huge, "the record is too large"),
-        ] {
-            let error = Record::parse(text).expect_err(text).to_string();
-            assert!(error.starts_with(why), "{error}");
-        }
-    }
-
-    fn answered(value: &str, grade: Grade) -> Record {
-        let mut record = Record::default();
-        record.submit("a#1", Answer { value: value.into(), grade });
-        record
-    }
-
-    #[test]
-    fn a_wrong_answer_is_saved_but_does_not_solve() {
-        let mut record = Record::parse(&answered("7", Grade::Wrong).text()).unwrap();
-        assert_eq!((record.solved(), record.wrong_on("a"), record.is_empty()), (0, 1, false));
-        record.solve("a#1");
-        assert_eq!((record.grade("a#1"), record.wrong_on("a")), (Grade::Done, 0));
-    }
-
-    #[test]
-    fn answers_survive_import_and_undo() {
-        let (wrong, right) = (answered("7", Grade::Wrong), answered("12", Grade::Done));
-        assert_eq!(wrong.with(&right).unwrap(), right);
-        assert_eq!(right.with(&wrong).unwrap(), right);
-        assert_eq!(Change::new(wrong.clone(), right.clone()).undone(&right).unwrap(), wrong);
-        let (reset, later) = (Change::new(wrong, Record::default()), answered("8", Grade::Wrong));
-        assert_eq!(reset.undone(&later).unwrap(), later);
-    }
-
-    #[test]
-    fn oversized_answers_count_but_are_not_saved() {
-        let mut full = answered(&"x".repeat(MAX_ANSWER + 1), Grade::Done);
-        assert_eq!(full, record(&["a#1"], &[]));
-        // JSON needs six bytes for each of these characters.
-        let answer = Answer { value: "\0".repeat(MAX_ANSWER), grade: Grade::Done };
-        for nth in 0..45 {
-            full.submit(&nth.to_string(), answer.clone());
-        }
-        assert_eq!(Record::parse(&full.text()).unwrap().solved(), 46);
-    }
-
-    #[test]
-    fn a_full_record_takes_no_more() {
-        let mut full = Record::default();
-        for nth in 0..MOST {
-            assert!(full.solve(&nth.to_string()));
-            assert!(full.answer(&nth.to_string(), true, 1));
-        }
-        assert!(!full.solve("one more") && !full.answer("one more", true, 1));
-        assert!(full.answer("7", false, 2));
-        assert_eq!(Record::parse(&full.text()).unwrap(), full);
-        let other = record(&["one more"], &[]);
-        assert!(matches!(full.with(&other), Err(RecordError::TooLarge)));
-    }
-
-    #[test]
-    fn two_records_together_have_all_and_the_later_answers() {
-        let one = record(&["a", "b"], &[("p", 3, 10), ("q", 0, 12)]);
-        let other = record(&["b", "c"], &[("p", 0, 11), ("q", 2, 5), ("r", 1, 1)]);
-        let both = record(&["a", "b", "c"], &[("p", 0, 11), ("q", 0, 12), ("r", 1, 1)]);
-        assert_eq!(one.with(&other).unwrap(), both);
-        assert_eq!(other.with(&one).unwrap(), both);
-    }
-
-    #[test]
-    fn what_is_undone_leaves_what_was_done_since() {
-        let before = record(&["a"], &[("p", 3, 10)]);
-        let reset = Change::new(before.clone(), Record::default());
-        assert_eq!(reset.undone(&Record::default()).unwrap(), before);
-        let since = record(&["b"], &[("q", 0, 11)]);
-        assert_eq!(
-            reset.undone(&since).unwrap(),
-            record(&["a", "b"], &[("p", 3, 10), ("q", 0, 11)])
-        );
-
-        let import = Change::new(before.clone(), record(&["a", "x"], &[("p", 3, 10), ("y", 0, 1)]));
-        let since = record(&["a", "b", "x"], &[("p", 4, 12), ("y", 0, 1)]);
-        assert_eq!(import.undone(&since).unwrap(), record(&["a", "b"], &[("p", 4, 12)]));
-    }
-}
+mod tests;

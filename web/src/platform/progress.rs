@@ -39,7 +39,7 @@ pub(crate) fn stored() -> Option<String> {
     storage::read(KEY)
 }
 
-/// Loads the record.
+/// Loads the record without its [solutions](super::solutions).
 pub(crate) fn load() -> Result<Record, RecordError> {
     let saved = stored().map_or_else(|| Ok(Record::default()), |text| Record::parse(&text))?;
     match NOT_KEPT.with_borrow(Clone::clone) {
@@ -57,7 +57,7 @@ pub(crate) fn keep(record: &Record) -> bool {
     kept
 }
 
-fn announce_change() {
+pub(super) fn announce_change() {
     if let (Some(window), Ok(event)) = (web_sys::window(), Event::new(CHANGED)) {
         let _ = window.dispatch_event(&event);
     }
@@ -77,16 +77,12 @@ pub(crate) fn last_change() -> Option<Change> {
     serde_json::from_str(&storage::read(CHANGE_KEY)?).ok()
 }
 
-/// Saves an import or reset for undo. `None` clears it.
-pub(crate) fn remember_change(change: Option<&Change>) {
-    match change {
-        Some(change) => {
-            let text = serde_json::to_string(change).expect("a change serialises");
-            // Where this fails, `keep` has said that nothing is kept.
-            storage::keep(CHANGE_KEY, &text);
-        }
-        None => storage::forget(CHANGE_KEY),
-    }
+/// Saves an import or reset for undo, and returns whether it succeeded. `None` clears it.
+pub(crate) fn remember_change(change: Option<&Change>) -> bool {
+    storage::forget(CHANGE_KEY);
+    change.is_none_or(|change| {
+        storage::keep(CHANGE_KEY, &serde_json::to_string(change).expect("a change serialises"))
+    })
 }
 
 /// Returns the last two path segments without the extension, such as `tasks/saga`.

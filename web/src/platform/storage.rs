@@ -32,6 +32,13 @@ pub fn forget(key: &str) {
     }
 }
 
+/// Returns the keys in local storage that start with `prefix`.
+pub(crate) fn keys(prefix: &str) -> Vec<String> {
+    let Some(storage) = storage() else { return vec![] };
+    let keys = (0..storage.length().unwrap_or(0)).filter_map(|nth| storage.key(nth).ok().flatten());
+    keys.filter(|key| key.starts_with(prefix)).collect()
+}
+
 /// Returns the session storage, which survives a reload but not closing the tab.
 fn tab_storage() -> Option<Storage> {
     web_sys::window()?.session_storage().ok().flatten()

@@ -8,7 +8,7 @@ use yew::prelude::*;
 use super::use_progress::use_progress;
 use crate::{
     hooks::use_focus_rescued::use_focus_rescued,
-    platform::{clipboard, files, progress},
+    platform::{clipboard, files, progress, solutions},
     routes::learn::PROGRESS,
     run::model::labels::count,
 };
@@ -75,7 +75,7 @@ pub(super) fn ProgressBar(props: &ProgressBarProps) -> Html {
             } }
             <details>
                 <summary>{ "Export, import or reset your progress" }</summary>
-                <p class="about">{ "Your progress and answers are saved only in this browser." }</p>
+                <p class="about">{ "Your progress, answers and programs are saved only in this browser. The file includes your Python and JavaScript programs, but the link does not." }</p>
                 { buttons }
             </details>
             <p ref={line} role="status" tabindex="-1" class={classes!("said", said.is_bad.then_some("said-badly"))}>
@@ -125,7 +125,7 @@ fn buttons(record: Result<&Record, &RecordError>, act: &Callback<Said>) -> Html 
 }
 
 fn save() -> Said {
-    let text = progress::load().ok().map(|it| it.text()).or_else(progress::stored);
+    let text = solutions::load_record().ok().map(|it| it.text()).or_else(progress::stored);
     let saved = text.is_some_and(|text| files::download(FILE, "application/json", &text));
     if saved {
         Said::well(format!("Saved as {FILE}."))
@@ -192,7 +192,7 @@ fn import(input: &HtmlInputElement, act: &Callback<Said>) {
 /// Merges an imported record into the saved one. `from` names its origin.
 fn add(from: &str, text: &str) -> Said {
     let added = Record::parse(text).and_then(|other| {
-        let before = progress::load()?;
+        let before = solutions::load_record()?;
         Ok((before.with(&other)?, before))
     });
     match added {
@@ -209,44 +209,65 @@ fn add(from: &str, text: &str) -> Said {
                 "interview questions",
             );
             let words = format!("Imported {solved} and {questions} from {from}.");
+            let words = words + &imported_programs(&before, &after);
             change(before, after, &words)
         }
     }
 }
 
+/// Describes the programs that an import added or changed. The text is empty if there are none.
+fn imported_programs(before: &Record, after: &Record) -> String {
+    let (before, after) = (before.solutions(), after.solutions());
+    let changed: Vec<_> = after.iter().filter(|(name, it)| before.get(*name) != Some(it)).collect();
+    if changed.is_empty() {
+        return String::new();
+    }
+    let merged = if changed.iter().any(|(name, _)| before.contains_key(*name)) {
+        " Where you already had one, the newer version is in the editor and the other is under Files."
+    } else {
+        ""
+    };
+    format!(" Imported {}.{merged}", count(changed.len(), "program", "programs"))
+}
+
 fn reset() -> Said {
-    match progress::load() {
+    match solutions::load_record() {
         Ok(before) if before.is_empty() => Said::well("There is nothing to reset."),
         Ok(before) => {
-            change(before, Record::default(), "Your progress and answers have been reset.")
+            let words = if before.solutions().is_empty() {
+                "Your progress and answers have been reset."
+            } else {
+                "Your progress, answers and programs have been reset."
+            };
+            change(before, Record::default(), words)
         }
         Err(error) => Said::badly(progress::unreadable(&error)),
     }
 }
 
 fn change(before: Record, after: Record, words: &str) -> Said {
-    if !progress::keep(&after) {
-        return Said::badly(format!("{words} {}", progress::DENIED));
+    if let Err(why) = solutions::save_record(&after) {
+        return Said::badly(format!("{words} {why}"));
     }
-    progress::remember_change(Some(&Change::new(before, after)));
+    if !progress::remember_change(Some(&Change::new(before, after))) {
+        return Said::badly(format!("{words} Browser storage is full, so you cannot undo this."));
+    }
     Said::well(format!("{words} You can undo this."))
 }
 
 fn undo() -> Said {
-    let undone = progress::load().and_then(|now| {
+    let undone = solutions::load_record().and_then(|now| {
         let change = progress::last_change();
         change.map(|change| change.undone(&now)).transpose()
     });
     match undone {
         Ok(Some(record)) => {
             progress::remember_change(None);
-            if progress::keep(&record) {
+            solutions::save_record(&record).map_or_else(Said::badly, |()| {
                 Said::well(
                     "Your earlier progress has been restored. Anything you solved since then still counts.",
                 )
-            } else {
-                Said::badly(progress::DENIED)
-            }
+            })
         }
         Ok(None) => Said::well("There is nothing to undo."),
         Err(error) => Said::badly(format!("Nothing was changed: {error}.")),

@@ -1,0 +1,85 @@
+//! Saves the learner's Python and JavaScript programs in local storage.
+//!
+//! Each program has its own key, outside the progress record. A tab that runs an earlier release would drop them from
+//! the record when it saves, and two tabs on different tasks would overwrite each other.
+
+use std::collections::BTreeMap;
+
+use coordinator_learn::{
+    progress::{Record, RecordError},
+    solution::{Slot, Solution},
+};
+
+use super::{progress, storage};
+
+/// The prefix of every storage key. The slot's name follows it.
+const PREFIX: &str = "coordinator-program-";
+
+/// Saved data that is not a valid solution.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Unreadable(pub(crate) String);
+
+/// Loads a program, or returns `None` if none is saved.
+pub(crate) fn load(slot: Slot) -> Result<Option<Solution>, Unreadable> {
+    read(&slot.name())
+}
+
+fn read(name: &str) -> Result<Option<Solution>, Unreadable> {
+    let parse = |text: String| {
+        serde_json::from_str(&text).ok().filter(Solution::fits).ok_or(Unreadable(text))
+    };
+    storage::read(&format!("{PREFIX}{name}")).map(parse).transpose()
+}
+
+/// Saves a program, and returns whether it succeeded. Unreadable data is never overwritten.
+pub(crate) fn save(slot: Slot, solution: &Solution) -> bool {
+    let is_saved = write(&slot.name(), solution);
+    progress::announce_change();
+    is_saved
+}
+
+fn write(name: &str, solution: &Solution) -> bool {
+    let text = serde_json::to_string(solution).expect("a solution serialises");
+    solution.fits() && read(name).is_ok() && storage::keep(&format!("{PREFIX}{name}"), &text)
+}
+
+/// Deletes a program, even if it is unreadable.
+pub(crate) fn delete(slot: Slot) {
+    storage::forget(&format!("{PREFIX}{}", slot.name()));
+}
+
+/// Returns every readable program.
+fn all() -> BTreeMap<String, Solution> {
+    let entry = |key: String| {
+        let name = key.strip_prefix(PREFIX)?;
+        Some((name.to_owned(), read(name).ok()??))
+    };
+    storage::keys(PREFIX).into_iter().filter_map(entry).collect()
+}
+
+/// Loads the progress record with every readable program.
+pub(crate) fn load_record() -> Result<Record, RecordError> {
+    Ok(progress::load()?.with_solutions(all()))
+}
+
+/// Replaces the saved progress and the readable programs with those of `record`.
+///
+/// # Errors
+/// Returns a sentence about what was not saved.
+pub(crate) fn save_record(record: &Record) -> Result<(), String> {
+    for name in all().keys().filter(|name| !record.solutions().contains_key(*name)) {
+        storage::forget(&format!("{PREFIX}{name}"));
+    }
+    let unsaved = record.solutions().iter().filter(|(name, solution)| !write(name, solution));
+    let unsaved: Vec<&str> = unsaved.map(|(name, _)| name.as_str()).collect();
+    if !progress::keep(&record.clone().with_solutions(BTreeMap::new())) {
+        return Err(progress::DENIED.into());
+    }
+    if unsaved.is_empty() {
+        return Ok(());
+    }
+    Err(format!(
+        "These programs were not saved, because browser storage is full or holds an unreadable version: {}.",
+        unsaved.join(", ")
+    ))
+}
