@@ -12,5 +12,7 @@ pub mod page;
 pub mod panic_banner;
 pub mod pending_effects;
 pub(crate) mod progress;
+pub(crate) mod runner;
+pub(crate) mod solutions;
 pub mod storage;
 pub mod worker;

@@ -7,6 +7,7 @@ pub mod compare;
 pub mod embed;
 pub mod lab;
 pub(crate) mod learn;
+pub mod program;
 pub mod theme;
 
 use std::fmt::{self, Display, Formatter};
@@ -34,6 +35,9 @@ pub const LAB_PAGE: &str = "lab.html";
 pub const LAB_ROUTE: &str = "#/lab/";
 /// The fragment prefix of a Lab stage.
 pub const STAGE_ROUTE: &str = "#/stage/";
+
+/// The fragment prefix of a Python or JavaScript program in the Lab.
+pub const PROGRAM_ROUTE: &str = "#/program/";
 
 /// The embed page, relative to the site root.
 pub const EMBED_PAGE: &str = "embed.html";
@@ -231,6 +235,7 @@ pub fn other_page(address: &str) -> Option<String> {
         (EMBED_PAGE, EMBED_ROUTE),
         (LAB_PAGE, LAB_ROUTE),
         (LAB_PAGE, STAGE_ROUTE),
+        (LAB_PAGE, PROGRAM_ROUTE),
     ];
     behind("#/task/")
         .map(|code| format!("learn/{}", learn::task(code)))
@@ -240,14 +245,24 @@ pub fn other_page(address: &str) -> Option<String> {
         })
         .or_else(|| {
             let run = Route::parse(address).run;
-            let code = run.trim_start_matches(Screen::Play.route());
+            let code = run.split_once(Screen::Play.route()).map_or(&*run, |(_, code)| code);
             has_program(&run).then(|| format!("{LAB_PAGE}{LAB_ROUTE}{code}"))
         })
 }
 
-/// Returns whether a run contains a Lab program, which the playground cannot play.
+/// Returns the URL that plays a `#/play/` link, in the Lab if it contains a program.
+pub(crate) fn of_any_run(link: &str) -> String {
+    let url = format!(
+        "{PLAY_PAGE}{}{}",
+        Screen::Play.route(),
+        link.trim_start_matches(Screen::Play.route())
+    );
+    other_page(&url).unwrap_or(url)
+}
+
+/// Returns whether a run contains a Lab program or a recording, which the playground cannot play.
 fn has_program(run: &str) -> bool {
-    matches!(Link::parse_without_program(run), Err(LinkError::Protocol(id)) if id == "lab")
+    matches!(Link::parse_without_program(run), Err(LinkError::Protocol(id)) if id == "lab" || id == "program")
 }
 
 #[cfg(test)]

@@ -20,7 +20,7 @@ use crate::{
         use_auto_dismiss::use_auto_dismiss, use_focus_on_navigation::use_focus_on_screen,
         use_keys::use_run_keys, use_theme::use_theme,
     },
-    routes::compare::settings::Settings,
+    routes::{compare::settings::Settings, lab::is_recording},
     run::store::Dispatch,
     widgets::{
         controls::{help::Help, notices::notice},
@@ -86,7 +86,11 @@ pub fn Compare() -> Html {
                     { for state.panes.iter().enumerate().map(pane) }
                     { table(&state) }
                 </div>
-                <ManyRuns {like} {settings} asked={state.batch.is_some()} dispatch={dispatch.clone()} />
+                if state.lineup.has_recording() {
+                    <p class="about">{ "A recording covers only its own run, so it cannot be searched or simulated with random faults." }</p>
+                } else {
+                    <ManyRuns {like} {settings} asked={state.batch.is_some()} dispatch={dispatch.clone()} />
+                }
                 { presets() }
             </main>
             { transport(&state, &in_all, choices(&state)) }
@@ -96,9 +100,14 @@ pub fn Compare() -> Html {
     }
 }
 
-/// Returns the name of a pane's variant.
-fn name_of(pane: &state::Pane) -> &'static str {
-    pane.state.run.protocol()
+/// Returns the name of a pane's variant or recorded program.
+fn name_of(pane: &state::Pane) -> String {
+    let run = &pane.state.run;
+    if is_recording(run.scenario()) {
+        format!("{} (recorded)", run.name())
+    } else {
+        run.name().into()
+    }
 }
 
 /// Renders the tabs that select the visible run on narrow screens.

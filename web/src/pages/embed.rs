@@ -98,7 +98,7 @@ fn RunInFrame(props: &RunInFrameProps) -> Html {
     html! {
         <>
             <header class="embed-head">
-                <h1>{ run.title() }</h1>
+                <h1>{ routes::lab::is_recording(run.scenario()).then(|| format!("{} (recorded): ", run.name())) }{ run.title() }</h1>
                 <a href={format!("./{}", state.address())} target="_blank" rel="noopener">
                     { "Open in Coordinator" }
                 </a>

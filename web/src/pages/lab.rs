@@ -13,8 +13,10 @@ mod editor;
 mod guidance;
 mod header;
 mod hooks;
+mod languages;
 pub mod model_run;
 mod problems;
+mod programs;
 pub mod requests;
 mod stage_panel;
 pub mod state;
@@ -22,6 +24,7 @@ pub mod state_diagram;
 mod storage;
 mod verdict;
 pub mod versions;
+mod view;
 mod writes;
 
 use std::rc::Rc;
@@ -51,7 +54,7 @@ use crate::{
 use check::check;
 use controls::{from_link, text_bar};
 use editor::Editor;
-use header::top_bar;
+use header::{Header, top_bar};
 use hooks::{
     use_address, use_filtered_document, use_found, use_line_to_edit, use_replay, use_stage,
 };
@@ -60,6 +63,7 @@ use requests::Requests;
 use stage_panel::StagePanel;
 use state::{Action, Drawing, Part, State};
 use storage::Autosaved;
+pub use view::Lab;
 use writes::writes;
 
 /// The first stage of Learn: a page in `docs/stages`.
@@ -68,9 +72,9 @@ const FIRST_STAGE: &str = "collect-votes";
 /// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("lab/lab.css");
 
-/// Renders the Lab page.
+/// Renders the view for programs in the Lab's language.
 #[component]
-pub fn Lab() -> Html {
+fn LabLanguage() -> Html {
     let state: UseReducerHandle<Autosaved> = use_reducer(Autosaved::load);
     let (theme, on_theme) = use_theme();
     let (checking, judging, weighing) = (use_job(), use_job(), use_job());
@@ -113,10 +117,10 @@ pub fn Lab() -> Html {
     html! {
         <div class="app lab">
             <style>{ STYLE }{ parting::STYLE }</style>
-            { top_bar(&state, theme, &on_theme, &worker) }
+            { top_bar(&header_of(&state), theme, &on_theme, &worker) }
             <main class={classes!("lab-parts", front_class(state.front))} tabindex="-1">
-                { notice(&state) }
-                { parts(&state) }
+                { notice(state.notice.as_deref(), dispatching(&state, |_| Action::Hush)) }
+                { parts(state.front, &dispatching(&state, Action::Front)) }
                 <section class="lab-editor" aria-label="Editor">
                     { text_bar(&state, state.is_saved()) }
                     if state.document.is_read_only() {
@@ -146,6 +150,34 @@ pub fn Lab() -> Html {
             }
             <Help />
         </div>
+    }
+}
+
+/// Returns a callback that dispatches the action made from its argument.
+fn dispatching<T: 'static, R: Reducible + 'static>(
+    state: &UseReducerHandle<R>,
+    action: impl Fn(T) -> R::Action + 'static,
+) -> Callback<T> {
+    let dispatch = state.dispatcher();
+    Callback::from(move |value| dispatch.dispatch(action(value)))
+}
+
+fn header_of(state: &UseReducerHandle<Autosaved>) -> Header {
+    let (shared, dispatch) = (state.clone(), state.dispatcher());
+    Header {
+        run: Some(state.run.run.clone()),
+        link: Callback::from(move |()| {
+            Ok((shared.address()?, "Copied a link to this program and its run."))
+        }),
+        on_say: dispatching(state, Action::Say),
+        on_stay: Callback::from(move |screen| {
+            if screen == Screen::Play {
+                dispatch.dispatch(Action::Front(Part::Run));
+                dispatch.dispatch(Action::Run(RunAction::Play));
+            } else {
+                dispatch.dispatch(Action::Front(Part::Check));
+            }
+        }),
     }
 }
 
@@ -250,24 +282,21 @@ fn earlier(state: &State) -> String {
 }
 
 /// Renders the notice about the last action.
-fn notice(state: &UseReducerHandle<Autosaved>) -> Html {
-    let Some(words) = &state.notice else { return html! {} };
-    let dispatch = state.dispatcher();
-    let close = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Hush));
+fn notice(words: Option<&str>, close: Callback<MouseEvent>) -> Html {
+    let Some(words) = words else { return html! {} };
     html! {
         <div class="told lab-notice" role="alert">
-            <p>{ &**words }</p>
+            <p>{ words }</p>
             <button type="button" onclick={close}>{ "Close" }</button>
         </div>
     }
 }
 
 /// Renders the tabs that select the visible pane on narrow screens.
-fn parts(state: &UseReducerHandle<Autosaved>) -> Html {
+fn parts(front: Part, on_choose: &Callback<Part>) -> Html {
     let part = |part: Part| {
-        let dispatch = state.dispatcher();
-        let onclick = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Front(part)));
-        let pressed = (part == state.front).to_string();
+        let onclick = on_choose.reform(move |_: MouseEvent| part);
+        let pressed = (part == front).to_string();
         html! {
             <button key={part.name()} type="button" aria-pressed={pressed} {onclick}>{ part.name() }</button>
         }

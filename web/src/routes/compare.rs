@@ -16,7 +16,7 @@ use coordinator_core::{
     },
 };
 
-use super::{COMPARE_PAGE, COMPARE_ROUTE, comparison, theme::Theme};
+use super::{COMPARE_PAGE, COMPARE_ROUTE, comparison, lab, theme::Theme};
 use lineup::Lineup;
 use settings::Settings;
 
@@ -95,6 +95,14 @@ fn lineup(text: &str, source: usize) -> (Lineup, Vec<String>) {
             continue;
         }
         match other(text, model.as_ref()) {
+            Ok(run)
+                if !lineup::is_recorded_under(&run, model.as_ref().or_else(|| runs.first())) =>
+            {
+                complaints.push(complaint(
+                    text,
+                    "its recording does not cover the faults of this comparison",
+                ));
+            }
             Ok(run) => runs.push(run),
             Err(why) => complaints.push(why),
         }
@@ -118,14 +126,14 @@ fn lineup_of_first() -> Lineup {
 
 /// Parses the run that supplies the shared fault list.
 fn read(text: &str) -> Result<Option<Scenario>, String> {
-    match Link::parse_without_program(text) {
+    match lab::without_lab_program(text) {
         Ok(link) => Ok(Some(link.scenario)),
         Err(why) => match ProtocolId::variant(text) {
             Some((protocol, _)) => {
                 let plain = Draft::new(protocol, PARTICIPANTS);
                 Ok(as_variant(&plain, text).and_then(|it| it.build().ok()))
             }
-            None => Err(complaint(text, &why.to_string())),
+            None => Err(complaint(text, &why)),
         },
     }
 }
@@ -205,6 +213,12 @@ pub(crate) fn many_runs(run: &Scenario) -> String {
 /// Returns the URL that compares runs, given by name or code.
 pub(crate) fn of_runs(runs: &[&str]) -> String {
     comparison(&runs.join(","))
+}
+
+/// Returns the URL that compares scenarios under the faults of the first.
+pub(crate) fn of_scenarios(runs: &[&Scenario]) -> String {
+    let codes: Vec<String> = runs.iter().map(|&run| Link::new(run.clone()).code()).collect();
+    comparison(&codes.join(","))
 }
 
 /// Returns whether a fragment holds a comparison.

@@ -57,8 +57,8 @@ impl Embedding {
     pub fn parse(address: &str) -> Result<Self, String> {
         let rest = address.split_once(EMBED_ROUTE).map_or("", |(_, rest)| rest);
         let (run, query) = rest.split_once('?').unwrap_or((rest, ""));
-        let link = Link::parse_without_program(&format!("{}{run}", Screen::Play.route()));
-        let mut read = Self::new(link.map_err(|error| error.to_string())?);
+        let link = super::lab::without_lab_program(&format!("{}{run}", Screen::Play.route()));
+        let mut read = Self::new(link?);
         for choice in query.split('&').filter(|choice| !choice.is_empty()) {
             let (key, value) = choice.split_once('=').unwrap_or((choice, ""));
             let step = || {

@@ -2,9 +2,17 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{lab::TEMPLATES, scenario::Link};
+use coordinator_core::{
+    lab::TEMPLATES,
+    protocol::Program,
+    scenario::{Link, Scenario},
+    simulate::is_recorded,
+};
+use coordinator_learn::solution::Slot;
 
-use crate::routes::{COMPARE_ROUTE, LAB_PAGE, LAB_ROUTE, Route, STAGE_ROUTE, Screen, other_page};
+use crate::routes::{
+    COMPARE_ROUTE, LAB_PAGE, LAB_ROUTE, PROGRAM_ROUTE, Route, STAGE_ROUTE, Screen, other_page,
+};
 
 /// The content of a Lab URL.
 #[derive(Clone, Debug, PartialEq)]
@@ -17,6 +25,10 @@ pub enum Opened {
     Run(Box<Link>),
     /// A stage of Learn, by the file name of its page.
     Stage(Rc<str>),
+    /// A saved Python or JavaScript program.
+    Program(Slot),
+    /// A recorded run of a program in another language.
+    Recording(Box<Link>),
     /// An invalid URL, with an error message.
     Unreadable(String),
 }
@@ -25,6 +37,14 @@ pub enum Opened {
 pub fn parse(fragment: &str) -> Opened {
     if let Some(name) = fragment.strip_prefix(STAGE_ROUTE) {
         return stage(name);
+    }
+    if let Some(name) = fragment.strip_prefix(PROGRAM_ROUTE) {
+        let unknown = || {
+            Opened::Unreadable(format!(
+                "The Lab has no program called “{name}”. Check that the URL ends with “python” or “javascript”."
+            ))
+        };
+        return Slot::parse(name).map_or_else(unknown, Opened::Program);
     }
     let text = fragment.trim_start_matches('#');
     let run = match fragment.strip_prefix(LAB_ROUTE) {
@@ -40,7 +60,8 @@ pub fn parse(fragment: &str) -> Opened {
     {
         return Opened::Text(template.source.into());
     }
-    match Link::parse(&run) {
+    match playable(&run) {
+        Ok(link) if is_recording(&link.scenario) => Opened::Recording(Box::new(link)),
         Ok(link) if link.scenario.program.is_some() => Opened::Run(Box::new(link)),
         Ok(link) => Opened::Unreadable(format!(
             "This link uses the built-in protocol {}. To view the run, open it in Play.",
@@ -48,6 +69,37 @@ pub fn parse(fragment: &str) -> Opened {
         )),
         Err(why) => Opened::Unreadable(format!("The link cannot be opened: {why}.")),
     }
+}
+
+/// Parses a link, and rejects a recording that does not cover its own run.
+///
+/// # Errors
+/// Returns a clause that explains the problem.
+pub fn playable(text: &str) -> Result<Link, String> {
+    let link = Link::parse(text).map_err(|why| why.to_string())?;
+    if is_recorded(&link.scenario) {
+        return Ok(link);
+    }
+    Err("its recording does not cover its votes and faults; run the program again to record them"
+        .into())
+}
+
+/// Like [`playable`], for pages that play recordings but not programs in the Lab's language.
+pub(super) fn without_lab_program(text: &str) -> Result<Link, String> {
+    Link::parse_without_program(text).or_else(|why| match playable(text) {
+        Ok(link) if !is_recording(&link.scenario) => Err(why.to_string()),
+        other => other,
+    })
+}
+
+/// Returns whether a run belongs to a program in another language.
+pub fn is_recording(run: &Scenario) -> bool {
+    run.program.as_ref().is_some_and(Program::is_external)
+}
+
+/// Returns the URL that opens the user's program in the Lab's language.
+pub(crate) fn home() -> String {
+    format!("{LAB_PAGE}{LAB_ROUTE}")
 }
 
 fn stage(name: &str) -> Opened {
@@ -75,6 +127,12 @@ pub(crate) fn url_of(fragment: &str) -> Option<String> {
     }
     let run = fragment.strip_prefix(COMPARE_ROUTE).filter(|runs| !runs.contains(','));
     other_page(run.unwrap_or(fragment)).filter(|url| url.starts_with(LAB_PAGE))
+}
+
+/// Like [`url_of`], for the Compare page, which can show a recording itself.
+pub(crate) fn url_from_compare(fragment: &str) -> Option<String> {
+    let run = fragment.strip_prefix(COMPARE_ROUTE).and_then(|run| run.split('?').next());
+    url_of(fragment).filter(|_| run.is_none_or(|run| without_lab_program(run).is_err()))
 }
 
 /// Returns the URL that opens a stage in the Lab.
@@ -123,6 +181,7 @@ mod tests {
             ("#/lab/1abc", "cannot be opened"),
             ("#/lab/no-such-thing", "cannot be opened"),
             ("#/stage/../secret", "no stage"),
+            ("#/program/task/x/python", "no program"),
         ] {
             let Opened::Unreadable(why) = parse(address) else { panic!("{address} is read") };
             assert!(why.contains(says), "{why}");

@@ -92,7 +92,7 @@ pub fn action(received: &str, play: bool) -> Action {
 /// Returns the error for a URL that does not contain a valid run.
 fn unread(received: &str, error: &LinkError) -> Problem {
     let why = match error {
-        LinkError::Protocol(id) if id == "lab" => {
+        LinkError::Protocol(id) if id == "lab" || id == "program" => {
             "this link contains a program, so it must be opened in the Lab".into()
         }
         error => error.to_string(),

@@ -141,7 +141,7 @@ fn group(rows: &[&PropertyReport], runs: &Counterexamples) -> Html {
 }
 
 /// Renders a link that plays a run. `label` is its accessible name.
-pub(super) fn run_link(label: String, link: &str, runs: &Counterexamples) -> Html {
+pub(crate) fn run_link(label: String, link: &str, runs: &Counterexamples) -> Html {
     let href = (runs.url)(link);
     let (link, play) = (link.to_owned(), runs.play.clone());
     let onclick = Callback::from(move |event: MouseEvent| {

@@ -51,7 +51,7 @@ pub(super) fn use_address(state: &UseReducerHandle<State>) {
         let timer = address.clone().map(|address| {
             Timeout::new(REST_MS, move || {
                 // Rewriting the URL could cancel a redirect that is still loading.
-                if lab::url_of(&page::fragment()).is_none() {
+                if lab::url_from_compare(&page::fragment()).is_none() {
                     url.replace(&address);
                 }
             })
@@ -71,7 +71,7 @@ pub(super) fn use_address(state: &UseReducerHandle<State>) {
 
 /// Redirects to the Lab if the fragment is a Lab link, and returns whether it is.
 fn redirect_to_lab(fragment: &str) -> bool {
-    lab::url_of(fragment).inspect(|url| page::go_on_to(url)).is_some()
+    lab::url_from_compare(fragment).inspect(|url| page::go_on_to(url)).is_some()
 }
 
 /// Adds a history entry for a presentation, so that Back leaves it.

@@ -113,8 +113,10 @@ fn head(props: &PaneProps) -> Html {
     let variants: Vec<&'static Variant> =
         ProtocolId::all().flat_map(|protocol| protocol.info().variants).collect();
     let variant = scenario.info().variant_of(&scenario.options);
-    let chosen = variants.iter().position(|it| it.id == variant.id).unwrap_or(0);
-    let choices: Vec<AttrValue> = variants.iter().map(|it| it.name.into()).collect();
+    // A recording is no variant, and is listed last.
+    let chosen = variants.iter().position(|it| it.id == variant.id).unwrap_or(variants.len());
+    let mut choices: Vec<AttrValue> = variants.iter().map(|it| it.name.into()).collect();
+    choices.extend((chosen == variants.len()).then(|| name_of(&pane).into()));
     let onchange = {
         let dispatch = dispatch.clone();
         Callback::from(move |chosen: usize| {
@@ -132,7 +134,7 @@ fn head(props: &PaneProps) -> Html {
             <SelectField {id} {choices} {chosen} {onchange} />
             <a href={pane.state.address()} title="Open this run in Play">{ "Play" }</a>
             if props.removable {
-                <IconButton icon={Icon::Cross} name={format!("Remove {}", variant.name)} onclick={remove} />
+                <IconButton icon={Icon::Cross} name={format!("Remove {}", name_of(&pane))} onclick={remove} />
             }
         </header>
     }

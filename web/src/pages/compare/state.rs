@@ -242,6 +242,10 @@ impl State {
         if next == *self.lineup {
             return;
         }
+        if !next.is_recorded() {
+            self.notice = Some(Notice::that_stays(RunState::NOT_RECORDED));
+            return;
+        }
         let before = core::mem::replace(&mut self.lineup, Rc::new(next));
         if self.past.len() == MOST_UNDONE {
             self.past.remove(0);

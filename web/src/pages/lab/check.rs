@@ -4,6 +4,7 @@ use coordinator_core::{
     explore::{Budget, Condition, Goal, SearchSettings, Timing},
     fault::{BUDGET_KINDS, BudgetInfo},
     num::bounded,
+    protocol::ProtocolInfo,
 };
 use coordinator_worker::messages::Request;
 use yew::prelude::*;
@@ -37,31 +38,52 @@ pub(super) fn check(
     job: &JobHandle,
 ) -> Html {
     let request = requests.check.as_ref();
-    let is_unbounded = state.settings.budget.unbounded;
-    let (first, more) = BUDGET_KINDS.split_at(if is_unbounded { UNBOUNDED } else { FIRST });
-    let timing_name = if is_unbounded { "asynchronous" } else { TIMINGS[timing_place(state)].1 };
+    let dispatch = state.dispatcher();
+    let fields = Form {
+        settings: &state.settings,
+        info: state.run.run.scenario().info(),
+        on_change: Callback::from(move |settings| dispatch.dispatch(Action::Ask(settings))),
+    };
     html! {
         <>
-            <form onsubmit={on_submit(request, job)}>
-                { goal(state) }
-                if is_unbounded {
-                    <p class="asked any-faults about">{ "Any number of crashes, recoveries, lost and duplicated messages, partitions and timeouts" }</p>
-                } else {
-                    { for first.iter().map(|info| faults(state, info)) }
-                }
-                { start_button(request, job) }
-                <details class="more">
-                    <summary>{ labels::more_faults(&state.settings.budget, more) }{ format!(" · Timing: {timing_name}") }</summary>
-                    <div>
-                        { switch(state, UNBOUNDED_SWITCH) }
-                        if !is_unbounded { { timing(state) } }
-                        <>{ for more.iter().map(|info| faults(state, info)) }</>
-                        if !is_unbounded { { for SWITCHES.map(|it| switch(state, it)) } }
-                    </div>
-                </details>
-            </form>
+            { form(&fields, on_submit(request, job), start_button(request, job)) }
             { verdict(state, requests, job) }
         </>
+    }
+}
+
+/// The settings of a model check, as a form edits them.
+pub(super) struct Form<'a> {
+    pub(super) settings: &'a SearchSettings,
+    /// The protocol, which determines the goals on offer.
+    pub(super) info: &'a ProtocolInfo,
+    pub(super) on_change: Callback<SearchSettings>,
+}
+
+/// Renders the settings around a submit button.
+pub(super) fn form(fields: &Form<'_>, onsubmit: Callback<SubmitEvent>, button: Html) -> Html {
+    let is_unbounded = fields.settings.budget.unbounded;
+    let (first, more) = BUDGET_KINDS.split_at(if is_unbounded { UNBOUNDED } else { FIRST });
+    let timing_name = if is_unbounded { "asynchronous" } else { TIMINGS[timing_place(fields)].1 };
+    html! {
+        <form {onsubmit}>
+            { goal(fields) }
+            if is_unbounded {
+                <p class="asked any-faults about">{ "Any number of crashes, recoveries, lost and duplicated messages, partitions and timeouts" }</p>
+            } else {
+                { for first.iter().map(|info| faults(fields, info)) }
+            }
+            { button }
+            <details class="more">
+                <summary>{ labels::more_faults(&fields.settings.budget, more) }{ format!(" · Timing: {timing_name}") }</summary>
+                <div>
+                    { switch(fields, UNBOUNDED_SWITCH) }
+                    if !is_unbounded { { timing(fields) } }
+                    <>{ for more.iter().map(|info| faults(fields, info)) }</>
+                    if !is_unbounded { { for SWITCHES.map(|it| switch(fields, it)) } }
+                </div>
+            </details>
+        </form>
     }
 }
 
@@ -89,14 +111,15 @@ pub(super) fn start_button(request: Option<&Request>, job: &JobHandle) -> Html {
 }
 
 /// Renders the goal selector.
-fn goal(state: &UseReducerHandle<Autosaved>) -> Html {
+fn goal(fields: &Form<'_>) -> Html {
     let has_name = |goal: &Goal| !matches!(goal, Goal::Reached(Condition::State(_)));
-    let is_offered =
-        |goal: &Goal| has_name(goal) && (!state.settings.budget.unbounded || *goal == Goal::Safety);
-    let goals: Vec<Goal> = Goal::of(state.run.run.scenario().info()).filter(is_offered).collect();
-    let chosen = goals.iter().position(|goal| *goal == state.settings.goal).unwrap_or(0);
+    let is_offered = |goal: &Goal| {
+        has_name(goal) && (!fields.settings.budget.unbounded || *goal == Goal::Safety)
+    };
+    let goals: Vec<Goal> = Goal::of(fields.info).filter(is_offered).collect();
+    let chosen = goals.iter().position(|goal| *goal == fields.settings.goal).unwrap_or(0);
     let choices: Vec<AttrValue> = goals.iter().map(|goal| goal.name().into()).collect();
-    let onchange = ask(state, move |settings, place: usize| {
+    let onchange = ask(fields, move |settings, place: usize| {
         settings.goal = goals.get(place).cloned().unwrap_or(Goal::Violated);
     });
     html! {
@@ -107,20 +130,20 @@ fn goal(state: &UseReducerHandle<Autosaved>) -> Html {
     }
 }
 
-fn timing_place(state: &State) -> usize {
-    TIMINGS.iter().position(|(timing, _)| *timing == state.settings.timing).unwrap_or(0)
+fn timing_place(fields: &Form<'_>) -> usize {
+    TIMINGS.iter().position(|(timing, _)| *timing == fields.settings.timing).unwrap_or(0)
 }
 
 /// Chooses when timers may fire.
-fn timing(state: &UseReducerHandle<Autosaved>) -> Html {
+fn timing(fields: &Form<'_>) -> Html {
     let choices: Vec<AttrValue> = TIMINGS.iter().map(|(_, name)| (*name).into()).collect();
-    let onchange = ask(state, |settings, place: usize| {
+    let onchange = ask(fields, |settings, place: usize| {
         settings.timing = TIMINGS.get(place).map_or(Timing::Synchronous, |(timing, _)| *timing);
     });
     html! {
         <div class="asked timing" title="With asynchronous timing, a timeout can occur when a process is slow but has not crashed">
             <label for="lab-timing">{ "Timing" }</label>
-            <SelectField id="lab-timing" {choices} chosen={timing_place(state)} {onchange} />
+            <SelectField id="lab-timing" {choices} chosen={timing_place(fields)} {onchange} />
         </div>
     }
 }
@@ -145,12 +168,12 @@ const SWITCHES: [Switch; 2] = [
     ("lab-total-failure", "Total failure", "Every process may crash", |it| &mut it.total_failure),
 ];
 
-fn switch(state: &UseReducerHandle<Autosaved>, (id, label, title, field): Switch) -> Html {
+fn switch(fields: &Form<'_>, (id, label, title, field): Switch) -> Html {
     let choices = vec![AttrValue::from("no"), AttrValue::from("yes")];
-    let mut budget = state.settings.budget;
+    let mut budget = fields.settings.budget;
     let chosen = usize::from(*field(&mut budget));
     let onchange =
-        ask(state, move |settings, place: usize| *field(&mut settings.budget) = place == 1);
+        ask(fields, move |settings, place: usize| *field(&mut settings.budget) = place == 1);
     html! {
         <div class="asked" {title}>
             <label for={id}>{ label }</label>
@@ -160,15 +183,15 @@ fn switch(state: &UseReducerHandle<Autosaved>, (id, label, title, field): Switch
 }
 
 /// Renders the budget field for one kind of fault.
-fn faults(state: &UseReducerHandle<Autosaved>, info: &'static BudgetInfo) -> Html {
+fn faults(fields: &Form<'_>, info: &'static BudgetInfo) -> Html {
     let id = AttrValue::from(format!("lab-{}", info.id));
-    let choices: Vec<AttrValue> = if state.settings.budget.unbounded {
+    let choices: Vec<AttrValue> = if fields.settings.budget.unbounded {
         vec!["0".into(), "any".into()]
     } else {
         (0..=MOST).map(|count| count.to_string().into()).collect()
     };
-    let chosen = usize::from(state.settings.budget.count(info.kind)).min(choices.len() - 1);
-    let onchange = ask(state, move |settings, count: usize| {
+    let chosen = usize::from(fields.settings.budget.count(info.kind)).min(choices.len() - 1);
+    let onchange = ask(fields, move |settings, count: usize| {
         if let Some(allowed) = settings.budget.count_mut(info.kind) {
             *allowed = bounded(count);
         }
@@ -182,14 +205,14 @@ fn faults(state: &UseReducerHandle<Autosaved>, info: &'static BudgetInfo) -> Htm
 }
 
 fn ask<T: 'static>(
-    state: &UseReducerHandle<Autosaved>,
+    fields: &Form<'_>,
     change: impl Fn(&mut SearchSettings, T) + 'static,
 ) -> Callback<T> {
-    let (settings, dispatch) = (state.settings.clone(), state.dispatcher());
+    let (settings, on_change) = (fields.settings.clone(), fields.on_change.clone());
     Callback::from(move |value| {
         let mut settings = settings.clone();
         change(&mut settings, value);
-        dispatch.dispatch(Action::Ask(supported(settings)));
+        on_change.emit(supported(settings));
     })
 }
 

@@ -10,6 +10,7 @@ use yew::prelude::*;
 use super::{
     code_editor,
     document::Document,
+    languages,
     state::Action,
     storage::Autosaved,
     versions::{Version, file_name, summary},
@@ -20,7 +21,7 @@ use crate::{
 };
 
 /// The id of the Files menu.
-const TEXTS: &str = "texts";
+pub(super) const TEXTS: &str = "texts";
 
 /// Renders the toolbar above the editor.
 pub(super) fn text_bar(state: &UseReducerHandle<Autosaved>, is_kept: bool) -> Html {
@@ -44,6 +45,9 @@ pub(super) fn text_bar(state: &UseReducerHandle<Autosaved>, is_kept: bool) -> Ht
     html! {
         <div class="text-bar">
             <button type="button" popovertarget={TEXTS}>{ "Files" }{ icon(Icon::Down) }</button>
+            if state.stage.is_none() && !document.is_read_only() {
+                { languages::selector(None) }
+            }
             <strong>{ summary(&document.text) }</strong>
             <span class={classes!("kept", (!is_kept).then_some("error"))}>{ kept }</span>
             if !document.is_read_only() {
@@ -122,7 +126,7 @@ fn on_file(state: &UseReducerHandle<Autosaved>) -> Callback<Event> {
 }
 
 /// Formats a timestamp in the user's locale.
-fn when(at: f64) -> String {
+pub(super) fn when(at: f64) -> String {
     let date = js_sys::Date::new(&at.into());
     date.to_locale_string("default", &wasm_bindgen::JsValue::UNDEFINED).into()
 }

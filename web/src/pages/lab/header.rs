@@ -1,20 +1,21 @@
 //! The Lab's header: links to the other screens, Share and Export.
 
+use std::rc::Rc;
+
 use coordinator_core::scenario::FIRST;
 use gloo_timers::callback::Timeout;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
-use super::{
-    state::{Action, Part},
-    storage::Autosaved,
-};
 use crate::{
     hooks::use_address,
     platform::{clipboard, dialog, focus, worker::WorkerHandle},
     routes::{LAB_PAGE, LEARN_PAGE, Screen, comparison, entry_url, theme::Theme},
-    run::store::{Action as RunAction, Dispatch},
+    run::{
+        model::run::Run,
+        store::{Action as RunAction, Dispatch},
+    },
     widgets::controls::{
         export_formats::ExportFormats,
         exports::files,
@@ -24,25 +25,39 @@ use crate::{
     },
 };
 
+/// What the header needs from the view below it.
+pub(super) struct Header {
+    /// The run to export, if there is one.
+    pub(super) run: Option<Rc<Run>>,
+    /// Returns the URL to share and the sentence that confirms it, or the reason that there is none.
+    pub(super) link: Callback<(), Result<(String, &'static str), &'static str>>,
+    /// Shows a notice.
+    pub(super) on_say: Callback<Rc<str>>,
+    /// Shows the pane that corresponds to Play or Check.
+    pub(super) on_stay: Callback<Screen>,
+}
+
 /// Renders the header and the dialogs that its links open.
 pub(super) fn top_bar(
-    state: &UseReducerHandle<Autosaved>,
+    view: &Header,
     theme: Theme,
     on_theme: &Callback<()>,
     worker: &WorkerHandle,
 ) -> Html {
-    let share = {
-        let state = state.clone();
-        Callback::from(move |_: MouseEvent| share(&state))
-    };
-    let dispatcher = state.dispatcher();
+    let share = share(view);
+    let on_say = view.on_say.clone();
     let dispatch = Dispatch::Pane(Callback::from(move |action| {
         if let RunAction::Say(message) | RunAction::Complain(message) = action {
-            dispatcher.dispatch(Action::Say(message));
+            on_say.emit(message);
         }
     }));
-    let formats =
-        html! { <ExportFormats run={state.run.run.clone()} worker={worker.clone()} {dispatch} /> };
+    let formats = html! {
+        if let Some(run) = view.run.clone() {
+            <ExportFormats {run} worker={worker.clone()} {dispatch} />
+        } else {
+            <p class="about">{ "Run the program first, then export its run here." }</p>
+        }
+    };
     let tools = html! {
         <nav class="tools" aria-label="Tools">
             <button type="button" class="share" onclick={share} title="Copy a link to this program and its run">
@@ -63,8 +78,8 @@ pub(super) fn top_bar(
     html! {
         <>
             { header(in_bar("Lab", links), tools, theme, on_theme) }
-            { choice(state, Screen::Play) }
-            { choice(state, Screen::Check) }
+            { choice(view, Screen::Play) }
+            { choice(view, Screen::Check) }
         </>
     }
 }
@@ -85,14 +100,11 @@ fn screen_link(screen: Screen) -> Html {
     html! { <a href={entry_url(screen)} aria-haspopup="dialog" {onclick}>{ screen.name() }</a> }
 }
 
-fn choice(state: &UseReducerHandle<Autosaved>, screen: Screen) -> Html {
-    let (name, dispatch) = (screen.name(), state.dispatcher());
+fn choice(view: &Header, screen: Screen) -> Html {
+    let (name, on_stay) = (screen.name(), view.on_stay.clone());
     let stay = Callback::from(move |_: MouseEvent| {
-        if screen == Screen::Play {
-            dispatch.dispatch(Action::Front(Part::Run));
-            dispatch.dispatch(Action::Run(RunAction::Play));
-        } else {
-            dispatch.dispatch(Action::Front(Part::Check));
+        on_stay.emit(screen);
+        if screen == Screen::Check {
             // The closing dialog restores focus to its link first.
             Timeout::new(0, start_check).forget();
         }
@@ -120,21 +132,17 @@ fn start_check() {
     }
 }
 
-/// Copies a link to the program and its run, or reports why it cannot.
-fn share(state: &UseReducerHandle<Autosaved>) {
-    let dispatch = state.dispatcher();
-    match state.address() {
-        Err(why) => dispatch.dispatch(Action::Say(why.into())),
-        Ok(address) => {
-            let told = Callback::from(move |copied: bool| {
-                dispatch.dispatch(Action::Say(if copied {
-                    "Copied a link to this program and its run.".into()
-                } else {
-                    "The browser blocked clipboard access. Use Files to save the program instead."
-                        .into()
-                }));
-            });
-            clipboard::copy(&use_address::beside(&address), told);
+/// Returns a callback that copies a link to the program and its run, or reports why it cannot.
+fn share(view: &Header) -> Callback<MouseEvent> {
+    let (link, on_say) = (view.link.clone(), view.on_say.clone());
+    Callback::from(move |_| match link.emit(()) {
+        Err(why) => on_say.emit(why.into()),
+        Ok((url, confirmation)) => {
+            let blocked =
+                "The browser blocked clipboard access. Use Files to save the program instead.";
+            let told =
+                on_say.reform(move |copied| if copied { confirmation } else { blocked }.into());
+            clipboard::copy(&use_address::beside(&url), told);
         }
-    }
+    })
 }

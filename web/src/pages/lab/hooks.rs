@@ -36,25 +36,26 @@ pub(super) fn use_address(state: &UseReducerHandle<Autosaved>) {
     let url =
         use_hash_change(move |fragment| dispatcher.dispatch(Action::Open(lab::parse(&fragment))));
     let dispatcher = state.dispatcher();
-    use_pasted_link(move |link| {
-        if lab::url_of(link).is_some() {
-            dispatcher.dispatch(Action::Open(lab::parse(link)));
-        } else {
-            follow(link);
-        }
+    use_pasted_link(move |link| match lab::url_of(link).map(|_| lab::parse(link)) {
+        None | Some(Opened::Program(_) | Opened::Recording(_)) => follow(link),
+        Some(opened) => dispatcher.dispatch(Action::Open(opened)),
     });
     let begins = state.stage.as_ref().is_some_and(|open| open.begins);
     use_effect_with(state.document.is_read_only() || begins, move |is_needed| {
         let opened = lab::parse(&page::fragment());
-        if !is_needed && !matches!(opened, Opened::Nothing | Opened::Unreadable(_)) {
+        if !is_needed && matches!(opened, Opened::Text(_) | Opened::Run(_) | Opened::Stage(_)) {
             url.replace(LAB_PAGE);
         }
     });
-    let name = state.run.run.scenario().program.as_ref().map(|it| it.checked().name().to_owned());
+    use_title(state.run.run.name().into());
+}
+
+/// Sets the title of the page.
+#[hook]
+pub(super) fn use_title(name: String) {
     use_effect_with(name, |name| {
         if let Some(document) = web_sys::window().and_then(|window| window.document()) {
-            document
-                .set_title(&format!("{} · Lab · Coordinator", name.as_deref().unwrap_or_default()));
+            document.set_title(&format!("{name} · Lab · Coordinator"));
         }
     });
 }

@@ -139,7 +139,7 @@ pub enum Action {
 }
 
 /// The initial number of participants: enough for two to disagree about a third.
-const PARTICIPANTS: u8 = 3;
+pub(super) const PARTICIPANTS: u8 = 3;
 
 impl State {
     /// Creates the state. If the source has errors, the run uses a valid earlier version or the first template.
@@ -151,9 +151,7 @@ impl State {
             .or_else(|| versions.find_map(|version| Program::parse(&version.text).ok()))
             .unwrap_or_else(first_program);
         let run = Rc::new(RunState::new(&Link::new(first_run(&program))));
-        let budget = Budget { crashes: 1, recoveries: 1, all_votes: true, ..Budget::NONE };
-        let mut settings = SearchSettings { budget, ..SearchSettings::default() };
-        reset_for(program.info().family, &mut settings);
+        let settings = first_settings(program.info().family);
         Self {
             document,
             run,
@@ -237,6 +235,8 @@ impl State {
                     self.stage = Some(OpenStage { name, stage: None, begins: true, before: None });
                 }
             }
+            // Another view opens these.
+            Opened::Program(_) | Opened::Recording(_) => {}
             Opened::Unreadable(why) => self.notice = Some(why.into()),
         }
         self.replay();
@@ -259,13 +259,21 @@ impl State {
 }
 
 /// Returns the cursor of the first violation, or else the end of the run.
-fn shown_at(run: &Run) -> u32 {
+pub(super) fn shown_at(run: &Run) -> u32 {
     let violated = run.markers.iter().find(|marker| marker.kind == MarkerKind::Violated);
     violated.map_or_else(|| run.end(), |marker| marker.step + 1)
 }
 
+/// Returns the settings of the first check of a kind of protocol.
+pub(super) fn first_settings(family: ProtocolFamily) -> SearchSettings {
+    let budget = Budget { crashes: 1, recoveries: 1, all_votes: true, ..Budget::NONE };
+    let mut settings = SearchSettings { budget, ..SearchSettings::default() };
+    reset_for(family, &mut settings);
+    settings
+}
+
 /// Resets the settings that depend on the kind of protocol. Sagas exist to handle failed steps, so one may fail.
-fn reset_for(family: ProtocolFamily, settings: &mut SearchSettings) {
+pub(super) fn reset_for(family: ProtocolFamily, settings: &mut SearchSettings) {
     settings.goal = Goal::Violated;
     settings.budget.work_failures = u8::from(family == ProtocolFamily::Saga);
 }

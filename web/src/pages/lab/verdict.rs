@@ -1,5 +1,7 @@
 //! The verdict of the Lab's check, and how it relates to the run on screen.
 
+use std::rc::Rc;
+
 use coordinator_core::{analysis::verdict::Verdict, report::PropertyResult};
 use coordinator_worker::messages::{Checked, Reply};
 use yew::prelude::*;
@@ -14,7 +16,7 @@ use crate::{
     hooks::use_job::JobHandle,
     platform::media::reduced_motion,
     routes::lab,
-    run::store::Action as RunAction,
+    run::{model::run::Run, store::Action as RunAction},
     widgets::{
         controls::icon::icon,
         smaller_cases::smaller_cases,
@@ -23,6 +25,9 @@ use crate::{
         },
     },
 };
+
+/// What a check does.
+pub(super) const ABOUT: &str = "The checker tries every order of events and every combination of votes, injecting the selected faults at each step. If it finds what you are looking for, that run opens in the player.";
 
 /// Renders the result of the last check, or why there is none.
 pub(super) fn verdict(
@@ -43,11 +48,10 @@ pub(super) fn verdict(
                 if let Some(words) = unanswered(state, request, job) {
                     { words }
                 } else if let Some(checked) = checked {
-                    <Headline state={state.clone()} checked={checked.clone()} {is_same_run} />
+                    <Headline run={Some(state.run.run.clone())} checked={checked.clone()} {is_same_run}
+                        show={show(state, checked.report.link.as_ref())} />
                 } else {
-                    <p class="about">
-                        { "The checker tries every order of events and every combination of votes, injecting the selected faults at each step. If it finds what you are looking for, that run opens in the player." }
-                    </p>
+                    <p class="about">{ ABOUT }</p>
                 }
             </div>
             // Outside the live region, which would read out every cell.
@@ -62,25 +66,29 @@ pub(super) fn verdict(
 }
 
 #[derive(PartialEq, Properties)]
-struct HeadlineProps {
-    state: UseReducerHandle<Autosaved>,
-    checked: Checked,
+pub(super) struct HeadlineProps {
+    /// The run on screen, if it belongs to the checked program.
+    pub(super) run: Option<Rc<Run>>,
+    /// The button that shows the run that was found.
+    pub(super) show: Option<Html>,
+    pub(super) checked: Checked,
     /// Whether the run on screen is the one that was sent with the check.
-    is_same_run: bool,
+    pub(super) is_same_run: bool,
 }
 
 /// The headline. It is never green while the run on screen violates a property.
 #[component]
-fn Headline(props: &HeadlineProps) -> Html {
-    let HeadlineProps { state, checked, is_same_run } = props;
-    let of_run = use_memo(state.run.run.clone(), |run| Verdict::at(&run.trace, run.end()));
+pub(super) fn Headline(props: &HeadlineProps) -> Html {
+    let HeadlineProps { run, show, checked, is_same_run } = props;
+    let of_run =
+        use_memo(run.clone(), |run| run.as_ref().map(|it| Verdict::at(&it.trace, it.end())));
     let style = headline_style(&checked.report);
-    let violated = of_run.violated().filter(|_| style == PASSED);
+    let violated = (*of_run).as_ref().and_then(Verdict::violated).filter(|_| style == PASSED);
     let (class, shape) = if violated.is_some() { UNSETTLED } else { style };
     html! {
         <>
             <p class={classes!("answer", class)}>
-                { icon(shape) }<strong>{ &checked.report.sentence }</strong>{ show(state, checked.report.link.as_ref()) }
+                { icon(shape) }<strong>{ &checked.report.sentence }</strong>{ show.clone() }
             </p>
             if let Some(property) = violated {
                 <p class="told">

@@ -4,8 +4,10 @@ use coordinator_core::{
     compare::{MOST_RUNS, Under, as_variant},
     protocols::ProtocolId,
     scenario::{self, Draft, Invalid, InvalidNotes, Scenario},
-    simulate::simulate,
+    simulate::{is_recorded, simulate},
 };
+
+use crate::routes::lab::is_recording;
 
 /// Up to four runs that share the faults of one. There are at least two, unless [`Self::new`] received only one.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -73,6 +75,17 @@ impl Lineup {
         }
         Under::new(self.faults_of(), &self.runs[place])
             .unwrap_or_else(|_| unreachable!("faults that do not fit valid choices are left out"))
+    }
+
+    /// Returns whether any run is a recording.
+    pub fn has_recording(&self) -> bool {
+        self.runs.iter().any(is_recording)
+    }
+
+    /// Returns whether every recording covers the shared faults.
+    pub fn is_recorded(&self) -> bool {
+        !self.has_recording()
+            || (0..self.runs.len()).all(|place| is_recorded(&self.under(place).scenario))
     }
 
     /// Returns whether there is only one run.
@@ -197,6 +210,15 @@ impl Lineup {
         self.source = place;
         under.faults.into_iter().filter(|it| it.place.is_err()).map(|it| it.words).collect()
     }
+}
+
+/// Returns whether a run can be simulated with the faults of another, or with its own if there is no other.
+pub(super) fn is_recorded_under(run: &Scenario, faults_of: Option<&Scenario>) -> bool {
+    if !is_recording(run) {
+        return true;
+    }
+    let runs = faults_of.into_iter().chain([run]).cloned().collect();
+    Lineup::new(runs, 0).is_some_and(|lineup| lineup.is_recorded())
 }
 
 /// Builds the scenario without its faults.

@@ -79,6 +79,11 @@ impl Run {
         scenario.info().variant_of(&scenario.options).name
     }
 
+    /// Returns the name that the run's program declares, or else that of its protocol and variant.
+    pub fn name(&self) -> &str {
+        self.scenario().program.as_ref().map_or_else(|| self.protocol(), |program| program.name())
+    }
+
     /// Returns the author's title, the library title, or else a summary of the size and faults.
     pub fn title(&self) -> String {
         let title = &self.scenario().notes.title;

@@ -20,8 +20,10 @@ pub struct Acts {
 }
 
 impl Acts {
-    /// The only instance.
-    pub const ALL: &'static Self = &Self { apply: State::act, address, code };
+    /// The functions, which refuse an edit that a recording does not cover.
+    pub const ALL: &'static Self = &Self { apply: State::act_if_recorded, address, code };
+    /// Like [`Self::ALL`], for a page that checks edits itself because it can record the missing replies.
+    pub const UNGUARDED: &'static Self = &Self { apply: State::act, address, code };
 }
 
 fn address(state: &State) -> String {
@@ -38,7 +40,7 @@ fn code(state: &State) -> String {
     Link::new(state.run.scenario().clone()).code()
 }
 
-/// There is one value.
+/// A state never changes its table, so all values are equal.
 impl PartialEq for Acts {
     fn eq(&self, _: &Self) -> bool {
         true

@@ -6,13 +6,26 @@ use coordinator_core::{
     analysis::narrate,
     protocol::{ProcessId, WorkOutcome},
     scenario::{Draft, Fault, Intervention, LeftOut, Link, MAX_INTERVENTIONS, Scenario, Trigger},
-    simulate::anchored_at,
+    simulate::{anchored_at, is_recorded},
 };
 
 use super::{Action, Invitation, Notice, Selection, State, notice::without_effect};
 use crate::run::model::run::Run;
 
 impl State {
+    /// The reason for refusing an edit that a recording does not cover.
+    pub const NOT_RECORDED: &str = "A recording does not cover that change. To play it, open the recorded run in the Lab and choose “Edit a copy”.";
+
+    /// Like [`Self::act`], but refuses a run that would be cut off where its recording ends.
+    pub(super) fn act_if_recorded(&mut self, action: Action) {
+        let before = self.clone();
+        self.act(action);
+        if !Rc::ptr_eq(&self.run, &before.run) && !is_recorded(self.run.scenario()) {
+            *self = before;
+            self.refuse(Self::NOT_RECORDED);
+        }
+    }
+
     /// Applies an action that creates a new run.
     pub(super) fn act(&mut self, action: Action) {
         match action {

@@ -1,0 +1,90 @@
+// The Lab's view for Python and JavaScript programs.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { markedLines, source } from './editor.mjs';
+import { eventually } from './patience.mjs';
+import { button, stage } from './play.mjs';
+
+/** @typedef {import('playwright-core').Page} Page */
+
+/** Runs open at their violation or end, instead of playing. */
+export const STILL = { reducedMotion: 'reduce', permissions: ['clipboard-read', 'clipboard-write'] };
+
+/** @param {Page} page */
+export const check = (page) => page.getByRole('region', { name: 'Check', exact: true });
+
+/** @param {Page} page */
+export const variables = (page) => page.getByRole('group', { name: 'Variables' });
+
+/**
+ * Returns the JavaScript starter or model answer of a task.
+ * @param {number} number
+ * @param {'starter' | 'answer'} kind
+ */
+export function taskSource(number, kind) {
+  /** @param {string} name */
+  const read = (name) => readFileSync(new URL(`../../../program/tasks/${name}`, import.meta.url), 'utf8');
+  const [, stem] = new RegExp(`^${kind} = "(.+)"`, 'm').exec(read(`${String(number).padStart(2, '0')}.toml`)) ?? [];
+  return read(`${stem}.mjs`);
+}
+
+/**
+ * Waits until the editor shows a source.
+ * @param {Page} page
+ * @param {string} text
+ */
+export const showsSource = (page, text) => eventually(async () => assert.equal(await source(page), text));
+
+/**
+ * Returns the text of the highlighted line, if there is one.
+ * @param {Page} page
+ */
+export async function actingLine(page) {
+  const [line] = await markedLines(page, 'acts');
+  return line && (await source(page)).split('\n')[line - 1].trim();
+}
+
+/**
+ * Runs the program, and waits for the first run to appear.
+ * @param {Page} page
+ */
+export async function run(page) {
+  await button(page, 'Run').click();
+  await stage(page).waitFor();
+}
+
+/**
+ * Returns the link that Share copies.
+ * @param {Page} page
+ */
+export async function share(page) {
+  await button(page, 'Share').click();
+  await page.getByText(/The link contains the program’s source/).waitFor();
+  return page.evaluate(() => navigator.clipboard.readText());
+}
+
+/**
+ * Restores the most recent backup.
+ * @param {Page} page
+ */
+export async function restoreBackup(page) {
+  await button(page, 'Files').click();
+  await page.getByRole('button', { name: /^Version with/ }).first().click();
+}
+
+/**
+ * Clicks a control, and returns the name and text of the file that it downloads.
+ * @param {Page} page
+ * @param {import('playwright-core').Locator} control
+ */
+export async function download(page, control) {
+  const [file] = await Promise.all([page.waitForEvent('download'), control.click()]);
+  return { name: file.suggestedFilename(), text: readFileSync(await file.path(), 'utf8') };
+}
+
+/**
+ * Returns a file for `setInputFiles`.
+ * @param {string} name
+ * @param {string} text
+ */
+export const file = (name, text) => ({ name, mimeType: 'text/plain', buffer: Buffer.from(text) });

@@ -1,0 +1,135 @@
+// Programming tasks in the Lab, and their saved solutions.
+import assert from 'node:assert/strict';
+import { assertAccessible } from './harness/axe.mjs';
+import { setSource } from './harness/editor.mjs';
+import { record } from './harness/learn.mjs';
+import { eventually } from './harness/patience.mjs';
+import { button, link, stage } from './harness/play.mjs';
+import { STILL, check, download, file, restoreBackup, showsSource, taskSource } from './harness/programs.mjs';
+import { suite } from './harness/suite.mjs';
+
+const task = (number) => `lab.html#/program/task/${number}/javascript`;
+const key = (number) => `coordinator-program-task/${number}/javascript`;
+const stored = (page, number) => page.evaluate((key) => localStorage.getItem(key), key(number));
+const own = (number) => `// mine\n${taskSource(number, 'answer')}`;
+const more = (page) => page.getByText('Start over, or see the model answer').click();
+
+async function openProgress(page, url) {
+  await page.goto(`${url}learn/index.html`);
+  await page.getByText('Export, import or reset your progress').click();
+}
+
+suite('programming tasks', (test) => {
+  test('the starter fails with hints, and a solution passes and carries over', async ({ page, open }) => {
+    await open(task(1));
+    await showsSource(page, taskSource(1, 'starter'));
+    assert.match(await link(page, 'Lesson').getAttribute('href'), /two-phase-commit\.html#implement-it$/);
+    await button(page, 'Check my solution').click();
+    await check(page).getByText('A check failed.').waitFor();
+    await stage(page).waitFor();
+    assert.match(await page.getByRole('list', { name: 'Checks' }).textContent(), /^Failed: .*Not checked yet: /);
+    const hints = page.getByRole('list', { name: 'Hints' }).getByRole('listitem');
+    for (const [shown, label] of ['Show a hint', 'Another hint'].entries()) {
+      await eventually(async () => assert.equal(await hints.count(), shown));
+      await button(page, label).click();
+    }
+    await assertAccessible(page);
+
+    await setSource(page, own(1));
+    await check(page).getByText(/^The source has changed since this check/).waitFor();
+    await button(page, 'Check my solution').click();
+    await check(page).getByText('Solved: every check passes.').waitFor();
+    assert.equal(JSON.parse(await stored(page, 1)).passed, true);
+
+    await open(task(2));
+    await button(page, 'Start from my solution of task 1').click();
+    await showsSource(page, own(1));
+  }, STILL);
+
+  test('the model answer and a reset lose no code, and the model answer solves nothing', async ({ page, open }) => {
+    await open(task(1));
+    await setSource(page, '// my attempt');
+    await more(page);
+    await button(page, 'Show the model answer').click();
+    await showsSource(page, taskSource(1, 'answer'));
+    await button(page, 'Check the model answer').click();
+    await check(page).getByText('The model answer passes every check.').waitFor();
+    assert.equal(JSON.parse(await stored(page, 1)).passed, false);
+    await button(page, 'Back to my solution').click();
+    await showsSource(page, '// my attempt');
+    await button(page, 'Reset to the starter').click();
+    await showsSource(page, taskSource(1, 'starter'));
+    await page.reload();
+    await restoreBackup(page);
+    await showsSource(page, '// my attempt');
+  }, STILL);
+
+  test('the baseline is the saved solution if there is one, and both runs open in Compare', async ({ page, open }) => {
+    await open(task(2));
+    await setSource(page, own(2).replace(/name: '.*'/, "name: 'My 2PC'"));
+    await open(task(7));
+    await check(page).getByRole('heading', { name: /^Task 7/ }).waitFor();
+    await setSource(page, own(7));
+    await button(page, 'Check my solution').click();
+    await check(page).getByText('Solved: every check passes.').waitFor();
+    await check(page).getByText(/ran on your JavaScript solution of task 2/).waitFor();
+    const comparison = await link(page, 'Compare the two runs').getAttribute('href');
+
+    await page.getByLabel('Use my solution of task 2 as the baseline').uncheck();
+    await button(page, 'Check my solution').click();
+    await check(page).getByText(/ran on the built-in two-phase commit/).waitFor();
+    await link(page, 'Compare the two runs').waitFor();
+
+    await open(comparison);
+    const names = await page.locator('.pane').evaluateAll((panes) => panes.map((pane) => pane.ariaLabel));
+    assert.match(names.join(), /^My 2PC \(recorded\),Three-phase.*\(recorded\)$/);
+    await page.getByRole('region', { name: 'Final outcomes and costs' }).getByRole('row', { name: /blocked/i }).first().waitFor();
+  }, STILL);
+
+  test('solutions are exported, merged on import, and restored after a reset', async ({ page, open, url, browserContext }) => {
+    const other = await (await browserContext()).newPage();
+    await other.goto(url + task(1));
+    await setSource(other, '// older');
+    await other.evaluate(() => localStorage.setItem('coordinator-learn', '{"version":1,"solved":["tasks/saga#break-1"]}'));
+    await open(task(1));
+    await setSource(page, '// newer');
+    await openProgress(page, url);
+    const { name, text } = await download(page, button(page, 'Save as a file'));
+    assert.equal(JSON.parse(text).solutions['task/1/javascript'].source, '// newer');
+
+    await openProgress(other, url);
+    await other.getByLabel('Import a file').setInputFiles(file(name, text));
+    await other.getByText(/Imported 1 program\./).waitFor();
+    assert.deepEqual(await record(other), { version: 1, solved: ['tasks/saga#break-1'] });
+    await button(other, 'Reset').click();
+    await eventually(async () => assert.equal(await stored(other, 1), null));
+    await button(other, 'Undo').click();
+    await other.getByText(/^Your earlier progress has been restored/).waitFor();
+    await other.goto(url + task(1));
+    await showsSource(other, '// newer');
+    await restoreBackup(other);
+    await showsSource(other, '// older');
+  }, STILL);
+
+  test('unreadable and oversized code never overwrites what is saved', async ({ page, open, url }) => {
+    await openProgress(page, url);
+    await page.evaluate((key) => localStorage.setItem(key, '{"source":'), key(1));
+    const solutions = { 'task/1/javascript': { source: '// imported', passed: false, edited: 1 } };
+    await page.getByLabel('Import a file').setInputFiles(file('a.json', JSON.stringify({ version: 1, solved: [], solutions })));
+    await page.getByText(/These programs were not saved.*task\/1\/javascript/).waitFor();
+    await open(task(1));
+    await page.getByText(/^Your saved code cannot be read/).waitFor();
+    await setSource(page, '// new');
+    assert.equal((await download(page, button(page, 'Download the data'))).text, '{"source":');
+    assert.equal(await stored(page, 1), '{"source":');
+
+    await button(page, 'Delete the data').click();
+    await page.getByText('Saved locally').waitFor();
+    await setSource(page, '//\n'.repeat(22_000));
+    await page.getByText('Not saved: the limit is 64 KiB.').waitFor();
+    assert.equal(JSON.parse(await stored(page, 1)).source, '// new');
+    await setSource(page, '');
+    await restoreBackup(page);
+    await showsSource(page, '// new');
+  }, STILL);
+});

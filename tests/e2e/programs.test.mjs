@@ -1,0 +1,242 @@
+// Python and JavaScript programs in the Lab: editing, running, checking and recordings.
+import assert from 'node:assert/strict';
+import { assertAccessible } from './harness/axe.mjs';
+import { editor, selection, setSource } from './harness/editor.mjs';
+import { tabTo } from './harness/learn.mjs';
+import { eventually } from './harness/patience.mjs';
+import { button, choose, fragment, lastStep, link, process, seek, stage, step } from './harness/play.mjs';
+import { STILL, actingLine, check, download, file, restoreBackup, run, share, showsSource, variables } from './harness/programs.mjs';
+import { EXAMPLES, insert } from './harness/runner.mjs';
+import { suite } from './harness/suite.mjs';
+
+const JAVASCRIPT = 'lab.html#/program/javascript';
+const EXAMPLE = EXAMPLES.javascript;
+/** The coordinator forgets its decision in a crash. */
+const FORGETFUL = EXAMPLE.replace("this.force('commit')", "this.append('commit')");
+const ON_START = "this.state = 'WAIT'";
+
+const error = (page) => page.getByRole('region', { name: 'Editor' }).getByRole('alert');
+const paste = (page, text) =>
+  page.evaluate((text) => {
+    const clipboardData = new DataTransfer();
+    clipboardData.setData('text/plain', text);
+    document.body.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true, cancelable: true }));
+  }, text);
+
+/** Returns a link to the fault-free run of the example. */
+async function recording(page, open) {
+  await open(JAVASCRIPT);
+  await run(page);
+  return share(page);
+}
+
+suite('programs in the Lab', (test) => {
+  test('a language is chosen, run and checked with the keyboard alone', async ({ page, open }) => {
+    await open('lab.html');
+    await tabTo(page, page.getByLabel('Language'));
+    await page.keyboard.press('End');
+    await showsSource(page, EXAMPLE);
+    assert.equal(await fragment(page), '#/program/javascript');
+    await eventually(async () => assert.equal(await page.evaluate(() => document.activeElement.id), 'lab-language'));
+    await assertAccessible(page);
+    await tabTo(page, button(page, 'Run'));
+    await page.keyboard.press('Enter');
+    await stage(page).getByText(/committed/i).first().waitFor();
+    await page.keyboard.press('Home');
+    await page.keyboard.press('ArrowRight');
+    await variables(page).getByText(/at step 1\b/).waitFor();
+    await tabTo(page, editor(page));
+    await page.keyboard.press('Escape');
+    await tabTo(page, button(page, 'Check'));
+    await page.keyboard.press('Enter');
+    await check(page).getByText(/^No property can be violated/).waitFor();
+    await assertAccessible(page);
+    await page.getByLabel('Language').selectOption('Lab language');
+    await button(page, 'Format').waitFor();
+  }, STILL);
+
+  test('a counterexample plays with its source line, and goes stale after an edit', async ({ page, open }) => {
+    await open(JAVASCRIPT);
+    await setSource(page, FORGETFUL);
+    await button(page, 'Check').click();
+    await check(page).getByText(/^A property can be violated/).waitFor();
+    await button(page, 'Pause').click();
+    const lines = [];
+    for (let cursor = 1; cursor <= (await lastStep(page)) && !lines.includes("this.append('commit');"); cursor += 1) {
+      await seek(page, cursor);
+      lines.push(await actingLine(page));
+    }
+    assert.ok(lines.includes("this.append('commit');"), lines.join('\n'));
+    assert.match(await variables(page).textContent(), /^C at step.*yes.*p1/);
+
+    await setSource(page, EXAMPLE);
+    await check(page).getByText(/^The program or settings have changed/).waitFor();
+    assert.equal(await check(page).getByRole('table').count(), 0);
+    await eventually(async () => assert.equal(await actingLine(page), undefined));
+    await button(page, 'Run with the same faults').click();
+    await page.getByText('The source has changed since this run.').waitFor({ state: 'detached' });
+  });
+
+  test('a fault that the run has not met goes through the runner, and can be undone', async ({ page, open }) => {
+    await open(JAVASCRIPT);
+    await run(page);
+    const steps = await lastStep(page);
+    await seek(page, 12);
+    await choose(page, process(page, 'C'), 'Crash here');
+    await stage(page).getByRole('button', { name: /^Process C, .*(down|crashed)/ }).waitFor();
+    assert.equal(await step(page), 13);
+    await seek(page, await lastStep(page));
+    await stage(page).getByText(/blocked/i).first().waitFor();
+    await page.keyboard.press('Control+z');
+    await eventually(async () => assert.equal(await lastStep(page), steps));
+  }, STILL);
+
+  test('output is shown as text, and an exception at its line', async ({ page, open }) => {
+    await open(JAVASCRIPT);
+    const { source, line } = insert(EXAMPLE, ON_START, "console.log('<b>hello</b>'); this.missing.add(1);");
+    await setSource(page, source);
+    await run(page);
+    await page.getByRole('group', { name: 'Output' }).getByText('<b>hello</b>').waitFor();
+    await error(page).getByText(/TypeError/).waitFor();
+    await assertAccessible(page);
+    await button(page, `Go to line ${line}`).click();
+    assert.match(await selection(page), /this\.missing\.add/);
+  }, STILL);
+
+  test('an endless loop is stopped, by the user or by the runner, and the source survives', async ({ page, open }) => {
+    await open(JAVASCRIPT);
+    const { source } = insert(EXAMPLE, ON_START, 'for (;;);');
+    await setSource(page, source);
+    await button(page, 'Check').click();
+    await button(page, 'Stop').click();
+    await check(page).getByText('The check was stopped, so it has no result.').waitFor();
+    await button(page, 'Run').click();
+    await error(page).getByText(/loop/).waitFor();
+    await page.reload();
+    await showsSource(page, source);
+  }, STILL);
+
+  test('a file is saved and opened, and the code that it replaces is backed up', async ({ page, open }) => {
+    await open(JAVASCRIPT);
+    await setSource(page, FORGETFUL);
+    await button(page, 'Files').click();
+    assert.deepEqual(await download(page, button(page, 'Save as main.mjs')), { name: 'main.mjs', text: FORGETFUL });
+    const input = page.getByLabel('Open a program or a recorded run');
+    await input.setInputFiles(file('main.py', 'pass'));
+    await page.getByText(/^main.py is written in Python/).waitFor();
+    await input.setInputFiles(file('big.mjs', ' '.repeat(65_537)));
+    await page.getByText(/^big.mjs is larger than 64 KiB/).waitFor();
+    await input.setInputFiles(file('other.mjs', '// other\r\n'));
+    await showsSource(page, '// other\n');
+    await page.reload();
+    await restoreBackup(page);
+    await showsSource(page, FORGETFUL);
+  }, STILL);
+
+  test('two tabs do not overwrite each other', async ({ page, open, context, url }) => {
+    await open(JAVASCRIPT);
+    await showsSource(page, EXAMPLE);
+    const other = await context.newPage();
+    await other.goto(url + JAVASCRIPT);
+    await setSource(other, '// from the other tab');
+    await page.waitForFunction(() => localStorage.getItem('coordinator-program-javascript'));
+    await setSource(page, '// from this tab');
+    await restoreBackup(page);
+    await showsSource(page, '// from the other tab');
+  }, STILL);
+
+  test('Python is downloaded only on request, and then runs', async ({ page, open }) => {
+    const requests = [];
+    page.on('request', (request) => requests.push(request.url()));
+    await open('lab.html#/program/python');
+    await showsSource(page, EXAMPLES.python);
+    const start = page.getByRole('button', { name: /^Download Python \(\d+\.\d MB\)$/ });
+    await start.waitFor();
+    assert.ok(await button(page, 'Run').isDisabled());
+    assert.deepEqual(requests.filter((url) => /pyodide|stdlib/.test(url)), []);
+    await start.click();
+    await run(page);
+    await eventually(async () => assert.match(await actingLine(page), /self/));
+    await page.reload();
+    await eventually(async () => assert.ok(await button(page, 'Run').isEnabled()));
+  }, STILL);
+});
+
+suite('recordings', (test) => {
+  test('a recording runs no code until it is copied, and the copy backs up saved work', async ({ page, open, browserContext, url }) => {
+    const shared = await recording(page, open);
+    const reader = await (await browserContext()).newPage();
+    await reader.goto(url + JAVASCRIPT);
+    await setSource(reader, '// my own work');
+    await reader.goto('about:blank');
+    const requests = [];
+    reader.on('request', (request) => requests.push(request.url()));
+    await reader.goto(shared);
+    await reader.getByText(/^This is a recorded run/).waitFor();
+    await showsSource(reader, EXAMPLE);
+    assert.equal(await editor(reader).getAttribute('aria-readonly'), 'true');
+    await check(reader).getByText(/cannot be checked/).waitFor();
+    await assertAccessible(reader);
+    const steps = await lastStep(reader);
+    await seek(reader, 12);
+    assert.ok(await actingLine(reader));
+    await choose(reader, process(reader, 'C'), 'Crash here');
+    await stage(reader).getByText(/^This recording does not cover that change/).waitFor();
+    assert.equal(await lastStep(reader), steps);
+    assert.deepEqual(requests.filter((it) => it.includes('runner')), []);
+
+    await button(reader, 'Edit a copy').click();
+    await reader.getByText(/^Your previous code is saved under Files/).waitFor();
+    assert.equal(await fragment(reader), '#/program/javascript');
+    await choose(reader, process(reader, 'C'), 'Crash here');
+    await eventually(async () => assert.notEqual(await lastStep(reader), steps));
+    await restoreBackup(reader);
+    await showsSource(reader, '// my own work');
+  }, STILL);
+
+  test('a recording opens from every page and from a file', async ({ page, open }) => {
+    const shared = await recording(page, open);
+    const code = shared.split('#/lab/')[1];
+    const isOpen = () => page.getByText(/^This is a recorded run/).waitFor();
+    await button(page, 'Export').click();
+    const { text } = await download(page, page.getByRole('button', { name: /JSON/ }).first());
+    await page.getByLabel('Open a program or a recorded run').setInputFiles(file('run.json', text));
+    await isOpen();
+    for (const url of [`#/play/${code}`, `#/check/${code}?crashes=1`]) {
+      await open(url);
+      await isOpen();
+    }
+    for (const [url, pasted] of [['lab.html', shared], ['compare.html', shared], ['#/play/2pc-commit', text]]) {
+      await open(url);
+      await eventually(async () => {
+        if (!(await fragment(page)).startsWith('#/lab/')) await paste(page, pasted);
+        assert.match(await fragment(page), /^#\/lab\//);
+      });
+      await isOpen();
+    }
+    await open(`embed.html#/embed/${code}`);
+    await page.getByRole('heading', { name: /^Two-phase commit \(recorded\)/ }).waitFor();
+
+    const cutOff = { ...JSON.parse(text), votes: ['no', 'yes', 'yes'] };
+    await open(JAVASCRIPT);
+    await page.getByLabel('Open a program or a recorded run').setInputFiles(file('run.json', JSON.stringify(cutOff)));
+    await page.getByText(/its recording does not cover its votes and faults/).waitFor();
+  }, STILL);
+
+  test('Compare shows a recording, and refuses what it does not cover', async ({ page, open }) => {
+    await recording(page, open);
+    const url = await link(page, 'Compare this run').getAttribute('href');
+    await open(url);
+    const [recorded, builtIn] = [page.locator('.pane').first(), page.locator('.pane').last()];
+    assert.equal(await recorded.getAttribute('aria-label'), 'Two-phase commit (recorded)');
+    await page.getByText(/cannot be searched or simulated with random faults/).waitFor();
+    for (const pane of [recorded, builtIn]) {
+      await page.getByRole('slider').fill('3');
+      await choose(page, pane.getByRole('button', { name: /^Process C, / }), 'Crash here');
+      await page.getByRole('alert').getByText(/^A recording does not cover that change/).waitFor();
+      assert.ok(await button(page, 'Undo').isDisabled());
+    }
+    await open(`compare.html#/compare/2pc-coordinator-crash,${url.split('#/compare/')[1]}`);
+    await page.getByRole('alert').getByText(/its recording does not cover the faults of this comparison/).waitFor();
+  }, STILL);
+});

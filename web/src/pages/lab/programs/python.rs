@@ -1,0 +1,94 @@
+//! The download of Python, which starts only on request.
+
+use coordinator_learn::solution::Language;
+use wasm_bindgen_futures::spawn_local;
+use yew::prelude::*;
+
+use super::{Store, dispatching, state::Action};
+use crate::platform::{focus, runner};
+
+/// The state of the download.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Python {
+    /// Python is not needed, or the cache has not been read yet.
+    Unknown,
+    /// The download has this many bytes. The last attempt may have failed.
+    Missing(u32, Option<String>),
+    /// The number of bytes loaded, and the total.
+    Loading(u32, u32),
+    Ready,
+}
+
+/// Checks whether Python is needed and cached, and starts the engine in the background.
+#[hook]
+pub(super) fn use_engine(state: &Store) {
+    let dispatch = state.dispatcher();
+    use_effect_with(state.slot().map(|slot| slot.language), move |language| {
+        let Some(language) = *language else { return };
+        spawn_local(async move {
+            if language == Language::Python {
+                dispatch.dispatch(match runner::python_status().await {
+                    Ok(status) if status.cached => Action::Python(Python::Ready),
+                    Ok(status) => Action::Python(Python::Missing(status.bytes, None)),
+                    Err(error) => Action::Say(error.message.into()),
+                });
+            }
+            runner::prepare(language).await;
+        });
+    });
+    // The download button has gone, and the Run button is the next step.
+    let was_loading = use_mut_ref(|| false);
+    use_effect_with(state.python.clone(), move |python| {
+        if was_loading.replace(matches!(python, Python::Loading(..))) && focus::is_lost() {
+            let _ = focus::give_first(".python-download button")
+                || focus::give_first(".run-button:enabled");
+        }
+    });
+}
+
+/// Renders the download button or its progress. It is empty once Python is ready.
+pub(super) fn download(state: &Store) -> Html {
+    match &state.python {
+        Python::Unknown | Python::Ready => html! {},
+        Python::Missing(bytes, error) => html! {
+            <div class="told python-download">
+                if let Some(error) = error {
+                    <p role="alert">{ error }</p>
+                } else {
+                    <p>{ "To run and check Python in this browser, download it once. It then works offline." }</p>
+                }
+                <button type="button" class="primary" onclick={start(state, *bytes)}>
+                    { format!("Download Python ({} MB)", megabytes(*bytes)) }
+                </button>
+            </div>
+        },
+        Python::Loading(loaded, total) => html! {
+            <div class="told python-download">
+                <p>{ format!("Downloading Python: {} of {} MB", megabytes(*loaded), megabytes(*total)) }</p>
+                <progress aria-label="Python download" value={loaded.to_string()} max={total.to_string()} />
+            </div>
+        },
+    }
+}
+
+fn start(state: &Store, bytes: u32) -> Callback<MouseEvent> {
+    let set = dispatching(state, Action::Python);
+    Callback::from(move |_| {
+        let set = set.clone();
+        set.emit(Python::Loading(0, bytes));
+        spawn_local(async move {
+            let on_progress = set.reform(|(loaded, total)| Python::Loading(loaded, total));
+            let result = runner::download_python(on_progress).await;
+            set.emit(result.map_or_else(
+                |error| Python::Missing(bytes, Some(error.message)),
+                |()| Python::Ready,
+            ));
+            runner::prepare(Language::Python).await;
+        });
+    })
+}
+
+fn megabytes(bytes: u32) -> String {
+    let tenths = bytes.div_ceil(100_000);
+    format!("{}.{}", tenths / 10, tenths % 10)
+}

@@ -1,0 +1,379 @@
+//! The state, actions and reducer of the view for programs.
+
+use std::rc::Rc;
+
+use coordinator_core::{
+    explore::SearchSettings,
+    protocol::{ProgramSource, ProtocolFamily},
+    report::CaseReport,
+    scenario::Link,
+};
+use coordinator_learn::{
+    program_task::ProgramTask,
+    solution::{Language, Slot},
+};
+use coordinator_worker::messages::Checked;
+use yew::Reducible;
+
+use super::{
+    Content,
+    document::{Document, Status},
+    material::Material,
+    outcome::TaskReport,
+    python::Python,
+};
+use crate::{
+    pages::lab::state::{Part, first_settings},
+    platform::runner::{Error, Progress},
+    run::store::{Action as RunAction, State as RunState},
+};
+pub(super) use played::Played;
+
+mod played;
+
+/// The maximum number of printed lines that are shown.
+pub(super) const MAX_OUTPUT: usize = 500;
+
+/// The state of the view.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct State {
+    /// The user's program, or `None` if a recording is open.
+    pub(super) document: Option<Document>,
+    /// The task or example, or `None` while it loads.
+    pub(super) material: Option<Result<Material, String>>,
+    /// Whether the editor shows the model answer. The user's program is unaffected.
+    pub(super) shows_answer: bool,
+    /// Whether the baseline checks run on the user's earlier solution, if there is one.
+    pub(super) uses_own_baseline: bool,
+    pub(super) played: Option<Played>,
+    /// An edited run that needs replies that the recording lacks.
+    pub(super) wanted: Option<Rc<RunState>>,
+    pub(super) settings: SearchSettings,
+    pub(super) python: Python,
+    /// The request that the runner is working on.
+    pub(super) running: Option<(Work, Progress)>,
+    /// The work that was last stopped or failed.
+    pub(super) unfinished: Option<Work>,
+    pub(super) checked: Option<Of<Rc<CheckResult>>>,
+    pub(super) judged: Option<Of<Rc<TaskReport>>>,
+    pub(super) error: Option<Of<Error>>,
+    /// The lines that the last request printed.
+    pub(super) output: Rc<Vec<String>>,
+    pub(super) front: Part,
+    pub(super) notice: Option<Rc<str>>,
+}
+
+/// A value and the source that produced it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Of<T> {
+    pub(super) source: Rc<str>,
+    pub(super) value: T,
+}
+
+/// A kind of request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Work {
+    Run,
+    Check,
+}
+
+/// A finished model check.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct CheckResult {
+    pub(super) settings: SearchSettings,
+    pub(super) checked: Checked,
+    pub(super) cases: Vec<CaseReport>,
+}
+
+/// The result of a request.
+#[derive(Clone, Debug)]
+pub(super) enum Finished {
+    /// The link of a new run.
+    Run(String),
+    /// The link of the [wanted](State::wanted) run.
+    Edit(String),
+    Check(Rc<CheckResult>),
+    Task(Rc<TaskReport>),
+}
+
+/// An action in the view.
+#[derive(Clone, Debug)]
+pub(super) enum Action {
+    Loaded(Result<Material, String>),
+    /// Updates the source after an edit.
+    Type(String),
+    /// Replaces the source, and backs up the previous one.
+    Replace(Rc<str>),
+    DiscardUnreadable,
+    ShowAnswer(bool),
+    UseOwnBaseline(bool),
+    Python(Python),
+    Ask(SearchSettings),
+    Start(Work),
+    Progress(Progress),
+    Print(String),
+    /// Delivers the result of a request for a source.
+    Finish(Rc<str>, Result<Finished, Error>),
+    Stop,
+    /// Plays a run that a check found in a source.
+    Play(Of<String>),
+    Run(RunAction),
+    Front(Part),
+    Say(Rc<str>),
+    Hush,
+}
+
+impl State {
+    /// Loads the saved program, and replaces it if the content is a copy.
+    pub(super) fn new(content: &Content) -> Self {
+        let (slot, link) = match content {
+            Content::Saved(slot) => (Some(*slot), None),
+            Content::Recording(link) => (None, Some(link)),
+            Content::Copy(language, link) => {
+                (Some(Slot { task: None, language: *language }), Some(link))
+            }
+        };
+        let played = link.map(|link| Played::recorded(link));
+        let document = slot.map(Document::load);
+        let front = match &document {
+            None => Part::Run,
+            // A new task begins with its specification.
+            Some(it) if it.slot.task.is_some() && it.source.is_none() => Part::Check,
+            Some(_) => Part::Editor,
+        };
+        let mut state = Self {
+            document,
+            material: None,
+            shows_answer: false,
+            uses_own_baseline: true,
+            settings: first_settings(
+                played.as_ref().map_or(ProtocolFamily::AtomicCommit, Played::family),
+            ),
+            front,
+            played,
+            wanted: None,
+            python: Python::Unknown,
+            running: None,
+            unfinished: None,
+            checked: None,
+            judged: None,
+            error: None,
+            output: Rc::default(),
+            notice: None,
+        };
+        if let Some(played) = state.played.clone() {
+            state.replace(&played.source);
+        }
+        state
+    }
+
+    pub(super) fn slot(&self) -> Option<Slot> {
+        self.document.as_ref().map(|document| document.slot)
+    }
+
+    pub(super) const fn task(&self) -> Option<&Rc<ProgramTask>> {
+        match &self.material {
+            Some(Ok(Material::Task(task))) => Some(task),
+            _ => None,
+        }
+    }
+
+    /// Returns the source file in the recording of the current run.
+    pub(super) fn recorded_source(&self) -> Option<&ProgramSource> {
+        self.played.as_ref()?.state.run.scenario().program.as_ref()?.source()
+    }
+
+    /// Returns the language, unless it is one that cannot run in the browser.
+    pub(super) fn language(&self) -> Option<Language> {
+        let recorded = || Language::of(&self.recorded_source()?.language);
+        self.slot().map(|slot| slot.language).or_else(recorded)
+    }
+
+    /// Returns the source in the editor.
+    pub(super) fn source(&self) -> Option<Rc<str>> {
+        match (&self.document, self.task().filter(|_| self.shows_answer)) {
+            (Some(document), Some(task)) => Some(task.answer.get(document.slot.language).into()),
+            (Some(document), None) => document.source.clone(),
+            (None, _) => {
+                self.recorded_source().and(self.played.as_ref()).map(|it| it.source.clone())
+            }
+        }
+    }
+
+    /// Returns whether the editor shows `source`.
+    pub(super) fn is_current(&self, source: &str) -> bool {
+        self.source().unwrap_or_default().as_ref() == source
+    }
+
+    pub(super) const fn is_read_only(&self) -> bool {
+        self.document.is_none() || self.shows_answer
+    }
+
+    /// Returns whether the source may be sent to the runner. That of a recording may not.
+    pub(super) fn can_run(&self) -> bool {
+        let has_engine =
+            |slot: Slot| slot.language != Language::Python || self.python == Python::Ready;
+        self.slot().is_some_and(has_engine) && self.source().is_some()
+    }
+
+    /// Returns the progress of the current request if it is of this kind.
+    pub(super) fn progress(&self, work: Work) -> Option<Progress> {
+        self.running.filter(|(running, _)| *running == work).map(|(_, progress)| progress)
+    }
+
+    pub(super) fn title(&self) -> String {
+        match (self.task(), self.slot(), &self.played) {
+            (Some(task), ..) => format!("Task {}: {}", task.number, task.title),
+            (None, Some(slot), _) => slot.language.name().into(),
+            (None, None, played) => {
+                format!("{} (recorded)", played.as_ref().map_or("", |it| it.state.run.name()))
+            }
+        }
+    }
+
+    fn replace(&mut self, source: &str) {
+        let Some(document) = &mut self.document else { return };
+        if document.status == Status::TooLarge {
+            self.notice = Some(
+                "Your code is too large to back up, so it was not replaced. Shorten it first."
+                    .into(),
+            );
+            return;
+        }
+        let starter = self.material.as_ref().and_then(|material| material.as_ref().ok());
+        // The starter can always be restored, so it need not displace a backup.
+        if starter.is_some_and(|it| it.starter(document.slot.language) == document.solution.source)
+        {
+            Rc::make_mut(&mut document.solution).source.clear();
+        }
+        self.shows_answer = false;
+        self.front = Part::Editor;
+        self.notice = document
+            .replace(source)
+            .then(|| "Your previous code is saved under Files, in “Earlier versions”.".into());
+    }
+
+    fn load(&mut self, material: Result<Material, String>) {
+        match (&material, &mut self.document) {
+            (Ok(material), Some(document)) if document.source.is_none() => {
+                document.source = Some(material.starter(document.slot.language).into());
+            }
+            (Err(why), Some(document)) if document.source.is_some() => {
+                self.notice = Some(why.as_str().into());
+            }
+            _ => {}
+        }
+        self.material = Some(material);
+    }
+
+    fn finish(&mut self, source: Rc<str>, result: Result<Finished, Error>) {
+        let work = self.running.take().map(|(work, _)| work);
+        let wanted = self.wanted.take();
+        let shown = result.and_then(|finished| match finished {
+            Finished::Run(link) => {
+                self.front = Part::Run;
+                self.play(source.clone(), &link)
+            }
+            Finished::Edit(link) => self.complete_edit(wanted.as_deref(), &link),
+            Finished::Check(value) => {
+                let link = value.checked.report.link.clone();
+                self.checked = Some(Of { source: source.clone(), value });
+                link.map_or(Ok(()), |link| self.play(source.clone(), &link))
+            }
+            Finished::Task(value) => self.judge(&Of { source: source.clone(), value }),
+        });
+        if let Err(value) = shown {
+            self.error = Some(Of { source, value });
+            self.unfinished = work;
+            self.front = Part::Editor;
+        }
+    }
+
+    fn judge(&mut self, judged: &Of<Rc<TaskReport>>) -> Result<(), Error> {
+        let answer = self.task().zip(self.language()).map(|(task, it)| task.answer.get(it));
+        let own = self.document.as_ref().and_then(|document| document.source.as_ref());
+        let is_answer = answer == Some(&*judged.source) && own != Some(&judged.source);
+        if let Some(document) =
+            self.document.as_mut().filter(|_| judged.value.passed() && !is_answer)
+        {
+            document.pass();
+        }
+        self.judged = Some(judged.clone());
+        judged.value.run().map_or(Ok(()), |link| self.play(judged.source.clone(), link))
+    }
+
+    fn start(&mut self, work: Work) {
+        self.running = Some((work, Progress::default()));
+        (self.error, self.unfinished, self.notice) = (None, None, None);
+        self.output = Rc::default();
+        if work == Work::Check {
+            (self.checked, self.judged, self.wanted) = (None, None, None);
+        }
+    }
+
+    /// Returns the URL of the run and the sentence that confirms that it was copied.
+    ///
+    /// # Errors
+    /// If there is no run, or it is too long for a link.
+    pub(super) fn share(&self) -> Result<(String, &'static str), &'static str> {
+        let played = self.played.as_ref().ok_or("Run the program first. A link contains a run.")?;
+        let link: Link = played.state.link();
+        let url = crate::routes::lab::of(&link)
+            .ok_or("This run is too long for a link. Use Export to save it as a file.")?;
+        let confirmation = match (self.recorded_source(), self.is_current(&played.source)) {
+            (None, _) => {
+                "Copied a link to a recording of this run. It contains the program’s states, but not its source."
+            }
+            (Some(_), true) => {
+                "Copied a link to a recording of this run. The link contains the program’s source."
+            }
+            (Some(_), false) => {
+                "Copied a link to a recording of this run. The link contains the source that was run, which differs from the source in the editor."
+            }
+        };
+        Ok((url, confirmation))
+    }
+}
+
+impl Reducible for State {
+    type Action = Action;
+
+    fn reduce(self: Rc<Self>, action: Action) -> Rc<Self> {
+        let mut next = (*self).clone();
+        match action {
+            Action::Loaded(material) => next.load(material),
+            Action::Type(_) if next.is_read_only() => {}
+            Action::Type(text) => next.document.iter_mut().for_each(|it| it.edit(&text)),
+            Action::Replace(source) => next.replace(&source),
+            Action::DiscardUnreadable => {
+                next.document.iter_mut().for_each(Document::discard_unreadable);
+            }
+            Action::ShowAnswer(shown) => (next.shows_answer, next.front) = (shown, Part::Editor),
+            Action::UseOwnBaseline(is_used) => next.uses_own_baseline = is_used,
+            Action::Python(python) => next.python = python,
+            Action::Ask(settings) => next.settings = settings,
+            Action::Start(work) => next.start(work),
+            Action::Progress(progress) => {
+                next.running = next.running.map(|(work, _)| (work, progress));
+            }
+            Action::Print(line) if next.output.len() < MAX_OUTPUT => {
+                Rc::make_mut(&mut next.output).push(line);
+            }
+            Action::Print(_) => return self,
+            Action::Finish(source, result) => next.finish(source, result),
+            Action::Stop => {
+                next.unfinished = next.running.take().map(|(work, _)| work);
+                next.wanted = None;
+            }
+            Action::Play(Of { source, value }) => {
+                next.front = Part::Run;
+                next.notice = next.play(source, &value).err().map(|error| error.message.into());
+            }
+            Action::Run(action) => next.act(action),
+            Action::Front(part) => next.front = part,
+            Action::Say(words) => next.notice = Some(words),
+            Action::Hush => next.notice = None,
+        }
+        if next == *self { self } else { Rc::new(next) }
+    }
+}

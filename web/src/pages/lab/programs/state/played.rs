@@ -1,0 +1,179 @@
+//! The run on screen, and edits that its recording does not cover.
+
+use std::rc::Rc;
+
+use coordinator_core::{
+    analysis::narrate,
+    event::Event,
+    protocol::{Note, ProtocolFamily},
+    scenario::Link,
+    simulate::is_recorded,
+};
+use yew::Reducible;
+
+use super::State;
+use crate::{
+    pages::lab::{
+        programs::inspector,
+        state::{reset_for, shown_at},
+    },
+    platform::{media::reduced_motion, runner::Error},
+    routes,
+    run::{
+        model::{labels, run::Run},
+        store::{Action as RunAction, Acts, Notice, State as RunState},
+    },
+};
+
+/// A run and the source that produced it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(in super::super) struct Played {
+    pub(in super::super) state: Rc<RunState>,
+    /// Empty for a recording without its source.
+    pub(in super::super) source: Rc<str>,
+}
+
+impl Played {
+    fn new(link: &Link, source: Rc<str>) -> Self {
+        Self {
+            state: Rc::new(RunState { acts: Some(Acts::UNGUARDED), ..RunState::new(link) }),
+            source,
+        }
+    }
+
+    /// Opens a recording at the link's step, or else at its violation or end.
+    pub(super) fn recorded(link: &Link) -> Self {
+        let source = link.scenario.program.as_ref().and_then(|program| program.source());
+        let mut played =
+            Self::new(link, source.map_or("", |it| &it.text).replace("\r\n", "\n").into());
+        if link.cursor.is_none() {
+            let state = Rc::make_mut(&mut played.state);
+            state.cursor = shown_at(&state.run);
+            state.furthest = state.cursor;
+        }
+        played
+    }
+
+    pub(super) fn family(&self) -> ProtocolFamily {
+        self.state.run.scenario().info().family
+    }
+
+    fn apply(&mut self, action: RunAction) {
+        self.state = self.state.clone().reduce(action);
+    }
+
+    /// Returns the first exception in the run, if any.
+    fn exception(&self) -> Option<Error> {
+        let trace = &self.state.run.trace;
+        trace.events_until(trace.len()).iter().find_map(|event| {
+            let Event::Noted { note: Note::Broken { line, .. }, .. } = event else { return None };
+            Some(Error {
+                message: narrate::sentence(trace, event)?,
+                line: Some(*line).filter(|line| *line > 0),
+            })
+        })
+    }
+}
+
+/// Parses a link from the runner.
+fn parse(link: &str) -> Result<Link, Error> {
+    routes::lab::playable(link).map_err(|why| Error::new(labels::sentence(&why)))
+}
+
+impl State {
+    /// Plays a run from its start. With reduced motion, it opens at its violation or end.
+    pub(super) fn play(&mut self, source: Rc<str>, link: &str) -> Result<(), Error> {
+        let link = parse(link)?;
+        let mut played = Played::new(&link, source);
+        let before = self.played.take();
+        if played.family() != before.as_ref().map_or(ProtocolFamily::AtomicCommit, Played::family)
+            && self.checked.is_none()
+        {
+            reset_for(played.family(), &mut self.settings);
+        }
+        if let Some(before) = before {
+            Rc::make_mut(&mut played.state).speed = before.state.speed;
+        }
+        if reduced_motion() {
+            played
+                .apply(RunAction::Seek(link.cursor.unwrap_or_else(|| shown_at(&played.state.run))));
+        } else {
+            played.apply(RunAction::Seek(0));
+            played.apply(RunAction::Play);
+        }
+        self.played = Some(played);
+        Ok(())
+    }
+
+    /// Applies an action to the run. An edit that needs more replies waits for the runner, or is refused.
+    pub(super) fn act(&mut self, action: RunAction) {
+        let refusal = self.refusal();
+        let Some(played) = &mut self.played else { return };
+        let after = played.state.clone().reduce(action);
+        if Rc::ptr_eq(&after.run, &played.state.run) || is_recorded(after.run.scenario()) {
+            played.state = after;
+            return;
+        }
+        played.apply(RunAction::Pause);
+        played.apply(RunAction::CloseMenu);
+        match refusal {
+            Some(why) => played.apply(RunAction::Complain(why.into())),
+            None => self.wanted = Some(after),
+        }
+    }
+
+    /// Explains why the runner cannot simulate an edited run now.
+    fn refusal(&self) -> Option<&'static str> {
+        Some(match (&self.document, self.language()) {
+            (None, Some(_)) => {
+                "This recording does not cover that change. To play it, choose “Edit a copy”, which lets the code run."
+            }
+            (None, None) => {
+                "This recording does not cover that change. To play it, run the program with `coordinator program run`."
+            }
+            _ if !self.can_run() => "Download Python to make this change.",
+            _ if self.running.is_some() || self.wanted.is_some() => {
+                "The program is busy. Wait for it to finish or stop it, then try again."
+            }
+            _ => return None,
+        })
+    }
+
+    /// Shows an edited run now that the runner has recorded it. The undo history is kept.
+    pub(super) fn complete_edit(
+        &mut self,
+        wanted: Option<&RunState>,
+        link: &str,
+    ) -> Result<(), Error> {
+        let (Some(played), Some(wanted)) = (&mut self.played, wanted) else { return Ok(()) };
+        let run = Run::of(&parse(link)?.scenario);
+        let cursor = wanted.cursor.min(run.end());
+        let notice = narrate::without_effect(&run.trace).into_iter().collect::<Vec<_>>().join(" ");
+        let notice = (!notice.is_empty()).then(|| Notice::that_stays(notice));
+        played.state = Rc::new(RunState {
+            run: Rc::new(run),
+            cursor,
+            furthest: cursor,
+            notice,
+            ..wanted.clone()
+        });
+        Ok(())
+    }
+
+    /// Returns the run if it belongs to the source in the editor.
+    pub(in super::super) fn current_run(&self) -> Option<&Played> {
+        self.played.as_ref().filter(|played| self.is_current(&played.source))
+    }
+
+    /// Returns the one-based line to highlight.
+    pub(in super::super) fn acting_line(&self) -> Option<u32> {
+        let state = &self.current_run()?.state;
+        inspector::acting_line(&state.run.trace, state.cursor)
+    }
+
+    /// Returns the error of the last request, or else the run's exception, if the source has not changed since.
+    pub(in super::super) fn current_error(&self) -> Option<Error> {
+        let error = self.error.as_ref().filter(|error| self.is_current(&error.source));
+        error.map(|error| error.value.clone()).or_else(|| self.current_run()?.exception())
+    }
+}

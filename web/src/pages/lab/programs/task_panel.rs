@@ -1,0 +1,145 @@
+//! The panel of the open task: its specification, checks and hints.
+
+use std::rc::Rc;
+
+use coordinator_learn::{blocks::Hint, program_task::ProgramTask, solution::Language};
+use yew::prelude::*;
+
+use super::{
+    Store,
+    check::{on_submit, pending, start_button},
+    jobs::{Jobs, own_baseline, saved_solution},
+    on,
+    outcome::CheckOutcome,
+    state::Action,
+    task_result::{requirements, summary, with_code},
+};
+use crate::{platform::focus, routes, widgets::rich_text::rich};
+
+/// The properties of the [`TaskPanel`].
+#[derive(Clone, PartialEq, Properties)]
+pub(super) struct TaskPanelProps {
+    pub(super) state: Store,
+    pub(super) task: Rc<ProgramTask>,
+    pub(super) jobs: Jobs,
+}
+
+/// The failed check and its cause.
+type Topic = (String, Option<String>);
+
+fn topic(failure: &CheckOutcome) -> Topic {
+    (failure.name.clone(), failure.because.clone())
+}
+
+/// Renders the open task.
+#[component]
+pub(super) fn TaskPanel(props: &TaskPanelProps) -> Html {
+    let TaskPanelProps { state, task, jobs } = props;
+    let language = state.language().unwrap_or(Language::JavaScript);
+    let revealed = use_state_eq(|| (None::<Topic>, 0));
+    let earlier = use_memo((), |()| {
+        task.continues.zip(task.continues.and_then(|it| saved_solution(it, language)))
+    });
+    let has_baseline = *use_memo((), |()| own_baseline(state).is_some());
+    let failure = state.judged.as_ref().and_then(|judged| judged.value.failure());
+    let hints: Vec<&str> = failure.iter().flat_map(|it| &it.hints).flat_map(Hint::rungs).collect();
+    let count = if revealed.0 == failure.map(topic) { revealed.1 } else { 0 };
+    // The panel scrolls, and a result or hint may appear below its visible part.
+    use_effect_with((state.judged.clone(), count), |(judged, count)| {
+        if judged.is_some() {
+            focus::show_first(if *count > 0 {
+                ".hints > :last-child"
+            } else {
+                ".lab-check .verdict"
+            });
+        }
+    });
+    let reveal = {
+        let (revealed, topic) = (revealed.setter(), failure.map(topic));
+        Callback::from(move |_: MouseEvent| revealed.set((topic.clone(), count + 1)))
+    };
+    let judge = {
+        let task = task.clone();
+        on_submit(state, jobs, move |jobs, state| jobs.judge(state, task.clone()))
+    };
+    let solution = state.document.as_ref().map(|document| &*document.solution);
+    let is_new = solution.is_some_and(|it| it.source.is_empty());
+    html! {
+        <>
+            <header class="stage-head">
+                <h2>{ state.title() }</h2>
+                if solution.is_some_and(|it| it.passed) {
+                    <span class="task-passed" title="A version of your solution has passed every check">{ "✓ Solved" }</span>
+                }
+                <a href={routes::program::lesson(&task.page)}>{ "Lesson" }</a>
+            </header>
+            if let Some((number, source)) = (*earlier).clone().filter(|_| is_new) {
+                <p class="welcome">
+                    { format!("This task builds on task {number}. ") }
+                    <button type="button" class="plain" onclick={on(state, Action::Replace(source))}>{ carry_label(number) }</button>
+                </p>
+            }
+            <details open={state.played.is_none() && state.judged.is_none()}>
+                <summary>{ "Specification" }</summary>
+                <div class="purpose">{ rich(&task.specification) }</div>
+            </details>
+            <form class="task-actions" onsubmit={judge}>
+                { start_button(state, if state.shows_answer { "Check the model answer" } else { "Check my solution" }) }
+                if !hints.is_empty() {
+                    <button type="button" aria-disabled={(count >= hints.len()).to_string()} onclick={reveal}>
+                        { hint_label(count, hints.len()) }
+                    </button>
+                }
+                { task.baseline.filter(|_| has_baseline).map(|number| baseline_switch(state, number)) }
+            </form>
+            <div class="verdict" role="status">{ pending(state).unwrap_or_else(|| summary(state)) }</div>
+            <ol class="hints" aria-label="Hints" aria-live="polite">
+                for hint in hints.iter().take(count) {
+                    <li>{ with_code(hint) }</li>
+                }
+            </ol>
+            { requirements(state, task) }
+            { sources(state, task.starter.get(language), (*earlier).clone().filter(|_| !is_new)) }
+        </>
+    }
+}
+
+const fn hint_label(revealed: usize, total: usize) -> &'static str {
+    match revealed {
+        0 => "Show a hint",
+        _ if revealed < total => "Another hint",
+        _ => "No more hints",
+    }
+}
+
+fn carry_label(task: u8) -> String {
+    format!("Start from my solution of task {task}")
+}
+
+/// Renders the choice of the program for the baseline checks, so that an unfinished earlier task blocks nobody.
+fn baseline_switch(state: &Store, task: u8) -> Html {
+    let checked = state.uses_own_baseline;
+    html! {
+        <label class="own-baseline">
+            <input type="checkbox" {checked} onchange={on(state, Action::UseOwnBaseline(!checked))} />
+            { format!("Use my solution of task {task} as the baseline") }
+        </label>
+    }
+}
+
+/// Renders the controls that load other code. They take two clicks, to prevent accidental spoilers.
+fn sources(state: &Store, starter: &str, earlier: Option<(u8, Rc<str>)>) -> Html {
+    html! {
+        <details>
+            <summary>{ "Start over, or see the model answer" }</summary>
+            <p class="about">{ "When you start over, your code is saved under Files. The model answer does not replace your code." }</p>
+            <div class="actions">
+                <button type="button" onclick={on(state, Action::Replace(starter.into()))}>{ "Reset to the starter" }</button>
+                if let Some((number, source)) = earlier {
+                    <button type="button" onclick={on(state, Action::Replace(source))}>{ carry_label(number) }</button>
+                }
+                <button type="button" onclick={on(state, Action::ShowAnswer(true))}>{ "Show the model answer" }</button>
+            </div>
+        </details>
+    }
+}

@@ -1,0 +1,126 @@
+//! The results of a task's checks.
+
+use coordinator_learn::program_task::{ProgramTask, TaskCheck};
+use yew::prelude::*;
+
+use super::{
+    Store,
+    check::runs,
+    outcome::{Ruling, TaskReport},
+    state::{Of, Work},
+};
+use crate::{
+    routes,
+    run::model::labels,
+    widgets::{
+        controls::icon::{Icon, icon},
+        verdict_table::run_link,
+    },
+};
+
+/// Renders text in which backticks enclose code.
+pub(super) fn with_code(text: &str) -> Html {
+    let part = |(index, part): (usize, &str)| {
+        if index % 2 == 0 {
+            html! { part }
+        } else {
+            html! { <code>{ part }</code> }
+        }
+    };
+    html! { <span>{ for text.split('`').enumerate().map(part) }</span> }
+}
+
+/// Renders the task's checks. They show a result only while the source is unchanged.
+pub(super) fn requirements(state: &Store, task: &ProgramTask) -> Html {
+    html! {
+        <ol class="stage-checks" aria-label="Checks">
+            { for task.checks.iter().enumerate().map(|(index, check)| requirement(state, task, index, check)) }
+        </ol>
+    }
+}
+
+fn requirement(state: &Store, task: &ProgramTask, index: usize, check: &TaskCheck) -> Html {
+    let judged = state.judged.as_ref().filter(|judged| state.is_current(&judged.source));
+    let outcome = judged.and_then(|it| it.value.checks.iter().find(|it| it.name == check.name));
+    let is_running = state.progress(Work::Check).is_some_and(|it| it.check == Some(index));
+    let (class, shape, word) = match outcome.map(|outcome| outcome.result) {
+        Some(Ruling::Passed) => ("holds", Icon::Check, "Passed: "),
+        Some(Ruling::Failed) => ("fails", Icon::Cross, "Failed: "),
+        Some(Ruling::Inconclusive) => ("fails", Icon::Warning, "Inconclusive: "),
+        None if is_running => ("is-running", Icon::Play, "Checking: "),
+        Some(Ruling::Skipped) | None => ("open", Icon::Open, "Not checked yet: "),
+    };
+    // A task with a baseline is about what its checks find, such as the number of messages.
+    let finding = outcome.filter(|it| task.baseline.is_some() && it.result == Ruling::Passed);
+    let finding = finding.and_then(|outcome| outcome.why.as_ref());
+    let label = format!("Play the run of the check “{}”", check.name);
+    let link = judged.zip(outcome.and_then(|it| it.link.as_ref())).map(|(judged, link)| {
+        if check.baseline {
+            // The run belongs to another program, whose source is not in the editor.
+            html! { <a href={routes::of_any_run(link)} target="_blank" aria-label={label}>{ "Play the run" }</a> }
+        } else {
+            run_link(label, link, &runs(state, &judged.source))
+        }
+    });
+    html! {
+        <li key={index} {class}>
+            { icon(shape) }<span class="visually-hidden">{ word }</span>
+            <span>
+                if check.baseline {
+                    <em>{ "Baseline: " }</em>
+                }
+                { with_code(&check.say) }{ " " }{ link }
+                if let Some(why) = finding {
+                    <small>{ with_code(why) }</small>
+                }
+            </span>
+        </li>
+    }
+}
+
+/// Renders the overall result. A stale failure stays readable, because the user is fixing it.
+pub(super) fn summary(state: &Store) -> Html {
+    let Some(Of { source, value: report }) = &state.judged else {
+        return html! {
+            <p class="about">{ "The checks try every order of events and every combination of votes, and inject faults at each step." }</p>
+        };
+    };
+    let is_current = state.is_current(source);
+    html! {
+        <>
+            if is_current {
+                { headline(report, state.shows_answer) }
+            } else {
+                <p class="told">{ "The source has changed since this check. Check it again." }</p>
+            }
+            if let Some(why) = report.failure().and_then(|failure| failure.why.as_ref()) {
+                <p>{ (!is_current).then_some("Last failure: ") }{ with_code(&labels::sentence(why)) }</p>
+            }
+            if is_current && let Some(baseline) = &report.baseline {
+                <p>
+                    { baseline }{ " " }
+                    if let Some(url) = &report.comparison {
+                        <a href={url.clone()} target="_blank">{ "Compare the two runs" }</a>
+                    }
+                </p>
+            }
+        </>
+    }
+}
+
+fn headline(report: &TaskReport, is_answer: bool) -> Html {
+    let (class, shape, words) = match report.failure() {
+        None if report.passed() && is_answer => {
+            ("none", Icon::Check, "The model answer passes every check.")
+        }
+        None if report.passed() => ("none", Icon::Check, "Solved: every check passes."),
+        Some(check) if check.result == Ruling::Failed && check.baseline => {
+            ("found", Icon::Warning, "A baseline check failed.")
+        }
+        Some(check) if check.result == Ruling::Failed => {
+            ("found", Icon::Warning, "A check failed.")
+        }
+        _ => ("limit", Icon::Open, "A check was inconclusive."),
+    };
+    html! { <p class={classes!("answer", class)}>{ icon(shape) }<strong>{ words }</strong></p> }
+}
