@@ -7,12 +7,14 @@ import {
   selectedCompletion,
   startCompletion,
 } from '@codemirror/autocomplete';
-import { defaultKeymap, historyKeymap, indentLess, indentMore } from '@codemirror/commands';
-import { indentUnit } from '@codemirror/language';
+import { defaultKeymap, historyKeymap, indentLess, indentMore, insertNewlineAndIndent } from '@codemirror/commands';
+import { forceParsing, indentUnit } from '@codemirror/language';
 import { search, searchKeymap } from '@codemirror/search';
 import { EditorView, keymap } from '@codemirror/view';
 
 /** @typedef {import('@codemirror/state').EditorState} EditorState */
+
+const PARSE_TIMEOUT_MS = 1000;
 
 /**
  * Returns the key bindings. Tab indents, except directly after Escape, when it moves the focus.
@@ -45,7 +47,7 @@ export function keys(readOnly, hint) {
     keymap.of([
       { key: 'Tab', run: (view) => !leaves && (complete(view) || indent(view)), shift: (view) => !leaves && indentLess(view) },
       // No completion is selected at first, so that Enter can still end a line.
-      { key: 'Enter', run: acceptCompletion },
+      { key: 'Enter', run: (view) => acceptCompletion(view) || newLine(view) },
       { key: 'ArrowDown', run: moveCompletionSelection(true) },
       { key: 'ArrowUp', run: (view) => selectedCompletion(view.state) !== null && moveCompletionSelection(false)(view) },
       { key: 'Escape', run: closeCompletion },
@@ -74,6 +76,15 @@ function tabHint(leaves, state) {
 function complete(view) {
   if (!selectedCompletion(view.state)) moveCompletionSelection(true)(view);
   return acceptCompletion(view);
+}
+
+/**
+ * Starts an indented line. The indentation depends on the syntax tree, which may lag behind on a slow device.
+ * @param {EditorView} view
+ */
+function newLine(view) {
+  forceParsing(view, view.state.doc.length, PARSE_TIMEOUT_MS);
+  return insertNewlineAndIndent(view);
 }
 
 /**

@@ -1,6 +1,6 @@
 // Indentation, completion and highlighting for each language.
 import { autocompletion } from '@codemirror/autocomplete';
-import { indentService, indentUnit, syntaxHighlighting } from '@codemirror/language';
+import { indentService, indentUnit, syntaxHighlighting, syntaxTree } from '@codemirror/language';
 import { EditorState } from '@codemirror/state';
 import { tagHighlighter, tags } from '@lezer/highlight';
 
@@ -27,8 +27,15 @@ const highlighter = tagHighlighter([
 export function languageBasics(language, complete) {
   return [
     indentUnit.of(language === 'python' ? '    ' : '  '),
-    autocompletion({ defaultKeymap: false, selectOnOpen: false, icons: false, activateOnTypingDelay: 0, interactionDelay: 0 }),
-    language === 'lab' ? lab(complete) : syntaxHighlighting(highlighter),
+    autocompletion({
+      defaultKeymap: false,
+      selectOnOpen: false,
+      icons: false,
+      maxRenderedOptions: 6,
+      activateOnTypingDelay: 0,
+      interactionDelay: 0,
+    }),
+    language === 'lab' ? lab(complete) : [syntaxHighlighting(highlighter), members(language === 'python' ? 'self' : 'this')],
   ];
 }
 
@@ -40,6 +47,25 @@ export function loadLanguage(language) {
   if (language === 'python') return import('@codemirror/lang-python').then((pack) => pack.python());
   if (language === 'javascript') return import('@codemirror/lang-javascript').then((pack) => pack.javascript());
   return undefined;
+}
+
+/**
+ * Completes a method's receiver and those of its members that the source already uses. The language packs do neither.
+ * @param {'self' | 'this'} receiver
+ */
+function members(receiver) {
+  /** @type {import('@codemirror/autocomplete').CompletionSource} */
+  const autocomplete = (context) => {
+    const word = context.matchBefore(/[\w.]+/);
+    if (!word || /Comment|String/.test(syntaxTree(context.state).resolveInner(context.pos, -1).name)) return null;
+    if (receiver.startsWith(word.text)) return { from: word.from, options: [{ label: receiver, boost: 99 }] };
+    if (!word.text.startsWith(`${receiver}.`)) return null;
+    const uses = [...context.state.doc.toString().matchAll(new RegExp(`\\b${receiver}\\.(\\w+)`, 'g'))];
+    const names = new Set(uses.filter(({ index }) => index !== word.from).map(([, name]) => name));
+    return { from: word.from + receiver.length + 1, options: [...names].map((label) => ({ label })), validFor: /^\w*$/ };
+  };
+  const data = [{ autocomplete }];
+  return EditorState.languageData.of(() => data);
 }
 
 /** @param {Complete} complete */

@@ -66,7 +66,7 @@ export const theme = EditorView.theme({
     boxShadow: 'var(--shadow)',
     overflow: 'hidden',
   },
-  '.cm-tooltip.cm-tooltip-autocomplete > ul': { minWidth: '10em', maxHeight: '12em', fontFamily: 'inherit' },
+  '.cm-tooltip.cm-tooltip-autocomplete > ul': { minWidth: '10em', maxHeight: 'none', fontFamily: 'inherit' },
   '.cm-tooltip.cm-tooltip-autocomplete > ul > li': { padding: '2px var(--gap-2)', lineHeight: 'inherit' },
   '.cm-tooltip.cm-tooltip-autocomplete > ul > li:is(:hover, [aria-selected])': {
     background: 'var(--accent-soft)',
