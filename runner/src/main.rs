@@ -72,7 +72,10 @@ impl Run {
     }
 
     /// Returns the outcome as JSON, if the replies of the fresh instance are the same.
-    #[expect(clippy::needless_pass_by_value, reason = "wasm-bindgen cannot pass a slice of strings")]
+    #[expect(
+        clippy::needless_pass_by_value,
+        reason = "wasm-bindgen cannot pass a slice of strings"
+    )]
     pub fn finish(&self, replies: Vec<String>) -> Result<String, String> {
         serde_json::to_string(&self.job.finish(&replies).map_err(message)?).map_err(message)
     }

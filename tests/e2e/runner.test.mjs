@@ -20,7 +20,7 @@ const SYNTAX = {
     printed: "vote Set(1) { 'p1' }",
     flood: 'for (let i = 0; i < 5000; i += 1) console.info(i);',
     global: ['const voters = [];', "voters.push(1);\nthis.first = voters.length === 1;"],
-    foreign: "import fs from 'node:fs';",
+    foreign: "import helpers from './helpers.mjs';",
     leave: 'globalThis.left = true;\nsetTimeout(() => { for (;;); }, 500);',
     expectClean: "if (globalThis.left) throw new Error('not fresh');",
   },

@@ -25,8 +25,8 @@ const MAX_OUTCOME_LENGTH = 32 * 1024 * 1024;
 const MAX_PRINTED = { lines: 1_000, characters: 100_000 };
 /** WebAssembly memory never shrinks, so an engine that has grown beyond this is replaced. */
 const MAX_IDLE_BYTES = 128 * 1024 * 1024;
-/** With these seeds, Python iterates over small sets of process names in different orders. */
-const HASH_SEEDS = [2, 7];
+/** With these seeds, Pyodide iterates over small sets of process names in different orders. */
+const HASH_SEEDS = [1, 3];
 
 /** The engines of each language, and the end of its queue of runs. */
 const pools = {

@@ -14,6 +14,7 @@ use crate::tools;
 const REQUIREMENTS: &str = "tests/lint/requirements.txt";
 /// A copy of the requirements, written after a successful installation.
 const INSTALLED: &str = "installed-from.txt";
+const BROWSER_HOST: &str = "web/runner/sandbox/host.py";
 const GO_FILES: [&str; 2] = ["program/kits/go/2pc.go", "program/kits/go/coordinator.go"];
 
 /// Returns whether Python is 3.9 or newer and can create a virtual environment.
@@ -64,9 +65,12 @@ pub(crate) fn path() -> Result<OsString> {
 
 /// Lints and type-checks the Python, Go and Rust files. `tests/lint` covers JavaScript.
 pub(crate) fn lint(environment: &Environment) -> Result<()> {
-    let ruff = ["check", "--config", "tests/lint/ruff.toml", "program"];
+    let ruff = ["check", "--config", "tests/lint/ruff.toml", "program", BROWSER_HOST];
     run(environment.own(linter("ruff")?)?.args(ruff))?;
     let mypy = ["--config-file", "tests/lint/mypy.ini", "program/kits", "program/tasks"];
+    run(environment.own(linter("mypy")?)?.args(mypy))?;
+    // It runs only in Pyodide, and needs a newer Python than the kit does.
+    let mypy = ["--config-file", "tests/lint/mypy.ini", "--python-version=3.12", BROWSER_HOST];
     run(environment.own(linter("mypy")?)?.args(mypy))?;
 
     // gofmt succeeds even if it lists unformatted files.

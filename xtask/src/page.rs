@@ -3,6 +3,7 @@ mod editor;
 mod html;
 pub(crate) mod preview;
 mod release;
+mod runner;
 mod scripts;
 mod split;
 mod wasm;

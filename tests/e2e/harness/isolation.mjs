@@ -14,13 +14,17 @@ const CONTROL_WORKER = 'onmessage = async ({ data }) => postMessage(await (0, ev
 
 /** Runs in a worker. Requests `base` + the name of each probe, and returns the names. */
 async function probeNetwork(base) {
-  const failure = (target) => new Promise((resolve) => (target.onerror = () => resolve(target.close?.())));
-  const nested = (code) =>
+  // An object that is garbage collected reports nothing.
+  const kept = (globalThis.keptProbes = []);
+  const settled = (target) =>
     new Promise((resolve) => {
-      const script = `(async () => { ${code} })().catch(() => {}).then(() => postMessage(0))`;
-      const worker = new Worker(`data:text/javascript,${encodeURIComponent(script)}`);
-      worker.onmessage = worker.onerror = resolve;
+      kept.push(target);
+      target.onmessage = target.onerror = () => resolve(target.close?.());
     });
+  const nested = (code) => {
+    const script = `(async () => { ${code} })().catch(() => {}).then(() => postMessage(0))`;
+    return settled(new Worker(`data:text/javascript,${encodeURIComponent(script)}`));
+  };
   const probes = {
     fetch: (url) => fetch(url, { mode: 'no-cors' }),
     xhr(url) {
@@ -31,9 +35,9 @@ async function probeNetwork(base) {
     import: (url) => import(url),
     staticImport: (url) => nested(`await import('data:text/javascript,import "${url}"')`),
     importScripts: (url) => nested(`importScripts('${url}')`),
-    webSocket: (url) => failure(new WebSocket(url.replace('http', 'ws'))),
-    eventSource: (url) => failure(new EventSource(url)),
-    worker: (url) => failure(new Worker(url)),
+    webSocket: (url) => settled(new WebSocket(url.replace('http', 'ws'))),
+    eventSource: (url) => settled(new EventSource(url)),
+    worker: (url) => settled(new Worker(url)),
     nestedFetch: (url) => nested(`await fetch('${url}', { mode: 'no-cors' })`),
     font: (url) => new FontFace('probe', `url(${url})`).load(),
     // In WebKit, `add` never settles after a 404.
@@ -81,19 +85,22 @@ async function fillStorage(secret) {
 /** Runs in the page. Evaluates an expression in an ordinary worker. */
 const inOrdinaryWorker = (expression) =>
   new Promise((resolve) => {
-    const worker = new Worker('/control.js', { type: 'module' });
-    worker.onmessage = ({ data }) => resolve(data);
-    worker.postMessage(expression);
+    window.control = new Worker('/control.js', { type: 'module' });
+    window.control.onmessage = ({ data }) => resolve(data);
+    window.control.postMessage(expression);
   });
 
 /** Returns an expression that runs every probe, and resolves to their results as JSON. */
-const allProbes = (url, sender) =>
-  `Promise.all([(${probeNetwork})('${url}probe/${sender}/'), (${probeStorage})('${SECRET}', '${sender}')]).then(JSON.stringify)`;
+const allProbes = (url) =>
+  `Promise.all([(${probeNetwork})('${url}probe/program/'), (${probeStorage})('${SECRET}', 'program')]).then(JSON.stringify)`;
+
+/** The same for the control, whose requests the server confirms. Some never settle in WebKit, so none is awaited. */
+const controlProbes = (url) => `(${probeNetwork})('${url}probe/control/'), (${probeStorage})('${SECRET}', 'control')`;
 
 /** The ways to run the probes from a program. Each returns their results as JSON. */
 const PROGRAMS = {
   async javascript(evaluate, url) {
-    const source = `console.info(await ${allProbes(url, 'program')});\n${EXAMPLES.javascript}`;
+    const source = `console.info(await ${allProbes(url)});\n${EXAMPLES.javascript}`;
     const { error, printed } = await evaluate(executeInPage, { language: 'javascript', source, request: RUN });
     assert.equal(error, undefined);
     // Nothing that the probes left behind may affect the next program.
@@ -109,7 +116,7 @@ const PROGRAMS = {
       return printed;
     };
     await evaluate(downloadInPage);
-    const script = `globalThis.results ??= (${allProbes(url, 'program')}.then((json) => (globalThis.results = json)), '')`;
+    const script = `globalThis.results ??= (${allProbes(url)}.then((json) => (globalThis.results = json)), '')`;
     const code = `import js\nprint(js.eval(${JSON.stringify(script)}))`;
     return eventually(async () => {
       const [results] = await run(code);
@@ -142,7 +149,7 @@ export async function assertIsolated(context, language, { open, evaluate }) {
 
   // No worker has localStorage, so its control is the page.
   assert.deepEqual(await evaluate(probeStorage, SECRET), filled);
-  const [, foundByControl] = JSON.parse(await evaluate(inOrdinaryWorker, allProbes(url, 'control')));
+  const foundByControl = await evaluate(inOrdinaryWorker, controlProbes(url));
   assert.deepEqual(['localStorage', ...foundByControl], filled);
   // The control ran last, so anything that the program sent has arrived by now.
   const expected = probes.map((name) => `/probe/control/${name}`);

@@ -7,12 +7,14 @@ use std::thread;
 use anyhow::{Context, Result};
 
 use super::html::{self, POLICY, Pages};
-use super::{editor, source, wasm};
+use super::{editor, runner, source, wasm};
 use crate::environment::Environment;
 use crate::files::{self, built};
 use crate::process::run;
 
 const PROFILE: &str = "preview";
+const PACKAGES: [&str; 3] = ["coordinator-web", "coordinator-worker", runner::PACKAGE];
+/// The modules that start themselves. The runner's is started by its worker.
 const MODULES: [&str; 3] = ["app", "embed", "worker"];
 
 /// Builds the site and returns its folder.
@@ -22,11 +24,11 @@ pub(crate) fn build(environment: &Environment) -> Result<PathBuf> {
     environment.say("[1/3] compiling; the first time takes a few minutes")?;
     thread::scope(|scope| {
         let generator = scope.spawn(|| run(&mut generator(environment, "build")?));
-        run(&mut wasm::compile(environment, PROFILE, &["coordinator-web", "coordinator-worker"])?)?;
+        run(&mut wasm::compile(environment, PROFILE, &PACKAGES)?)?;
         generator.join().expect("errors are returned")
     })?;
     environment.say("[2/3] generating JavaScript bindings")?;
-    wasm::in_parallel(&MODULES, |name| {
+    wasm::in_parallel(&[&MODULES[..], &[runner::MODULE]].concat(), |name| {
         run(&mut wasm::bindgen(environment, &wasm::compiled(PROFILE, name), &draft)?)
     })?;
     environment.say("[3/3] writing the pages")?;
@@ -54,6 +56,8 @@ fn write_pages(
         wasm::write_loader(name, folder)?;
     }
     editor::write(environment, folder)?;
+    runner::write(environment, folder, folder)?;
+    fs::rename(folder.join(runner::WASM), folder.join(runner::FOLDER).join(runner::WASM))?;
     fs::write(folder.join("style.css"), html::styles()?)?;
     // Otherwise a browser that has cached a release build at this URL would show that one forever.
     fs::write(folder.join("sw.js"), source("web/offline/retired.js")?)?;

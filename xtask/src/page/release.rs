@@ -12,7 +12,7 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 use super::html::{self, POLICY, Pages};
 use super::scripts::esbuild;
 use super::split::Chunks;
-use super::{editor, folder, hash, read, source, wasm};
+use super::{editor, folder, hash, read, runner, source, wasm};
 use crate::environment::Environment;
 use crate::files::{self, built, root};
 use crate::process::{output_of, run, run_quietly};
@@ -47,10 +47,11 @@ fn compile(environment: &Environment) -> Result<()> {
     let mut generators = environment.own("cargo")?;
     generators.args(["build", "--locked", "--workspace", SECOND_ENGINE]);
     run(generators.args(["--bin=coordinator-site", "--bin=coordinator-prerender"]))?;
-    let builds = [("page", "coordinator-web"), ("worker", "coordinator-worker")];
-    wasm::in_parallel(&builds, |(profile, package)| {
+    let builds =
+        [("page", &["coordinator-web"][..]), ("worker", &["coordinator-worker", runner::PACKAGE])];
+    wasm::in_parallel(&builds, |(profile, packages)| {
         // `web/build.rs` reads the variable.
-        run(wasm::compile(environment, profile, &[package])?.env("COORDINATOR_IN_PARTS", "1"))
+        run(wasm::compile(environment, profile, packages)?.env("COORDINATOR_IN_PARTS", "1"))
     })
 }
 
@@ -72,13 +73,19 @@ fn write_modules(environment: &Environment, site: &Path) -> Result<Chunks> {
     command.arg(format!("style={}", work.join("style.css").display()));
     run(command.args(entries).arg("--format=esm"))?;
     editor::write(environment, &assets)?;
+    run(&mut wasm::bindgen(environment, &wasm::compiled("worker", runner::MODULE), &work)?)?;
+    runner::write(environment, &work, site)?;
     // A run that is saved as one HTML file includes `embed.js`.
     let entries = ["worker_loader.js", "embed_loader.js", "embed.js"];
     run(esbuild(environment, site)?.arg("--format=esm").args(entries.map(|it| work.join(it))))?;
 
     // Higher levels make the worker neither faster nor smaller after compression.
-    let mut modules =
-        vec![("worker_bg.wasm", site, &["-O1"][..]), ("embed_bg.wasm", site, FOR_SIZE)];
+    let runner = site.join(runner::FOLDER);
+    let mut modules = vec![
+        ("worker_bg.wasm", site, &["-O1"][..]),
+        (runner::WASM, &runner, &["-O1"]),
+        ("embed_bg.wasm", site, FOR_SIZE),
+    ];
     modules.extend(chunks.all().chain(["app_bg.wasm"]).map(|name| (name, &*assets, FOR_SIZE)));
     wasm::in_parallel(&modules, |(name, folder, flags)| {
         let mut command = environment.command("wasm-opt")?;
@@ -131,7 +138,8 @@ fn write_service_worker(environment: &Environment, site: &Path, assets: &str) ->
         fs::copy(root().join("web/offline").join(file), site.join(file))?;
     }
     let entry = |(url, content): (String, Vec<u8>)| manifest_entry(&url, &content, assets);
-    let manifest = read(site)?.into_iter().map(entry).collect::<Vec<_>>().join(",");
+    let files = read(site)?.into_iter().filter(|(url, _)| !url.starts_with(runner::PYTHON));
+    let manifest = files.map(entry).collect::<Vec<_>>().join(",");
     run(esbuild(environment, site)?.args(["--format=iife", "web/offline/sw.js"]))?;
     let file = site.join("sw.js");
     let script = fs::read_to_string(&file)?;

@@ -50,7 +50,8 @@ pub(super) fn write(environment: &Environment, bindings: &Path, site: &Path) -> 
 fn frame(template: &str, script: &str) -> Result<String> {
     let placeholder = r#"src="frame.js""#;
     ensure!(template.contains(placeholder), "runner.html must contain `{placeholder}`");
-    let attribute = format!(r#"src="data:text/javascript;base64,{}""#, BASE64_STANDARD.encode(script));
+    let attribute =
+        format!(r#"src="data:text/javascript;base64,{}""#, BASE64_STANDARD.encode(script));
     Ok(template.replace(placeholder, &attribute))
 }
 
