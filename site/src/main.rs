@@ -6,6 +6,7 @@ mod complaint;
 mod directory;
 mod figures;
 mod html;
+mod implement;
 mod page;
 mod programs;
 mod quotations;
@@ -24,7 +25,7 @@ use std::{
 
 use anyhow::{Context as _, Result, bail};
 use clap::{Parser, Subcommand};
-use coordinator_learn::blocks::Block;
+use coordinator_learn::{blocks::Block, program_task::ProgramTask};
 
 use crate::{
     body::{Body, Piece},
@@ -83,6 +84,7 @@ fn main() -> ExitCode {
 /// The parsed pages and their errors.
 struct Site {
     pages: Vec<(Page, Body)>,
+    tasks: Vec<ProgramTask>,
     complaints: Vec<Complaint>,
 }
 
@@ -90,18 +92,19 @@ impl Site {
     /// Reads all pages. `searches` selects those whose claims are verified by an exhaustive search.
     fn read(root: &Path, runs: &Runs, searches: impl Fn(&Page) -> bool) -> Self {
         let (pages, mut complaints) = page::read_all(&root.join("docs"));
-        let mut read = Vec::new();
+        let (mut read, mut tasks) = (Vec::new(), Vec::new());
         for page in &pages {
             let references = References { pages: &pages, runs, root, searches: searches(page) };
             complaints.extend(
                 verify::front(page, &references).into_iter().map(|what| page.complaint(1, what)),
             );
-            let (body, found) = body::read_body(page, &references);
+            let (mut body, found) = body::read_body(page, &references);
             complaints.extend(found);
             complaints.extend(blocks_of(page, &body, &references));
+            tasks.extend(implement::insert(page, &mut body, &references, &mut complaints));
             read.push((page.clone(), body));
         }
-        Self { pages: read, complaints }
+        Self { pages: read, tasks, complaints }
     }
 }
 
@@ -143,7 +146,7 @@ fn check(files: &[PathBuf], search: bool) -> Result<String> {
     let is_of = |path: &str, file: &Path| Path::new("docs").join(path).starts_with(file);
     let is_asked = |path: &str| files.is_empty() || files.iter().any(|file| is_of(path, file));
     let searches = |page: &Page| search && is_asked(&page.path);
-    let Site { pages, mut complaints } = Site::read(&root()?, &Runs::default(), searches);
+    let Site { pages, mut complaints, .. } = Site::read(&root()?, &Runs::default(), searches);
     if let Some(none) =
         files.iter().find(|file| !pages.iter().any(|(page, _)| is_of(&page.path, file)))
     {
@@ -164,7 +167,7 @@ const STYLE: &str = include_str!("learn.css");
 
 fn build(out: &Path, head_tags: &str) -> Result<String> {
     let (root, runs) = (root()?, Runs::default());
-    let Site { pages: read, complaints } = Site::read(&root, &runs, |_| false);
+    let Site { pages: read, tasks, complaints } = Site::read(&root, &runs, |_| false);
     if !complaints.is_empty() {
         bail!(listed(&complaints));
     }
@@ -185,6 +188,10 @@ fn build(out: &Path, head_tags: &str) -> Result<String> {
             write(&stages::file(page), &serde_json::to_string(&stage)?)?;
         }
     }
+    for task in &tasks {
+        write(&format!("programs/{}.json", task.number), &serde_json::to_string(task)?)?;
+    }
+    write("programs/examples.json", &serde_json::to_string(&implement::examples())?)?;
     for kind in Kind::ALL {
         write(&format!("{}/index.html", kind.folder()), &html::list(kind, &read, head_tags))?;
     }

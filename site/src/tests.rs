@@ -2,6 +2,7 @@ use std::path::Path;
 
 use super::*;
 
+mod implement;
 mod scope;
 
 /// The folder of the project.
@@ -11,7 +12,7 @@ fn project() -> PathBuf {
 
 #[test]
 fn the_texts_say_what_is_so() {
-    let Site { pages, complaints } = Site::read(&project(), &Runs::default(), |_| false);
+    let Site { pages, complaints, .. } = Site::read(&project(), &Runs::default(), |_| false);
     assert!(complaints.is_empty(), "{}", listed(&complaints));
     assert!(!pages.is_empty());
 }

@@ -1,5 +1,7 @@
 // The path through the course, and the work that survives a reload.
 import assert from 'node:assert/strict';
+import { assertAccessible } from './harness/axe.mjs';
+import { source } from './harness/editor.mjs';
 import { block, exercises, live, prove, record } from './harness/learn.mjs';
 import { eventually } from './harness/patience.mjs';
 import { button, link } from './harness/play.mjs';
@@ -106,6 +108,28 @@ suite('the course', (test) => {
     await button(first, 'Play').waitFor();
     await button(second, 'Pause').waitFor();
   }, PHONE);
+
+  test('opens the starter of a programming task in the Lab, and marks the task once it has passed', async ({ page, url }) => {
+    await page.goto(url + TASK);
+    await live(page);
+    await rail(page).getByRole('link', { name: 'Implement it, not done' }).click();
+    const section = page.getByRole('region', { name: 'Implement it' });
+    const answer = section.locator('.language-javascript');
+    assert.ok(!(await answer.isVisible()));
+    await section.getByText('Show the model answer in JavaScript').click();
+    await section.getByText('Work in a terminal instead').click();
+    const task = await (await fetch(`${url}learn/programs/1.json`)).json();
+    assert.equal(await answer.textContent(), task.answer.javascript);
+    assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
+    await assertAccessible(page);
+
+    await link(page, 'Write it in JavaScript').click();
+    await eventually(async () => assert.equal(await source(page), task.starter.javascript));
+    const solution = JSON.stringify({ source: '', passed: true, edited: 1 });
+    await page.evaluate((solution) => localStorage.setItem('coordinator-program-task/1/python', solution), solution);
+    await page.goto(url + TASK);
+    await rail(page).getByRole('link', { name: 'Implement it, done' }).waitFor();
+  }, { ...PHONE, ...STILL });
 });
 
 suite('the task builder', (test) => {

@@ -1,5 +1,5 @@
 //! Reads `package-lock.json`.
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::env::consts::{ARCH, OS};
 use std::fs;
 use std::path::Path;
@@ -47,16 +47,16 @@ pub(crate) fn packages(folder: &Path) -> Result<Vec<Package>> {
 fn parse(text: &str) -> Result<Vec<Package>> {
     let lock: JsonValue = text.parse()?;
     let entries = lock.get::<Object>().and_then(|lock| lock.get("packages")?.get::<Object>());
+    let entries: BTreeMap<_, _> = entries.context("it has no `packages`")?.iter().collect();
     let (os, cpu) = platform();
     let mut packages = Vec::new();
-    for (path, entry) in entries.context("it has no `packages`")? {
+    for (path, entry) in entries {
         let entry = entry.get::<Object>().with_context(|| format!("`{path}` is not an object"))?;
         // The empty path is the project itself.
         if !path.is_empty() && allows(entry, "os", os) && allows(entry, "cpu", cpu) {
             packages.push(package(path, entry)?);
         }
     }
-    packages.sort_by(|a, b| a.path.cmp(&b.path));
     Ok(packages)
 }
 

@@ -3,13 +3,14 @@
 use coordinator_learn::{
     course::{Tally, Task, next_task},
     progress::{Grade, Record},
+    solution::{Language, Slot},
 };
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlAnchorElement};
 use yew::prelude::*;
 
 use super::use_progress::use_progress;
-use crate::platform::{focus, progress};
+use crate::platform::{focus, progress, solutions};
 
 /// The main button of the home page.
 #[component]
@@ -69,10 +70,25 @@ pub(super) fn Rail() -> Html {
     };
     html! {
         <>
-            <ol>{ for exercises.into_iter().zip(1..).map(step) }</ol>
+            <ol>{ for exercises.into_iter().zip(1..).map(step) }{ implementation() }</ol>
             <span class="rail-tally">{ tally.to_string() }</span>
         </>
     }
+}
+
+/// Links to the page's programming task. It is optional, so the tally leaves it out.
+fn implementation() -> Option<Html> {
+    let section = focus::stops(".implement[data-task]").pop()?;
+    let task = Some(section.get_attribute("data-task")?.parse().ok()?);
+    let saved = Language::ALL.map(|language| solutions::load(Slot { task, language }));
+    let (class, mark, label) = if saved.iter().flatten().flatten().any(|saved| saved.passed) {
+        ("is-done", "✓", "Implement it, done")
+    } else {
+        ("is-open", "{ }", "Implement it, not done")
+    };
+    Some(
+        html! { <li class="rail-code"><a href="#implement-it" {class} title={label} aria-label={label}>{ mark }</a></li> },
+    )
 }
 
 /// The closing message of a task, with links to any exercises that are left.

@@ -1,0 +1,167 @@
+//! The "Implement it" section of a task page, and the task's definition for the Lab. Both come from `program/tasks`.
+
+use coordinator_learn::{
+    program_task::{ProgramTask, Sources, TaskCheck},
+    solution::{Language, Slot},
+};
+use coordinator_program::{Language as Kit, Task};
+
+use crate::{
+    body::{Body, Piece, Section, escaped, read_body},
+    complaint::Complaint,
+    page::{Kind, Page},
+    references::{References, TO_LEARN, TO_ROOT},
+};
+
+const ID: &str = "implement-it";
+const HEADING: &str = "Implement it";
+/// The ID of the section that follows.
+const RECAP: &str = "recap";
+
+/// Returns the example programs that the Lab opens outside a task.
+pub(crate) fn examples() -> Sources {
+    sources(Kit::example)
+}
+
+fn sources(source: impl Fn(Kit) -> &'static str) -> Sources {
+    Sources { python: source(Kit::Python).into(), javascript: source(Kit::JavaScript).into() }
+}
+
+/// Inserts the section before the page's recap and returns the task, if the page has one.
+pub(crate) fn insert(
+    page: &Page,
+    body: &mut Body,
+    references: &References<'_>,
+    complaints: &mut Vec<Complaint>,
+) -> Option<ProgramTask> {
+    let task = Task::all().iter().find(|task| page.kind == Kind::Task && task.page == page.slug)?;
+    let markdown = Page { text: task.specification.clone(), ..page.clone() };
+    let (specification, errors) = read_body(&markdown, references);
+    let file = format!("program/tasks/{:02}.toml", task.number);
+    let in_file = |error: Complaint| format!("the specification in {file}: {}", error.what);
+    complaints.extend(errors.into_iter().map(|error| page.complaint(1, in_file(error))));
+    if page.front.number != Some(task.number.into()) {
+        complaints.push(page.complaint(1, format!("{file} has a different `number`")));
+    }
+    let task = definition(task, &specification);
+
+    let recap = format!(r#"<h2 id="{RECAP}">"#);
+    let html = body.pieces.iter_mut().find_map(|piece| match piece {
+        Piece::Html(html) => Some((html.find(&recap)?, html)),
+        Piece::Block(..) => None,
+    });
+    let Some((offset, html)) = html else {
+        complaints.push(page.complaint(1, "a task must end with `## Recap`"));
+        return None;
+    };
+    html.insert_str(offset, &section(&task, references.pages));
+    let index = body.sections.iter().take_while(|section| section.id != RECAP).count();
+    body.sections.insert(index, Section { id: ID.into(), is_main: true, words: HEADING.into() });
+    Some(task)
+}
+
+fn definition(task: &Task, specification: &Body) -> ProgramTask {
+    let html = specification.pieces.iter().filter_map(|piece| match piece {
+        Piece::Html(html) => Some(html.as_str()),
+        Piece::Block(..) => None,
+    });
+    let checks = task.checks.iter().map(|check| TaskCheck {
+        name: check.name.clone(),
+        say: check.say.clone(),
+        baseline: check.baseline,
+    });
+    ProgramTask {
+        number: task.number,
+        page: task.page.clone(),
+        title: task.title.clone(),
+        specification: html.collect(),
+        continues: task.continues,
+        baseline: task.baseline,
+        checks: checks.collect(),
+        starter: sources(|kit| task.starter(kit)),
+        answer: sources(|kit| task.answer(kit)),
+    }
+}
+
+fn section(task: &ProgramTask, pages: &[Page]) -> String {
+    let ProgramTask { number, specification, .. } = task;
+    let title = escaped(&task.title);
+    let link = |number: u8| {
+        let is_it = |it: &&Page| it.kind == Kind::Task && it.front.number == Some(number.into());
+        let url = pages.iter().find(is_it).map(Page::address).unwrap_or_default();
+        format!(r#"<a href="{TO_LEARN}{url}#{ID}">task {number}</a>"#)
+    };
+    let check = |check: &TaskCheck| {
+        let baseline = task.baseline.filter(|_| check.baseline).map(link);
+        let note =
+            baseline.map(|it| format!(r#" <span class="may">Uses your code from {it}.</span>"#));
+        let (name, say) = (escaped(&check.name), with_code(&check.say));
+        format!("<li><code>{name}</code> {say}{}</li>", note.unwrap_or_default())
+    };
+    let checks: String = task.checks.iter().map(check).collect();
+    let continues = task.continues.map(link).map_or_else(String::new, |it| {
+        format!(" You can begin with the starter code or with your own solution to {it}.")
+    });
+    let buttons = for_each_language(|language| {
+        let slot = Slot { task: Some(*number), language }.name();
+        let name = language.name();
+        format!(
+            r#"<a class="button" href="{TO_ROOT}lab.html#/program/{slot}">Write it in {name}</a>"#
+        )
+    });
+    let commands = for_each_language(|language| commands(task, language));
+    let baseline = task.baseline.map(link).map_or_else(String::new, |it| {
+        format!(
+            "<p>The command after the second <code>--</code> runs your solution to {it}. Omit that part to use the \
+             built-in two-phase commit.</p>"
+        )
+    });
+    let answers = for_each_language(|language| {
+        let (id, name) = (language.id(), language.name());
+        let source = escaped(task.answer.get(language));
+        format!(
+            r#"<details><summary>Show the model answer in {name}</summary><pre><code class="language-{id}">{source}</code></pre></details>"#
+        )
+    });
+    format!(
+        r#"<h2 id="{ID}">{HEADING}</h2>
+<section class="block implement" aria-labelledby="{ID}" data-task="{number}"><h3>{title}</h3>
+<p class="player-row">{buttons}</p>
+<p class="may">The Lab runs and saves your code in this browser.{continues}</p>
+{specification}<h4>Checks</h4><ol class="implement-checks">{checks}</ol>
+<details><summary>Work in a terminal instead</summary>
+<p>Install the command-line program with <code>cargo install --locked --path cli</code> in a checkout of Coordinator. Then run:</p>
+{commands}{baseline}</details>
+{answers}</section>
+"#
+    )
+}
+
+fn for_each_language(html: impl Fn(Language) -> String) -> String {
+    Language::ALL.map(html).concat()
+}
+
+/// Renders the commands that create and check a solution.
+fn commands(task: &ProgramTask, language: Language) -> String {
+    let (number, id, name) = (task.number, language.id(), language.name());
+    let interpreter = match language {
+        Language::Python => "python3",
+        Language::JavaScript => "node",
+    };
+    let run = |number: u8| format!(" -- {interpreter} task{number}/{}", language.file_name());
+    let programs: String = [number].into_iter().chain(task.baseline).map(run).collect();
+    format!(
+        r#"<pre><code class="language-sh"># {name}
+coordinator program new --task {number} --language {id} --output task{number}
+coordinator program check --task {number}{programs}</code></pre>"#
+    )
+}
+
+/// Escapes text, and renders the parts in backticks as code.
+fn with_code(text: &str) -> String {
+    let part = |(index, part)| match index % 2 {
+        0 => escaped(part),
+        _ => format!("<code>{}</code>", escaped(part)),
+    };
+    text.split('`').enumerate().map(part).collect()
+}
