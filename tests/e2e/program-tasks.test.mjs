@@ -26,6 +26,7 @@ suite('programming tasks', (test) => {
     assert.match(await link(page, 'Lesson').getAttribute('href'), /two-phase-commit\.html#implement-it$/);
     await button(page, 'Check my solution').click();
     await check(page).getByText('A check failed.').waitFor();
+    await check(page).getByText(/^Required: Every process commits/).waitFor();
     await stage(page).waitFor();
     assert.match(await page.getByRole('list', { name: 'Checks' }).textContent(), /^Failed: .*Not checked yet: /);
     const hints = page.getByRole('list', { name: 'Hints' }).getByRole('listitem');

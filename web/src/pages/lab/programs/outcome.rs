@@ -36,6 +36,8 @@ pub(super) struct TaskChecks {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub(super) struct CheckOutcome {
     pub(super) name: String,
+    /// The requirement.
+    pub(super) say: String,
     pub(super) baseline: bool,
     pub(super) result: Ruling,
     /// The violated property or missed goal.

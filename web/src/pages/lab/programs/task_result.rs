@@ -93,8 +93,12 @@ pub(super) fn summary(state: &Store) -> Html {
             } else {
                 <p class="told">{ "The source has changed since this check. Check it again." }</p>
             }
-            if let Some(why) = report.failure().and_then(|failure| failure.why.as_ref()) {
-                <p>{ (!is_current).then_some("Last failure: ") }{ with_code(&labels::sentence(why)) }</p>
+            // The list of checks may be scrolled out of view.
+            if let Some(failure) = report.failure() {
+                <p><strong>{ "Required: " }</strong>{ with_code(&failure.say) }</p>
+                if let Some(why) = &failure.why {
+                    <p>{ (!is_current).then_some("Last failure: ") }{ with_code(&labels::sentence(why)) }</p>
+                }
             }
             if is_current && let Some(baseline) = &report.baseline {
                 <p>
