@@ -60,10 +60,11 @@ export default [
   js.configs.recommended,
   {
     files: ['web/**/*.js', 'xtask/src/**/*.js'],
-    ignores: ['web/offline/*.js', `!${PAGE_SCRIPT}`],
+    ignores: ['web/runner/sandbox/*.js', 'web/offline/*.js', `!${PAGE_SCRIPT}`],
     languageOptions: { globals: globals.browser },
   },
   { files: ['web/offline/*.js'], ignores: [PAGE_SCRIPT], languageOptions: { globals: globals.serviceworker } },
+  { files: ['web/runner/sandbox/*.js'], languageOptions: { globals: { ...globals.worker, port: 'readonly' } } },
   // Programs run in Node.js and in browsers. A handler need not use the parameters that the kit passes to it.
   { files: ['program/**/*.mjs'], rules: { 'no-unused-vars': ['error', { args: 'none' }] } },
   { files: ['js/**/*.{js,mjs}'], languageOptions: { globals: globals.nodeBuiltin } },

@@ -1,7 +1,10 @@
 //! Builds the site, either for a host ([`build`]) or quickly for this machine ([`preview`]).
+mod editor;
 mod html;
 pub(crate) mod preview;
 mod release;
+mod runner;
+mod scripts;
 mod split;
 mod wasm;
 
