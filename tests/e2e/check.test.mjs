@@ -173,7 +173,7 @@ suite('every schedule', (test) => {
     await open(LONG);
     await button(page, 'Start').click();
     await page.getByText(/^[1-9][\d,]* states in the current search$/).waitFor();
-    await eventually(async () => assert.match(await said(page), /Searched more than [\d,]+ states|Now checking a larger case/));
+    await eventually(async () => assert.match(await said(page), /Searched more than [\d,]+ states|Now checking the next size up/));
     await link(page, 'Play').click();
     await stage(page).waitFor();
     await link(page, 'Check a check is running').click();

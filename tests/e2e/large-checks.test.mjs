@@ -60,7 +60,7 @@ suite('the smaller cases of a large check', (test) => {
     await button(page, 'Start').click();
     const first = cases(page).getByText(/^2 participants, ballots per leader: 1\. No safety property can be violated/);
     await first.waitFor();
-    await cases(page).getByText(/^Now checking a larger case/).waitFor();
+    await cases(page).getByText(/^Now checking the next size up/).waitFor();
     assert.match(await said(page), /^Result for a smaller case only/);
     await button(page, 'Stop').click();
     const headline = answer(page).getByRole('heading', { name: /^Inconclusive/ });

@@ -12,8 +12,13 @@ use crate::{browser, js, page};
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 /// The CLI and the libraries that it depends on.
-const CRATES: [&str; 5] =
-    ["coordinator-checker", "coordinator-lab", "coordinator-core", "coordinator-program", "coordinator"];
+const CRATES: [&str; 5] = [
+    "coordinator-checker",
+    "coordinator-lab",
+    "coordinator-core",
+    "coordinator-program",
+    "coordinator",
+];
 
 /// Builds the site and the JavaScript module, then packages and tests everything.
 pub(crate) fn build_and_package(environment: &Environment) -> Result<()> {

@@ -303,7 +303,7 @@ impl Display for Query {
             Timing::Asynchronous => ", asynchronous timing",
         })?;
         f.write_str(match self.grain {
-            Grain::Effect => ", crashes between any two effects",
+            Grain::Effect => ", crashes at any write or send",
             Grain::Step => ", no crashes while handling an event",
         })?;
         f.write_str(if self.symmetry { ", symmetry reduction" } else { "" })?;

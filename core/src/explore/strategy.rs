@@ -93,7 +93,7 @@ impl Strategy {
         let claim = Claim::of(query, &target).filter(|_| method != Method::Reduced);
         if method == Method::Monotonic && claim.is_none() {
             return Err(not_applicable(
-                "a search over a monotonic network cannot answer this query",
+                "this goal cannot be checked for any number of faults: set a fault budget, or choose another goal",
             ));
         }
         // Creating the search validates the query.

@@ -20,7 +20,7 @@ pub(crate) fn smaller_cases(
     let (heading, remark) = if is_running {
         (
             "Results so far (smaller cases only)",
-            "Now checking a larger case. The case that you asked about has no result yet.",
+            "Now checking the next size up. The size that you asked for has no result yet.",
         )
     } else {
         (

@@ -308,7 +308,7 @@ fn counted_faults(ask: &Asking) -> Html {
                     html! { <>{ term("network-partition", "partitions") }{ " may be one-way, and may overlap" }</> },
                     ask.settings.budget.partial_cuts, |settings, is_so| settings.budget.partial_cuts = is_so) }
             </details>
-            { ask.tick(("total-failure", "Every process may crash"), term("total-failure", "total failure"),
+            { ask.tick(("total-failure", "All processes may be down at once"), term("total-failure", "total failure"),
                 ask.settings.budget.total_failure, |settings, is_so| settings.budget.total_failure = is_so) }
         </>
     }

@@ -87,7 +87,7 @@ pub(crate) fn said(search: &SearchState) -> String {
     match &search.stage {
         Stage::Idle => String::new(),
         Stage::Running(_) => match (case, search.most_states) {
-            (Some(case), _) => format!("{case} Now checking a larger case."),
+            (Some(case), _) => format!("{case} Now checking the next size up."),
             (None, 0) => "Searching.".into(),
             (None, states) => {
                 let states = labels::grouped(rounded(states).into());

@@ -165,7 +165,9 @@ const SWITCHES: [Switch; 2] = [
         "Partitions may be one-way, and may overlap",
         |it| &mut it.partial_cuts,
     ),
-    ("lab-total-failure", "Total failure", "Every process may crash", |it| &mut it.total_failure),
+    ("lab-total-failure", "Total failure", "All processes may be down at once", |it| {
+        &mut it.total_failure
+    }),
 ];
 
 fn switch(fields: &Form<'_>, (id, label, title, field): Switch) -> Html {

@@ -138,8 +138,7 @@ fn share(view: &Header) -> Callback<MouseEvent> {
     Callback::from(move |_| match link.emit(()) {
         Err(why) => on_say.emit(why.into()),
         Ok((url, confirmation)) => {
-            let blocked =
-                "The browser blocked clipboard access. Save the program from the Files menu instead.";
+            let blocked = "The browser blocked clipboard access. Save the program from the Files menu instead.";
             let told =
                 on_say.reform(move |copied| if copied { confirmation } else { blocked }.into());
             clipboard::copy(&use_address::beside(&url), told);
