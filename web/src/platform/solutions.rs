@@ -79,7 +79,7 @@ pub(crate) fn save_record(record: &Record) -> Result<(), String> {
         return Ok(());
     }
     Err(format!(
-        "These programs were not saved, because browser storage is full or holds an unreadable version: {}.",
+        "Could not save these programs: {}. Either browser storage is full, or the copy already saved there cannot be read.",
         unsaved.join(", ")
     ))
 }

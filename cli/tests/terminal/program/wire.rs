@@ -111,7 +111,7 @@ fn an_invalid_reply_violates_runs() {
         (start, "{\"arm\": \"nap\", \"again\": 1}", "`again` is `1`; expected true or false"),
         (start, "{\"sleep\": 1}", "is not an effect"),
         (start, "{\"force\": {\"type\": \"x\"}}", "The record type `x` is not declared"),
-        (start, "{\"write\": \"x\", \"transaction\": \"T1\"}", "needs the judge `store`"),
+        (start, "{\"write\": \"x\", \"transaction\": \"T1\"}", "only if `judge` is `store`"),
         (start, "*[{\"disarm\": \"nap\"}] * 1001", "at most 1000 effects"),
     ] {
         let heard = alone("invalid-reply", old, new).run(CHECK);

@@ -62,7 +62,7 @@ const QUORUM_RECOVERY: Exception = blocking(
     &[crashes(2, 1, 1), crashes(2, 2, 0)],
 );
 const QUORUM_ASYNCHRONY: Exception = blocking(
-    "Blocking is checked with two permanent crashes and synchronous timing, because a quorum survives a single crash.",
+    "One crash leaves a quorum, so it cannot block. Blocking is checked with two permanent crashes and synchronous timing.",
     &[crashes(2, 2, 0)],
 );
 const MINORITY_CRASH: Exception = blocking(

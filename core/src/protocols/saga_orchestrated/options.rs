@@ -21,7 +21,7 @@ options! {
             id: "sagas",
             name: "Concurrent sagas",
             about: "The number of sagas that share the services, each with its own \
-                    orchestrator. In a checkout, this is the number of customers.",
+                    orchestrator. In the checkout example, each saga is one customer's order.",
             kind: OptionKind::Number { least: 1, greatest: 2 },
             default: 1,
         };

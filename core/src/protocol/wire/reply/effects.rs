@@ -111,7 +111,7 @@ impl Reader<'_> {
     /// Converts a store's report of a read, a write or the end of a transaction.
     fn report(self, kind: &str, effect: &Value) -> Result<Note, String> {
         if self.declarations.family != ProtocolFamily::Transactions {
-            return Err(format!("The effect `{kind}` needs the judge `store`."));
+            return Err(format!("The effect `{kind}` is allowed only if `judge` is `store`."));
         }
         let transaction = self.transaction(&effect["transaction"])?;
         let key = || {

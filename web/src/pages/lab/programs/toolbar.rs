@@ -235,7 +235,7 @@ fn recording(state: &Store, on_copy: &Callback<(Language, Rc<Link>)>) -> (String
         );
     };
     let words = format!(
-        "{ABOUT} If you edit a copy, the code can run in a sandbox, and your own {} program is saved under Files.",
+        "{ABOUT} To run its code in a sandbox, edit a copy. The copy replaces your {} program, which is backed up in the Files menu.",
         language.name()
     );
     let onclick = on_copy.reform(move |_: MouseEvent| (language, Rc::new(played.state.link())));
