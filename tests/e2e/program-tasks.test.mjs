@@ -117,7 +117,7 @@ suite('programming tasks', (test) => {
     await page.evaluate((key) => localStorage.setItem(key, '{"source":'), key(1));
     const solutions = { 'task/1/javascript': { source: '// imported', passed: false, edited: 1 } };
     await page.getByLabel('Import a file').setInputFiles(file('a.json', JSON.stringify({ version: 1, solved: [], solutions })));
-    await page.getByText(/These programs were not saved.*task\/1\/javascript/).waitFor();
+    await page.getByText(/Could not save these programs.*task\/1\/javascript/).waitFor();
     await open(task(1));
     await page.getByText(/^Your saved code cannot be read/).waitFor();
     await setSource(page, '// new');
