@@ -139,7 +139,7 @@ for (const [language, syntax] of Object.entries(SYNTAX)) {
     } else {
       test('gets no outcome if it depends on the order of a set', async () => {
         const { error } = await run(inHandler('self.order = list(set(self.participants))').source);
-        assert.match(error.message, /order of a set/);
+        assert.match(error.message, /not deterministic.*the variable `order`/);
       });
     }
 
