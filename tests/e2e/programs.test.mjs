@@ -93,7 +93,7 @@ suite('programs in the Lab', (test) => {
 
   test('output is shown as text, and an exception at its line', async ({ page, open }) => {
     await open(JAVASCRIPT);
-    const { source, line } = insert(EXAMPLE, ON_START, "console.log('<b>hello</b>'); this.missing.add(1);");
+    const { source, line } = insert(EXAMPLE, ON_START, "console.info('<b>hello</b>'); this.missing.add(1);");
     await setSource(page, source);
     await run(page);
     await page.getByRole('group', { name: 'Output' }).getByText('<b>hello</b>').waitFor();

@@ -62,7 +62,7 @@ const EFFECTS: &[Entry] = &[
         "this.arm(timer, again)",
         "Starts a timer. Set `again` for a retry. `disarm` stops it.",
     ),
-    ("print(…)", "console.log(…)", "Writes to the output below the editor."),
+    ("print(…)", "console", "Anything that you print or log appears below the editor."),
 ];
 
 const FIELDS: &[Entry] = &[
