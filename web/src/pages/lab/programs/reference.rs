@@ -74,7 +74,7 @@ const FIELDS: &[Entry] = &[
     (
         "self.me",
         "this.me",
-        "The name of this process. `coordinator`, `orchestrator` and `bus` name those processes.",
+        "The name of this process. Likewise, `coordinator`, `orchestrator` and `bus` each hold the name of that process.",
     ),
     (
         "self.participants",
