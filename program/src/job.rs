@@ -5,7 +5,7 @@ mod task_run;
 use coordinator_core::{
     explore::{Check, Exploration, Query, QueryResult, SearchSettings},
     report::CheckReport,
-    scenario::{Draft, Link, Scenario},
+    scenario::{Draft, Link, Notes, Scenario},
     simulate::recorded,
 };
 use serde::{Deserialize, Serialize};
@@ -157,13 +157,7 @@ impl Job {
 fn run(session: &Session, link: Option<&str>, participants: u8) -> Result<Work, Error> {
     let plain = |participants| Draft::of_program(session.program(), participants);
     let given = link.map(Link::parse).transpose().map_err(sentence)?;
-    // After the source is edited, the faults may name processes or timers that no longer exist.
-    let carried = given.and_then(|Link { scenario, .. }| {
-        let Draft { protocol, options, program, script, .. } = plain(1);
-        let is_store = scenario.info().script.is_some() && !script.transactions.is_empty();
-        let script = if is_store { scenario.script.clone() } else { script };
-        Draft { protocol, options, program, script, ..scenario.draft() }.build().ok()
-    });
+    let carried = given.and_then(|link| carried(&link.scenario, plain(1)));
     let scenario = carried.map_or_else(|| plain(participants).build(), Ok).map_err(sentence)?;
     let link = Link::new(recorded(scenario)).shareable().ok_or_else(|| {
         Error(
@@ -172,6 +166,33 @@ fn run(session: &Session, link: Option<&str>, participants: u8) -> Result<Work, 
         )
     })?;
     Ok(Work::Done(Outcome::Run { link }))
+}
+
+/// Moves a scenario to the protocol of `target`, or returns `None` if its size or environment does not apply.
+///
+/// After the source is edited, a fault may name a process or timer that no longer exists. Only such faults are dropped,
+/// and only unsupported votes are replaced.
+fn carried(scenario: &Scenario, target: Draft) -> Option<Scenario> {
+    let Draft { protocol, options, program, script, .. } = target;
+    let is_store = scenario.info().script.is_some() && !script.transactions.is_empty();
+    let script = if is_store { scenario.script.clone() } else { script };
+    let mut draft = Draft { protocol, options, program, script, ..scenario.draft() };
+    let outcomes: Vec<_> = draft.info().outcomes.iter().map(|known| known.outcome).collect();
+    for vote in draft.votes.iter_mut().filter(|vote| !outcomes.contains(vote)) {
+        *vote = *outcomes.first()?;
+    }
+    if let Ok(whole) = draft.clone().build() {
+        return Some(whole);
+    }
+    // The notes describe the original faults.
+    draft.notes = Notes::default();
+    for intervention in std::mem::take(&mut draft.interventions) {
+        draft.interventions.push(intervention);
+        if draft.clone().build().is_err() {
+            draft.interventions.pop();
+        }
+    }
+    draft.build().ok()
 }
 
 /// Returns the search of every combination of votes with these settings.
@@ -193,4 +214,33 @@ fn sentence(error: impl std::fmt::Display) -> Error {
             .chain(Some('.').filter(|_| !text.ends_with('.')))
             .collect(),
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use coordinator_core::{
+        fault::Fault,
+        protocol::{ProcessId, WorkOutcome},
+        protocols::ProtocolId,
+        scenario::{Intervention, Trigger},
+    };
+
+    use super::*;
+
+    #[test]
+    fn a_fault_that_no_longer_applies_does_not_drop_the_others() {
+        let plain = |name| Draft::new(ProtocolId::named(name).unwrap(), 3);
+        let crash = |process| Intervention {
+            trigger: Trigger::Step(3),
+            fault: Fault::Crash(ProcessId(process)),
+        };
+        let mut before = Draft { interventions: vec![crash(5), crash(1)], ..plain("paxos-commit") };
+        before.votes[1] = WorkOutcome::Refused;
+        let before = before.build().unwrap();
+        let after = carried(&before, plain("2pc")).unwrap();
+        assert_eq!(
+            (&after.votes, &after.interventions[..]),
+            (&before.votes, &before.interventions[1..])
+        );
+    }
 }

@@ -152,7 +152,9 @@ impl TaskRun {
         if let Some((judge, family)) = self.task.judge()
             && draft.info().family != family
         {
-            return Err(Error(format!("This task needs a program whose judge is `{judge}`.")));
+            return Err(Error(format!(
+                "This task needs a program that declares `judge` as `{judge}`."
+            )));
         }
         if let Some(script) = &check.script {
             draft = draft.scripted(script).map_err(sentence)?;

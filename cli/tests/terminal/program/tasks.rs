@@ -163,7 +163,7 @@ fn a_solution_that_carries_over_fails_the_next_task_with_a_hint() {
 fn a_task_refuses_a_program_with_another_judge() {
     Project::example("judge", &[])
         .run("check --task 4")
-        .is_refused_with(&["whose judge is `saga`"]);
+        .is_refused_with(&["declares `judge` as `saga`"]);
 }
 
 #[test]
