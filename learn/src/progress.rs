@@ -7,7 +7,7 @@ use thiserror::Error;
 
 use crate::{
     drill::{self, Card},
-    solution::Solution,
+    solution::{Slot, Solution},
 };
 
 /// The format version. Fields may be added, but never changed.
@@ -266,6 +266,22 @@ impl Record {
         both.check()?;
         Ok(both)
     }
+
+    /// Merges an imported record, without its backups and the programs that the Lab cannot open.
+    ///
+    /// # Errors
+    /// If an export of the result would be too large to import.
+    pub fn with_import(&self, mut other: Self) -> Result<Self, RecordError> {
+        other.solutions.retain(|name, _| Slot::exists(name));
+        other.solutions.values_mut().for_each(|solution| solution.backups.clear());
+        let both = self.with(&other)?;
+        if both.text().len() > MAX_FILE { Err(RecordError::TooLarge) } else { Ok(both) }
+    }
+
+    /// Parses the record in a link, and ignores its programs. Opening a link must not change the learner's code.
+    pub fn parse_link(text: &str) -> Result<Self, RecordError> {
+        Ok(Self::parse(text)?.with_solutions(BTreeMap::new()))
+    }
 }
 
 /// An import or reset that can be undone.
@@ -279,6 +295,19 @@ impl Change {
     /// Creates a change from `before` to `after`.
     pub const fn new(before: Record, after: Record) -> Self {
         Self { before, after }
+    }
+
+    /// Removes the programs that did not change. Undo does not need them, and they may fill the browser's storage.
+    #[must_use]
+    pub fn compacted(mut self) -> Self {
+        self.before.solutions.retain(|name, solution| {
+            let is_changed = self.after.solutions.get(name) != Some(solution);
+            if !is_changed {
+                self.after.solutions.remove(name);
+            }
+            is_changed
+        });
+        self
     }
 
     /// Returns the record from before the change, merged with any progress made since.

@@ -6,6 +6,8 @@ use serde::{Deserialize, Serialize};
 pub const MAX_SOURCE: usize = 64 * 1024;
 /// The maximum number of backups per solution.
 const MAX_BACKUPS: usize = 10;
+/// The number of tasks in the course. They are numbered from 1.
+pub const TASKS: u8 = 15;
 
 /// A language that runs in the browser.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -78,6 +80,13 @@ impl Slot {
         };
         Some(Self { task, language: Language::of(language)? })
     }
+
+    /// Returns whether `name` is the exact name of a program that the Lab can open.
+    pub fn exists(name: &str) -> bool {
+        Self::parse(name).is_some_and(|slot| {
+            slot.name() == name && slot.task.is_none_or(|task| (1..=TASKS).contains(&task))
+        })
+    }
 }
 
 /// A saved program.
@@ -119,16 +128,19 @@ impl Solution {
         }
     }
 
-    /// Merges two solutions. The later source is kept, and the other becomes a backup.
+    /// Merges two solutions. The later source is kept, and the other becomes a backup. The latest backups of both
+    /// are kept.
     #[must_use]
     pub fn with(&self, other: &Self) -> Self {
         let mut both = self.clone();
         both.passed |= other.passed;
-        for Backup { source, edited } in &other.backups {
-            if both.backups.len() < MAX_BACKUPS && !both.contains(source) {
-                both.backups.push(Backup { source: source.clone(), edited: *edited });
+        for backup in &other.backups {
+            if !both.contains(&backup.source) {
+                let place = both.backups.iter().position(|own| own.edited < backup.edited);
+                both.backups.insert(place.unwrap_or(both.backups.len()), backup.clone());
             }
         }
+        both.backups.truncate(MAX_BACKUPS);
         if other.edited > self.edited && other.source != self.source {
             both.back_up();
             (both.source, both.edited) = (other.source.clone(), other.edited);
@@ -179,6 +191,17 @@ mod tests {
         assert_eq!((&*both.source, both.passed, backups(&both)), ("new", true, vec!["old"]));
         assert_eq!(new.with(&old), both);
         assert_eq!([both.with(&old), both.with(&new)], [both.clone(), both]);
+    }
+
+    #[test]
+    fn merging_keeps_the_latest_backups_of_both() {
+        let backup = |edited: u64| Backup { source: edited.to_string(), edited };
+        let full = Solution { backups: (1..=10).rev().map(backup).collect(), ..solution("a", 20) };
+        let other = Solution { backups: [12, 11, 0].map(backup).into(), ..solution("b", 15) };
+        assert_eq!(
+            backups(&full.with(&other)),
+            ["b", "12", "11", "10", "9", "8", "7", "6", "5", "4"]
+        );
     }
 
     #[test]

@@ -102,6 +102,7 @@ suite('programming tasks', (test) => {
     await other.getByLabel('Import a file').setInputFiles(file(name, text));
     await other.getByText(/Imported 1 program\./).waitFor();
     assert.deepEqual(await record(other), { version: 1, solved: ['tasks/saga#break-1'] });
+    other.once('dialog', (dialog) => dialog.accept());
     await button(other, 'Reset').click();
     await eventually(async () => assert.equal(await stored(other, 1), null));
     await button(other, 'Undo').click();

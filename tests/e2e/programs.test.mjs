@@ -6,7 +6,7 @@ import { tabTo } from './harness/learn.mjs';
 import { eventually } from './harness/patience.mjs';
 import { button, choose, fragment, lastStep, link, process, seek, stage, step } from './harness/play.mjs';
 import { STILL, actingLine, check, download, file, restoreBackup, run, share, showsSource, variables } from './harness/programs.mjs';
-import { EXAMPLES, insert } from './harness/runner.mjs';
+import { EXAMPLES, LOOP, insert } from './harness/runner.mjs';
 import { suite } from './harness/suite.mjs';
 
 const JAVASCRIPT = 'lab.html#/program/javascript';
@@ -104,16 +104,22 @@ suite('programs in the Lab', (test) => {
   }, STILL);
 
   test('an endless loop is stopped, by the user or by the runner, and the source survives', async ({ page, open }) => {
+    await page.clock.install();
     await open(JAVASCRIPT);
-    const { source } = insert(EXAMPLE, ON_START, 'for (;;);');
+    const { source } = insert(EXAMPLE, ON_START, LOOP);
     await setSource(page, source);
     await button(page, 'Check').click();
     await button(page, 'Stop').click();
     await check(page).getByText('The check was stopped, so it has no result.').waitFor();
+    await setSource(page, source.replace('looping', 'again'));
     await button(page, 'Run').click();
-    await error(page).getByText(/loop/).waitFor();
+    await page.getByRole('group', { name: 'Output' }).getByText('again').waitFor();
+    // The program is in its loop, so the limits that users get can apply.
+    await page.evaluate(() => delete globalThis.coordinatorTimeLimits);
+    await page.clock.runFor(5_250);
+    await error(page).getByText(/within 5 s .* endless loop/).waitFor();
     await page.reload();
-    await showsSource(page, source);
+    await showsSource(page, source.replace('looping', 'again'));
   }, STILL);
 
   test('a file is saved and opened, and the code that it replaces is backed up', async ({ page, open }) => {
@@ -139,10 +145,16 @@ suite('programs in the Lab', (test) => {
     const other = await context.newPage();
     await other.goto(url + JAVASCRIPT);
     await setSource(other, '// from the other tab');
-    await page.waitForFunction(() => localStorage.getItem('coordinator-program-javascript'));
-    await setSource(page, '// from this tab');
-    await restoreBackup(page);
     await showsSource(page, '// from the other tab');
+
+    // A tab gets no event for its own write, so this is an edit that it has missed.
+    const missed = JSON.stringify({ source: '// missed', passed: false, edited: 1 });
+    await page.evaluate((text) => localStorage.setItem('coordinator-program-javascript', text), missed);
+    await setSource(page, '// from this tab');
+    await page.getByText(/^This program was also changed in another tab/).waitFor();
+    await showsSource(other, '// from this tab');
+    await restoreBackup(page);
+    await showsSource(page, '// missed');
   }, STILL);
 
   test('Python is downloaded only on request, and then runs', async ({ page, open }) => {

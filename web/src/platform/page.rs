@@ -1,5 +1,6 @@
 //! Reads and changes the page's URL, and reads its root attributes.
 
+use gloo_events::{EventListener, EventListenerOptions};
 use wasm_bindgen::JsValue;
 
 /// Returns the relative path to the site root. Learn pages declare it, with a trailing `/`, on their root element. The
@@ -54,6 +55,22 @@ pub fn push_address(address: &str) {
     let history = web_sys::window().and_then(|window| window.history().ok());
     // A browser that refuses keeps its old address; nothing else depends on it.
     let _ = history.map(|it| it.push_state_with_url(&JsValue::NULL, "", Some(address)));
+}
+
+/// Asks the user a question, and returns whether they agreed.
+pub(crate) fn confirm(question: &str) -> bool {
+    web_sys::window().is_some_and(|window| window.confirm_with_message(question) == Ok(true))
+}
+
+/// Makes the browser ask before it leaves the page, until the listener is dropped.
+pub(crate) fn confirm_leaving() -> Option<EventListener> {
+    let (window, options) = (web_sys::window()?, EventListenerOptions::enable_prevent_default());
+    Some(EventListener::new_with_options(
+        &window,
+        "beforeunload",
+        options,
+        web_sys::Event::prevent_default,
+    ))
 }
 
 /// Returns the hash of this build's worker. Only the main page has it.

@@ -22,12 +22,14 @@ pub(crate) struct Error {
     pub(crate) message: String,
     /// The one-based source line, if known.
     pub(crate) line: Option<u32>,
+    /// Whether Python must be downloaded first. The browser may clear its cache at any time.
+    pub(crate) needs_python: bool,
 }
 
 impl Error {
     /// Creates an error without a line.
     pub(crate) fn new(message: impl Into<String>) -> Self {
-        Self { message: message.into(), line: None }
+        Self { message: message.into(), line: None, needs_python: false }
     }
 }
 
@@ -37,6 +39,7 @@ impl From<JsValue> for Error {
         Self {
             message: message.unwrap_or_else(|| "The runner failed. Reload the page.".into()),
             line: decode(&field(&thrown, "line")).ok(),
+            needs_python: field(&thrown, "name") == "PythonMissing",
         }
     }
 }

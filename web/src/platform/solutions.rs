@@ -3,17 +3,25 @@
 //! Each program has its own key, outside the progress record. A tab that runs an earlier release would drop them from
 //! the record when it saves, and two tabs on different tasks would overwrite each other.
 
-use std::collections::BTreeMap;
+#![cfg_attr(test, expect(dead_code, reason = "the tests of the Lab use a substitute for storage"))]
+
+use std::{cell::RefCell, collections::BTreeMap};
 
 use coordinator_learn::{
     progress::{Record, RecordError},
     solution::{Slot, Solution},
 };
+use gloo_events::EventListener;
 
-use super::{progress, storage};
+use super::{page, progress, storage};
 
 /// The prefix of every storage key. The slot's name follows it.
 const PREFIX: &str = "coordinator-program-";
+
+thread_local! {
+    /// The `beforeunload` listener, while there is unsaved code.
+    static WARNING: RefCell<Option<EventListener>> = const { RefCell::new(None) };
+}
 
 /// Saved data that is not a valid solution.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -46,6 +54,17 @@ fn write(name: &str, solution: &Solution) -> bool {
 /// Deletes a program, even if it is unreadable.
 pub(crate) fn delete(slot: Slot) {
     storage::forget(&format!("{PREFIX}{}", slot.name()));
+}
+
+/// Sets whether this tab has unsaved code, so that the browser asks before it leaves the page.
+pub(crate) fn set_unsaved(has_unsaved: bool) {
+    WARNING.set(has_unsaved.then(page::confirm_leaving).flatten());
+}
+
+/// Returns the time of an edit, in milliseconds since the Unix epoch.
+#[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "the time is positive")]
+pub(crate) fn now() -> u64 {
+    js_sys::Date::now() as u64
 }
 
 /// Returns every readable program.
@@ -82,4 +101,18 @@ pub(crate) fn save_record(record: &Record) -> Result<(), String> {
         "Could not save these programs: {}. Either browser storage is full, or the copy already saved there cannot be read.",
         unsaved.join(", ")
     ))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::path::Path;
+
+    use coordinator_learn::solution::TASKS;
+
+    #[test]
+    fn every_task_has_a_slot() {
+        let tasks = Path::new(env!("CARGO_MANIFEST_DIR")).join("../program/tasks");
+        let exists = |task: u8| tasks.join(format!("{task:02}.toml")).exists();
+        assert!(exists(TASKS) && !exists(TASKS + 1), "update `TASKS` in learn/src/solution.rs");
+    }
 }

@@ -30,6 +30,7 @@ use super::{
 };
 use crate::{
     hooks::{
+        use_listener::use_listener,
         use_pasted_link::{follow, use_pasted_link},
         use_theme::use_theme,
         use_worker::use_worker,
@@ -78,6 +79,7 @@ pub(super) fn Programs(props: &ProgramsProps) -> Html {
     let jobs = use_jobs(&state);
     material::use_material(&state);
     python::use_engine(&state);
+    use_other_tabs(&state);
     use_pasted_link(follow);
     super::hooks::use_title(state.title());
     let at = run_pane::use_cursor(&state);
@@ -128,6 +130,16 @@ pub(super) fn Programs(props: &ProgramsProps) -> Html {
             <Help />
         </div>
     }
+}
+
+/// Follows the edits that other tabs save. A page in the back-forward cache misses their `storage` events.
+#[hook]
+fn use_other_tabs(state: &Store) {
+    let refresh =
+        use_callback(state.dispatcher(), |_: Event, state| state.dispatch(Action::Refresh));
+    let window = || web_sys::window().map(Into::into);
+    use_listener(window, "storage", refresh.clone());
+    use_listener(window, "pageshow", refresh);
 }
 
 fn check_pane(state: &Store, jobs: &Jobs) -> Html {

@@ -1,6 +1,9 @@
 //! Shows overall progress, with export, import, reset and undo.
 
-use coordinator_learn::progress::{Change, Record, RecordError};
+use coordinator_learn::{
+    progress::{Change, Record, RecordError},
+    solution::Slot,
+};
 use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::{Event, HtmlInputElement};
 use yew::prelude::*;
@@ -8,7 +11,7 @@ use yew::prelude::*;
 use super::use_progress::use_progress;
 use crate::{
     hooks::use_focus_rescued::use_focus_rescued,
-    platform::{clipboard, files, progress, solutions},
+    platform::{clipboard, files, page, progress, solutions},
     routes::learn::PROGRESS,
     run::model::labels::count,
 };
@@ -56,7 +59,7 @@ pub(super) fn ProgressBar(props: &ProgressBarProps) -> Html {
         let act = act.clone();
         use_effect_with((), move |()| {
             if let Some(text) = of_address() {
-                act.emit(add("the link", &text));
+                act.emit(add("the link", Record::parse_link(&text)));
             }
         });
     }
@@ -180,7 +183,7 @@ fn import(input: &HtmlInputElement, act: &Callback<Said>) {
     let (name, act) = (file.name(), act.clone());
     let done = move |read: Result<String, String>| {
         act.emit(match read {
-            Ok(text) => add(&name, &text),
+            Ok(text) => add(&name, Record::parse(&text)),
             Err(why) => Said::badly(format!("Nothing was imported. {why}")),
         });
     };
@@ -190,16 +193,24 @@ fn import(input: &HtmlInputElement, act: &Callback<Said>) {
 }
 
 /// Merges an imported record into the saved one. `from` names its origin.
-fn add(from: &str, text: &str) -> Said {
-    let added = Record::parse(text).and_then(|other| {
+fn add(from: &str, other: Result<Record, RecordError>) -> Said {
+    let names = other.iter().flat_map(|other| other.solutions().keys());
+    let skipped = match names.filter(|name| !Slot::exists(name)).count() {
+        0 => String::new(),
+        unknown => format!(
+            " Skipped {} for an unknown task or language.",
+            count(unknown, "program", "programs")
+        ),
+    };
+    let added = other.and_then(|other| {
         let before = solutions::load_record()?;
-        Ok((before.with(&other)?, before))
+        Ok((before.with_import(other)?, before))
     });
     match added {
         Err(error) => Said::badly(format!("Nothing was imported from {from}: {error}.")),
-        Ok((after, before)) if after == before => {
-            Said::well(format!("Nothing was imported, because {from} contains no new progress."))
-        }
+        Ok((after, before)) if after == before => Said::well(format!(
+            "Nothing was imported, because {from} contains no new progress.{skipped}"
+        )),
         Ok((after, before)) => {
             let solved =
                 count(after.solved() - before.solved(), "solved exercise", "solved exercises");
@@ -209,7 +220,7 @@ fn add(from: &str, text: &str) -> Said {
                 "interview questions",
             );
             let words = format!("Imported {solved} and {questions} from {from}.");
-            let words = words + &imported_programs(&before, &after);
+            let words = words + &imported_programs(&before, &after) + &skipped;
             change(before, after, &words)
         }
     }
@@ -233,6 +244,7 @@ fn imported_programs(before: &Record, after: &Record) -> String {
 fn reset() -> Said {
     match solutions::load_record() {
         Ok(before) if before.is_empty() => Said::well("There is nothing to reset."),
+        Ok(before) if !may_delete(before.solutions().len()) => Said::well("Nothing was reset."),
         Ok(before) => {
             let words = if before.solutions().is_empty() {
                 "Your progress and answers have been reset."
@@ -245,33 +257,47 @@ fn reset() -> Said {
     }
 }
 
+/// Asks before programs are deleted, because storage may have no room for the data that undo needs.
+fn may_delete(programs: usize) -> bool {
+    programs == 0
+        || page::confirm(&format!(
+            "Reset your progress and delete {}? To keep a copy, cancel and choose “Save as a file” first.",
+            count(programs, "saved program", "saved programs")
+        ))
+}
+
 fn change(before: Record, after: Record, words: &str) -> Said {
     if let Err(why) = solutions::save_record(&after) {
         return Said::badly(format!("{words} {why}"));
     }
-    if !progress::remember_change(Some(&Change::new(before, after))) {
+    if !progress::remember_change(Some(&Change::new(before, after).compacted())) {
         return Said::badly(format!("{words} Browser storage is full, so you cannot undo this."));
     }
     Said::well(format!("{words} You can undo this."))
 }
 
 fn undo() -> Said {
-    let undone = solutions::load_record().and_then(|now| {
-        let change = progress::last_change();
-        change.map(|change| change.undone(&now)).transpose()
-    });
-    match undone {
-        Ok(Some(record)) => {
-            progress::remember_change(None);
-            solutions::save_record(&record).map_or_else(Said::badly, |()| {
-                Said::well(
-                    "Your earlier progress has been restored. Anything you solved since then still counts.",
-                )
-            })
-        }
-        Ok(None) => Said::well("There is nothing to undo."),
-        Err(error) => Said::badly(format!("Nothing was changed: {error}.")),
-    }
+    let Some(change) = progress::last_change() else {
+        return Said::well("There is nothing to undo.");
+    };
+    let (earlier, now) =
+        match solutions::load_record().and_then(|now| Ok((change.undone(&now)?, now))) {
+            Ok(records) => records,
+            Err(error) => return Said::badly(format!("Nothing was changed: {error}.")),
+        };
+    // Storage may not have room for both the change and the programs that it restores.
+    progress::remember_change(None);
+    let Err(why) = solutions::save_record(&earlier) else {
+        return Said::well(
+            "Your earlier progress has been restored. Anything you solved since then still counts.",
+        );
+    };
+    // If the restored part has taken the change's room, it is removed again.
+    let is_kept = progress::remember_change(Some(&change)) || {
+        let _ = solutions::save_record(&now);
+        progress::remember_change(Some(&change))
+    };
+    Said::badly(if is_kept { format!("{why} You can try Undo again.") } else { why })
 }
 
 fn start_over() -> Said {

@@ -1,13 +1,22 @@
 //! The user's program, which is saved after every change.
 
-use std::rc::Rc;
+use std::{cell::RefCell, rc::Rc};
 
 use coordinator_learn::solution::{MAX_SOURCE, Slot, Solution};
 
-use crate::platform::solutions::{self, Unreadable};
+#[cfg(not(test))]
+use crate::platform::solutions;
+use crate::platform::solutions::Unreadable;
+#[cfg(test)]
+use tests::solutions;
 
 /// The length below which a source is not backed up when it is typed over. Short ones would evict useful backups.
 const MIN_BACKUP: usize = 200;
+
+thread_local! {
+    /// The documents that storage does not hold in full, at most one per slot. They outlive a change of language or task.
+    static NOT_KEPT: RefCell<Vec<Document>> = const { RefCell::new(Vec::new()) };
+}
 
 /// A saved program that is open in the editor.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -18,6 +27,8 @@ pub(super) struct Document {
     /// The user's work. It is empty while the starter is unchanged.
     pub(super) solution: Rc<Solution>,
     pub(super) status: Status,
+    /// Whether a save has displaced another tab's source, and the user has not been told yet.
+    pub(super) has_conflict: bool,
     /// What this tab last read or wrote. Anything else in storage comes from another tab.
     stored: Option<Rc<Solution>>,
 }
@@ -34,13 +45,53 @@ pub(super) enum Status {
 }
 
 impl Document {
+    /// Opens the slot's unsaved document and tries to save it, or else loads the saved one.
     pub(super) fn load(slot: Slot) -> Self {
+        if let Some(mut document) =
+            NOT_KEPT.with_borrow(|all| all.iter().find(|it| it.slot == slot).cloned())
+        {
+            if document.status == Status::Saved {
+                document.refresh();
+            } else {
+                document.save();
+            }
+            return document;
+        }
         let (stored, status) = match solutions::load(slot) {
             Ok(stored) => (stored.map(Rc::new), Status::Saved),
             Err(Unreadable(data)) => (None, Status::Unreadable(data.into())),
         };
         let source = stored.as_ref().map(|solution| solution.source.as_str().into());
-        Self { slot, source, solution: stored.clone().unwrap_or_default(), status, stored }
+        Self {
+            slot,
+            source,
+            solution: stored.clone().unwrap_or_default(),
+            status,
+            has_conflict: false,
+            stored,
+        }
+    }
+
+    /// Adopts what another tab has saved, unless this tab has an unsaved change.
+    pub(super) fn refresh(&mut self) {
+        let Ok(Some(other)) = solutions::load(self.slot) else { return };
+        if self.stored.as_deref() == Some(&other) || self.solution.source != self.stored_source() {
+            return;
+        }
+        let own = Solution { source: other.source.clone(), ..(*self.solution).clone() };
+        self.solution = Rc::new(other.with(&own));
+        self.source = Some(other.source.as_str().into());
+        (self.stored, self.status) = (Some(Rc::new(other)), Status::Saved);
+        self.remember();
+    }
+
+    /// Returns whether storage holds a backup of `source`.
+    pub(super) fn has_saved_backup(&self, source: &str) -> bool {
+        self.stored.iter().flat_map(|it| &it.backups).any(|backup| backup.source == source)
+    }
+
+    fn stored_source(&self) -> &str {
+        self.stored.as_ref().map_or("", |stored| &stored.source)
     }
 
     /// Saves an edit. One that removes most of the source is backed up, since undo does not survive a reload.
@@ -63,10 +114,14 @@ impl Document {
         is_lost
     }
 
-    /// Records that the program has passed its task.
+    /// Records that the program has passed its task. The saved source stays, because it may be another tab's.
     pub(super) fn pass(&mut self) {
         Rc::make_mut(&mut self.solution).passed = true;
-        if let Some(source) = self.source.clone() {
+        if let Ok(Some(stored)) = solutions::load(self.slot) {
+            solutions::save(self.slot, &Solution { passed: true, ..stored });
+            self.refresh();
+            self.remember();
+        } else if let Some(source) = self.source.clone() {
             self.set(&source);
         }
     }
@@ -83,38 +138,65 @@ impl Document {
         self.source = Some(source.into());
         let solution = Rc::make_mut(&mut self.solution);
         solution.source = source.into();
-        solution.edited = now();
-        self.status = self.save();
+        solution.edited = solutions::now();
+        self.save();
     }
 
-    fn save(&mut self) -> Status {
+    fn save(&mut self) {
+        self.status = self.write();
+        self.remember();
+    }
+
+    fn write(&mut self) -> Status {
         if self.solution.source.len() > MAX_SOURCE {
             // The next edit that fits overwrites the saved source, however little of it is left.
-            if let Some(stored) = &self.stored {
-                self.solution = Rc::new(self.solution.with(stored));
+            if let Some(stored) = self.stored.clone() {
+                self.merge((*stored).clone());
             }
             return Status::TooLarge;
         }
         match solutions::load(self.slot) {
             Err(Unreadable(data)) => return Status::Unreadable(data.into()),
-            Ok(Some(other)) if self.stored.as_deref() != Some(&other) => {
-                // The editor's source wins even if the other has a later time.
-                let edited = other.edited.min(self.solution.edited);
-                self.solution = Rc::new(self.solution.with(&Solution { edited, ..other }));
+            Ok(Some(mut other)) if self.stored.as_deref() != Some(&other) => {
+                let is_new = other.source != self.stored_source();
+                self.has_conflict |= is_new
+                    && other.source != self.solution.source
+                    && !other.source.trim().is_empty();
+                self.stored = Some(Rc::new(other.clone()));
+                if !is_new {
+                    other.source.clone_from(&self.solution.source);
+                }
+                self.merge(other);
             }
             Ok(_) => {}
         }
-        if !solutions::save(self.slot, &self.solution) {
-            return Status::Refused;
+        // The source matters more than the backups, of which the oldest go first.
+        let mut smaller = (*self.solution).clone();
+        while !solutions::save(self.slot, &smaller) {
+            if smaller.backups.pop().is_none() {
+                return Status::Refused;
+            }
         }
-        self.stored = Some(self.solution.clone());
+        self.stored = Some(Rc::new(smaller));
         Status::Saved
     }
-}
 
-#[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "the time is positive")]
-fn now() -> u64 {
-    js_sys::Date::now() as u64
+    /// Adds another solution to the backups. The editor's source wins even if the other has a later time.
+    fn merge(&mut self, other: Solution) {
+        let edited = other.edited.min(self.solution.edited);
+        self.solution = Rc::new(self.solution.with(&Solution { edited, ..other }));
+    }
+
+    /// Keeps the document in memory for as long as storage lacks some of it.
+    fn remember(&self) {
+        NOT_KEPT.with_borrow_mut(|all| {
+            all.retain(|it| it.slot != self.slot);
+            if self.status != Status::Saved || self.stored.as_ref() != Some(&self.solution) {
+                all.push(Self { has_conflict: false, ..self.clone() });
+            }
+            solutions::set_unsaved(all.iter().any(|it| it.status != Status::Saved));
+        });
+    }
 }
 
 /// Returns whether an edit keeps less than half of `old`.
@@ -126,14 +208,4 @@ fn removes_most(old: &str, new: &str) -> bool {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_a_large_deletion_needs_a_backup() {
-        let old = "self.send(src, \"YES\")\n".repeat(20);
-        assert!(removes_most(&old, "") && removes_most(&old, "x"));
-        assert!(!removes_most(&old, &format!("#{old}")) && !removes_most(&old, &old[..300]));
-        assert!(!removes_most("short", ""));
-    }
-}
+pub(super) mod tests;

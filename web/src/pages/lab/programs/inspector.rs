@@ -21,7 +21,7 @@ pub(super) fn error(state: &State, current: Option<&Error>) -> Html {
         html! { <button type="button" class="plain" {onclick}>{ format!("Go to line {line}") }</button> }
     };
     match (current, &state.error) {
-        (Some(Error { message, line }), _) => html! {
+        (Some(Error { message, line, .. }), _) => html! {
             <div class="program-error" role="alert" tabindex="0">
                 { icon(Icon::Warning) }<p>{ message }</p>{ line.filter(|_| state.source().is_some()).map(go_to) }
             </div>
@@ -86,13 +86,17 @@ pub(super) fn variables(state: &State, at: &AtCursor) -> Html {
     let setup = &at.run.trace.setup;
     let log: Vec<&str> = process.log.iter().map(|record| &*record.name).collect();
     let row = |name: &str, value: String| html! { <div><dt>{ name }</dt><dd>{ value }</dd></div> };
-    let moment = if process.up { "at step" } else { "has crashed and lost its variables, at step" };
+    let moment = if process.up {
+        format!(" at step {}", at.cursor)
+    } else {
+        format!(" is down at step {} and has lost its variables", at.cursor)
+    };
     html! {
         <div class="program-variables" role="group" aria-label="Variables" tabindex="0">
             <p>
-                <strong>{ setup.display_name(id) }</strong>{ format!(" {moment} {}", at.cursor) }
+                <strong>{ setup.display_name(id) }</strong>{ moment }
                 if state.current_run().is_none() {
-                    { ", in the run of another version" }
+                    { ", in a run of a different version of the source" }
                 }
                 { format!(". Log: {}.", if log.is_empty() { "empty".into() } else { log.join(", ") }) }
             </p>

@@ -3,7 +3,10 @@
 use std::{cell::RefCell, future::Future, rc::Rc};
 
 use coordinator_core::{
+    explore::SearchSettings,
     num::bounded,
+    protocol::ProtocolFamily,
+    report::CheckReport,
     scenario::{Link, Scenario},
 };
 use coordinator_learn::{
@@ -19,10 +22,10 @@ use super::{
     Store,
     comparison::comparison,
     outcome::{CheckReply, Ruling, RunReply, TaskReply, TaskReport},
-    state::{Action, CheckResult, Finished, State, Work},
+    state::{Action, CheckResult, Finished, State, Work, parse},
 };
 use crate::{
-    pages::lab::state::PARTICIPANTS,
+    pages::lab::state::{PARTICIPANTS, reset_for},
     platform::{
         runner::{self, Error, Monitor},
         solutions,
@@ -67,26 +70,23 @@ impl Jobs {
             state,
             Work::Run,
             state.source().unwrap_or_default(),
-            async move |program: Program| program.run(like.as_ref()).await.map(Finished::Run),
+            async move |program: Program| {
+                let link = program.run(like.as_ref()).await?;
+                Ok(Finished::Run(link, like.map(Rc::new)))
+            },
         );
     }
 
     /// Searches every schedule with the form's settings.
     pub(super) fn check(&self, state: &State) {
-        let settings = state.settings.clone();
+        let (settings, family) = (state.settings.clone(), state.family);
         self.start(
             state,
             Work::Check,
             state.source().unwrap_or_default(),
             async move |program: Program| {
-                let query = quoted(&settings.query());
-                let request =
-                    format!(r#"{{"check":{{"participants":{PARTICIPANTS},"query":{query}}}}}"#);
-                let CheckReply { check } = program.execute(&request).await?;
-                let (cases, figures) =
-                    (check.smaller_cases.clone(), Figures::of_states(check.search.states));
-                let checked = Checked::new(check, figures, vec![]);
-                Ok(Finished::Check(Rc::new(CheckResult { settings, checked, cases })))
+                let search = async |settings: &SearchSettings| program.check(settings).await;
+                Ok(Finished::Check(Rc::new(check(settings, family, search).await?)))
             },
         );
     }
@@ -170,10 +170,54 @@ impl Program {
         self.execute(&request).await.map(|reply: RunReply| reply.run.link)
     }
 
+    /// Searches every schedule, and returns the report and the program's family.
+    async fn check(
+        &self,
+        settings: &SearchSettings,
+    ) -> Result<(CheckReport, ProtocolFamily), Error> {
+        let query = quoted(&settings.query());
+        let request = format!(r#"{{"check":{{"participants":{PARTICIPANTS},"query":{query}}}}}"#);
+        let CheckReply { check } = self.execute(&request).await?;
+        let family = match family_of(&check) {
+            Some(family) => family,
+            None => parse(&self.run(None).await?)?.scenario.info().family,
+        };
+        Ok((check, family))
+    }
+
     async fn checks(&self, task: &ProgramTask, baseline: bool) -> Result<TaskReply, Error> {
         self.execute(&format!(r#"{{"task":{{"number":{},"baseline":{baseline}}}}}"#, task.number))
             .await
     }
+}
+
+/// Returns the family whose properties a report lists. It lists none if the goal is not about properties.
+fn family_of(report: &CheckReport) -> Option<ProtocolFamily> {
+    let properties = |family: &ProtocolFamily| family.info().properties;
+    let is_listed = |id: &str| report.properties.iter().any(|listed| listed.id == id);
+    ProtocolFamily::ALL
+        .into_iter()
+        .filter(|family| properties(family).iter().all(|property| is_listed(property.id)))
+        .max_by_key(|family| properties(family).len())
+}
+
+/// Checks a program, and checks it again with reset settings if they were made for another family. Otherwise a saga
+/// could pass without any failed step.
+async fn check(
+    mut settings: SearchSettings,
+    made_for: ProtocolFamily,
+    search: impl AsyncFn(&SearchSettings) -> Result<(CheckReport, ProtocolFamily), Error>,
+) -> Result<CheckResult, Error> {
+    let (mut report, family) = search(&settings).await?;
+    let asked = settings.clone();
+    if family != made_for {
+        reset_for(family, &mut settings);
+    }
+    if settings != asked {
+        report = search(&settings).await?.0;
+    }
+    let (cases, figures) = (report.smaller_cases.clone(), Figures::of_states(report.search.states));
+    Ok(CheckResult { settings, family, checked: Checked::new(report, figures, vec![]), cases })
 }
 
 fn quoted(text: &str) -> String {
@@ -222,4 +266,53 @@ async fn judge(
     }
     report.comparison = comparison(&report, program, own.as_ref()).await;
     Ok(report)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::{
+        pin::pin,
+        task::{Context, Poll, Waker},
+    };
+
+    use coordinator_core::{
+        explore::{Check, Exploration as _},
+        protocols::ProtocolId,
+        scenario::Draft,
+    };
+
+    use super::*;
+    use crate::pages::lab::state::first_settings;
+
+    fn report(protocol: ProtocolId, settings: &SearchSettings) -> CheckReport {
+        let scenario = Draft::new(protocol, 2).build().unwrap();
+        let mut check = Check::new(&settings.clone().of(scenario)).unwrap();
+        check.advance(1);
+        CheckReport::stopped(&check)
+    }
+
+    #[test]
+    fn a_program_is_checked_with_the_settings_of_its_family() {
+        let commit = ProtocolFamily::AtomicCommit;
+        for (family, expected) in [
+            (commit, &[0][..]),
+            (ProtocolFamily::Transactions, &[0]),
+            (ProtocolFamily::Saga, &[0, 1]),
+        ] {
+            let protocol = ProtocolId::all().find(|it| it.info().family == family).unwrap();
+            let failures = RefCell::new(vec![]);
+            let search = async |settings: &SearchSettings| {
+                failures.borrow_mut().push(settings.budget.work_failures);
+                let report = report(protocol, settings);
+                Ok((report.clone(), family_of(&report).unwrap()))
+            };
+            let checking = pin!(check(first_settings(commit), commit, search));
+            let Poll::Ready(Ok(result)) = checking.poll(&mut Context::from_waker(Waker::noop()))
+            else {
+                panic!("the check has no result");
+            };
+            assert_eq!((result.family, result.settings), (family, first_settings(family)));
+            assert_eq!(*failures.borrow(), expected);
+        }
+    }
 }

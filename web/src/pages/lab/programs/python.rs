@@ -4,7 +4,7 @@ use coordinator_learn::solution::Language;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
-use super::{Store, dispatching, state::Action};
+use super::{Store, dispatching, on, state::Action};
 use crate::platform::{focus, runner};
 
 /// The state of the download.
@@ -12,6 +12,8 @@ use crate::platform::{focus, runner};
 pub(super) enum Python {
     /// Python is not needed, or the cache has not been read yet.
     Unknown,
+    /// The cache could not be read, for this reason.
+    Failed(String),
     /// The download has this many bytes. The last attempt may have failed.
     Missing(u32, Option<String>),
     /// The number of bytes loaded, and the total.
@@ -23,23 +25,25 @@ pub(super) enum Python {
 #[hook]
 pub(super) fn use_engine(state: &Store) {
     let dispatch = state.dispatcher();
-    use_effect_with(state.slot().map(|slot| slot.language), move |language| {
+    let unchecked = state.slot().filter(|_| state.python == Python::Unknown);
+    use_effect_with(unchecked.map(|slot| slot.language), move |language| {
         let Some(language) = *language else { return };
         spawn_local(async move {
             if language == Language::Python {
                 dispatch.dispatch(match runner::python_status().await {
                     Ok(status) if status.cached => Action::Python(Python::Ready),
                     Ok(status) => Action::Python(Python::Missing(status.bytes, None)),
-                    Err(error) => Action::Say(error.message.into()),
+                    Err(error) => Action::Python(Python::Failed(error.message)),
                 });
             }
             runner::prepare(language).await;
         });
     });
-    // The download button has gone, and the Run button is the next step.
-    let was_loading = use_mut_ref(|| false);
+    // The button that was pressed has gone, and the next step is another button.
+    let was_waiting = use_mut_ref(|| false);
     use_effect_with(state.python.clone(), move |python| {
-        if was_loading.replace(matches!(python, Python::Loading(..))) && focus::is_lost() {
+        let is_waiting = matches!(python, Python::Loading(..) | Python::Failed(_));
+        if *python != Python::Unknown && was_waiting.replace(is_waiting) && focus::is_lost() {
             let _ = focus::give_first(".python-download button")
                 || focus::give_first(".run-button:enabled");
         }
@@ -50,6 +54,12 @@ pub(super) fn use_engine(state: &Store) {
 pub(super) fn download(state: &Store) -> Html {
     match &state.python {
         Python::Unknown | Python::Ready => html! {},
+        Python::Failed(error) => html! {
+            <div class="told python-download">
+                <p role="alert">{ error }</p>
+                <button type="button" onclick={on(state, Action::Python(Python::Unknown))}>{ "Try again" }</button>
+            </div>
+        },
         Python::Missing(bytes, error) => html! {
             <div class="told python-download">
                 if let Some(error) = error {

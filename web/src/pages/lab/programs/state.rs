@@ -1,12 +1,12 @@
 //! The state, actions and reducer of the view for programs.
 
-use std::rc::Rc;
+use std::{mem, rc::Rc};
 
 use coordinator_core::{
     explore::SearchSettings,
     protocol::{ProgramSource, ProtocolFamily},
     report::CaseReport,
-    scenario::Link,
+    scenario::{Link, Scenario},
 };
 use coordinator_learn::{
     program_task::ProgramTask,
@@ -15,21 +15,18 @@ use coordinator_learn::{
 use coordinator_worker::messages::Checked;
 use yew::Reducible;
 
-use super::{
-    Content,
-    document::{Document, Status},
-    material::Material,
-    outcome::TaskReport,
-    python::Python,
-};
+use super::{Content, document::Document, material::Material, outcome::TaskReport, python::Python};
 use crate::{
-    pages::lab::state::{Part, first_settings},
+    pages::lab::state::{Part, first_settings, reset_for},
     platform::runner::{Error, Progress},
     run::store::{Action as RunAction, State as RunState},
 };
-pub(super) use played::Played;
+pub(super) use played::{Played, parse};
 
 mod played;
+mod saved;
+#[cfg(test)]
+mod tests;
 
 /// The maximum number of printed lines that are shown.
 pub(super) const MAX_OUTPUT: usize = 500;
@@ -49,6 +46,8 @@ pub(super) struct State {
     /// An edited run that needs replies that the recording lacks.
     pub(super) wanted: Option<Rc<RunState>>,
     pub(super) settings: SearchSettings,
+    /// The kind of protocol that the settings were made for.
+    pub(super) family: ProtocolFamily,
     pub(super) python: Python,
     /// The request that the runner is working on.
     pub(super) running: Option<(Work, Progress)>,
@@ -81,6 +80,7 @@ pub(super) enum Work {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct CheckResult {
     pub(super) settings: SearchSettings,
+    pub(super) family: ProtocolFamily,
     pub(super) checked: Checked,
     pub(super) cases: Vec<CaseReport>,
 }
@@ -88,8 +88,8 @@ pub(super) struct CheckResult {
 /// The result of a request.
 #[derive(Clone, Debug)]
 pub(super) enum Finished {
-    /// The link of a new run.
-    Run(String),
+    /// The link of a new run, and the scenario whose votes and faults it should repeat.
+    Run(String, Option<Rc<Scenario>>),
     /// The link of the [wanted](State::wanted) run.
     Edit(String),
     Check(Rc<CheckResult>),
@@ -105,6 +105,8 @@ pub(super) enum Action {
     /// Replaces the source, and backs up the previous one.
     Replace(Rc<str>),
     DiscardUnreadable,
+    /// Reads the saved program again, because another tab may have changed it.
+    Refresh,
     ShowAnswer(bool),
     UseOwnBaseline(bool),
     Python(Python),
@@ -141,14 +143,14 @@ impl State {
             Some(it) if it.slot.task.is_some() && it.source.is_none() => Part::Check,
             Some(_) => Part::Editor,
         };
+        let family = played.as_ref().map_or(ProtocolFamily::AtomicCommit, Played::family);
         let mut state = Self {
             document,
             material: None,
             shows_answer: false,
             uses_own_baseline: true,
-            settings: first_settings(
-                played.as_ref().map_or(ProtocolFamily::AtomicCommit, Played::family),
-            ),
+            settings: first_settings(family),
+            family,
             front,
             played,
             wanted: None,
@@ -231,26 +233,11 @@ impl State {
         }
     }
 
-    fn replace(&mut self, source: &str) {
-        let Some(document) = &mut self.document else { return };
-        if document.status == Status::TooLarge {
-            self.notice = Some(
-                "Your code is too large to back up, so it was not replaced. Shorten it first."
-                    .into(),
-            );
-            return;
+    /// Resets the settings that were made for another kind of protocol.
+    fn set_family(&mut self, family: ProtocolFamily) {
+        if mem::replace(&mut self.family, family) != family {
+            reset_for(family, &mut self.settings);
         }
-        let starter = self.material.as_ref().and_then(|material| material.as_ref().ok());
-        // The starter can always be restored, so it need not displace a backup.
-        if starter.is_some_and(|it| it.starter(document.slot.language) == document.solution.source)
-        {
-            Rc::make_mut(&mut document.solution).source.clear();
-        }
-        self.shows_answer = false;
-        self.front = Part::Editor;
-        self.notice = document
-            .replace(source)
-            .then(|| "Your previous code is saved under Files, in “Earlier versions”.".into());
     }
 
     fn load(&mut self, material: Result<Material, String>) {
@@ -270,12 +257,10 @@ impl State {
         let work = self.running.take().map(|(work, _)| work);
         let wanted = self.wanted.take();
         let shown = result.and_then(|finished| match finished {
-            Finished::Run(link) => {
-                self.front = Part::Run;
-                self.play(source.clone(), &link)
-            }
+            Finished::Run(link, like) => self.show_run(source.clone(), &link, like.as_deref()),
             Finished::Edit(link) => self.complete_edit(wanted.as_deref(), &link),
             Finished::Check(value) => {
+                self.set_family(value.family);
                 let link = value.checked.report.link.clone();
                 self.checked = Some(Of { source: source.clone(), value });
                 link.map_or(Ok(()), |link| self.play(source.clone(), &link))
@@ -283,6 +268,9 @@ impl State {
             Finished::Task(value) => self.judge(&Of { source: source.clone(), value }),
         });
         if let Err(value) = shown {
+            if value.needs_python {
+                self.python = Python::Unknown;
+            }
             self.error = Some(Of { source, value });
             self.unfinished = work;
             self.front = Part::Editor;
@@ -348,9 +336,13 @@ impl Reducible for State {
             Action::DiscardUnreadable => {
                 next.document.iter_mut().for_each(Document::discard_unreadable);
             }
+            Action::Refresh => next.document.iter_mut().for_each(Document::refresh),
             Action::ShowAnswer(shown) => (next.shows_answer, next.front) = (shown, Part::Editor),
             Action::UseOwnBaseline(is_used) => next.uses_own_baseline = is_used,
-            Action::Python(python) => next.python = python,
+            Action::Python(python) => {
+                next.error.take_if(|it| it.value.needs_python && python == Python::Ready);
+                next.python = python;
+            }
             Action::Ask(settings) => next.settings = settings,
             Action::Start(work) => next.start(work),
             Action::Progress(progress) => {
@@ -374,6 +366,7 @@ impl Reducible for State {
             Action::Say(words) => next.notice = Some(words),
             Action::Hush => next.notice = None,
         }
+        next.report_conflict();
         if next == *self { self } else { Rc::new(next) }
     }
 }

@@ -174,7 +174,7 @@ fn as_source(slot: Option<Slot>, name: &str, text: &str) -> Result<Rc<str>, Stri
     };
     match (slot, language) {
         (None, _) => Err(format!(
-            "{name} is not a recorded run. To open a program, go to your own program first."
+            "{name} is not a recorded run. To open a program, choose “Back to my program” first."
         )),
         (Some(slot), Some(language)) if language != slot.language => Err(format!(
             "{name} is written in {0}. Choose the language {0}, then open it again.",

@@ -6,7 +6,7 @@ use coordinator_core::{
     analysis::narrate,
     event::Event,
     protocol::{Note, ProtocolFamily},
-    scenario::Link,
+    scenario::{Link, Scenario},
     simulate::is_recorded,
 };
 use yew::Reducible;
@@ -15,7 +15,7 @@ use super::State;
 use crate::{
     pages::lab::{
         programs::inspector,
-        state::{reset_for, shown_at},
+        state::{Part, shown_at},
     },
     platform::{media::reduced_motion, runner::Error},
     routes,
@@ -68,29 +68,55 @@ impl Played {
         trace.events_until(trace.len()).iter().find_map(|event| {
             let Event::Noted { note: Note::Broken { line, .. }, .. } = event else { return None };
             Some(Error {
-                message: narrate::sentence(trace, event)?,
                 line: Some(*line).filter(|line| *line > 0),
+                ..Error::new(narrate::sentence(trace, event)?)
             })
         })
     }
 }
 
 /// Parses a link from the runner.
-fn parse(link: &str) -> Result<Link, Error> {
+pub(in super::super) fn parse(link: &str) -> Result<Link, Error> {
     routes::lab::playable(link).map_err(|why| Error::new(labels::sentence(&why)))
 }
 
+/// Explains which votes and faults of `like` a run does not repeat. Without this, the run could look like a fix.
+pub(super) fn not_repeated(like: &Scenario, run: &Run) -> Option<String> {
+    let scenario = run.scenario();
+    let dropped = like.interventions.len().saturating_sub(scenario.interventions.len());
+    let faults = (dropped > 0).then(|| {
+        let dropped = labels::count(dropped, "fault or reordering", "faults or reorderings");
+        format!("This run leaves out {dropped} that cannot be applied to the changed program.")
+    });
+    let votes = (scenario.votes != like.votes)
+        .then(|| "The changed program does not support the previous votes, so this run has different ones.".into());
+    let sentences: Vec<String> =
+        [faults, votes, narrate::without_effect(&run.trace)].into_iter().flatten().collect();
+    (!sentences.is_empty()).then(|| sentences.join(" "))
+}
+
 impl State {
+    /// Plays a run that the user asked for, and reports how it differs from `like`.
+    pub(super) fn show_run(
+        &mut self,
+        source: Rc<str>,
+        link: &str,
+        like: Option<&Scenario>,
+    ) -> Result<(), Error> {
+        self.front = Part::Run;
+        self.play(source, link)?;
+        if let Some((like, played)) = like.zip(self.played.as_ref()) {
+            self.notice = not_repeated(like, &played.state.run).map(Rc::from);
+        }
+        Ok(())
+    }
+
     /// Plays a run from its start. With reduced motion, it opens at its violation or end.
     pub(super) fn play(&mut self, source: Rc<str>, link: &str) -> Result<(), Error> {
         let link = parse(link)?;
         let mut played = Played::new(&link, source);
         let before = self.played.take();
-        if played.family() != before.as_ref().map_or(ProtocolFamily::AtomicCommit, Played::family)
-            && self.checked.is_none()
-        {
-            reset_for(played.family(), &mut self.settings);
-        }
+        self.set_family(played.family());
         if let Some(before) = before {
             Rc::make_mut(&mut played.state).speed = before.state.speed;
         }

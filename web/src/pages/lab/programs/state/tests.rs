@@ -1,0 +1,57 @@
+use coordinator_core::scenario::Draft;
+
+use super::{played::not_repeated, *};
+use crate::{
+    pages::lab::programs::document::tests::{SLOT, solutions},
+    run::model::run::Run,
+};
+
+fn after(actions: impl IntoIterator<Item = Action>) -> Rc<State> {
+    actions.into_iter().fold(Rc::new(State::new(&Content::Saved(SLOT))), Reducible::reduce)
+}
+
+#[test]
+fn the_settings_are_reset_only_when_the_family_changes() {
+    let mut state = State::new(&Content::Saved(SLOT));
+    state.set_family(ProtocolFamily::Saga);
+    assert_eq!(state.settings.budget.work_failures, 1);
+    state.settings.budget.work_failures = 2;
+    state.set_family(ProtocolFamily::Saga);
+    assert_eq!(state.settings.budget.work_failures, 2);
+}
+
+#[test]
+fn previous_code_is_called_saved_only_if_it_is() {
+    let notice = |source: &str| after([Action::Replace(source.into())]).notice.clone().unwrap();
+    after([Action::Type("a".into())]);
+    assert!(notice("b").starts_with("Your previous code is saved"));
+    solutions::ROOM.set(1);
+    assert!(notice("c").starts_with("Your previous code could not be backed up"));
+}
+
+#[test]
+fn a_conflict_is_reported_once() {
+    let stale = after([]);
+    after([Action::Type("other".into())]);
+    let told = stale.reduce(Action::Type("mine".into()));
+    assert!(told.notice.as_ref().unwrap().contains("another tab"));
+    assert_eq!(told.reduce(Action::Hush).notice, None);
+}
+
+#[test]
+fn missing_python_is_looked_up_again() {
+    let error = Error { needs_python: true, ..Error::new("Download Python.") };
+    let state = after([Action::Python(Python::Ready), Action::Finish("".into(), Err(error))]);
+    assert_eq!(state.python, Python::Unknown);
+    assert_eq!(state.reduce(Action::Python(Python::Ready)).error, None);
+}
+
+#[test]
+fn a_run_reports_the_faults_that_it_does_not_repeat() {
+    let like = Link::parse("2pc-coordinator-crash").unwrap().scenario;
+    let with = |interventions| Run::of(&Draft { interventions, ..like.draft() }.build().unwrap());
+    assert_eq!(not_repeated(&like, &Run::of(&like)), None);
+    assert!(not_repeated(&like, &with(vec![])).unwrap().starts_with("This run leaves out"));
+    let twice = with(vec![like.interventions[0].clone(); 2]);
+    assert!(not_repeated(twice.scenario(), &twice).is_some());
+}
