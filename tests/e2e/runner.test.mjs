@@ -2,8 +2,9 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { launch } from './harness/browser.mjs';
+import { eventually, setTimeLimits } from './harness/patience.mjs';
 import { watch } from './harness/problems.mjs';
-import { CHECK, EXAMPLES, RUN, downloadInPage, executeInPage, insert } from './harness/runner.mjs';
+import { CHECK, EXAMPLES, LOOP, RUN, downloadInPage, executeInPage, insert } from './harness/runner.mjs';
 import { serve } from './harness/server.mjs';
 import { DIST, suite } from './harness/suite.mjs';
 
@@ -15,7 +16,7 @@ const SYNTAX = {
     file: 'main.mjs',
     invalid: 'let = = 1;',
     raise: "throw new RangeError('planted');",
-    loop: 'for (;;);',
+    loop: LOOP,
     print: "console.info('vote', new Set([this.me]));",
     printed: "vote Set(1) { 'p1' }",
     flood: 'for (let i = 0; i < 5000; i += 1) console.info(i);',
@@ -93,12 +94,17 @@ for (const [language, syntax] of Object.entries(SYNTAX)) {
       assert.match(JSON.stringify(outcome), new RegExp(`(${syntax.file}:|line )${line}\\b`));
     });
 
-    test('is stopped in an endless loop, and the next run works', async () => {
+    test('is stopped in an endless loop, and the next run works', async (context) => {
+      const short = { reply: 0.25, load: 0.5 };
+      // Python stops itself only after thousands of iterations, and the page still waits for the long `grace`.
+      if (language === 'python') await page.evaluate(setTimeLimits, short);
+      context.after(() => page.evaluate(setTimeLimits));
+      const loop = (source) => page.evaluate(executeInPage, { language, source, request: RUN, onceLooping: short });
       const { source, line } = inHandler(syntax.loop);
-      const { error } = await run(source);
-      assert.match(error.message, /did not reply within 2 s when p\d in PREPARING finished prepare with yes/);
+      const { error } = await loop(source);
+      assert.match(error.message, /did not reply within 0.25 s when p\d in PREPARING finished prepare with yes/);
       assert.equal(error.line, language === 'python' ? line : undefined);
-      assert.match((await run(atTop(syntax.loop).source)).error.message, /did not load within 10 s/);
+      assert.match((await loop(atTop(syntax.loop).source)).error.message, /did not load within 0.5 s/);
       await assertRuns();
     });
 
@@ -137,6 +143,17 @@ for (const [language, syntax] of Object.entries(SYNTAX)) {
         assert.match((await run(atTop(forge).source)).error.message, /interfered with the runner/);
       });
     } else {
+      test('does not inherit files, or the modules imported from them', async () => {
+        const { source } = atTop(`import os, sys
+assert "helper" not in sys.modules
+for name in ("helper.py", "/tmp/log.txt"): open(name, "x").close()
+import helper
+os.mkdir("logs")
+os.chdir("logs")`);
+        await assertRuns(source);
+        await assertRuns(source);
+      });
+
       test('gets no outcome if it depends on the order of a set', async () => {
         const { error } = await run(inHandler('self.order = list(set(self.participants))').source);
         assert.match(error.message, /not deterministic.*the variable `order`/);
@@ -170,6 +187,19 @@ suite('the download of Python', (test) => {
     assert.equal((await status(page)).cached, true);
     const names = await page.evaluate(() => caches.keys());
     assert.deepEqual([names.includes(older), names.includes(otherSite)], [false, true]);
+  });
+
+  test('enables offline use, also on a later visit', async ({ page, url }) => {
+    // A real service worker would download the whole site. `offline.test.mjs` covers that.
+    await page.addInitScript(() => {
+      navigator.serviceWorker = { getRegistration: async () => undefined, register: async (script) => (window.registered = script) };
+    });
+    const registers = () => eventually(async () => assert.equal(await page.evaluate(() => window.registered), `${url}sw.js`));
+    await page.goto(`${url}lab.html#/program/python`);
+    await page.getByRole('button', { name: /^Download Python/ }).click();
+    await registers();
+    await page.reload();
+    await registers();
   });
 
   test('rejects a damaged file, and succeeds on the next attempt', async ({ page, url }) => {

@@ -85,9 +85,11 @@ async function connect() {
     if (persisted && isOutdated) location.reload();
     else if (persisted) watchForUpdates().catch(logUnavailable);
   });
+  const hasPython = new Promise((resolve) => addEventListener('coordinator-offline', resolve));
   await watchForUpdates();
-  // Only the main page registers the worker: a reader of one Learn page should not have to download the whole site.
-  if (document.documentElement.dataset.mounts) return;
+  // A reader of one Learn page should not have to download the whole site. Pages other than the main one therefore
+  // register the worker only once the user has downloaded Python, which is offered for offline use.
+  if (document.documentElement.dataset.mounts) await hasPython;
   isFirstInstall = !registration;
   await new Promise((resolve) => setTimeout(resolve, REGISTER_DELAY_MS));
   await workers.register(workerUrl, { updateViaCache: 'none' });

@@ -61,7 +61,7 @@ export async function execute(options) {
   }
   signal?.throwIfAborted();
   const pool = pools[language];
-  const outcome = pool.queue.then(() => run(options));
+  const outcome = pool.queue.then(() => runUntilAborted(options));
   pool.queue = outcome.catch(() => {}).then(() => recycle(language));
   // The caller does not wait for the worker's current call, which keeps Python's engines usable.
   return new Promise((resolve, reject) => {
@@ -69,6 +69,17 @@ export async function execute(options) {
     signal?.addEventListener('abort', abort);
     outcome.then(resolve, reject).finally(() => signal?.removeEventListener('abort', abort));
   });
+}
+
+/**
+ * Ends JavaScript's engines on an abort, so that the next run does not wait for an endless loop to reach its limit.
+ * @param {Options} options
+ */
+function runUntilAborted(options) {
+  const { language, signal } = options;
+  const end = () => pools[language].engines.forEach((engine) => engine.end());
+  if (language === 'javascript') signal?.addEventListener('abort', end);
+  return run(options).finally(() => signal?.removeEventListener('abort', end));
 }
 
 /** @param {Options} options */
@@ -86,7 +97,7 @@ async function run({ language, source, request, onProgress, onPrint, signal }) {
   report({});
   const searcher = await responsiveEngine(language, 0);
   signal?.throwIfAborted();
-  await searcher.call('load', source, print);
+  await searcher.load(source, print);
   await searcher.call('begin', { name: FILE_NAMES[language], source, request: JSON.stringify(request) }, print);
   report({ phase: 'searching' });
   for (let slice; (slice = await searcher.call('advance', undefined, print)); ) report(readProgress(slice));
@@ -94,7 +105,7 @@ async function run({ language, source, request, onProgress, onPrint, signal }) {
   report({ phase: 'verifying' });
   const questions = readLines(await searcher.call('questions'));
   const verifier = await responsiveEngine(language, 1);
-  await verifier.call('load', source);
+  await verifier.load(source);
   const replies = readLines(await verifier.call('answer', questions));
   return readOutcome(await searcher.call('finish', replies, print), request);
 }

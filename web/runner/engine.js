@@ -1,11 +1,12 @@
 // The page's end of one isolated worker. The worker runs the user's code, so nothing that it posts is trusted.
 import { RunError, endlessLoop, reported, unreadable } from './errors.js';
 import { once, searchModule, urlOf, workerScript } from './files.js';
+import { timeLimits } from './limits.js';
 import { pythonFiles } from './python-cache.js';
 
 /**
  * @typedef {import('./errors.js').Language} Language
- * @typedef {keyof typeof SILENCE_SECONDS} Method
+ * @typedef {keyof typeof LIMIT_OF} Method
  *
  * @typedef {object} Call
  * @property {Method} method
@@ -17,25 +18,27 @@ import { pythonFiles } from './python-cache.js';
  * @property {string} [request] The request that the program is handling.
  */
 
-const REPLY_SECONDS = 2;
-const LOAD_SECONDS = 10;
-/** How long each method of `sandbox/worker.js` may stay silent, except while the program handles a request. */
-const SILENCE_SECONDS = {
-  start: 120,
-  load: LOAD_SECONDS,
-  begin: 60,
-  advance: 60,
-  questions: 60,
-  answer: 60,
-  finish: 60,
-  release: 5,
-};
-/** Python first gets the chance to stop a loop itself, which finds the line and saves a restart. */
-const GRACE_SECONDS = { python: 2, javascript: 0 };
+/** The time limit of each method of `sandbox/worker.js`, except while the program handles a request. */
+const LIMIT_OF = /** @type {const} */ ({
+  start: 'start',
+  load: 'load',
+  begin: 'search',
+  advance: 'search',
+  questions: 'search',
+  answer: 'search',
+  finish: 'search',
+  release: 'release',
+});
 /** Time is counted in ticks, so that a suspended computer or a busy page does not count against the program. */
 const TICKS_PER_SECOND = 4;
 /** A call makes at most 100,000 requests, with two messages each. */
 const MAX_MESSAGES = 250_000;
+
+/**
+ * Returns how long the worker may stay silent at this point of a call.
+ * @param {Call} call
+ */
+const secondsFor = ({ method, request }) => timeLimits()[request ? 'reply' : LIMIT_OF[method]];
 
 const cannotStart = () => new RunError('This browser could not start the program runner. Update it, or use the command line.');
 
@@ -91,8 +94,16 @@ export class Engine {
     const [frame, script, search] = await Promise.all([frameWindow(), workerScript(), searchModule()]);
     if (this.hasEnded) return;
     frame.postMessage(script, location.origin, [this.#messages.port2, this.#control.port2]);
-    const limits = { reply: REPLY_SECONDS, load: LOAD_SECONDS };
-    await this.#send('start', { language, search, files, hashSeed, limits }, undefined, Object.values(files));
+    await this.#send('start', { language, search, files, hashSeed }, undefined, Object.values(files));
+  }
+
+  /**
+   * Runs the top level of a program.
+   * @param {string} source
+   * @param {(text: string) => void} [onPrint]
+   */
+  load(source, onPrint) {
+    return this.call('load', { source, limits: timeLimits() }, onPrint);
   }
 
   /**
@@ -144,8 +155,9 @@ export class Engine {
     const call = this.#call;
     if (!call) return;
     call.silentTicks += 1;
-    const seconds = call.request ? REPLY_SECONDS : SILENCE_SECONDS[call.method];
-    if (call.silentTicks <= (seconds + GRACE_SECONDS[this.#language]) * TICKS_PER_SECOND) return;
+    const seconds = secondsFor(call);
+    const grace = this.#language === 'python' ? timeLimits().grace : 0;
+    if (call.silentTicks <= (seconds + grace) * TICKS_PER_SECOND) return;
     if (call.request || call.method === 'load') this.end(endlessLoop(this.#language, seconds, call.request));
     else if (call.method === 'start') this.end(cannotStart());
     else this.end(new RunError(`The runner did not respond for ${seconds} s. Remove any timers or background tasks from the program.`));
@@ -167,7 +179,7 @@ export class Engine {
     } else if (message?.kind === 'result') {
       call.resolve(message.value);
     } else if (message?.kind === 'loop') {
-      call.reject(endlessLoop(this.#language, call.request ? REPLY_SECONDS : LOAD_SECONDS, call.request, message.line));
+      call.reject(endlessLoop(this.#language, secondsFor(call), call.request, message.line));
     } else if (message?.kind === 'error') {
       call.reject(reported(this.#language, message, call.request));
     } else {

@@ -6,7 +6,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import WebSocket from 'ws';
-import { PATIENCE_MS, eventually } from '../harness/patience.mjs';
+import { PATIENCE_MS, eventually, setTimeLimits } from '../harness/patience.mjs';
 
 const SIZE = { width: 1280, height: 800 };
 
@@ -22,7 +22,11 @@ export const ENGINES = [
  */
 class Visit {
   constructor({ open, evaluate, act, screenshot }) {
-    Object.assign(this, { open, screenshot });
+    this.screenshot = screenshot;
+    this.open = async (url) => {
+      await open(url);
+      await this.run(setTimeLimits);
+    };
     this.run = (work, ...given) => evaluate(`(${work})(...${JSON.stringify(given)})`);
     this.press = (key) => act([{ type: 'key', id: 'keys', actions: ['keyDown', 'keyUp'].map((type) => ({ type, value: key })) }]);
     this.clickAt = (x, y) => act([{

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { assertIsolated } from '../harness/isolation.mjs';
 import { eventually } from '../harness/patience.mjs';
-import { EXAMPLES, RUN, executeInPage, insert } from '../harness/runner.mjs';
+import { EXAMPLES, LOOP, RUN, executeInPage, insert } from '../harness/runner.mjs';
 import { serve } from '../harness/server.mjs';
 import { DIST } from '../harness/suite.mjs';
 import { ENGINES, stop } from './drivers.mjs';
@@ -55,12 +55,12 @@ for (const { name, start } of ENGINES) {
       const server = await serve(DIST, '/');
       context.after(() => server.close());
       await browser.open(`${server.url}lab.html`);
-      const run = (source, request = RUN) => browser.evaluate(executeInPage, { language: 'javascript', source, request });
+      const run = (source, request = RUN) => browser.evaluate(executeInPage, { language: 'javascript', source, request, onceLooping: { reply: 0.25 } });
       const inHandler = (text) => insert(EXAMPLES.javascript, "this.force('prepare')", text);
       for (const { source, line } of [inHandler('let = = 1;'), insert(EXAMPLES.javascript, 'serve([', 'null.field;')]) {
         assert.equal((await run(source)).error.line, line);
       }
-      assert.match((await run(inHandler('for (;;);').source)).error.message, /within 2 s when p\d in PREPARING finished prepare with yes/);
+      assert.match((await run(inHandler(LOOP).source)).error.message, /within 0.25 s when p\d in PREPARING finished prepare with yes/);
       const { source, line } = inHandler('null.field;');
       const { outcome } = await run(source, { check: { participants: 2, query: 'crashes=0&goal=violated' } });
       assert.match(JSON.stringify(outcome), new RegExp(`(main\\.mjs:|line )${line}\\b`));

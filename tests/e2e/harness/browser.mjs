@@ -2,6 +2,7 @@
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { chromium } from 'playwright-core';
+import { setTimeLimits } from './patience.mjs';
 
 // The same search as in xtask/src/browser.rs, for tests that are run directly.
 const NAMES = ['google-chrome-stable', 'google-chrome', 'chromium', 'chromium-browser', 'chrome'];
@@ -13,9 +14,9 @@ const APPLICATIONS = [
     .map((folder) => join(folder, 'Google/Chrome/Application/chrome.exe')),
 ];
 
-/** Starts the browser that `CHROME` names, else the first one on the PATH. */
-export function launch() {
-  return chromium.launch({
+/** Starts the browser that `CHROME` names, else the first one on the PATH. Its pages give programs ample time. */
+export async function launch() {
+  const browser = await chromium.launch({
     executablePath: process.env.CHROME ?? find(),
     // Chromium refuses its sandbox to root, and only to root.
     chromiumSandbox: process.getuid?.() !== 0,
@@ -29,6 +30,14 @@ export function launch() {
       '--no-first-run',
     ],
   });
+  // `browser.newPage` calls this too, so no test can miss the limits.
+  const newContext = browser.newContext.bind(browser);
+  browser.newContext = async (options) => {
+    const context = await newContext(options);
+    await context.addInitScript(setTimeLimits);
+    return context;
+  };
+  return browser;
 }
 
 function find() {

@@ -6,6 +6,14 @@
  */
 export const PATIENCE_MS = 60_000;
 
+/**
+ * Runs in the page. Raises the time limits of `web/runner/limits.js` so far that a busy machine never reaches one,
+ * except for those in `seconds`.
+ */
+export function setTimeLimits(seconds) {
+  globalThis.coordinatorTimeLimits = { start: 600, load: 600, reply: 600, search: 600, release: 600, grace: 600, ...seconds };
+}
+
 /** Waits until an assertion holds. */
 export async function eventually(check) {
   const until = Date.now() + PATIENCE_MS;

@@ -9,18 +9,30 @@ export const EXAMPLES = { python: read('kits/python/2pc.py'), javascript: read('
 export const RUN = { run: { link: null, participants: 2 } };
 export const CHECK = { check: { participants: 2, query: 'crashes=1&recoveries=1&goal=violated' } };
 
-/** Runs in the page. Returns the outcome or the error, together with everything that was reported on the way. */
-export async function executeInPage({ language, source, request, abortIn }) {
+/** An endless loop in JavaScript that first prints `looping`. */
+export const LOOP = "console.info('looping'); for (;;);";
+
+/**
+ * Runs in the page. Returns the outcome or the error, together with everything that was reported on the way.
+ * The time limits in `onceLooping` apply after the program has printed `looping`.
+ */
+export async function executeInPage({ language, source, request, abortIn, onceLooping }) {
   const { execute } = await import(new URL('runner/client.js', location.href));
   const [printed, phases, controller] = [[], new Set(), new AbortController()];
   const onProgress = ({ phase }) => {
     phases.add(phase);
     if (phase === abortIn) controller.abort();
   };
-  const result = await execute({ language, source, request, onProgress, onPrint: (line) => printed.push(line), signal: controller.signal }).then(
+  const limits = globalThis.coordinatorTimeLimits;
+  const onPrint = (line) => {
+    printed.push(line);
+    if (line === 'looping') globalThis.coordinatorTimeLimits = { ...limits, ...onceLooping };
+  };
+  const result = await execute({ language, source, request, onProgress, onPrint, signal: controller.signal }).then(
     (outcome) => ({ outcome }),
     ({ name, message, line }) => ({ error: { name, message, line } }),
   );
+  globalThis.coordinatorTimeLimits = limits;
   return { ...result, printed, phases: [...phases] };
 }
 

@@ -1,7 +1,10 @@
 """Loads a program and its kit in Pyodide, and stops the program's endless loops."""
 
 import builtins
+import importlib
 import linecache
+import os
+import shutil
 import sys
 import time
 import traceback
@@ -11,6 +14,9 @@ from types import CodeType, ModuleType
 
 MAIN = "main.py"
 KIT = "coordinator.py"
+# The working directory. Its path is fixed, so that both instances of a program see the same one.
+HOME = "/home/pyodide"
+FOLDERS = (HOME, "/tmp")
 # An ID of `sys.monitoring` that is not reserved for debuggers or profilers.
 TOOL = 3
 # Reading the clock is slow. A handler with fewer jumps is never interrupted.
@@ -60,19 +66,15 @@ class Host:
     """Runs one program at a time. Failures go to `report(kind, message, line)`."""
 
     def __init__(
-        self,
-        kit: str,
-        load_seconds: float,
-        reply_seconds: float,
-        report: Callable[[str, str, int | None], None],
+        self, kit: str, report: Callable[[str, str, int | None], None]
     ) -> None:
-        self.load_seconds = load_seconds
-        self.reply_seconds = reply_seconds
+        self.reply_seconds = 0.0
         self.report = report
         self.respond: Callable[[str], str] | None = None
         self.watchdog = Watchdog()
         self.builtins = dict(vars(builtins))
         self.streams = sys.stdout, sys.stderr
+        self.kit_source = kit
         self.kit = compile_file(KIT, kit)
         # Imports the kit's dependencies before the first run.
         self.load_kit()
@@ -85,16 +87,19 @@ class Host:
     def accept(self, respond: Callable[[str], str]) -> None:
         self.respond = respond
 
-    def load(self, source: str) -> bool:
-        """Runs a program in new modules, and returns whether it called `serve`."""
+    def load(self, source: str, load_seconds: float, reply_seconds: float) -> bool:
+        """Runs a program in new modules and an empty folder, and returns whether it called `serve`."""
         self.respond = None
+        self.reply_seconds = reply_seconds
         # Undoes the most common changes that an earlier program may have made.
         for name in vars(builtins).keys() - self.builtins.keys():
             delattr(builtins, name)
         vars(builtins).update(self.builtins)
         sys.stdout, sys.stderr = self.streams
+        remove_files()
+        Path(KIT).write_text(self.kit_source, encoding="utf-8")
         self.load_kit()
-        self.guard(self.load_seconds, self.run_main, source)
+        self.guard(load_seconds, self.run_main, source)
         return self.respond is not None
 
     def run_main(self, source: str) -> None:
@@ -126,6 +131,21 @@ class Host:
         finally:
             if self.watchdog.line is not None:
                 self.report("loop", "", self.watchdog.line)
+
+
+def remove_files() -> None:
+    """Removes an earlier program's files, and the modules that it imported from them."""
+    for name, module in list(sys.modules.items()):
+        file = getattr(module, "__dict__", {}).get("__file__")
+        if isinstance(file, str) and file.startswith(FOLDERS):
+            del sys.modules[name]
+    # The working directory cannot be removed.
+    os.chdir("/")
+    for folder in FOLDERS:
+        shutil.rmtree(folder, ignore_errors=True)
+        os.makedirs(folder, exist_ok=True)
+    os.chdir(HOME)
+    importlib.invalidate_caches()
 
 
 def compile_file(name: str, source: str) -> CodeType:

@@ -66,10 +66,10 @@ export async function pythonHost(kit, setup) {
 
   const globals = pyodide.toPy({ __name__: 'coordinator_host' });
   pyodide.runPython(HOST, { globals, filename: 'host.py' });
-  const host = globals.get('Host')(kit, setup.limits.load, setup.limits.reply, report);
+  const host = globals.get('Host')(kit, report);
   const ask = host.ask.copy();
   return {
-    load: async (source) => (checked(host.load(source)) ? (request) => checked(ask(request)) : undefined),
+    load: async (source, { load, reply }) => (checked(host.load(source, load, reply)) ? (request) => checked(ask(request)) : undefined),
     memoryBytes: () => pyodide._module.HEAPU8.length,
   };
 }

@@ -8,8 +8,12 @@ export interface Setup {
   /** Pyodide's files. */
   files: Record<string, ArrayBuffer>;
   hashSeed: number;
-  /** In seconds. */
-  limits: { reply: number; load: number };
+}
+
+/** The time limits of a program, in seconds. */
+export interface Limits {
+  reply: number;
+  load: number;
 }
 
 /** Replies to one line of the wire protocol. */
@@ -18,7 +22,7 @@ export type Respond = (request: string) => string;
 /** Runs programs in one language. */
 export interface Host {
   /** Runs a program's top level, and returns what it passed to `serve`, if anything. */
-  load(source: string): Promise<Respond | undefined>;
+  load(source: string, limits: Limits): Promise<Respond | undefined>;
   /** Returns the size of the host's WebAssembly memory. */
   memoryBytes(): number;
 }

@@ -7,7 +7,7 @@ import { javascriptHost } from './javascript.js';
 import { flush, resetOutput } from './output.js';
 import { pythonHost } from './python.js';
 
-/** @import { Host, Respond, Setup } from './types.d.ts' */
+/** @import { Host, Limits, Respond, Setup } from './types.d.ts' */
 
 /** How long the search runs between reports of progress. */
 const SLICE_MS = 100;
@@ -84,10 +84,10 @@ const methods = {
     engine = { language, host: await HOSTS[language](kit(language), setup), memory };
   },
 
-  /** @param {string} source */
-  async load(source) {
+  /** @param {{ source: string, limits: Limits }} program */
+  async load({ source, limits }) {
     resetOutput();
-    respond = await engine.host.load(source);
+    respond = await engine.host.load(source, limits);
     if (!respond) throw new Failure('error', 'The program did not call `serve`. Call it at the end of the file.');
   },
 
