@@ -51,7 +51,9 @@ struct Promises {
 
 impl Promises {
     fn new(setup: &Setup) -> Self {
-        let undecided = setup.program.as_ref().map(|_| setup.with_role(Role::Participant));
+        // A store's shard votes on several transactions, and never enters a decided state.
+        let program = setup.program.as_ref().filter(|_| setup.script.transactions.is_empty());
+        let undecided = program.map(|_| setup.with_role(Role::Participant));
         Self { undecided: undecided.unwrap_or_default(), yes: ProcessSet::EMPTY }
     }
 

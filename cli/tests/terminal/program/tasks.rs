@@ -178,6 +178,7 @@ fn a_store_runs_the_given_script_and_replays_it() {
     assert!(file.contains(r#""script": "T1: w(z) r(z)""#), "{file}");
     let replayed = say_with(&["run", "-", "--json"], &file).exits(0).json();
     assert_eq!(replayed["story"], run["story"]);
+    project.run_with(&["run", "--assert", "not blocked"]).exits(0);
     project.run("run --script T1:r(q)").is_refused_with(&["--script", "unknown key `q`"]);
 }
 
