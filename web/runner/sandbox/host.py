@@ -15,7 +15,7 @@ from types import CodeType, ModuleType
 MAIN = "main.py"
 KIT = "coordinator.py"
 # The working directory. Its path is fixed, so that both instances of a program see the same one.
-HOME = "/home/pyodide"
+HOME = os.getcwd()
 FOLDERS = (HOME, "/tmp")
 # An ID of `sys.monitoring` that is not reserved for debuggers or profilers.
 TOOL = 3

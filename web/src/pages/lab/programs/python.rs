@@ -65,7 +65,7 @@ pub(super) fn download(state: &Store) -> Html {
                 if let Some(error) = error {
                     <p role="alert">{ error }</p>
                 } else {
-                    <p>{ "To run and check Python in this browser, download it once. It then works offline." }</p>
+                    <p>{ "To run and check Python in this browser, download it once. The site is then also saved for offline use." }</p>
                 }
                 <button type="button" class="primary" onclick={start(state, *bytes)}>
                     { format!("Download Python ({} MB)", megabytes(*bytes)) }
