@@ -9,10 +9,12 @@ use crate::run::diagram::nodes::Density;
 const MAX_NAMES: u32 = 3;
 
 impl StageInput<'_> {
-    /// Returns one line per kind of vote, or `None` unless the process is a running acceptor.
+    /// Returns one line per kind of vote, or `None` unless the process is a running acceptor of a built-in
+    /// protocol. A program names its own variables, so its votes are unknown.
     pub(super) fn votes(&self, id: ProcessId) -> Option<String> {
         let (setup, view) = (&self.run.trace.setup, &self.snapshot.processes[id.index()]);
-        if setup.processes[id.index()].role != Role::Acceptor || !view.up {
+        let is_program = self.run.scenario().program.is_some();
+        if is_program || setup.processes[id.index()].role != Role::Acceptor || !view.up {
             return None;
         }
         let is_tiny = self.layout.density == Density::Micro;
@@ -41,7 +43,10 @@ impl StageInput<'_> {
 mod tests {
     use std::rc::Rc;
 
-    use coordinator_core::scenario::entry;
+    use coordinator_core::{
+        protocol::Program,
+        scenario::{Draft, Scenario, entry},
+    };
 
     use super::*;
     use crate::run::{
@@ -50,12 +55,10 @@ mod tests {
         store::Selection,
     };
 
-    #[test]
-    fn acceptors_show_their_votes_on_a_phone() {
-        let run = Rc::new(Run::of(
-            &entry("paxos-commit-happy").expect("it is in the library").scenario(),
-        ));
+    fn votes_on_a_phone(scenario: &Scenario) -> Vec<String> {
+        let run = Rc::new(Run::of(scenario));
         let setup = &run.trace.setup;
+        assert!(setup.processes.iter().any(|process| process.role == Role::Acceptor));
         let input = StageInput {
             run: &run,
             cursor: run.end(),
@@ -67,7 +70,21 @@ mod tests {
             reduced: false,
             playing: false,
         };
-        let votes: Vec<_> = setup.ids().filter_map(|id| input.votes(id)).collect();
+        setup.ids().filter_map(|id| input.votes(id)).collect()
+    }
+
+    #[test]
+    fn acceptors_show_their_votes_on_a_phone() {
+        let scenario = entry("paxos-commit-happy").expect("it is in the library").scenario();
+        let votes = votes_on_a_phone(&scenario);
         assert_eq!(votes, ["YES: p1 p2 p3", "YES: p1 p2 p3", "none accepted"]);
+    }
+
+    #[test]
+    fn the_acceptors_of_a_program_show_no_votes() {
+        let source = include_str!("../../../../../tests/verdicts/correct/write-once-register.lab");
+        let program = Program::parse(source).expect("it has no errors");
+        let scenario = Draft::of_program(&program, 2).build().expect("it takes two participants");
+        assert_eq!(votes_on_a_phone(&scenario), Vec::<String>::new());
     }
 }
