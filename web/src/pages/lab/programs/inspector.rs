@@ -107,8 +107,8 @@ pub(super) fn variables(state: &State, at: &AtCursor) -> Html {
                         { row(&fact.name, labels::fact(setup, &fact.value)) }
                     }
                 </dl>
-                <small>{ "Variables that are empty or false are not listed." }</small>
             }
+            <small>{ "Select a process to see its non-empty variables." }</small>
         </div>
     }
 }

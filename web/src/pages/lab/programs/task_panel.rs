@@ -40,6 +40,7 @@ pub(super) fn TaskPanel(props: &TaskPanelProps) -> Html {
     let earlier = use_memo((), |()| {
         task.continues.zip(task.continues.and_then(|it| saved_solution(it, language)))
     });
+    let elsewhere = use_memo((), |()| in_other_language(task, language));
     let has_baseline = *use_memo((), |()| own_baseline(state).is_some());
     let failure = state.judged.as_ref().and_then(|judged| judged.value.failure());
     let hints: Vec<&str> = failure.iter().flat_map(|it| &it.hints).flat_map(Hint::rungs).collect();
@@ -78,6 +79,8 @@ pub(super) fn TaskPanel(props: &TaskPanelProps) -> Html {
                     { format!("This task builds on task {number}. ") }
                     <button type="button" class="plain" onclick={on(state, Action::Replace(source))}>{ carry_label(number) }</button>
                 </p>
+            } else if let Some(words) = (*elsewhere).clone().filter(|_| is_new) {
+                <p class="welcome">{ words }</p>
             }
             <details open={state.played.is_none() && state.judged.is_none()}>
                 <summary>{ "Specification" }</summary>
@@ -110,6 +113,16 @@ const fn hint_label(revealed: usize, total: usize) -> &'static str {
         _ if revealed < total => "Another hint",
         _ => "No more hints",
     }
+}
+
+/// Returns a sentence that points to the earlier task's solution in another language, if there is one.
+fn in_other_language(task: &ProgramTask, language: Language) -> Option<String> {
+    let number = task.continues?;
+    let has_solution = |it: &Language| *it != language && saved_solution(number, *it).is_some();
+    let name = Language::ALL.into_iter().find(has_solution)?.name();
+    Some(format!(
+        "Your solution to task {number} is in {name}. Switch to {name} to continue from it."
+    ))
 }
 
 fn carry_label(task: u8) -> String {

@@ -82,10 +82,13 @@ fn requirement(state: &Store, task: &ProgramTask, index: usize, check: &TaskChec
 pub(super) fn summary(state: &Store) -> Html {
     let Some(Of { source, value: report }) = &state.judged else {
         return html! {
-            <p class="about">{ "The checks try every order of events and every combination of votes, and inject faults at each step." }</p>
+            <p class="about">{ "The checks try every order of events and every combination of votes." }</p>
         };
     };
     let is_current = state.is_current(source);
+    let play = report.run().filter(|_| is_current);
+    let play =
+        play.map(|link| run_link("Play the run that fails".into(), link, &runs(state, source)));
     html! {
         <>
             if is_current {
@@ -97,7 +100,7 @@ pub(super) fn summary(state: &Store) -> Html {
             if let Some(failure) = report.failure() {
                 <p><strong>{ "Required: " }</strong>{ with_code(&failure.say) }</p>
                 if let Some(why) = &failure.why {
-                    <p>{ (!is_current).then_some("Last failure: ") }{ with_code(&labels::sentence(why)) }</p>
+                    <p>{ (!is_current).then_some("Last failure: ") }{ with_code(&labels::sentence(why)) }{ " " }{ play }</p>
                 }
             }
             if is_current && let Some(baseline) = &report.baseline {
@@ -107,6 +110,9 @@ pub(super) fn summary(state: &Store) -> Html {
                         <a href={url.clone()} target="_blank">{ "Compare the two runs" }</a>
                     }
                 </p>
+            }
+            if is_current && report.passed() && !state.shows_answer {
+                <p><a href={routes::LEARN_PAGE}>{ "Continue the course" }</a></p>
             }
         </>
     }

@@ -62,6 +62,17 @@ impl Played {
         self.state = self.state.clone().reduce(action);
     }
 
+    /// Advances playback, and pauses at the first violation so that its line and variables stay on screen.
+    fn tick(&mut self, steps: u32) {
+        let left = shown_at(&self.state.run).saturating_sub(self.state.cursor);
+        if (1..=steps).contains(&left) {
+            self.apply(RunAction::Tick(left));
+            self.apply(RunAction::Pause);
+        } else {
+            self.apply(RunAction::Tick(steps));
+        }
+    }
+
     /// Returns the first exception in the run, if any.
     fn exception(&self) -> Option<Error> {
         let trace = &self.state.run.trace;
@@ -135,6 +146,10 @@ impl State {
     pub(super) fn act(&mut self, action: RunAction) {
         let refusal = self.refusal();
         let Some(played) = &mut self.played else { return };
+        if let RunAction::Tick(steps) = action {
+            played.tick(steps);
+            return;
+        }
         let after = played.state.clone().reduce(action);
         if Rc::ptr_eq(&after.run, &played.state.run) || is_recorded(after.run.scenario()) {
             played.state = after;
