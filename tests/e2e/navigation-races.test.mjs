@@ -1,5 +1,6 @@
 // The browser changes the URL before it fires `hashchange`. A page must not overwrite the new URL in between.
 import assert from 'node:assert/strict';
+import { source } from './harness/editor.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import { button, fragment, link } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
@@ -54,8 +55,7 @@ suite('a navigation that the page has not handled yet', (test) => {
   test('is not cleared when the Lab copies a shared program', async ({ page, open }) => {
     await open('lab.html#/lab/3pc');
     assert.equal(await clickDuringNavigation(button(page, 'Edit a copy'), '#/lab/2pc'), '#/lab/2pc');
-    const editor = page.getByRole('textbox', { name: 'Protocol', exact: true });
-    await eventually(async () => assert.match(await editor.inputValue(), /"Two-phase commit/));
+    await eventually(async () => assert.match(await source(page), /"Two-phase commit/));
     await button(page, 'Edit a copy').click();
     await eventually(async () => assert.equal(await fragment(page), ''));
   });

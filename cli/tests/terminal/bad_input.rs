@@ -68,7 +68,7 @@ fn links() {
     say(&["run", "2pc-comit"])
         .is_refused_with(&["no run in the library is called `2pc-comit`", "`2pc-commit`"]);
     say(&["run", "#/play/2abC0defG"]).is_refused_with(&["version `2`", "only version `1`"]);
-    say(&["run", "https://example.org/#/play/"]).is_refused_with(&["there is no run in this link"]);
+    say(&["run", "https://example.org/#/play/"]).is_refused_with(&["this link contains no run"]);
     say(&["run", "https://example.org/"])
         .is_refused_with(&["`https://example.org/`", "must contain `#/play/`"]);
     say(&["run", "#/check/2pc"]).is_refused_with(&["must contain `#/play/`"]);
@@ -84,7 +84,7 @@ fn links() {
     let heard = say(&["run", "a\nb\u{1b}[31m"]);
     heard.is_refused_with(&["`a\\nb\\u{1b}[31m`"]);
     assert_eq!(heard.err.lines().count(), 1, "{}", heard.err);
-    say(&["run", ""]).is_refused_with(&["there is no run in this link"]);
+    say(&["run", ""]).is_refused_with(&["this link contains no run"]);
 }
 
 #[test]

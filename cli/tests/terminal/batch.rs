@@ -30,7 +30,8 @@ fn the_search_finds_what_random_runs_do_not() {
     let args = ["batch", "3pc", "--latency", "exponential 10", "--loss", "5", "--seeds", "0..100"];
     let alone = say(&args);
     assert_eq!((alone.status, alone.err.as_str()), (0, ""));
-    assert!(alone.out.contains("any property violated          0\n"), "{}", alone.out);
+    let row = alone.out.lines().find_map(|it| it.trim().strip_prefix("any property violated"));
+    assert_eq!(row.map(str::trim), Some("0"), "{}", alone.out);
     let with_search = say(&[&args[..], &["--search"]].concat());
     assert_eq!(with_search.status, 1);
     assert!(with_search.out.contains("Every schedule of 1. 3pc:\nA property can be violated"));

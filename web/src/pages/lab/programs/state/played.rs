@@ -218,3 +218,21 @@ impl State {
         error.map(|error| error.value.clone()).or_else(|| self.current_run()?.exception())
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn playback_pauses_at_the_violation_and_can_continue() {
+        let mut played = Played::new(&Link::parse("m6").unwrap(), "".into());
+        let violation = shown_at(&played.state.run);
+        assert!(violation < played.state.run.end());
+        played.apply(RunAction::Play);
+        played.tick(u32::from(u16::MAX));
+        assert_eq!((played.state.cursor, played.state.playing), (violation, false));
+        played.apply(RunAction::Play);
+        played.tick(1);
+        assert!(played.state.cursor > violation);
+    }
+}
