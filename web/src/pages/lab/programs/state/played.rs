@@ -225,7 +225,7 @@ mod tests {
 
     #[test]
     fn playback_pauses_at_the_violation_and_can_continue() {
-        let mut played = Played::new(&Link::parse("m6").unwrap(), "".into());
+        let mut played = Played::new(&Link::parse("m2").unwrap(), "".into());
         let violation = shown_at(&played.state.run);
         assert!(violation < played.state.run.end());
         played.apply(RunAction::Play);
