@@ -43,6 +43,11 @@ async function probeNetwork(base) {
     // In WebKit, `add` never settles after a 404.
     cacheAdd: async (url) => void (await caches.open('probe')).add(url).catch(() => {}),
   };
+  // In Firefox, starting a nested worker sometimes stalls its parent, even outside the sandbox.
+  if (navigator.userAgent.includes('Firefox')) {
+    for (const name of ['importScripts', 'worker', 'nestedFetch']) delete probes[name];
+    probes.staticImport = (url) => import(`data:text/javascript,import "${url}"`);
+  }
   await Promise.allSettled(Object.entries(probes).map(async ([name, probe]) => probe(base + name)));
   return Object.keys(probes);
 }
