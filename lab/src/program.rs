@@ -132,7 +132,7 @@ impl Program {
         Ok(program)
     }
 
-    /// Creates a program that has only a name. It stands in for a program in another language.
+    /// Creates a placeholder for a program in another language. It has a name but no code.
     #[doc(hidden)] // Only for coordinator-core.
     pub fn without_code(name: &str) -> Self {
         Self {

@@ -32,7 +32,7 @@ pub struct ProgramTask {
 pub struct TaskCheck {
     /// A short ID.
     pub name: String,
-    /// What it checks: plain text, with code in backticks.
+    /// The requirement, as plain text with code in backticks.
     pub say: String,
     /// Whether it runs on the solution of the baseline task.
     pub baseline: bool,

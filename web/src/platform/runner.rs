@@ -56,7 +56,7 @@ pub(crate) struct PythonStatus {
 /// The progress of a request.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
 pub(crate) struct Progress {
-    /// What the runner is doing.
+    /// The current phase of the job.
     pub(crate) phase: Phase,
     /// The number of states found so far.
     pub(crate) states: Option<u64>,

@@ -25,7 +25,7 @@ use crate::{
     },
 };
 
-/// What the header needs from the view below it.
+/// The data and callbacks that the current view supplies to the header.
 pub(super) struct Header {
     /// The run to export, if there is one.
     pub(super) run: Option<Rc<Run>>,

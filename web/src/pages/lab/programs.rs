@@ -47,7 +47,7 @@ use task_panel::TaskPanel;
 /// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("programs/programs.css");
 
-/// What the view opens.
+/// The program or recording to open.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Content {
     /// A saved program.

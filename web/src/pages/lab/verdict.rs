@@ -26,7 +26,7 @@ use crate::{
     },
 };
 
-/// What a check does.
+/// The description of a check, shown until there is a result.
 pub(super) const ABOUT: &str = "The checker tries every order of events and every combination of votes, injecting the selected faults at each step. If it finds a matching run, it opens that run in the player.";
 
 /// Renders the result of the last check, or why there is none.

@@ -29,7 +29,7 @@ pub(super) struct Document {
     pub(super) status: Status,
     /// Whether a save has displaced another tab's source, and the user has not been told yet.
     pub(super) has_conflict: bool,
-    /// What this tab last read or wrote. Anything else in storage comes from another tab.
+    /// The solution that this tab last read or saved. A different one in storage was saved by another tab.
     stored: Option<Rc<Solution>>,
 }
 
