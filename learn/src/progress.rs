@@ -64,7 +64,9 @@ pub enum RecordError {
     Version(u32),
     /// The record exceeds the size limits.
     #[error(
-        "the record is too large (the limits for saved progress are {MOST} exercises or questions, {LONGEST} bytes per exercise or question ID, {MAX_ANSWER} bytes per answer, {MAX_SOLUTIONS} programs of 64 KiB each and 4 MB in total)"
+        "the record is too large (the limits for saved progress are {MOST} exercises or questions, {LONGEST} bytes \
+            per exercise or question ID, {MAX_ANSWER} bytes per answer, {MAX_SOLUTIONS} programs of 64 KiB each and \
+            4 MB in total)"
     )]
     TooLarge,
     /// A question has an invalid box number.

@@ -22,7 +22,8 @@ use crate::{
     feature = "typescript",
     derive(tsify::Tsify),
     tsify(
-        type = "\"violated\" | \"safety\" | \"blocked\" | \"undecided\" | \"commit\" | \"abort\" | \"all-know\" | \"none-knows\" | \"one-knows\" | \"diverged\" | \"locks-orphaned\" | `state:${string}` | (string & {})"
+        type = "\"violated\" | \"safety\" | \"blocked\" | \"undecided\" | \"commit\" | \"abort\" | \"all-know\" | \
+            \"none-knows\" | \"one-knows\" | \"diverged\" | \"locks-orphaned\" | `state:${string}` | (string & {})"
     )
 )]
 pub enum Goal {
@@ -265,7 +266,7 @@ impl Target {
         match self {
             Self::Violated | Self::Safety | Self::Properties(_) => state.is_violated(),
             Self::Blocked => !state.blocked().is_empty(),
-            // Only what can follow a state tells.
+            // This depends on the successors of a state, so the backward pass decides it.
             Self::Undecided => false,
             Self::Decided(decision) => !state.deciders(*decision).is_empty(),
             Self::Reached(condition) => condition.holds(state.setup(), |id| state.status(id)),

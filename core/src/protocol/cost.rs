@@ -58,14 +58,16 @@ impl Convention {
     pub const fn about(self) -> &'static str {
         match self {
             Self::GrayLamport => {
-                "a participant starts the transaction, and its first message is counted; final ACKs are not counted, and the only writes counted are prepare and decision records (Gray and Lamport 2006)"
+                "a participant starts the transaction, and its first message is counted; final ACKs are not counted, \
+                    and the only writes counted are prepare and decision records (Gray and Lamport 2006)"
             }
             Self::RStar => {
                 "the coordinator is a separate process, and final ACKs and all forced writes are counted (Mohan, \
                     Lindsay and Obermarck 1986)"
             }
             Self::Bernstein => {
-                "the coordinator is a separate process and final ACKs are not counted (Bernstein, Hadzilacos and Goodman 1987); all forced writes are counted, although that book gives no formula for them"
+                "the coordinator is a separate process and final ACKs are not counted (Bernstein, Hadzilacos and \
+                    Goodman 1987); all forced writes are counted, although that book gives no formula for them"
             }
         }
     }

@@ -72,12 +72,15 @@ const MINORITY_CRASH: Exception = blocking(
 const COMPETING_BALLOTS: Exception =
     blocking("Blocking is not checked, because competing ballots produce too many states.", &[]);
 const ELECTED_RECOVERY: Exception = Exception {
-    why: "The search uses only two participants. With three, one crash and recovery produce too many states, and two crashes can cause a running process to be mistaken for a crashed one, as in the crash-stop case.",
+    why: "The search uses only two participants. With three, one crash and recovery produce too many states, and two \
+        crashes can cause a running process to be mistaken for a crashed one, as in the crash-stop case.",
     safety: Some(&[crashes(2, 1, 1), crashes(2, 2, 2)]),
     blocking: None,
 };
 const FALSE_SUSPICION: Exception = Exception {
-    why: "With three participants and two crashes, this result assumes a perfect failure detector. The checker assumes less: one participant can time out twice and suspect another that is still running, which leads to conflicting decisions.",
+    why: "With three participants and two crashes, this result assumes a perfect failure detector. The checker \
+        assumes less: one participant can time out twice and suspect another that is still running, which leads to \
+        conflicting decisions.",
     safety: None,
     blocking: None,
 };

@@ -112,7 +112,8 @@ impl Unmerged<'_> {
         })
     }
 
-    /// Merges the states that are equivalent in this future. Returns `None` if that takes too long.
+    /// Merges the states that behave alike, counting restarts only if `future` allows them. Returns `None` if the
+    /// partition refinement exceeds its limit on work.
     pub(super) fn merged(&self, future: Future) -> Option<Automaton> {
         let class_of = refine(self.appearances.to_vec(), |state, blocks, words| {
             for it in self.between(state, blocks, future) {

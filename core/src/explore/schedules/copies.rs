@@ -45,7 +45,8 @@ impl Schedules {
         self.begin();
     }
 
-    /// Removes the message `taken` from the network and adds the messages that `change` sends.
+    /// Updates the network of `state` after a move. `taken` is the id of the delivered message, if any, and `change` is the
+    /// id of the reaction whose messages are sent.
     pub(super) fn exchange(&mut self, state: &mut Row, taken: Option<u32>, change: u32) {
         let took = taken.map_or(0, |envelope| envelope + 1);
         let (known, new) = self.deliveries.place([state[NETWORK], took, change]);

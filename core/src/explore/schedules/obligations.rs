@@ -98,7 +98,8 @@ impl Schedules {
         outcomes.any(|outcome| Monitor::is_lasting_failure(&self.setup, id, outcome))
     }
 
-    /// Returns whether an option or the limit on timeouts may be what stops a process.
+    /// Returns whether a process has used up a bounded option, such as its ballots, or has a timer that the budget no
+    /// longer lets fire.
     fn is_at_bound(&self, state: &Row, id: ProcessId) -> bool {
         let node = self.node(state, id);
         let is_spent = node.status.facts.iter().any(|it| matches!(it.value, FactValue::Spent(_)));

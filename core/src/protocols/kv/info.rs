@@ -20,7 +20,9 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
         reordered. Safety does not depend on timing. A transaction can finish only if its client and shards are up \
         and reachable.",
     how_it_fails: "The store is always serialisable, but it can block. A shard that has voted YES holds its locks \
-        until it learns the decision, which delays other transactions that need those keys. Both ways of handling deadlock can abort a transaction needlessly: wait-die aborts before a deadlock exists, and a timeout cannot distinguish a deadlock from a slow lock holder. \
+        until it learns the decision, which delays other transactions that need those keys. Both ways of handling \
+        deadlock can abort a transaction needlessly: wait-die aborts before a deadlock exists, and a timeout cannot \
+        distinguish a deadlock from a slow lock holder. \
         Aborted transactions are not retried.",
     family: ProtocolFamily::Transactions,
     independent: |_| false,

@@ -26,7 +26,9 @@ pub(super) fn costs(case: &Case) -> Costs {
     let mut costs = writes(case, config);
     if !by_participant {
         costs.remark = Some(
-            "Gray and Lamport give a message count only for a commit that is started by one participant. Here all participants prepare at once. For that case, the paper says only that the commit waits for two disk writes in sequence.",
+            "Gray and Lamport give a message count only for a commit that is started by one participant. Here all \
+                participants prepare at once. For that case, the paper says only that the commit waits for two disk \
+                writes in sequence.",
         );
     } else if config.machines == Machines::Separate {
         costs.remark = Some(

@@ -12,7 +12,8 @@ options! {
         learners: Learners = OptionInfo {
             id: "learners",
             name: "Acceptors tell",
-            about: "Where acceptors report the votes that they have accepted (Paxos phase 2b). Normally they report to the leader, which announces the outcome. Reporting to every participant saves one \
+            about: "Where acceptors report the votes that they have accepted (Paxos phase 2b). Normally they report \
+                to the leader, which announces the outcome. Reporting to every participant saves one \
                     message delay but takes more messages.",
             kind: Learners::CHOICES,
             default: 0,

@@ -14,7 +14,9 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     source: "Skeen, 6th Berkeley Workshop, 1982; Keidar, Dolev, JCSS 57(3), 1998",
     assumptions: "Processes crash and restart from stable storage; messages may be lost, repeated, delayed and \
         reordered, and the network may split. Safety does not depend on timing. A decision needs a majority of the processes to be up and connected.",
-    how_it_fails: "The protocol is always safe, but a process that cannot reach a majority is blocked. After several failures, Q3PC can block even a connected majority if one process is pre-committed and another is pre-aborted. \
+    how_it_fails: "The protocol is always safe, but a process that cannot reach a majority is blocked. After several \
+        failures, Q3PC can block even a connected majority if one process is pre-committed and another is \
+        pre-aborted. \
         E3PC does not block a connected majority unless the limit on elections is reached.",
     family: ProtocolFamily::AtomicCommit,
     independent: |_| false,

@@ -19,7 +19,8 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     assumptions: "Processes crash and restart from stable storage; messages may be lost, repeated, delayed and \
         reordered. There are no timing assumptions. Compensations eventually succeed.",
     how_it_fails: "A choreographed saga has no isolation and stays half finished while a service is down. No process \
-        tracks overall progress. If a service crashes, the previous service can time out and cancel the crashed service's step, but the cancellation is not confirmed until the crashed service recovers.",
+        tracks overall progress. If a service crashes, the previous service can time out and cancel the crashed \
+        service's step, but the cancellation is not confirmed until the crashed service recovers.",
     family: ProtocolFamily::Saga,
     independent: |options| Config::of(options).failure == Failure::FannedOut,
     options: Config::TABLE,

@@ -27,7 +27,9 @@ options! {
         stuck: u8 = OptionInfo {
             id: "stuck",
             name: "Attempts before cancelling",
-            about: "How many times a service tries to reach the next service before cancelling that service's step. The step may already have run, so the rollback waits until the next service confirms the cancellation. Use 0 to \
+            about: "How many times a service tries to reach the next service before cancelling that service's step. \
+                The step may already have run, so the rollback waits until the next service confirms the \
+                cancellation. Use 0 to \
                 retry forever.",
             kind: OptionKind::Number { least: 0, greatest: 8 },
             default: 0,
@@ -38,7 +40,8 @@ options! {
         failure: Failure = OptionInfo {
             id: "failure",
             name: "Report a failure to",
-            about: "If a failure is reported only to the previous service, the steps are undone one by one, in reverse order. If it is reported to all earlier services, they undo their steps in any order.",
+            about: "If a failure is reported only to the previous service, the steps are undone one by one, in \
+                reverse order. If it is reported to all earlier services, they undo their steps in any order.",
             kind: Failure::CHOICES,
             default: 0,
         };

@@ -29,7 +29,9 @@ options! {
         retries: u8 = OptionInfo {
             id: "retries",
             name: "Retries per step",
-            about: "How many times a step is retried before the saga rolls back. This limit does not apply to retriable steps or to the pivot (the step that cannot be undone): those are retried until the service replies.",
+            about: "How many times a step is retried before the saga rolls back. This limit does not apply to \
+                retriable steps or to the pivot (the step that cannot be undone): those are retried until the \
+                service replies.",
             kind: OptionKind::Number { least: 0, greatest: 8 },
             default: 2,
         };

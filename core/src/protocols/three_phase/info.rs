@@ -16,7 +16,9 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
         the survivors can decide without it.",
     source: "Skeen, SIGMOD 1981; Bernstein, Hadzilacos, Goodman, 1987, chapter 7; Skeen, Stonebraker, \
              IEEE TSE 9(3), 1983",
-    assumptions: "Processes may crash and restart from stable storage, but at least one never crashes. Messages are assumed to arrive on time, so a silent process must have crashed. If a message is in fact lost or late, processes may reach different \
+    assumptions: "Processes may crash and restart from stable storage, but at least one never crashes. Messages are \
+        assumed to arrive on time, so a silent process must have crashed. If a message is in fact lost or late, \
+        processes may reach different \
         decisions.",
     how_it_fails: "The protocol avoids blocking by assuming that a silent process has crashed, which can be unsafe. \
         A partition, two lost messages or a slow process can leave two coordinators active at once. One may then \

@@ -55,7 +55,8 @@ fn gray_lamport(case: &Case, presumption: Presumption, colocated: bool) -> Costs
         forced_writes: Some(Formula::new("N+1", format!("{n}+1"), n + 1)),
         write_delays: Some(Formula::constant(writes)),
         remark: (n == 1).then_some(
-            "This run has a single participant, which starts the commit itself. The coordinator does not need to request a vote, which saves two message delays. Gray and Lamport do not cover this case.",
+            "This run has a single participant, which starts the commit itself. The coordinator does not need to \
+                request a vote, which saves two message delays. Gray and Lamport do not cover this case.",
         ),
     }
 }

@@ -32,7 +32,9 @@ options! {
         start_record: bool = OptionInfo {
             id: "start-record",
             name: "Start record",
-            about: "Whether the coordinator logs the start of voting, so that it can send ABORT after a crash. The write is not forced. Under presumed commit, the coordinator always force-writes the list of participants instead.",
+            about: "Whether the coordinator logs the start of voting, so that it can send ABORT after a crash. The \
+                write is not forced. Under presumed commit, the coordinator always force-writes the list of \
+                participants instead.",
             kind: OptionKind::Choice(&[
                 Choice { id: "no", name: "none" },
                 Choice { id: "yes", name: "written, not forced" },

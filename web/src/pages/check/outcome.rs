@@ -117,7 +117,8 @@ fn idle() -> Html {
                 { ": all orderings of messages, log writes and timeouts, with faults injected at each step, up to the fault budget." }
             </p>
             <p>
-                { "Choose a question to start. If the checker finds a problem, it gives you a short run to replay. Otherwise it lists the bounds of the search. Problems may still exist outside those bounds." }
+                { "Choose a question to start. If the checker finds a problem, it gives you a short run to replay. \
+                    Otherwise it lists the bounds of the search. Problems may still exist outside those bounds." }
             </p>
         </>
     }
