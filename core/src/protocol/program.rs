@@ -40,9 +40,14 @@ struct Checked {
     /// compressor.
     pack: fn(&str) -> Vec<u8>,
     queries: Queries,
-    external: Option<Box<External>>,
-    /// A [`workflow::Plan`]. Its type is hidden, so that the same code does not link its destructor.
-    plan: Option<Box<dyn Any + Send + Sync>>,
+    kind: Kind,
+}
+
+enum Kind {
+    Lab,
+    External(Box<External>),
+    /// A [`workflow::Plan`]. Its type is hidden, so that code that only passes programs on does not link its destructor.
+    Workflow(Box<dyn Any + Send + Sync>),
 }
 
 /// The compression level for links. Sources are short, so the maximum is affordable.
@@ -117,17 +122,12 @@ impl Program {
 
     /// Prepares a checked program for simulation.
     fn new(program: lab::Program) -> Self {
-        Self::with_info(info(&program), program, None, None)
+        Self::with_info(info(&program), program, Kind::Lab)
     }
 
-    fn with_info(
-        info: ProtocolInfo,
-        program: lab::Program,
-        external: Option<Box<External>>,
-        plan: Option<Box<dyn Any + Send + Sync>>,
-    ) -> Self {
+    fn with_info(info: ProtocolInfo, program: lab::Program, kind: Kind) -> Self {
         let pack = |text: &str| compress_to_vec(text.as_bytes(), COMPRESSION);
-        Self(Arc::new(Checked { program, info, pack, queries: Queries::ALL, external, plan }))
+        Self(Arc::new(Checked { program, info, pack, queries: Queries::ALL, kind }))
     }
 
     /// Parses a source, recording or workflow embedded in a file, and reports any error as one sentence.
@@ -175,7 +175,7 @@ impl Program {
 
     /// Returns whether the program is written in the Lab's language.
     pub fn is_lab(&self) -> bool {
-        self.0.external.is_none() && self.0.plan.is_none()
+        matches!(self.0.kind, Kind::Lab)
     }
 
     pub(super) fn queries(&self) -> &Queries {

@@ -5,7 +5,7 @@ use alloc::{boxed::Box, string::String, sync::Arc};
 use coordinator_lab as lab;
 use serde_json::Value;
 
-use super::Program;
+use super::{Kind, Program};
 use crate::protocol::wire::{Declarations, External, ProgramSource, Recording, Replies, canonical};
 
 impl Program {
@@ -25,12 +25,12 @@ impl Program {
 
     fn of_external(external: External) -> Self {
         let program = lab::Program::without_code(&external.declarations.name);
-        Self::with_info(external.declarations.info(), program, Some(Box::new(external)), None)
+        Self::with_info(external.declarations.info(), program, Kind::External(Box::new(external)))
     }
 
     /// Returns whether the program is written in another language than the Lab's, whether it is running or recorded.
     pub fn is_external(&self) -> bool {
-        self.0.external.is_some()
+        self.external().is_some()
     }
 
     /// Returns whether the program is a recording, which contains only the replies that one run needs.
@@ -44,7 +44,7 @@ impl Program {
     }
 
     pub(crate) fn external(&self) -> Option<&External> {
-        self.0.external.as_deref()
+        if let Kind::External(external) = &self.0.kind { Some(external) } else { None }
     }
 
     /// Returns the number of requests that have got no reply, which is always 0 for a Lab program.

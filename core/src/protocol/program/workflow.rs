@@ -83,7 +83,7 @@ impl Program {
         let info = ProtocolInfo { timers, participants: (services, services), ..ANY_WORKFLOW };
         let program = lab::Program::without_code(&file.definition.name);
         let plan = Plan { workflow, decisions: file.decisions, text };
-        Self::with_info(info, program, None, Some(Box::new(plan)))
+        Self::with_info(info, program, super::Kind::Workflow(Box::new(plan)))
     }
 
     /// Returns whether a text is meant as a workflow, rather than as a Lab source or a recording.
@@ -135,7 +135,7 @@ impl Program {
     }
 
     pub(crate) fn plan(&self) -> Option<&Plan> {
-        self.0.plan.as_ref()?.downcast_ref()
+        if let super::Kind::Workflow(plan) = &self.0.kind { plan.downcast_ref() } else { None }
     }
 }
 
