@@ -64,7 +64,8 @@ pub struct Property {
     pub name: &'static str,
     /// The ruling that `reason` implies.
     pub ruling: Ruling,
-    /// The evidence for the ruling.
+    /// The evidence for the ruling. If the property is newer than [`Reason`], this is a placeholder that implies the
+    /// same ruling and means nothing else.
     pub reason: Reason,
     /// The reason as a sentence.
     pub why: String,

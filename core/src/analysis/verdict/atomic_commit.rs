@@ -10,24 +10,30 @@ pub use reason::{AtomicCommitReason, NonTriviality};
 
 use super::{
     PropertyKind::{Both, Liveness, Safety},
-    Termination, Unfinished,
-    rule::{Future, Rule},
+    Reason, Termination, Unfinished,
+    rule::{Future, Judgement, Rule},
 };
 use crate::protocol::{Decision, ProtocolFamily, Role, Setup};
 
 const COUNT: usize = ProtocolFamily::AtomicCommit.info().properties.len();
 
 /// The definition of each property of the family, in the family's order.
-pub(super) const RULES: [Rule<Observations, AtomicCommitReason>; COUNT] = [
-    (Safety, |observed, setup, _| agreement(observed, setup)),
-    (Safety, |observed, _, _| stability(observed)),
-    (Safety, |observed, _, _| commit_validity(observed)),
-    (Both, non_triviality),
-    (Liveness, |observed, _, future| termination(observed, future)),
-    (Safety, |observed, _, _| isolation(observed)),
-    (Both, |observed, _, future| forgetting(observed, future)),
-    (Liveness, |observed, _, future| release(observed, future)),
+pub(super) const RULES: [Rule<Observations>; COUNT] = [
+    (Safety, |observed, setup, _| agreement(observed, setup).into()),
+    (Safety, |observed, _, _| stability(observed).into()),
+    (Safety, |observed, _, _| commit_validity(observed).into()),
+    (Both, |observed, setup, future| non_triviality(observed, setup, future).into()),
+    (Liveness, |observed, _, future| termination(observed, future).into()),
+    (Safety, |observed, _, _| isolation(observed).into()),
+    (Both, |observed, _, future| forgetting(observed, future).into()),
+    (Liveness, |observed, _, future| release(observed, future).into()),
 ];
+
+impl From<AtomicCommitReason> for Judgement {
+    fn from(reason: AtomicCommitReason) -> Self {
+        Self::of(Reason::AtomicCommit(reason))
+    }
+}
 
 fn agreement(observed: &Observations, setup: &Setup) -> AtomicCommitReason {
     let made = |decision| {

@@ -6,7 +6,10 @@ use coordinator_workflow::TaskSet;
 
 use super::{
     ProgramReason, PropertyKind, PropertySet, Reason, Ruling, Summary, atomic_commit,
-    faults::Faults, program::RUNS, rule::Future, saga, transactions, workflow,
+    faults::Faults,
+    program::RUNS,
+    rule::{Future, Judgement, Rule},
+    saga, transactions, workflow,
 };
 use crate::{
     event::{Event, Loss, MessageId},
@@ -184,34 +187,23 @@ impl Monitor {
     }
 
     /// Applies every rule, in the order of [`Self::properties`].
-    pub(super) fn reasons(&self, setup: &Setup, future: Future) -> Vec<Reason> {
-        let mut reasons = Vec::from_iter(self.program.map(Reason::Program));
+    pub(super) fn judgements(&self, setup: &Setup, future: Future) -> Vec<Judgement> {
+        let mut all = Vec::from_iter(self.program.map(|it| Judgement::of(Reason::Program(it))));
         match &self.memory {
-            Memory::AtomicCommit(observed) => {
-                for (_, rule) in &atomic_commit::RULES {
-                    reasons.push(Reason::AtomicCommit(rule(observed, setup, future)));
-                }
-            }
-            Memory::Transactions(observed) => {
-                for (_, rule) in &transactions::RULES {
-                    reasons.push(Reason::Transactions(rule(observed, setup, future)));
-                }
-            }
-            Memory::Saga(observed) => {
-                for (_, rule) in &saga::RULES {
-                    reasons.push(Reason::Saga(rule(observed, setup, future)));
-                }
-            }
-            Memory::Workflow(observed) => {
-                reasons.extend(observed.reasons(future).map(Reason::Saga));
-            }
+            Memory::AtomicCommit(it) => apply(&atomic_commit::RULES, it, setup, future, &mut all),
+            Memory::Transactions(it) => apply(&transactions::RULES, it, setup, future, &mut all),
+            Memory::Saga(it) => apply(&saga::RULES, it, setup, future, &mut all),
+            Memory::Workflow(it) => all.extend(it.reasons(future).map(Judgement::from)),
         }
-        reasons
+        all
     }
 
     fn ruled(&self, setup: &Setup, future: Future, ruling: Ruling) -> PropertySet {
-        let reasons = self.reasons(setup, future);
-        reasons.iter().rev().fold(0, |set, it| set << 1 | PropertySet::from(it.ruling() == ruling))
+        let judgements = self.judgements(setup, future);
+        judgements
+            .iter()
+            .rev()
+            .fold(0, |set, it| set << 1 | PropertySet::from(it.reason.ruling() == ruling))
     }
 
     /// Returns the properties that are violated whatever happens later.
@@ -327,5 +319,17 @@ impl Monitor {
     pub(crate) fn step_counts(&self, saga: u8, step: u8) -> Option<saga::StepCounts> {
         let Memory::Saga(observed) = &self.memory else { return None };
         observed.step_counts(saga, step)
+    }
+}
+
+fn apply<O>(
+    rules: &[Rule<O>],
+    observed: &O,
+    setup: &Setup,
+    future: Future,
+    all: &mut Vec<Judgement>,
+) {
+    for (_, rule) in rules {
+        all.push(rule(observed, setup, future));
     }
 }

@@ -1,14 +1,57 @@
 //! Types for defining properties.
 
-use super::Bound;
-use crate::protocol::{ProcessSet, Setup};
+use alloc::string::String;
 
-/// The definition of a property: a function from observations `O` to a reason `R`.
+use super::{Bound, Reason, Ruling, Termination, TransactionReason, Unfinished, Unrepaired};
+use crate::{
+    protocol::{ProcessSet, Setup},
+    trace::Trace,
+};
+
+/// The definition of a property: a function from observations `O` to a judgement.
 ///
 /// A violation under [`Future::Open`] is a safety violation. A violation that appears only under [`Future::Unchanging`]
 /// is an *obligation*: something that must eventually happen. The property is then violated only if no possible future
 /// event fulfils the obligation.
-pub(super) type Rule<O, R> = (PropertyKind, fn(&O, &Setup, Future) -> R);
+pub(super) type Rule<O> = (PropertyKind, fn(&O, &Setup, Future) -> Judgement);
+
+/// The result of a rule.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Judgement {
+    pub(super) reason: Reason,
+    /// The explanation of a property that has no variant in [`Reason`], and the processes that `{}` in it stands for.
+    statement: Option<(&'static str, ProcessSet)>,
+}
+
+impl Judgement {
+    /// Wraps the reason for one of the released properties.
+    pub(super) const fn of(reason: Reason) -> Self {
+        Self { reason, statement: None }
+    }
+
+    /// Creates the result for a later property. The reason types are frozen, so it gets a placeholder for a reason.
+    #[cfg_attr(not(test), allow(dead_code, reason = "every property so far has a released reason"))]
+    pub(super) const fn stated(ruling: Ruling, sentence: &'static str, who: ProcessSet) -> Self {
+        let unfinished = Unfinished::Undecided(who);
+        let placeholder = match ruling {
+            Ruling::Holds => Termination::Ended,
+            Ruling::Violated => Termination::Never(unfinished),
+            Ruling::Pending => Termination::Pending(unfinished),
+            Ruling::NotApplicable => {
+                Termination::WaitsForRepair { fault: Unrepaired::Failing(who), unfinished }
+            }
+        };
+        let reason = Reason::Transactions(TransactionReason::Termination(placeholder));
+        Self { reason, statement: Some((sentence, who)) }
+    }
+
+    pub(super) fn sentence(&self, trace: &Trace) -> String {
+        match self.statement {
+            Some((sentence, who)) => sentence.replace("{}", &trace.setup.names(who)),
+            None => self.reason.sentence(trace),
+        }
+    }
+}
 
 /// The classification of a property as safety, liveness or both.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -38,3 +81,19 @@ pub(super) enum Future {
 
 /// A set of properties: bit `n` is property `n` of [`Monitor::properties`](super::Monitor::properties).
 pub(crate) type PropertySet = u16;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{scenario::FIRST, simulate::simulate};
+
+    #[test]
+    fn a_stated_judgement_keeps_its_ruling_and_names_its_processes() {
+        let trace = simulate(&FIRST.scenario());
+        for ruling in [Ruling::Holds, Ruling::Violated, Ruling::Pending, Ruling::NotApplicable] {
+            let judgement = Judgement::stated(ruling, "{} voted twice.", ProcessSet::from_bits(2));
+            assert_eq!(judgement.reason.ruling(), ruling);
+            assert_eq!(judgement.sentence(&trace), "p1 voted twice.");
+        }
+    }
+}

@@ -2,7 +2,10 @@
 
 use alloc::vec::Vec;
 
-use super::{Blocking, Bound, Monitor, Property, Reason, Verdict, rule::Future};
+use super::{
+    Blocking, Bound, Monitor, Property, Verdict,
+    rule::{Future, Judgement},
+};
 use crate::{
     event::Event,
     protocol::{ProcessSet, PropertyInfo, ProtocolFamily},
@@ -12,17 +15,17 @@ use crate::{
 /// Judges the first `cursor` steps of a run.
 pub(super) fn verdict(trace: &Trace, cursor: u32) -> Verdict {
     let monitor = Monitor::at(trace, cursor);
-    let reasons = if cursor < trace.len() {
-        monitor.reasons(&trace.setup, Future::Open)
+    let judgements = if cursor < trace.len() {
+        monitor.judgements(&trace.setup, Future::Open)
     } else {
-        final_reasons(trace, &monitor)
+        final_judgements(trace, &monitor)
     };
-    let ruled = |((info, _), reason): ((PropertyInfo, _), Reason)| Property {
+    let ruled = |((info, _), judgement): ((PropertyInfo, _), Judgement)| Property {
         id: info.id,
         name: info.name,
-        ruling: reason.ruling(),
-        why: reason.sentence(trace),
-        reason,
+        ruling: judgement.reason.ruling(),
+        why: judgement.sentence(trace),
+        reason: judgement.reason,
     };
     let blocked = || Blocking::at(trace, monitor.faults(), cursor);
     let (blocking, prepared) = match trace.scenario.info().family {
@@ -34,7 +37,7 @@ pub(super) fn verdict(trace: &Trace, cursor: u32) -> Verdict {
         ProtocolFamily::Saga => (Blocking::Impossible, ""),
     };
     Verdict {
-        properties: monitor.properties().into_iter().zip(reasons).map(ruled).collect(),
+        properties: monitor.properties().into_iter().zip(judgements).map(ruled).collect(),
         decisions: trace.setup.ids().map(|id| monitor.first_decision(id)).collect(),
         blocked: blocking.processes(),
         blocked_why: blocking.sentence(trace, prepared),
@@ -42,10 +45,10 @@ pub(super) fn verdict(trace: &Trace, cursor: u32) -> Verdict {
     }
 }
 
-/// Returns the reasons at the end of a run. An obligation is violated only if no event that is still possible affects it.
-fn final_reasons(trace: &Trace, monitor: &Monitor) -> Vec<Reason> {
+/// Returns the judgements at the end of a run. An obligation is violated only if no event that is still possible affects it.
+fn final_judgements(trace: &Trace, monitor: &Monitor) -> Vec<Judgement> {
     let setup = &trace.setup;
-    let unknown = monitor.reasons(setup, Future::Unknown);
+    let unknown = monitor.judgements(setup, Future::Unknown);
     let Some(outlook) = &trace.outlook else { return unknown };
     let failing = outlook.iter().filter_map(|event| match *event {
         Event::WorkEnded { process, outcome, .. } => {
@@ -55,20 +58,20 @@ fn final_reasons(trace: &Trace, monitor: &Monitor) -> Vec<Reason> {
     });
     let failing: ProcessSet = failing.collect();
     if !failing.is_empty() {
-        return monitor.reasons(setup, Future::Failing(failing));
+        return monitor.judgements(setup, Future::Failing(failing));
     }
     let future = Bound::reached(trace, trace.len()).map_or(Future::Unchanging, Future::Bounded);
-    let mut reasons = monitor.reasons(setup, future);
+    let mut judgements = monitor.judgements(setup, future);
     let mut later = monitor.clone();
     for event in outlook {
         later.see(setup, event);
-        for (place, changed) in later.reasons(setup, future).iter().enumerate() {
-            if *changed != reasons[place] {
-                reasons[place] = unknown[place].clone();
+        for (place, changed) in later.judgements(setup, future).iter().enumerate() {
+            if *changed != judgements[place] {
+                judgements[place] = unknown[place].clone();
             }
         }
     }
-    reasons
+    judgements
 }
 
 impl Monitor {

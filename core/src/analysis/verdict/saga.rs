@@ -17,26 +17,32 @@ pub use steps::{HalfDone, Place, StepCounts};
 use super::{
     NonTriviality,
     PropertyKind::{Both, Liveness, Safety},
-    Termination, Unfinished,
-    rule::{Future, Rule},
+    Reason, Termination, Unfinished,
+    rule::{Future, Judgement, Rule},
 };
 use crate::protocol::ProtocolFamily;
 
 const COUNT: usize = ProtocolFamily::Saga.info().properties.len();
 
 /// The definition of each property of the family, in the family's order.
-pub(super) const RULES: [Rule<Observations, SagaReason>; COUNT] = [
-    (Safety, |observed, _, _| all_or_none(observed)),
-    (Safety, |observed, _, _| once(observed)),
-    (Safety, |observed, _, _| reverse_order(observed)),
-    (Safety, |observed, _, _| observed.late.map_or(SagaReason::NoneLate, SagaReason::Late)),
-    (Liveness, |observed, _, future| ends(observed, future)),
-    (Safety, |observed, _, _| isolation(observed)),
-    (Safety, |observed, _, _| stability(observed)),
-    (Safety, |observed, _, _| validity(observed)),
-    (Both, |observed, _, future| non_triviality(observed, future)),
-    (Liveness, |observed, _, future| release(observed, future)),
+pub(super) const RULES: [Rule<Observations>; COUNT] = [
+    (Safety, |observed, _, _| all_or_none(observed).into()),
+    (Safety, |observed, _, _| once(observed).into()),
+    (Safety, |observed, _, _| reverse_order(observed).into()),
+    (Safety, |observed, _, _| observed.late.map_or(SagaReason::NoneLate, SagaReason::Late).into()),
+    (Liveness, |observed, _, future| ends(observed, future).into()),
+    (Safety, |observed, _, _| isolation(observed).into()),
+    (Safety, |observed, _, _| stability(observed).into()),
+    (Safety, |observed, _, _| validity(observed).into()),
+    (Both, |observed, _, future| non_triviality(observed, future).into()),
+    (Liveness, |observed, _, future| release(observed, future).into()),
 ];
+
+impl From<SagaReason> for Judgement {
+    fn from(reason: SagaReason) -> Self {
+        Self::of(Reason::Saga(reason))
+    }
+}
 
 impl Observations {
     pub(super) fn step_counts(&self, saga: u8, step: u8) -> Option<StepCounts> {

@@ -8,6 +8,13 @@
 //! suspicion, to be confirmed by the simulator.
 
 use super::{Monitor, PropertySet};
+use crate::protocol::ProtocolFamily;
+
+// Without this, a new rule that compares processes would be proved without ever being checked.
+const _: () = assert!(
+    ProtocolFamily::AtomicCommit.info().properties.len() == 8,
+    "if the new property compares different processes, add it to `Conflicts`; then update this number"
+);
 
 /// The facts about one or more processes on which the safety of atomic commitment depends.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]

@@ -12,8 +12,8 @@ pub use reason::TransactionReason;
 
 use super::{
     PropertyKind::{Liveness, Safety},
-    Termination,
-    rule::Rule,
+    Reason, Termination,
+    rule::{Judgement, Rule},
 };
 use crate::{
     protocol::{Decision, ProtocolFamily},
@@ -23,19 +23,26 @@ use crate::{
 const COUNT: usize = ProtocolFamily::Transactions.info().properties.len();
 
 /// The definition of each property of the family, in the family's order.
-pub(super) const RULES: [Rule<Observations, TransactionReason>; COUNT] = [
-    (Safety, |observed, _, _| agreement(observed)),
-    (Safety, |observed, _, _| serialisability(observed)),
-    (Safety, |observed, _, _| no_dirty_read(observed)),
-    (Safety, |observed, _, _| read_your_writes(observed)),
+pub(super) const RULES: [Rule<Observations>; COUNT] = [
+    (Safety, |observed, _, _| agreement(observed).into()),
+    (Safety, |observed, _, _| serialisability(observed).into()),
+    (Safety, |observed, _, _| no_dirty_read(observed).into()),
+    (Safety, |observed, _, _| read_your_writes(observed).into()),
     (Liveness, |observed, _, future| {
         TransactionReason::Termination(Termination::of(
             observed.unfinished(),
             &observed.faults,
             future,
         ))
+        .into()
     }),
 ];
+
+impl From<TransactionReason> for Judgement {
+    fn from(reason: TransactionReason) -> Self {
+        Self::of(Reason::Transactions(reason))
+    }
+}
 
 fn agreement(observed: &Observations) -> TransactionReason {
     match observed.torn() {
