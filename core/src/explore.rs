@@ -1,16 +1,17 @@
 //! Exhaustive search of all schedules and faults within a budget, using the same [`World`](crate::world::World) as the
 //! simulator.
 //!
-//! [`explore`] takes a [`Query`]: a scenario, a fault budget, a timing assumption and a [`Goal`]. If the goal is
-//! reachable, the result is a [`Scenario`](crate::scenario::Scenario) that replays a shortest run to it. Use [`Check`]
-//! to get a separate result for each property. Both are built on [`coordinator_checker`].
+//! Use [`Job`](crate::job::Job) to run a check; this module holds its inputs and its machinery. A [`Query`] is a
+//! scenario, a fault budget, a timing assumption and a [`Goal`]. If the goal is reachable, the result is a
+//! [`Witness`] that replays a shortest run to it. The searches are built on [`coordinator_checker`].
 
 mod check;
 mod exploration;
 pub mod fault_matrix;
 mod goal;
-mod growth;
 mod monotonic;
+pub(crate) mod options;
+mod progress;
 mod queries;
 mod query;
 mod reduction;
@@ -22,6 +23,7 @@ mod schedules;
 mod search_settings;
 mod shrink;
 mod smaller_case;
+mod smaller_searches;
 mod strategy;
 mod sweep;
 mod votes;
@@ -29,7 +31,7 @@ mod witness;
 pub mod writes;
 
 pub use check::Check;
-pub(crate) use check::Finding;
+pub(crate) use check::{Finding, PropertyRow};
 pub use exploration::{Exploration, QueryLimit, QueryResult, explore, explore_with};
 pub use goal::{Condition, Goal, Target};
 pub(crate) use monotonic::Claim;
@@ -41,6 +43,7 @@ pub use search_settings::{SearchSettings, SettingsError, WrongSetting};
 pub use shrink::{Symptom, shrink};
 pub use smaller_case::{Change, SmallerCase};
 pub use strategy::Method;
+pub(crate) use strategy::Plan;
 pub use votes::every_vote;
 pub use witness::Witness;
 

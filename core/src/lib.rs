@@ -44,8 +44,8 @@
 //! # Ok::<(), coordinator_core::scenario::Invalid>(())
 //! ```
 //!
-//! [`explore`] searches every schedule and every fault of a scenario with the model checker in [`checker`].
-//! [`tla_models`] tests the checker against published TLA+ specifications.
+//! To check every schedule and every fault of a scenario, start a [`Job`](job::Job). It runs the searches in [`explore`]
+//! on the model checker in [`checker`], which [`tla_models`] tests against published TLA+ specifications.
 //!
 //! Read [`protocol`] first, then `protocols/two_phase.rs` alongside its papers, then [`world`].
 #![no_std]
@@ -83,6 +83,7 @@ pub mod batch;
 pub mod compare;
 pub mod export;
 pub mod goal;
+pub mod job;
 pub mod report;
 
 mod compat;

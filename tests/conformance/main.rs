@@ -5,6 +5,7 @@ mod contract;
 mod cost;
 mod disk;
 mod goal_expressions;
+mod job;
 mod mistakes;
 mod model;
 mod program;

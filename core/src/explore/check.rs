@@ -3,13 +3,14 @@
 use alloc::{boxed::Box, vec::Vec};
 
 use super::{
-    Budget, Claim, Exploration, Method, Query, QueryError, QueryLimit, QueryResult, Target,
-    Witness, growth::Growth, queries::NO_PROGRESS, strategy::Strategy, witness::violations,
+    Budget, Claim, Exploration, Method, Plan, Query, QueryError, QueryLimit, QueryResult, Target,
+    Witness, progress::NO_PROGRESS, smaller_searches::SmallerSearches, strategy::Strategy,
+    witness::violations,
 };
 use crate::{
     analysis::verdict::{Monitor, PropertyKind, PropertySet, Verdict},
     checker::Progress,
-    fault::Fault,
+    fault::{Fault, FaultKind},
     protocol::{PropertyInfo, ProtocolFamily, Reached},
     simulate::simulate,
     trace::Trace,
@@ -20,7 +21,7 @@ const EXTRA_STATES: u64 = 300_000;
 /// The work, in states, after which the main search waits for the smaller cases.
 const LARGE: u64 = 40_000;
 
-/// A search that produces a result for each property. Use [`CheckReport`](crate::report::CheckReport) to display it.
+/// The searches behind a [`Job`](crate::job::Job), which produce a result for each property.
 ///
 /// Fault-free runs are searched first, because they give the simplest counterexamples. Once a violation is found, the
 /// remaining properties are searched for a limited number of states. The scenario is also simulated as given. If that
@@ -32,22 +33,30 @@ pub struct Check {
     pub(crate) query: Query,
     pub(crate) target: Target,
     /// The result for each property. Empty unless the goal is a property violation.
-    pub(crate) properties: Vec<(PropertyInfo, PropertyKind, Finding)>,
+    pub(crate) properties: Vec<PropertyRow>,
     /// The properties that the scenario's own run violates.
     pub(crate) violated_by_run: Vec<&'static str>,
-    is_run_in_budget: bool,
-    method: Method,
+    /// The kinds of fault or repair of which the scenario's own run has more than the budget allows.
+    pub(crate) beyond_budget: Vec<FaultKind>,
+    plan: Plan,
     /// The result of the main search.
     pub(crate) result: QueryResult,
     pub(crate) progress: Progress,
     /// The searches that have not finished, last first.
     searches: Vec<(Phase, Strategy)>,
-    growth: Growth,
+    smaller: SmallerSearches,
     /// The claim that a monotonic search has proved, and the ids of the properties that hold because of it.
     pub(crate) proof: Option<(Claim, Vec<&'static str>)>,
     /// The work of the finished searches in [`Phase::Others`].
     spent: u64,
     reached: Reached,
+}
+
+/// A property and its result.
+pub(crate) struct PropertyRow {
+    pub(crate) info: PropertyInfo,
+    pub(crate) kind: PropertyKind,
+    pub(crate) finding: Finding,
 }
 
 /// The result for one property.
@@ -72,7 +81,7 @@ enum Phase {
 }
 
 impl Check {
-    /// Starts a check.
+    /// Starts a check. New code should use [`Job`](crate::job::Job), which also has the later settings.
     ///
     /// # Errors
     /// Fails in the same cases as [`explore`](super::explore).
@@ -85,10 +94,18 @@ impl Check {
     /// # Errors
     /// Fails in the same cases as [`explore_with`](super::explore_with).
     pub fn with_method(query: &Query, method: Method) -> Result<Self, QueryError> {
-        let mut check = Self { method, ..Self::unsearched(query)? };
-        check.growth = Growth::new(query, &check.target, method);
-        check.searches.push((Phase::Query, Strategy::new(query, check.target.clone(), method)?));
-        let is_budgeted = !query.budget.unbounded && method != Method::Monotonic;
+        Self::planned(query, method.into(), true)
+    }
+
+    /// Starts a check. Without `has_table`, only the search for the goal runs.
+    pub(crate) fn planned(query: &Query, plan: Plan, has_table: bool) -> Result<Self, QueryError> {
+        let mut check = Self { plan, ..Self::unsearched(query, has_table)? };
+        check.searches.push((Phase::Query, Strategy::new(query, check.target.clone(), plan)?));
+        if !has_table {
+            return Ok(check);
+        }
+        check.smaller = SmallerSearches::new(query, &check.target, plan);
+        let is_budgeted = !query.budget.unbounded && plan.method != Method::Monotonic;
         if check.target.is_about_properties()
             && query.budget.can_fail()
             && query.skip == 0
@@ -97,7 +114,7 @@ impl Check {
             let calm = Query { budget: query.budget.without_faults(), ..query.clone() };
             check
                 .searches
-                .push((Phase::WithoutFaults, Strategy::new(&calm, check.target.clone(), method)?));
+                .push((Phase::WithoutFaults, Strategy::new(&calm, check.target.clone(), plan)?));
         }
         Ok(check)
     }
@@ -111,12 +128,12 @@ impl Check {
         result: QueryResult,
         progress: Progress,
     ) -> Result<Self, QueryError> {
-        let mut check = Self { progress, ..Self::unsearched(query)? };
+        let mut check = Self { progress, ..Self::unsearched(query, true)? };
         check.result = check.record(result, PropertySet::MAX);
         Ok(check)
     }
 
-    fn unsearched(query: &Query) -> Result<Self, QueryError> {
+    fn unsearched(query: &Query, has_table: bool) -> Result<Self, QueryError> {
         query.check()?;
         let target = query.target()?;
         let is_commit = query.scenario.info().family == ProtocolFamily::AtomicCommit;
@@ -125,32 +142,29 @@ impl Check {
                 "checking isolation (ISO) needs a competing transaction: set `rivals` to 1 or more";
             return Err(QueryError::GoalNotApplicable(why.into()));
         }
-        let (mut properties, mut violated_by_run, mut is_run_in_budget) =
-            (Vec::new(), Vec::new(), false);
-        if target.is_about_properties() {
+        let (mut properties, mut violated_by_run, mut beyond_budget) =
+            (Vec::new(), Vec::new(), Vec::new());
+        if has_table && target.is_about_properties() {
             let trace = simulate(&query.scenario);
             let verdict = Verdict::at(&trace, trace.len());
             violated_by_run.extend(violations(&target, &trace, &verdict).iter().map(|it| it.id));
-            is_run_in_budget = fits(&trace, query.budget.with_counts());
+            beyond_budget = excess(&trace, query.budget.with_counts());
             for (info, kind) in Monitor::at(&trace, 0).properties() {
                 let is_asked = target.covers(info.id)
                     && (target != Target::Safety || kind != PropertyKind::Liveness);
-                properties.push((
-                    info,
-                    kind,
-                    if is_asked { Finding::Open } else { Finding::NotAsked },
-                ));
+                let finding = if is_asked { Finding::Open } else { Finding::NotAsked };
+                properties.push(PropertyRow { info, kind, finding });
             }
         }
         Ok(Self {
             query: query.clone(),
-            growth: Growth::none(&target),
+            smaller: SmallerSearches::none(&target),
             proof: None,
             target,
             properties,
             violated_by_run,
-            is_run_in_budget,
-            method: Method::Automatic,
+            beyond_budget,
+            plan: Plan::default(),
             result: QueryResult::Unfinished,
             progress: NO_PROGRESS,
             searches: Vec::new(),
@@ -160,7 +174,7 @@ impl Check {
     }
 
     pub(crate) const fn is_finished(&self) -> bool {
-        self.searches.is_empty() && (!self.is_too_large() || self.growth.is_finished())
+        self.searches.is_empty() && (!self.is_too_large() || self.smaller.is_finished())
     }
 
     const fn is_too_large(&self) -> bool {
@@ -172,12 +186,12 @@ impl Check {
 
     /// Returns the smaller cases that have been answered, the smallest first.
     pub(crate) fn smaller_cases(&self) -> &[(Query, QueryResult, Progress)] {
-        &self.growth.answered
+        &self.smaller.answered
     }
 
     /// Records the result of a search for the open properties. Returns it, unless the scenario's own run contradicts it.
     fn record(&mut self, result: QueryResult, unproved: PropertySet) -> QueryResult {
-        for (bit, (info, _, finding)) in self.properties.iter_mut().enumerate() {
+        for (bit, PropertyRow { info, finding, .. }) in self.properties.iter_mut().enumerate() {
             *finding = match &result {
                 _ if *finding != Finding::Open => continue,
                 QueryResult::Found(run) if run.property == Some(info.id) => {
@@ -189,14 +203,14 @@ impl Check {
                 }
                 // A search that leaves out faults proves nothing.
                 _ if self.query.skip > 0 => continue,
-                _ if self.is_run_in_budget && self.violated_by_run.contains(&info.id) => {
+                _ if self.beyond_budget.is_empty() && self.violated_by_run.contains(&info.id) => {
                     Finding::Inconclusive(QueryLimit::Run)
                 }
                 _ => Finding::Holds,
             };
         }
         let contradicted =
-            self.properties.iter().any(|it| it.2 == Finding::Inconclusive(QueryLimit::Run));
+            self.properties.iter().any(|it| it.finding == Finding::Inconclusive(QueryLimit::Run));
         if contradicted && result == QueryResult::None {
             QueryResult::Limit(QueryLimit::Run)
         } else {
@@ -206,33 +220,38 @@ impl Check {
 
     /// Returns the search for the properties that are still open.
     fn search_others(&self) -> Option<Strategy> {
-        let open = self.properties.iter().filter(|(_, kind, finding)| {
+        let open = self.properties.iter().filter(|PropertyRow { kind, finding, .. }| {
             *finding == Finding::Open
                 && (self.target != Target::Safety || *kind == PropertyKind::Safety)
         });
-        let open: Vec<_> = open.map(|(info, ..)| info.id).collect();
+        let open: Vec<_> = open.map(|it| it.info.id).collect();
         if open.is_empty() || self.query.skip > 0 {
             return None;
         }
-        Strategy::new(&self.query, Target::Properties(open), self.method).ok()
+        Strategy::new(&self.query, Target::Properties(open), self.plan).ok()
     }
 
     /// Returns the ids of the safety properties that the main search has left inconclusive.
     fn unproved_safety(&self) -> Vec<&'static str> {
-        let unproved = self.properties.iter().filter(|(_, kind, finding)| {
+        let unproved = self.properties.iter().filter(|PropertyRow { kind, finding, .. }| {
             *kind == PropertyKind::Safety && matches!(finding, Finding::Inconclusive(_))
         });
-        unproved.map(|(info, ..)| info.id).collect()
+        unproved.map(|it| it.info.id).collect()
     }
 
     /// Returns the proof to attempt after the main search was too large. A safety search has attempted it already.
     fn salvage(&self) -> Option<Strategy> {
         let (ids, is_tried) =
             (self.unproved_safety(), Claim::of(&self.query, &self.target).is_some());
-        if !self.is_too_large() || is_tried || ids.is_empty() || self.method != Method::Automatic {
+        if !self.is_too_large()
+            || is_tried
+            || ids.is_empty()
+            || self.plan.method != Method::Automatic
+        {
             return None;
         }
-        Strategy::new(&self.query, Target::Properties(ids), Method::Monotonic).ok()
+        let plan = Plan { method: Method::Monotonic, ..self.plan };
+        Strategy::new(&self.query, Target::Properties(ids), plan).ok()
     }
 
     /// Records the result of a finished search, and starts the next one.
@@ -242,15 +261,15 @@ impl Check {
                 return;
             }
             let ids = self.unproved_safety();
-            let proved = self.properties.iter_mut().filter(|it| ids.contains(&it.0.id));
-            proved.for_each(|it| it.2 = Finding::Open);
+            let proved = self.properties.iter_mut().filter(|it| ids.contains(&it.info.id));
+            proved.for_each(|it| it.finding = Finding::Open);
         }
         if let Some(claim) = search.proved {
             let proved = self
                 .properties
                 .iter()
-                .filter(|it| it.1 == PropertyKind::Safety && it.2 == Finding::Open);
-            self.proof = Some((claim, proved.map(|it| it.0.id).collect()));
+                .filter(|it| it.kind == PropertyKind::Safety && it.finding == Finding::Open);
+            self.proof = Some((claim, proved.map(|it| it.info.id).collect()));
         }
         let is_found = matches!(answer, QueryResult::Found(_));
         let result = self.record(answer, search.unproved);
@@ -272,14 +291,14 @@ impl Exploration for Check {
     fn advance(&mut self, states: u32) -> Progress {
         let Some((phase, mut search)) = self.searches.pop() else {
             // The main search may have reached its limit before the smaller cases began.
-            let smaller = if self.is_too_large() { self.growth.advance(states) } else { None };
+            let smaller = if self.is_too_large() { self.smaller.advance(states) } else { None };
             return smaller.filter(|_| !self.is_finished()).unwrap_or(self.progress);
         };
         // Small slices let the smaller cases begin, and the extra searches end, in time.
         let states = states.min(10_000);
         if phase == Phase::Query
             && search.work() > LARGE
-            && let Some(progress) = self.growth.advance(states)
+            && let Some(progress) = self.smaller.advance(states)
         {
             self.searches.push((phase, search));
             return Progress { bytes: progress.bytes + self.progress.bytes, ..progress };
@@ -309,16 +328,21 @@ impl Exploration for Check {
     }
 }
 
-/// Returns whether a budget allows as many faults and repairs of each kind as took effect in a run.
-fn fits(trace: &Trace, mut budget: Budget) -> bool {
-    trace.steps.iter().filter_map(|step| step.intervention).all(|place| {
+/// Returns the kinds of fault or repair that took effect in a run more often than a budget allows.
+fn excess(trace: &Trace, mut budget: Budget) -> Vec<FaultKind> {
+    let mut kinds = Vec::new();
+    for place in trace.steps.iter().filter_map(|step| step.intervention) {
         let fault = trace.scenario.interventions[usize::from(place)].fault;
-        let Some(left) = budget.count_mut(fault.kind()) else { return true };
+        let Some(left) = budget.count_mut(fault.kind()) else { continue };
         let count = match fault {
             // Work that always fails counts once, and no budget is larger than 255: in doubt, the run fits.
             Fault::Fail { times, .. } => u8::try_from(times.max(1)).unwrap_or(u8::MAX),
             _ => 1,
         };
-        left.checked_sub(count).map(|rest| *left = rest).is_some()
-    })
+        if count > *left && !kinds.contains(&fault.kind()) {
+            kinds.push(fault.kind());
+        }
+        *left = left.saturating_sub(count);
+    }
+    kinds
 }

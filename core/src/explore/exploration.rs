@@ -1,6 +1,9 @@
 //! Incremental search for a run that satisfies a query.
 
-use alloc::boxed::Box;
+use alloc::{
+    boxed::Box,
+    string::{String, ToString},
+};
 use core::fmt;
 
 use serde::{Deserialize, Serialize};
@@ -73,12 +76,23 @@ pub enum QueryLimit {
     Replay,
     /// The search found nothing, but the scenario's own run violates a property with faults that the budget allows.
     Run,
-    /// An alternative search engine found nothing, but that engine does not cover every schedule of a Lab program.
+    /// The search could not cover every schedule of a user's program, either because an alternative engine omits some or
+    /// because the program did not reply to a request.
     Engine,
     /// An unbounded search needs the complete transition table of each process, and one is too large or infinite.
     Tables,
     /// The search found nothing, but it follows only one branch of each choice in a workflow.
     Choices,
+}
+
+impl QueryLimit {
+    /// Returns the reason why the search of `query` was inconclusive. It is more specific than the [`Display`](fmt::Display) form.
+    pub(crate) fn explained(self, query: &Query) -> String {
+        if self == Self::Engine && query.has_missing_reply() {
+            return "the program did not reply to a request".into();
+        }
+        self.to_string()
+    }
 }
 
 /// Formats the reason and a suggested fix. The text is meant to follow "Inconclusive: ".
@@ -111,23 +125,7 @@ impl From<Limit> for QueryLimit {
     }
 }
 
-/// Starts the search for a query.
-///
-/// ```
-/// use coordinator_core::{
-///     explore::{QueryResult, Budget, Goal, Query, explore},
-///     protocols::ProtocolId,
-///     scenario::Draft,
-/// };
-///
-/// // Can one crash block two-phase commit among two?
-/// let protocol = ProtocolId::named("2pc").expect("it is in the registry");
-/// let mut query = Query::new(Draft::new(protocol, 2).build().expect("it is valid"));
-/// query.budget = Budget { crashes: 1, ..Budget::default() };
-/// query.goal = Goal::Blocked;
-/// let (answer, _) = explore(&query).expect("it can be asked").finish();
-/// assert!(matches!(answer, QueryResult::Found(_)), "it can, and here is the run");
-/// ```
+/// Starts the search for a query. New code should use [`Job`](crate::job::Job), which also has the later settings.
 ///
 /// # Errors
 /// If the run has too many processes, or the budget and the goal contradict each other.
@@ -140,5 +138,5 @@ pub fn explore(query: &Query) -> Result<Box<dyn Exploration>, QueryError> {
 /// # Errors
 /// Fails in the same cases as [`explore`], and if the method cannot answer the query.
 pub fn explore_with(query: &Query, method: Method) -> Result<Box<dyn Exploration>, QueryError> {
-    Ok(Box::new(Strategy::new(query, query.target()?, method)?))
+    Ok(Box::new(Strategy::new(query, query.target()?, method.into())?))
 }

@@ -35,7 +35,7 @@ use search::MonotonicSearch;
 
 use super::{
     Budget, Exploration, Grain, Query, QueryLimit, QueryResult, Target, Timing,
-    queries::{NO_PROGRESS, together},
+    progress::{NO_PROGRESS, together},
     reduction::Tables,
     schedules::{Recipe, Reduction},
     votes::EveryVote,

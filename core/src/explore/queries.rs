@@ -2,11 +2,11 @@
 
 use alloc::{boxed::Box, vec::Vec};
 
-use super::{Exploration, Query, QueryError, QueryResult, explore};
-use crate::{
-    checker::{Progress, SearchOutcome},
-    protocol::Reached,
+use super::{
+    Exploration, Query, QueryError, QueryResult, explore,
+    progress::{NO_PROGRESS, together},
 };
+use crate::{checker::Progress, protocol::Reached};
 
 /// A search that tries several queries in order and stops at the first witness. If there is no witness, it reports the
 /// first limit reached, if any. Statistics are summed over the queries, except that memory use is the peak.
@@ -63,31 +63,5 @@ impl Exploration for Queries {
 
     fn reached(&self) -> &Reached {
         &self.reached
-    }
-}
-
-/// The statistics before any search has run.
-pub(super) const NO_PROGRESS: Progress = Progress {
-    outcome: SearchOutcome::Holds,
-    states: 0,
-    transitions: 0,
-    depth: 0,
-    complete_depth: 0,
-    frontier: 0,
-    bytes: 0,
-};
-
-/// Combines the statistics of finished searches with those of the next one.
-pub(super) fn together(before: &Progress, after: Progress) -> Progress {
-    let stopped = matches!(before.outcome, SearchOutcome::Stopped(_));
-    let complete = if stopped { before } else { &after };
-    Progress {
-        outcome: complete.outcome,
-        complete_depth: complete.complete_depth,
-        states: before.states + after.states,
-        transitions: before.transitions + after.transitions,
-        depth: before.depth.max(after.depth),
-        frontier: after.frontier,
-        bytes: before.bytes.max(after.bytes),
     }
 }

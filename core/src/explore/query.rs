@@ -224,7 +224,7 @@ impl Query {
     }
 
     fn expression(&self, text: &str) -> core::result::Result<Target, QueryError> {
-        // What is far too long is shown by its beginning.
+        // The error quotes only the start of a long goal.
         let no_goal = |why| QueryError::NoGoal { text: text.chars().take(80).collect(), why };
         let expression = Expression::parse(text, &self.scenario).map_err(no_goal)?;
         if let Expression::Atom(Atom::Violated(id)) = expression {
@@ -261,6 +261,11 @@ impl Query {
                 .is_ok_and(|target| !target.is_about_blocking() && !target.is_about_properties()),
         };
         (asks && budget != self.budget).then(|| Self { budget, ..self.clone() })
+    }
+
+    /// Returns whether a program in another language has failed to reply to a request.
+    pub(super) fn has_missing_reply(&self) -> bool {
+        self.scenario.program.as_ref().is_some_and(|it| it.misses() > 0)
     }
 
     /// Returns the results that the local work of a process may have, without a fault.

@@ -14,7 +14,7 @@ use alloc::{boxed::Box, vec::Vec};
 
 use super::{
     Exploration, Query, QueryLimit, QueryResult, Target, Witness,
-    queries::{NO_PROGRESS, together},
+    progress::{NO_PROGRESS, together},
     schedules::{Copies, MAX_COPIES, Obligations, Packed, Recipe, Schedules},
     sweep::Sweep,
 };

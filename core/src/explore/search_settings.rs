@@ -161,7 +161,7 @@ impl SearchSettings {
     pub fn of_query(text: &str) -> Self {
         let mut settings = Self::default();
         for word in text.split('&') {
-            // Whatever was wrong is as it was, or the nearest that there is.
+            // An invalid setting keeps its default, and a number that is out of range is clamped.
             let _ = settings.take(word);
         }
         settings
@@ -178,6 +178,17 @@ impl SearchSettings {
             settings.take(word).map_err(wrong)?;
         }
         Ok(settings)
+    }
+
+    /// Returns a query with one setting, such as `crashes=2`, applied to it.
+    pub(crate) fn changed(query: Query, word: &str) -> Result<Query, SettingsError> {
+        let Query { scenario, budget, timing, grain, goal, symmetry, skip, mut limits } = query;
+        let mut settings = Self { budget, timing, grain, goal, symmetry, skip, memory: 0 };
+        settings.take(word).map_err(|why| SettingsError { word: word.to_owned(), why })?;
+        if settings.memory > 0 {
+            limits.bytes = u64::from(settings.memory) << 20;
+        }
+        Ok(Query { limits, ..settings.of(scenario) })
     }
 
     /// Applies one setting, clamping a number that is out of range.

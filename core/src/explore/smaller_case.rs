@@ -67,52 +67,57 @@ impl Display for Change {
 }
 
 /// The fewest participants for which a protocol still coordinates several processes.
-const FEW: usize = 2;
+pub(super) const FEWEST: usize = 2;
 
 impl Query {
     /// Returns a case with fewer states: two participants, few retries
     /// ([`small_search`](crate::protocol::ProtocolInfo::small_search)), and crashes only between inputs. A query that
     /// is already this small is reduced to one participant; after that, the result is `None`.
-    ///
-    /// # Panics
-    /// If `small_search` names an option that the protocol does not have, which would be a bug.
     pub fn smaller_case(&self) -> Option<SmallerCase> {
         let mut draft = self.scenario.draft();
         draft.interventions.clear();
         let mut case =
             SmallerCase { scenario: draft.build().ok()?, grain: self.grain, changes: Vec::new() };
-        let info = self.scenario.info();
-        for (id, value) in info.small_search {
-            let place = info.option(id).expect("a protocol names options that it has");
-            let before = self.scenario.options.get(place);
-            if before > *value {
-                let name = info.options[place].name.to_lowercase();
-                let (now, before) = (usize::from(*value), usize::from(before));
-                let change = Change::Value { name, now, before };
-                self.reduce(&mut case, change, |draft| draft.options.set(place, *value));
-            }
+        for (place, least) in self.reducible_options() {
+            let name = self.scenario.info().options[place].name.to_lowercase();
+            let (now, before) = (least.into(), self.scenario.options.get(place).into());
+            let change = Change::Value { name, now, before };
+            self.reduce(&mut case, change, |draft| draft.options.set(place, least));
         }
-        // Where the goal is about states in passing, the states between two effects are part of it.
+        // A goal that may hold only briefly also depends on the states between two effects.
         let is_in_passing = matches!(self.goal, Goal::Reached(_) | Goal::Expression(_));
         let has_grain = self.budget.halts() && !self.budget.unbounded;
         if self.grain == Grain::Effect && has_grain && !is_in_passing {
             case.grain = Grain::Step;
             case.changes.push(Change::Grain);
         }
-        self.leave_out_participants(&mut case, FEW);
+        self.leave_out_participants(&mut case, FEWEST);
         if case.changes.is_empty() {
             self.leave_out_participants(&mut case, 1);
         }
         (!case.changes.is_empty()).then_some(case)
     }
 
-    /// Removes trailing participants that have the default vote. Any other vote is part of the query.
+    /// Returns the index and smallest value of each option that bounds the retries and can still be lowered.
+    pub(super) fn reducible_options(&self) -> Vec<(usize, u8)> {
+        let info = self.scenario.info();
+        let options =
+            info.small_search.iter().filter_map(|(id, least)| Some((info.option(id)?, *least)));
+        options.filter(|(place, least)| self.scenario.options.get(*place) > *least).collect()
+    }
+
+    /// Returns the size, at least `few`, without the trailing participants that vote YES. Any other vote is part of
+    /// the query.
+    pub(super) fn fewest_participants(&self, few: usize) -> usize {
+        let Self { scenario, budget, .. } = self;
+        let is_usual = |vote: &&WorkOutcome| budget.all_votes || **vote == WorkOutcome::Done;
+        let needed =
+            scenario.votes.len() - scenario.votes.iter().rev().take_while(is_usual).count();
+        needed.max(few).max(scenario.info().participants.0.into())
+    }
+
     fn leave_out_participants(&self, case: &mut SmallerCase, few: usize) {
-        let votes = &self.scenario.votes;
-        let is_usual = |vote: &&WorkOutcome| self.budget.all_votes || **vote == WorkOutcome::Done;
-        let as_usual = votes.iter().rev().take_while(is_usual).count();
-        let least = usize::from(self.scenario.info().participants.0).max(few);
-        let left = least.max(votes.len() - as_usual);
+        let (votes, left) = (&self.scenario.votes, self.fewest_participants(few));
         if left < votes.len() {
             let name = "participants".to_string();
             let change = Change::Value { name, now: left, before: votes.len() };

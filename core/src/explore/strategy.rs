@@ -13,7 +13,8 @@ use coordinator_workflow::Workflow;
 use super::{
     Exploration, Query, QueryError, QueryLimit, QueryResult, Target,
     monotonic::{Claim, Proof},
-    queries::NO_PROGRESS,
+    options::{self, Options},
+    progress::NO_PROGRESS,
     reduction::{Tables, Tabulated, Tabulation},
     schedules::{Recipe, Reduction},
     votes::EveryVote,
@@ -48,6 +49,19 @@ pub enum Method {
     Monotonic,
 }
 
+/// The settings of a search that [`Query`] has no field for.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Plan {
+    pub(crate) method: Method,
+    pub(crate) options: Options,
+}
+
+impl From<Method> for Plan {
+    fn from(method: Method) -> Self {
+        Self { method, ..Self::default() }
+    }
+}
+
 /// The work that takes turns with the search of the fault budget.
 enum Helper {
     /// The exact search has not reached [`EXACT_STATES`].
@@ -80,8 +94,10 @@ pub(super) struct Strategy {
 }
 
 impl Strategy {
-    pub(super) fn new(query: &Query, target: Target, method: Method) -> Result<Self, QueryError> {
-        let method = match method {
+    pub(super) fn new(query: &Query, target: Target, plan: Plan) -> Result<Self, QueryError> {
+        let mut query = query.clone();
+        query.limits.states = plan.options.get(&options::STATES).unwrap_or(query.limits.states);
+        let method = match plan.method {
             Method::Exact | Method::Reduced if query.budget.unbounded => {
                 return Err(not_applicable("an unbounded search needs reductions to be enabled"));
             }
@@ -92,16 +108,16 @@ impl Strategy {
             }
             method => method,
         };
-        let claim = Claim::of(query, &target).filter(|_| method != Method::Reduced);
+        let claim = Claim::of(&query, &target).filter(|_| method != Method::Reduced);
         if method == Method::Monotonic && claim.is_none() {
             return Err(not_applicable(
                 "this goal cannot be checked for any number of faults: set a fault budget, or choose another goal",
             ));
         }
         // Creating the search validates the query.
-        let search = EveryVote::new(query, target.clone(), Recipe::exact(&query.scenario))?;
+        let search = EveryVote::new(&query, target.clone(), Recipe::exact(&query.scenario))?;
         let mut strategy = Self {
-            query: query.clone(),
+            query,
             search: matches!(method, Method::Automatic | Method::Exact).then_some(search),
             helper: if method == Method::Exact { Helper::Done } else { Helper::Waiting },
             limit: None,
@@ -259,10 +275,10 @@ impl Exploration for Strategy {
                 bytes = self.turn();
             }
         }
-        if self.query.scenario.program.as_ref().is_some_and(|it| it.misses() > 0) {
+        if self.query.has_missing_reply() {
             // A process that got no reply has halted, so nothing that was found applies to the program.
             (self.answer, self.unproved) =
-                (QueryResult::Limit(QueryLimit::States), PropertySet::MAX);
+                (QueryResult::Limit(QueryLimit::Engine), PropertySet::MAX);
             self.proved = None;
         }
         let workflow = self.query.scenario.program.as_ref().and_then(Program::workflow);

@@ -4,7 +4,7 @@ use alloc::{boxed::Box, vec, vec::Vec};
 
 use super::{
     Exploration, Goal, Grain, Query, QueryError, QueryLimit, QueryResult, Target,
-    queries::{NO_PROGRESS, together},
+    progress::{NO_PROGRESS, together},
     refinement::{self, OneSearch},
     schedules::{Recipe, Schedules},
 };

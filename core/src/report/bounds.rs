@@ -12,8 +12,10 @@ use serde::{Deserialize, Serialize};
 use super::check::untested;
 use crate::{
     explore::{
-        Check, Claim, Exploration, Finding, Grain, MAX_SPLIT_MACHINES, Query, QueryResult, Timing,
+        Check, Claim, Exploration, Finding, Grain, MAX_SPLIT_MACHINES, Query, QueryLimit,
+        QueryResult, Timing,
     },
+    fault::BUDGET_KINDS,
     protocol::{MistakeInfo, OptionKind, ProtocolFamily, WORKFLOW, WorkOutcome},
     scenario::Scenario,
 };
@@ -30,13 +32,6 @@ pub struct BoundReport {
 
 pub(super) fn bounds(check: &Check) -> Vec<BoundReport> {
     let query @ Query { scenario, .. } = &check.query;
-    let is_found = matches!(check.result, QueryResult::Found(_));
-    let own_run = (!is_found && !check.violated_by_run.is_empty()).then(|| {
-        let properties = super::search::property_labels(query, &check.violated_by_run);
-        format!(
-            "violates {properties}, but its order of events is outside the bounds of this search"
-        )
-    });
     let is_about_ending = check.target.is_about_liveness() || check.target.is_about_blocking();
     let is_answered_by_proof =
         query.budget.unbounded || (check.proof.is_some() && check.result == QueryResult::None);
@@ -63,12 +58,32 @@ pub(super) fn bounds(check: &Check) -> Vec<BoundReport> {
             }),
         ),
         ("Never ran", never_ran(check)),
-        ("Given run", own_run),
+        ("Given run", given_run(check)),
     ];
     bounds
         .into_iter()
         .filter_map(|(name, value)| Some(BoundReport { name: name.into(), value: value? }))
         .collect()
+}
+
+/// Explains why the search did not find a violation that the scenario's own run has.
+fn given_run(check: &Check) -> Option<String> {
+    if matches!(check.result, QueryResult::Found(_)) || check.violated_by_run.is_empty() {
+        return None;
+    }
+    let properties = super::search::property_labels(&check.query, &check.violated_by_run);
+    let kinds = BUDGET_KINDS.iter().filter(|it| check.beyond_budget.contains(&it.kind));
+    let kinds: Vec<_> = kinds.map(|it| it.many).collect();
+    let why = match check.result {
+        _ if !kinds.is_empty() => {
+            format!("it has more {} than this search allows", kinds.join(" and "))
+        }
+        QueryResult::None | QueryResult::Limit(QueryLimit::Run) => {
+            "its order of events is outside the bounds of this search".into()
+        }
+        _ => "this search ended without finding that".into(),
+    };
+    Some(format!("violates {properties}, but {why}"))
 }
 
 /// Returns the names of a workflow's services, which faults and goals refer to by number.
@@ -169,7 +184,7 @@ pub(super) fn size_and_retries(scenario: &Scenario) -> String {
 fn proof(Check { query, proof, properties, .. }: &Check) -> Option<String> {
     let Query { budget, grain, .. } = query;
     let (claim, ids) = proof.as_ref().filter(|_| !budget.unbounded)?;
-    let holding = properties.iter().filter(|it| it.2 == Finding::Holds).map(|it| it.0.id);
+    let holding = properties.iter().filter(|it| it.finding == Finding::Holds).map(|it| it.info.id);
     let ids: Vec<_> =
         holding.filter(|id| ids.contains(id) && untested(query, id).is_none()).collect();
     let subject = match (claim, &ids[..]) {

@@ -11,8 +11,8 @@ use super::{
 };
 use crate::{
     analysis::verdict::PropertyKind,
-    explore::{Check, Finding, Query, QueryResult, Target},
-    protocol::{PropertyInfo, ProtocolFamily, WorkOutcome},
+    explore::{Check, Finding, PropertyRow, Query, QueryResult, Target},
+    protocol::{ProtocolFamily, WorkOutcome},
 };
 
 /// The result of a [`Check`].
@@ -124,7 +124,7 @@ impl CheckReport {
 }
 
 impl PropertyReport {
-    fn new(check: &Check, (info, kind, finding): &(PropertyInfo, PropertyKind, Finding)) -> Self {
+    fn new(check: &Check, PropertyRow { info, kind, finding }: &PropertyRow) -> Self {
         let row = |result, why| Self {
             id: info.id.into(),
             name: info.name.into(),
@@ -143,7 +143,9 @@ impl PropertyReport {
                     ..row(PropertyResult::Violated, Some(run.why.clone()))
                 };
             }
-            Finding::Inconclusive(limit) => &format!("Inconclusive: {limit}."),
+            Finding::Inconclusive(limit) => {
+                &format!("Inconclusive: {}.", limit.explained(&check.query))
+            }
             Finding::NotAsked if is_safety => {
                 "This search checks safety only, not whether every run finishes."
             }

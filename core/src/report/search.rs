@@ -154,7 +154,10 @@ fn sentence(query: &Query, result: SearchResult, limit: Option<QueryLimit>) -> S
         SearchResult::None => false,
         SearchResult::Stopped => return "Inconclusive: the search was stopped early.".into(),
         SearchResult::Limit => {
-            return format!("Inconclusive: {}.", limit.unwrap_or(QueryLimit::Memory));
+            return format!(
+                "Inconclusive: {}.",
+                limit.unwrap_or(QueryLimit::Memory).explained(query)
+            );
         }
     };
     let (a, can) = if is_found { ("A", "can") } else { ("No", "cannot") };
@@ -281,7 +284,7 @@ impl CellReport {
     /// Creates the report for one cell of the fault matrix.
     pub fn new(row: &Row, class: FaultClass, cell: &Cell) -> Self {
         let published = row.published(class);
-        // What was not published, or is not known, contradicts nothing.
+        // A result that is unpublished or unknown contradicts nothing.
         let agree = |found: Option<bool>, known: Option<bool>| {
             found.zip(known).is_none_or(|(found, known)| found == known)
         };

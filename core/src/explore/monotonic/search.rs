@@ -15,7 +15,7 @@ use super::{
 use crate::{
     analysis::verdict::{Conflicts, Monitor, PropertySet},
     checker::{Limit, Progress, SearchOutcome},
-    explore::{Query, QueryLimit, QueryResult, Target, queries::NO_PROGRESS, reduction::Tables},
+    explore::{Query, QueryLimit, QueryResult, Target, progress::NO_PROGRESS, reduction::Tables},
 };
 
 /// The number of suspected violations to replay before the result is inconclusive.

@@ -1,0 +1,189 @@
+//! Runs a model check. The CLI, the JavaScript module, the web worker and the course all use this module.
+//!
+//! [`Job::check`] returns a builder, and [`JobBuilder::start`] a [`Job`]. Call [`Job::advance`] until it returns `true`,
+//! or [`Job::finish`] to block until the end. A [`Grader`] runs a list of jobs against requirements.
+//!
+//! ```
+//! use coordinator_core::{job::Job, protocols::ProtocolId, report::SearchResult, scenario::Draft};
+//!
+//! // Can one crash block two-phase commit with two participants?
+//! let protocol = ProtocolId::named("2pc").expect("it is in the registry");
+//! let scenario = Draft::new(protocol, 2).build()?;
+//! let mut job = Job::check(scenario).set("crashes", 1)?.set("goal", "blocked")?.start()?;
+//! while !job.advance(10_000) {
+//!     println!("{} states", job.progress().states);
+//! }
+//! assert_eq!(job.report().check.search.result, SearchResult::Found);
+//! println!("{}", job.witness().expect("it can").why);
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+//!
+//! Every type in this module is opaque or non-exhaustive, so later releases can add settings and results.
+
+mod grader;
+mod grades;
+
+use alloc::{format, string::ToString, vec::Vec};
+use core::fmt::Display;
+
+use serde::Serialize;
+
+pub use crate::explore::options::{Options, SearchOption};
+use crate::{
+    checker::Progress,
+    explore::{
+        Check, Exploration, Method, Plan, Query, QueryError, QueryResult, SearchSettings,
+        SettingsError, Witness, WrongSetting,
+    },
+    protocol::Reached,
+    report::{CaseReport, CheckReport},
+    scenario::{Scenario, query::escaped},
+};
+pub use grader::{Grader, Requirement};
+pub use grades::{Grade, Mark, hint_applies};
+
+/// The number of states that [`Job::finish`] searches at a time.
+const SLICE: u32 = 100_000;
+
+/// The settings of a [`Job`] that has not started.
+#[derive(Clone, Debug)]
+#[must_use]
+pub struct JobBuilder {
+    query: Query,
+    plan: Plan,
+    has_table: bool,
+}
+
+impl From<Query> for JobBuilder {
+    fn from(query: Query) -> Self {
+        Self { query, plan: Plan::default(), has_table: true }
+    }
+}
+
+impl JobBuilder {
+    /// Changes one setting, named as in the URL of the Check page: a kind of fault such as `crashes`, or `timeouts`,
+    /// `goal`, `votes`, `skip`, `memory` or one of the [`Options`]. The switches `async`, `step`, `symmetry`,
+    /// `unbounded`, `total-failure` and `partial-cuts` are turned on by the value `true`.
+    ///
+    /// # Errors
+    /// If there is no such setting, or the value is invalid.
+    pub fn set(mut self, name: &str, value: impl Display) -> Result<Self, SettingsError> {
+        let value = value.to_string();
+        match self.plan.options.set(name, &value) {
+            Err(SettingsError { why: WrongSetting::Unknown, .. }) => {}
+            result => return result.map(|()| self),
+        }
+        let word =
+            if value == "true" { name.into() } else { format!("{name}={}", escaped(&value)) };
+        self.query = SearchSettings::changed(self.query, &word)?;
+        Ok(self)
+    }
+
+    /// Replaces the values of all named options.
+    pub const fn options(mut self, options: Options) -> Self {
+        self.plan.options = options;
+        self
+    }
+
+    /// Chooses how to search. The default is [`Method::Automatic`].
+    pub const fn method(mut self, method: Method) -> Self {
+        self.plan.method = method;
+        self
+    }
+
+    /// Runs only the search for the goal, so that the report has no row for each property and no smaller cases.
+    pub const fn goal_only(mut self) -> Self {
+        self.has_table = false;
+        self
+    }
+
+    /// Validates the settings and starts the job.
+    ///
+    /// # Errors
+    /// If the run is too large to search, or the settings contradict each other or do not apply to the protocol.
+    pub fn start(&self) -> Result<Job, QueryError> {
+        Check::planned(&self.query, self.plan, self.has_table).map(Job::from)
+    }
+}
+
+/// A model check in progress. It works only during calls to [`Self::advance`], so the caller can report progress or
+/// stop at any time.
+pub struct Job {
+    check: Check,
+    progress: Progress,
+}
+
+/// The results of a [`Job`]. Its JSON form has the fields of [`CheckReport`] at the top level.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct JobReport {
+    /// The overall result, a row for each property, and the bounds within which they hold.
+    #[serde(flatten)]
+    pub check: CheckReport,
+}
+
+/// Adopts a check, such as the result of [another engine](Check::searched).
+impl From<Check> for Job {
+    fn from(check: Check) -> Self {
+        Self { progress: check.progress, check }
+    }
+}
+
+impl Job {
+    /// Returns a builder for a check of a scenario's protocol, options and votes. By default, it looks for a violated
+    /// property in every schedule without faults.
+    pub fn check(scenario: Scenario) -> JobBuilder {
+        Query::new(scenario).into()
+    }
+
+    /// Searches about `states` more states, and returns whether the job has finished.
+    pub fn advance(&mut self, states: u32) -> bool {
+        if !self.is_finished() {
+            self.progress = self.check.advance(states);
+        }
+        self.is_finished()
+    }
+
+    /// Searches to the end and returns the results.
+    pub fn finish(&mut self) -> JobReport {
+        while !self.advance(SLICE) {}
+        self.report()
+    }
+
+    /// Returns whether the results are final.
+    pub const fn is_finished(&self) -> bool {
+        self.check.is_finished()
+    }
+
+    /// Returns the statistics of the current search. A job may run several searches, so the numbers can decrease.
+    pub const fn progress(&self) -> Progress {
+        self.progress
+    }
+
+    /// Returns the results so far. Until the main search has ended, the overall result is
+    /// [`Stopped`](crate::report::SearchResult::Stopped).
+    pub fn report(&self) -> JobReport {
+        JobReport { check: CheckReport::stopped(&self.check) }
+    }
+
+    /// Returns the smaller cases that have been answered so far, the smallest first.
+    pub fn smaller_cases(&self) -> Vec<CaseReport> {
+        CaseReport::all(&self.check)
+    }
+
+    /// Returns the run that reaches the goal, once one has been found.
+    pub fn witness(&self) -> Option<&Witness> {
+        if let QueryResult::Found(witness) = &self.check.result { Some(witness) } else { None }
+    }
+
+    /// Returns the code of a Lab program that has run so far.
+    pub fn reached(&self) -> &Reached {
+        self.check.reached()
+    }
+
+    /// Returns the query that the job answers.
+    pub const fn query(&self) -> &Query {
+        &self.check.query
+    }
+}

@@ -1,0 +1,202 @@
+//! Explains why a protocol meets or fails a requirement.
+
+use alloc::{
+    format,
+    string::{String, ToString},
+};
+use core::fmt::Display;
+
+use super::Job;
+use crate::{
+    analysis::{costs::MeasuredCosts, verdict::Verdict},
+    explore::{
+        Query, QueryError, QueryLimit, QueryResult, Target,
+        writes::{Need, WriteSearch},
+    },
+    fault::Fault,
+    protocol::{Convention, Decision, ProtocolFamily},
+    scenario::{Link, Scenario},
+    simulate::{recorded, simulate},
+};
+
+/// Whether a protocol meets a [`Requirement`](super::Requirement).
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Mark {
+    /// The requirement has no cases, or grading has not finished it.
+    #[default]
+    Skipped,
+    /// The protocol meets the requirement in every case.
+    Passed,
+    /// The protocol does not meet the requirement.
+    Failed,
+    /// A search ended without a result.
+    Inconclusive,
+}
+
+/// The result of testing one [`Requirement`](super::Requirement).
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Grade {
+    /// Whether the requirement is met.
+    pub mark: Mark,
+    /// The cause of a failure: the violated property if there is one, or else the goal, the unnecessary write, or `cost`.
+    pub because: String,
+    /// An explanation of the failure, or of the run that was found or measured. It begins with the size of the case.
+    pub why: Option<String>,
+    /// The run that `why` describes.
+    pub run: Option<Link>,
+    /// The limit that made a search inconclusive.
+    pub limit: Option<QueryLimit>,
+}
+
+/// Returns whether a hint applies to a failure. The hint names one of its `causes` in `when`, and may require the
+/// `role` that [crashed first](Grade::first_crash).
+pub fn hint_applies(
+    when: &str,
+    role: Option<&str>,
+    causes: &[&str],
+    crashed: Option<&str>,
+) -> bool {
+    causes.contains(&when) && (role.is_none() || role == crashed)
+}
+
+impl Grade {
+    /// Returns the role of the first process to crash in the run.
+    pub fn first_crash(&self) -> Option<&'static str> {
+        let scenario = &self.run.as_ref()?.scenario;
+        scenario.interventions.iter().find_map(|it| match it.fault {
+            Fault::Crash(id) => Some(scenario.setup().processes[id.index()].role.name()),
+            _ => None,
+        })
+    }
+
+    fn new(is_met: bool, because: impl Display, scenario: &Scenario, why: &str) -> Self {
+        Self {
+            mark: if is_met { Mark::Passed } else { Mark::Failed },
+            because: because.to_string(),
+            why: Some(format!("With {}: {why}", case(scenario))),
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn inconclusive(why: &impl Display) -> Self {
+        Self { mark: Mark::Inconclusive, why: Some(why.to_string()), ..Self::default() }
+    }
+
+    /// Grades a finished search.
+    pub(super) fn of_search(job: &Job, must_find: bool) -> Self {
+        let query @ Query { scenario, goal, .. } = job.query();
+        match &job.check.result {
+            QueryResult::Found(run) => {
+                let because = run.property.map_or_else(|| goal.to_string(), Into::into);
+                Self { run: Some(run.link()), ..Self::new(must_find, because, scenario, &run.why) }
+            }
+            QueryResult::None if must_find => Self::of_missed_goal(query),
+            QueryResult::None => Self { mark: Mark::Passed, ..Self::default() },
+            QueryResult::Limit(limit) => {
+                let why = format!("The search is inconclusive: {}.", limit.explained(query));
+                let grade = Self::new(false, goal, scenario, &why);
+                Self { mark: Mark::Inconclusive, limit: Some(*limit), ..grade }
+            }
+            QueryResult::Unfinished => Self::inconclusive(&"The search was stopped."),
+        }
+    }
+
+    /// Explains why no run reaches a required goal. A runtime error is the likeliest cause, so it is reported first.
+    fn of_missed_goal(query: &Query) -> Self {
+        let (goal, scenario) = (&query.goal, recorded(query.scenario.clone()));
+        let trace = simulate(&scenario);
+        let verdict = Verdict::at(&trace, trace.len());
+        let condition = match query.target() {
+            Ok(Target::Expression(expression)) => expression.sentence(&trace.setup),
+            Ok(Target::Decided(decision)) => format!("a process decides {}", decision.name()),
+            Ok(Target::Blocked) => "a process is blocked".into(),
+            Ok(Target::Properties(ids)) => format!("{} is violated", ids.join(" or ")),
+            _ => format!("the goal `{goal}` is reached"),
+        };
+        let why = format!("There is no run in which {condition}. The run shown has no faults.");
+        let grade = match verdict.violated().filter(|property| property.id == "RUNS") {
+            Some(runs) => Self::new(false, runs.id, &scenario, &runs.why),
+            None => Self::new(false, goal, &scenario, &why),
+        };
+        Self { run: Some(Link::new(scenario)), ..grade }
+    }
+
+    /// Fails a goal that names a state or process which the program does not declare. Returns `None` for other errors.
+    pub(super) fn of_undeclared_name(query: &Query, error: &QueryError) -> Option<Self> {
+        let QueryError::NoGoal { why: error, .. } = error else { return None };
+        // The parser's own message suggests a change to the goal, which the author of the program cannot make.
+        let goal = query.goal.to_string();
+        let line = goal.lines().nth(error.line.checked_sub(1)?)?;
+        let rest = line.chars().skip(error.column.checked_sub(1)?);
+        let name: String = rest.take_while(|it| it.is_alphanumeric() || *it == '_').collect();
+        let why = format!("The check needs a name that the program does not declare: `{name}`.");
+        (!name.is_empty()).then(|| Self::new(false, goal, &query.scenario, &why))
+    }
+
+    /// Grades the costs of a run, which must commit.
+    pub(super) fn of_costs(
+        scenario: &Scenario,
+        max_messages: Option<u32>,
+        max_forced_writes: Option<u32>,
+    ) -> Self {
+        let scenario = recorded(scenario.clone());
+        let trace = simulate(&scenario);
+        let verdict = Verdict::at(&trace, trace.len());
+        let grade = if let Some(property) = verdict.violated() {
+            Self::new(false, property.id, &scenario, &property.why)
+        } else if verdict.decisions.contains(&Some(Decision::Commit)) {
+            let total = MeasuredCosts::of(&trace, trace.len(), Convention::RStar).total;
+            let (messages, writes) = (total.messages, total.forced_writes);
+            let is_met = max_messages.is_none_or(|max| messages <= max)
+                && max_forced_writes.is_none_or(|max| writes <= max);
+            let why = format!("The run takes {messages} messages and {writes} forced writes.");
+            Self::new(is_met, "cost", &scenario, &why)
+        } else {
+            Self::new(false, "commit", &scenario, "The run without faults does not commit.")
+        };
+        Self { run: Some(Link::new(scenario)), ..grade }
+    }
+
+    /// Fails if a forced write could be removed or made lazy, and is inconclusive if that is unknown for one.
+    pub(super) fn of_writes(search: &WriteSearch) -> Self {
+        let mut grade = Self { mark: Mark::Passed, ..Self::default() };
+        for (write, need) in search.writes().iter().filter(|(write, _)| write.forced) {
+            let (line, because) = (write.span.at.line, format!("force {}", write.record));
+            let why = match need {
+                Need::Lazy => "this record does not need to be forced. Use `append`".into(),
+                Need::Unreached => format!("`{because}` is never executed in any run"),
+                Need::Unneeded => {
+                    format!("`{because}` is unnecessary; the check passes without it")
+                }
+                Need::Unknown if grade.mark == Mark::Passed => {
+                    grade = Self::inconclusive(&format_args!(
+                        "Line {line}: the checker could not determine whether `{because}` is needed. Remove that \
+                         write and run the checks again to see what happens without it."
+                    ));
+                    continue;
+                }
+                Need::Unknown | Need::Needed(_) => continue,
+            };
+            let why = Some(format!("Line {line}: {why}."));
+            return Self { mark: Mark::Failed, because, why, ..Self::default() };
+        }
+        grade
+    }
+}
+
+/// Names the size of a run, and its protocol if that is built in.
+fn case(scenario: &Scenario) -> String {
+    let noun = match scenario.info().family {
+        ProtocolFamily::AtomicCommit => "participant",
+        ProtocolFamily::Saga => "service",
+        ProtocolFamily::Transactions => "shard",
+    };
+    let (count, plural) = (scenario.votes.len(), if scenario.votes.len() == 1 { "" } else { "s" });
+    let protocol = match scenario.program {
+        Some(_) => String::new(),
+        None => format!("the built-in {} and ", scenario.info().name.to_lowercase()),
+    };
+    format!("{protocol}{count} {noun}{plural}")
+}

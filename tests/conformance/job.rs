@@ -1,0 +1,153 @@
+//! The entry point for checks, and the grader that the course uses.
+
+use std::sync::Arc;
+
+use coordinator_core::{
+    explore::{Check, Exploration, QueryLimit, SearchSettings},
+    job::{Grader, Job, JobBuilder, Mark, Requirement},
+    protocol::{
+        Program,
+        wire::{Exchange, Replies},
+    },
+    protocols::ProtocolId,
+    report::{CheckReport, SearchResult},
+    scenario::{Draft, Scenario},
+};
+use coordinator_tests::library;
+
+fn two_phase(participants: u8) -> Scenario {
+    Draft::new(ProtocolId::named("2pc").expect("it exists"), participants).build().expect("valid")
+}
+
+fn job(scenario: Scenario, settings: &[(&str, &str)]) -> JobBuilder {
+    let set = |job: JobBuilder, (name, value): &(&str, &str)| job.set(name, value).expect("valid");
+    settings.iter().fold(Job::check(scenario), set)
+}
+
+fn report(job: &JobBuilder) -> CheckReport {
+    job.start().expect("it can be searched").finish().check
+}
+
+fn given_run(report: &CheckReport) -> &str {
+    &report.bounds.iter().find(|it| it.name == "Given run").expect("the run violates").value
+}
+
+#[test]
+fn settings_by_name_give_the_report_of_the_released_check() {
+    let text = "crashes=1&recoveries=1&votes=all&async&timeouts=1&goal=violated&memory=64";
+    let query = SearchSettings::parse(text).unwrap().of(two_phase(2));
+    let mut check = Check::new(&query).unwrap();
+    check.finish();
+    let settings: Vec<_> =
+        text.split('&').map(|it| it.split_once('=').unwrap_or((it, "true"))).collect();
+    let mut job = job(two_phase(2), &settings).start().unwrap();
+    assert_eq!((job.query(), job.report().check.search.result), (&query, SearchResult::Stopped));
+    while !job.advance(300) {}
+    assert_eq!(Some(job.report().check), CheckReport::new(&check));
+}
+
+#[test]
+fn a_value_is_never_read_as_a_second_setting() {
+    let goal = "up(C) and down&crashes=9+1";
+    let error = job(two_phase(2), &[("goal", goal)]).start().err().expect("the goal is invalid");
+    assert!(error.to_string().contains(goal), "{error}");
+    for (name, value) in
+        [("crashes", "21"), ("crashes", "true"), ("async", "1"), ("later", "1"), ("states", "x")]
+    {
+        assert!(Job::check(two_phase(2)).set(name, value).is_err(), "{name}={value}");
+    }
+}
+
+#[test]
+fn the_state_limit_makes_a_check_inconclusive() {
+    let report = report(&job(two_phase(2), &[("crashes", "1"), ("states", "10")]));
+    assert_eq!(report.search.limit, Some(QueryLimit::States));
+}
+
+#[test]
+fn a_run_outside_the_bounds_is_explained_by_its_cause() {
+    let split = |settings| report(&job(library("3pc-split-brain"), settings));
+    assert!(given_run(&split(&[])).ends_with("but it has more partitions than this search allows"));
+    let stopped = split(&[("cuts", "2"), ("heals", "1"), ("crashes", "1"), ("states", "10")]);
+    assert!(given_run(&stopped).ends_with("but this search ended without finding that"));
+}
+
+#[test]
+fn a_missing_reply_is_not_reported_as_too_many_states() {
+    struct Silent;
+    impl Replies for Silent {
+        fn reply(&self, _: &str) -> Option<Arc<str>> {
+            None
+        }
+        fn misses(&self) -> u32 {
+            1
+        }
+        fn record(&self, work: &mut dyn FnMut()) -> Vec<Exchange> {
+            work();
+            Vec::new()
+        }
+        fn speculate(&self, _: &mut dyn FnMut()) -> bool {
+            false
+        }
+    }
+    let greeting = serde_json::json!({
+        "wire": 1, "name": "Silent", "judge": "commit", "roles": {"participant": {"INITIAL": "undecided"}}
+    });
+    let program = Program::connected(&greeting, Arc::new(Silent)).unwrap();
+    let search = report(&Job::check(Draft::of_program(&program, 2).build().unwrap())).search;
+    assert_eq!(search.sentence, "Inconclusive: the program did not reply to a request.");
+    assert_eq!((search.result, search.limit), (SearchResult::Limit, Some(QueryLimit::Engine)));
+}
+
+#[test]
+fn grading_stops_at_the_first_requirement_that_is_not_met() {
+    let blocks = |size| job(two_phase(size), &[("crashes", "1"), ("goal", "blocked")]);
+    let commits = |size| job(two_phase(size), &[("goal", "commit")]);
+    let mut grader = Grader::new(vec![
+        Requirement::default().search(commits(2), true).search(commits(3), true),
+        Requirement::default(),
+        Requirement::default().costs(two_phase(2), Some(8), None),
+        Requirement::default().search(blocks(2), false),
+        Requirement::default().search(commits(2), true),
+    ])
+    .unwrap();
+    while !grader.advance(1) {
+        assert!(grader.current() != Some(0) || grader.grades()[0].mark == Mark::Skipped);
+    }
+    let marks: Vec<_> = grader.grades().iter().map(|it| it.mark).collect();
+    assert_eq!(marks, [Mark::Passed, Mark::Skipped, Mark::Passed, Mark::Failed, Mark::Skipped]);
+    let (index, grade) = grader.unmet().unwrap();
+    assert_eq!((index, &*grade.because, grade.first_crash()), (3, "blocked", Some("coordinator")));
+}
+
+#[test]
+fn a_requirement_passes_only_if_every_case_is_conclusive_and_met() {
+    let safe = |states| job(two_phase(2), &[("crashes", "1"), ("states", states)]);
+    let passing = || Requirement::default().search(safe("100000"), false);
+    for (requirement, mark, why) in [
+        (passing().search(safe("10"), false), Mark::Inconclusive, "inconclusive: too many states."),
+        (passing().search(safe("10"), true), Mark::Inconclusive, "inconclusive: too many states."),
+        (passing().search(safe("100000"), true), Mark::Failed, "The run shown has no faults."),
+        (
+            passing().costs(two_phase(2), Some(7), None),
+            Mark::Failed,
+            "8 messages and 5 forced writes.",
+        ),
+        (
+            passing().costs(two_phase(2), None, Some(4)),
+            Mark::Failed,
+            "8 messages and 5 forced writes.",
+        ),
+        (passing().costs(library("2pc-abort"), None, None), Mark::Failed, "does not commit."),
+        (
+            passing().search(job(two_phase(2), &[("goal", "state(p1) = REDDY")]), true),
+            Mark::Failed,
+            "a name that the program does not declare: `REDDY`.",
+        ),
+    ] {
+        let mut grader = Grader::new(vec![requirement]).unwrap();
+        while !grader.advance(1_000) {}
+        let grade = &grader.grades()[0];
+        assert!(grade.mark == mark && grade.why.as_ref().unwrap().ends_with(why), "{grade:?}");
+    }
+}
