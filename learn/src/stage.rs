@@ -5,6 +5,7 @@ mod search;
 use coordinator_core::{
     analysis::verdict::Verdict,
     event::Event,
+    job::hint_applies,
     protocol::Program,
     scenario::{Link, Scenario},
     simulate::{Edited, edited, simulate},
@@ -80,7 +81,7 @@ pub struct KnownMistake {
 impl Failure {
     /// Returns whether `hint` applies to this failure.
     pub fn fits(&self, hint: &Hint) -> bool {
-        hint.when == self.because && (hint.crashed.is_none() || hint.crashed == self.crashed)
+        hint_applies(&hint.when, hint.crashed.as_deref(), &[&self.because], self.crashed.as_deref())
     }
 
     /// Returns the index of the matching known mistake. Matching compares behaviour, not source. Each program must fail

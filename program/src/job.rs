@@ -3,7 +3,8 @@
 mod task_run;
 
 use coordinator_core::{
-    explore::{Check, Exploration, Query, QueryResult, SearchSettings},
+    explore::{Query, SearchSettings},
+    job::{self, JobBuilder},
     report::CheckReport,
     scenario::{Draft, Link, Notes, Scenario},
     simulate::recorded,
@@ -81,8 +82,9 @@ pub struct Job {
 }
 
 enum Work {
-    Check(Box<Check>),
-    Task(Box<TaskRun>),
+    Check(Box<job::Job>),
+    /// The error is reported by [`Job::advance`], because [`Job::of_task`] cannot fail.
+    Task(Result<Box<TaskRun>, Error>),
     Done(Outcome),
 }
 
@@ -97,7 +99,10 @@ impl Job {
             Request::Check { participants, query } => {
                 let scenario = Draft::of_program(session.program(), *participants).build();
                 let query = every_vote(query, scenario.map_err(sentence)?)?;
-                Check::new(&query).map(|check| Work::Check(Box::new(check))).map_err(sentence)
+                JobBuilder::from(query)
+                    .start()
+                    .map(|job| Work::Check(Box::new(job)))
+                    .map_err(sentence)
             }
             Request::Task { number, baseline } => {
                 return Ok(Self::of_task(session, Task::numbered(*number)?, *baseline));
@@ -109,7 +114,7 @@ impl Job {
 
     /// Starts the checks of a task. If the program is the task's `baseline`, only the baseline checks run.
     pub fn of_task(session: &Session, task: &Task, baseline: bool) -> Self {
-        let work = Work::Task(Box::new(TaskRun::new(session, task, baseline)));
+        let work = Work::Task(TaskRun::new(session, task, baseline).map(Box::new));
         Self { session: session.clone(), work }
     }
 
@@ -119,13 +124,15 @@ impl Job {
     /// If the session fails, or a task does not apply to the program.
     pub fn advance(&mut self) -> Result<Option<JobProgress>, Error> {
         let step = match &mut self.work {
-            Work::Check(check) => {
-                let states = check.advance(SLICE).states;
-                let is_finished = check.answer() != QueryResult::Unfinished;
-                let report = is_finished.then(|| Box::new(CheckReport::stopped(check)));
-                Ok((JobProgress { states, check: None }, report.map(Outcome::Check)))
+            Work::Check(job) => {
+                let outcome = job.advance(SLICE).then(|| Outcome::Check(job.report().check.into()));
+                Ok((JobProgress { states: job.progress().states, check: None }, outcome))
             }
-            Work::Task(task) => task.advance().map(|it| (task.progress(), it.map(Outcome::Task))),
+            Work::Task(Ok(task)) => {
+                let outcome = task.advance(&self.session).map(Outcome::Task);
+                Ok((task.progress(), outcome))
+            }
+            Work::Task(Err(error)) => Err(error.clone()),
             Work::Done(_) => return Ok(None),
         };
         self.session.check()?;

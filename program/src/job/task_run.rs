@@ -1,14 +1,11 @@
-//! Runs the checks of a task in order, until one does not pass.
+//! Grades a program against the checks of a task.
 
 use coordinator_core::{
-    analysis::{costs::MeasuredCosts, verdict::Verdict},
     checker::Limits,
-    explore::{Exploration, Query, QueryError, QueryResult, Target, explore},
-    fault::Fault,
-    protocol::{Convention, Decision, ProtocolFamily},
+    explore::Query,
+    job::{Grade, Grader, Mark, Requirement, hint_applies},
     protocols::ProtocolId,
     scenario::{Draft, Link, Scenario},
-    simulate::{recorded, simulate},
 };
 use serde::{Deserialize, Serialize};
 
@@ -67,244 +64,89 @@ pub enum CheckResult {
 
 /// The checks of a task in progress.
 pub(super) struct TaskRun {
-    session: Session,
     task: Task,
-    is_baseline: bool,
-    /// The index and size of each unfinished check. The current one is last.
-    pending: Vec<(usize, u8)>,
-    search: Option<(Query, Box<dyn Exploration>)>,
-    checks: Vec<CheckOutcome>,
-    /// The states of the finished searches, and of the current one.
-    states: (u64, u64),
-}
-
-/// The result of one check at one size.
-struct Finding {
-    result: CheckResult,
-    because: String,
-    why: Option<String>,
-    run: Option<Link>,
+    grader: Grader,
 }
 
 impl TaskRun {
-    pub(super) fn new(session: &Session, task: &Task, is_baseline: bool) -> Self {
-        let applicable = task.checks.iter().enumerate().filter(|it| it.1.baseline || !is_baseline);
-        let sized = applicable
-            .flat_map(|(index, it)| it.participants.iter().map(move |size| (index, *size)));
-        let skipped = |check: &TaskCheck| CheckOutcome {
-            name: check.name.clone(),
-            say: check.say.clone(),
-            baseline: check.baseline,
-            result: CheckResult::Skipped,
-            because: None,
-            why: None,
-            link: None,
-            hints: Vec::new(),
-        };
-        Self {
-            session: session.clone(),
-            task: task.clone(),
-            is_baseline,
-            pending: sized.rev().collect(),
-            search: None,
-            checks: task.checks.iter().map(skipped).collect(),
-            states: (0, 0),
+    /// Starts grading. If the program is the task's baseline, the other checks are skipped.
+    pub(super) fn new(session: &Session, task: &Task, is_baseline: bool) -> Result<Self, Error> {
+        let mut requirements = Vec::new();
+        for check in &task.checks {
+            let mut requirement = Requirement::default();
+            for size in check.participants.iter().filter(|_| check.baseline || !is_baseline) {
+                let built_in = ProtocolId::named("2pc").filter(|_| check.baseline && !is_baseline);
+                let own = || Draft::of_program(session.program(), *size);
+                let draft = built_in.map_or_else(own, |protocol| Draft::new(protocol, *size));
+                requirement = with_case(requirement, check, scenario(task, check, draft)?)?;
+            }
+            requirements.push(requirement);
         }
+        Ok(Self { task: task.clone(), grader: Grader::new(requirements).map_err(sentence)? })
     }
 
     pub(super) fn progress(&self) -> JobProgress {
-        JobProgress {
-            states: self.states.0 + self.states.1,
-            check: self.pending.last().map(|it| it.0),
-        }
+        JobProgress { states: self.grader.states(), check: self.grader.current() }
     }
 
     /// Works for a short time, and returns the results once they are known.
-    pub(super) fn advance(&mut self) -> Result<Option<TaskOutcome>, Error> {
-        let Some(&(index, size)) = self.pending.last() else {
-            let has = |result| self.checks.iter().any(|it| it.result == result);
-            let passed = has(CheckResult::Passed)
-                && !has(CheckResult::Failed)
-                && !has(CheckResult::Inconclusive);
-            return Ok(Some(TaskOutcome {
-                number: self.task.number,
-                passed,
-                checks: self.checks.clone(),
-            }));
-        };
-        let check = self.task.checks[index].clone();
-        let scenario = self.scenario(&check, size)?;
-        let finding = match &check.query {
-            Some(settings) => self.search(settings, check.finds, &scenario)?,
-            None => Some(count(&check, scenario.clone())),
-        };
-        if let Some(finding) = finding {
-            self.pending.pop();
-            self.conclude(index, &scenario, finding);
-        }
-        Ok(None)
+    pub(super) fn advance(&mut self, session: &Session) -> Option<TaskOutcome> {
+        let grades = self.grader.advance(SLICE).then(|| self.grader.grades())?;
+        let passed =
+            self.grader.unmet().is_none() && grades.iter().any(|it| it.mark == Mark::Passed);
+        let checks = self.task.checks.iter().zip(grades);
+        let checks = checks.map(|(check, grade)| self.outcome(check, grade, session)).collect();
+        Some(TaskOutcome { number: self.task.number, passed, checks })
     }
 
-    fn scenario(&self, check: &TaskCheck, size: u8) -> Result<Scenario, Error> {
-        let built_in = ProtocolId::named("2pc").filter(|_| check.baseline && !self.is_baseline);
-        let own = || Draft::of_program(self.session.program(), size);
-        let mut draft = built_in.map_or_else(own, |protocol| Draft::new(protocol, size));
-        if let Some((judge, family)) = self.task.judge()
-            && draft.info().family != family
-        {
-            return Err(Error(format!(
-                "This task needs a program that declares `judge` as `{judge}`."
-            )));
-        }
-        if let Some(script) = &check.script {
-            draft = draft.scripted(script).map_err(sentence)?;
-        }
-        draft.build().map_err(sentence)
-    }
-
-    /// Continues or starts the current search.
-    fn search(
-        &mut self,
-        settings: &str,
-        finds: bool,
-        scenario: &Scenario,
-    ) -> Result<Option<Finding>, Error> {
-        let Some((query, search)) = &mut self.search else {
-            let query = every_vote(settings, scenario.clone())?;
-            let query = Query { limits: Limits { states: MAX_STATES, bytes: MAX_BYTES }, ..query };
-            match explore(&query) {
-                Ok(search) => self.search = Some((query, search)),
-                Err(QueryError::NoGoal { why, .. }) => {
-                    return Ok(Some(undeclared(&query, &why.what)));
-                }
-                Err(error) => return Err(sentence(error)),
-            }
-            return Ok(None);
+    fn outcome(&self, check: &TaskCheck, grade: &Grade, session: &Session) -> CheckOutcome {
+        let result = match grade.mark {
+            Mark::Skipped => CheckResult::Skipped,
+            Mark::Passed => CheckResult::Passed,
+            Mark::Failed => CheckResult::Failed,
+            _ => CheckResult::Inconclusive,
         };
-        self.states.1 = search.advance(SLICE).states;
-        let goal = query.goal.to_string();
-        let finding = match search.answer() {
-            QueryResult::Unfinished => return Ok(None),
-            QueryResult::Found(run) => Finding {
-                result: if finds { CheckResult::Passed } else { CheckResult::Failed },
-                because: run.property.map_or(goal, Into::into),
-                run: Some(run.link()),
-                why: Some(run.why),
-            },
-            QueryResult::None if finds => missed(query),
-            QueryResult::None => {
-                Finding { result: CheckResult::Passed, because: goal, why: None, run: None }
-            }
-            QueryResult::Limit(limit) => {
-                let hint = self.session.growth_hint().map(|hint| format!(" {hint}"));
-                let why =
-                    format!("The search is inconclusive: {limit}.{}", hint.unwrap_or_default());
-                Finding {
-                    result: CheckResult::Inconclusive,
-                    because: goal,
-                    why: Some(why),
-                    run: None,
-                }
-            }
+        let (has_failed, causes) = (result == CheckResult::Failed, [&*grade.because, &check.name]);
+        let applies = |hint: &&Hint| {
+            has_failed
+                && hint_applies(&hint.when, hint.crashed.as_deref(), &causes, grade.first_crash())
         };
-        (self.search, self.states) = (None, (self.states.0 + self.states.1, 0));
-        Ok(Some(finding))
-    }
-
-    fn conclude(&mut self, index: usize, scenario: &Scenario, finding: Finding) {
-        let Finding { result, because, why, run } = finding;
-        let check = &mut self.checks[index];
-        check.why = why.map(|why| format!("{}: {why}", size(scenario)));
-        check.link = run.as_ref().and_then(Link::shareable);
-        check.result = result;
-        if result != CheckResult::Passed {
-            self.pending.clear();
-        }
-        if result == CheckResult::Failed {
-            let crashed = run.and_then(|run| first_crash(&run.scenario));
-            let fits = |hint: &&Hint| {
-                (hint.when == because || hint.when == check.name)
-                    && (hint.crashed.is_none() || hint.crashed.as_deref() == crashed)
-            };
-            check.hints = self.task.hints.iter().filter(fits).cloned().collect();
-            check.because = Some(because);
+        let advice = grade.limit.and_then(|_| session.growth_hint()).map(|hint| format!(" {hint}"));
+        CheckOutcome {
+            name: check.name.clone(),
+            say: check.say.clone(),
+            baseline: check.baseline,
+            result,
+            because: has_failed.then(|| grade.because.clone()),
+            why: grade.why.clone().map(|why| why + &advice.unwrap_or_default()),
+            link: grade.run.as_ref().and_then(Link::shareable),
+            hints: self.task.hints.iter().filter(applies).cloned().collect(),
         }
     }
 }
 
-/// Reports a goal that names a state or process which the program does not declare.
-fn undeclared(query: &Query, error: &str) -> Finding {
-    // A suggestion of a similar name is meant for the author of the goal, not of the program.
-    let error = error.split(". Did you mean").next().unwrap_or(error);
-    let why = format!("The check needs a name that the program does not declare: {error}.");
-    Finding {
-        result: CheckResult::Failed,
-        because: query.goal.to_string(),
-        why: Some(why),
-        run: None,
+fn scenario(task: &Task, check: &TaskCheck, mut draft: Draft) -> Result<Scenario, Error> {
+    if let Some((judge, family)) = task.judge()
+        && draft.info().family != family
+    {
+        return Err(Error(format!(
+            "This task needs a program that declares `judge` as `{judge}`."
+        )));
     }
+    if let Some(script) = &check.script {
+        draft = draft.scripted(script).map_err(sentence)?;
+    }
+    draft.build().map_err(sentence)
 }
 
-/// Explains why no run reaches a required goal. A runtime error is the likeliest cause, so it is reported first.
-fn missed(query: &Query) -> Finding {
-    let (goal, scenario) = (query.goal.to_string(), recorded(query.scenario.clone()));
-    let trace = simulate(&scenario);
-    let verdict = Verdict::at(&trace, trace.len());
-    let condition = match query.target() {
-        Ok(Target::Expression(expression)) => expression.sentence(&trace.setup),
-        Ok(Target::Decided(decision)) => format!("a process decides {}", decision.name()),
-        Ok(Target::Blocked) => "a process is blocked".into(),
-        Ok(Target::Properties(ids)) => format!("{} is violated", ids.join(" or ")),
-        _ => format!("the goal `{goal}` is reached"),
+fn with_case(
+    requirement: Requirement,
+    check: &TaskCheck,
+    scenario: Scenario,
+) -> Result<Requirement, Error> {
+    let Some(settings) = &check.query else {
+        return Ok(requirement.costs(scenario, check.max_messages, check.max_forced_writes));
     };
-    let why = format!("There is no run in which {condition}. The run shown has no faults.");
-    let runs = verdict.violated().filter(|property| property.id == "RUNS");
-    let (because, why) = runs.map_or((goal, why), |runs| (runs.id.into(), runs.why.clone()));
-    Finding { result: CheckResult::Failed, because, why: Some(why), run: Some(Link::new(scenario)) }
-}
-
-/// Counts the costs of a run without faults, which must commit.
-fn count(check: &TaskCheck, scenario: Scenario) -> Finding {
-    let scenario = recorded(scenario);
-    let trace = simulate(&scenario);
-    let verdict = Verdict::at(&trace, trace.len());
-    let total = MeasuredCosts::of(&trace, trace.len(), Convention::RStar).total;
-    let mut why = format!(
-        "The run takes {} messages and {} forced writes.",
-        total.messages, total.forced_writes
-    );
-    let limits =
-        [(total.messages, check.max_messages), (total.forced_writes, check.max_forced_writes)];
-    let (mut is_met, mut because) =
-        (limits.iter().all(|(it, most)| most.is_none_or(|most| *it <= most)), "cost");
-    if let Some(property) = verdict.violated() {
-        (is_met, because, why) = (false, property.id, property.why.clone());
-    } else if !verdict.decisions.contains(&Some(Decision::Commit)) {
-        (is_met, because, why) =
-            (false, "commit", "The run without faults does not commit.".into());
-    }
-    let result = if is_met { CheckResult::Passed } else { CheckResult::Failed };
-    Finding { result, because: because.into(), why: Some(why), run: Some(Link::new(scenario)) }
-}
-
-/// Names the size of a run, and the protocol if it is built in.
-fn size(scenario: &Scenario) -> String {
-    let noun = match scenario.info().family {
-        ProtocolFamily::AtomicCommit => "participant",
-        ProtocolFamily::Saga => "service",
-        ProtocolFamily::Transactions => "shard",
-    };
-    let (count, plural) = (scenario.votes.len(), if scenario.votes.len() == 1 { "" } else { "s" });
-    let protocol =
-        if scenario.program.is_none() { "the built-in two-phase commit and " } else { "" };
-    format!("With {protocol}{count} {noun}{plural}")
-}
-
-/// Returns the role of the first process to crash.
-fn first_crash(scenario: &Scenario) -> Option<&'static str> {
-    let crashed = scenario.interventions.iter().find_map(|it| match it.fault {
-        Fault::Crash(id) => Some(id),
-        _ => None,
-    });
-    crashed.map(|id| scenario.setup().processes[id.index()].role.name())
+    let limits = Limits { states: MAX_STATES, bytes: MAX_BYTES };
+    Ok(requirement.search(Query { limits, ..every_vote(settings, scenario)? }, check.finds))
 }
