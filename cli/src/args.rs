@@ -2,6 +2,7 @@
 
 mod conflicts;
 pub(crate) mod lab;
+mod options;
 mod participants;
 pub(crate) mod program;
 pub(crate) mod saga;

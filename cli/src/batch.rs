@@ -5,7 +5,7 @@ use std::{borrow::Cow, collections::BTreeSet, num::NonZero, ops::Range, thread};
 use coordinator_core::{
     batch::{Batch, Ending, FaultRates, Group, Quantity, Tally},
     compare::MOST_RUNS,
-    explore::{Method, Query, Timing},
+    explore::{Query, Timing},
     num::bounded,
     protocol::{Ended, Program, ProtocolFamily},
     scenario::{Draft, Latency, Link, Scenario, View},
@@ -358,5 +358,5 @@ fn searched(
     let budget = rates.budget();
     let query =
         Query { budget, timing: Timing::Asynchronous, limits, ..Query::new(scenario.clone()) };
-    Ok(check::Report::of(&query, Method::Automatic, base)?.0)
+    Ok(check::Report::of(&query.into(), base)?.0)
 }

@@ -7,8 +7,9 @@ mod text;
 use std::time::Instant;
 
 use coordinator_core::{
-    explore::{Check, Exploration, Method, Query, QueryLimit, QueryResult},
-    report::{CaseReport, CheckReport, SearchResult},
+    explore::QueryLimit,
+    job::{Job, JobBuilder, JobReport, Options},
+    report::SearchResult,
 };
 use serde::Serialize;
 
@@ -24,7 +25,7 @@ use crate::{
 #[derive(Serialize)]
 pub(crate) struct Report {
     #[serde(flatten)]
-    pub(crate) check: CheckReport,
+    pub(crate) job: JobReport,
     seconds: f64,
 }
 
@@ -37,17 +38,23 @@ pub(crate) fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Proble
     let (link, origin) = input::run_or_protocol(&args.scenario)?;
     let query = args.settings.query(&link.scenario, origin)?;
     let report = match args.engine {
-        Engine::Ours => Report::of(&query, args.settings.method(), base)?.0,
+        Engine::Ours => Report::of(&args.settings.job(&query), base)?.0,
         Engine::Stateright if query.budget.unbounded => {
             return Err(Problem::new(
                 "stateright needs a fault budget: remove --engine or --unbounded",
             ));
         }
+        Engine::Stateright if args.settings.options.0 != Options::default() => {
+            let given = args.settings.options.0.added_to("").replace('&', " --");
+            return Err(Problem::new(format!(
+                "stateright does not support --{given}: remove that, or --engine"
+            )));
+        }
         #[cfg(feature = "stateright")]
         Engine::Stateright => {
             let start = Instant::now();
             let check = crate::stateright::check(&query, &args.settings.schedules)?;
-            Report::new(&check, start, base)
+            Report::new(&check.into(), start, base)
         }
         #[cfg(not(feature = "stateright"))]
         Engine::Stateright => return Err(Problem::new(WITHOUT_STATERIGHT)),
@@ -55,54 +62,50 @@ pub(crate) fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Proble
     let text = if args.json { json(&report) } else { report.text() };
     let mut answer = report.answer(text, args.settings.expect);
     let is_too_large = matches!(
-        report.check.search.limit,
+        report.job.check.search.limit,
         Some(QueryLimit::States | QueryLimit::Memory | QueryLimit::Tables)
     );
     if is_too_large && !args.json {
-        answer.note = hint::after_limit(&query, args.settings.method(), &report.check);
+        answer.note = hint::after_limit(&query, args.settings.method(), &report.job.check);
     }
     Ok(answer)
 }
 
 impl Report {
     /// Searches to the end, and returns the finished search along with its report.
-    pub(crate) fn of(
-        query: &Query,
-        method: Method,
-        base: &BaseUrl,
-    ) -> Result<(Self, Check), Problem> {
+    pub(crate) fn of(settings: &JobBuilder, base: &BaseUrl) -> Result<(Self, Job), Problem> {
         let start = Instant::now();
-        let mut check = Check::with_method(query, method).map_err(Problem::new)?;
+        let mut job = settings.start().map_err(Problem::new)?;
         let mut line = progress::on_terminal();
-        while check.answer() == QueryResult::Unfinished {
-            let progress = check.advance(SLICE);
-            let cases = || CaseReport::all(&check).iter().map(text::smaller_case).collect();
-            line.update("Searching", &progress, cases);
+        while !job.advance(SLICE) {
+            let cases = || job.smaller_cases().iter().map(text::smaller_case).collect();
+            line.update("Searching", &job.progress(), cases);
         }
-        Ok((Self::new(&check, start, base), check))
+        Ok((Self::new(&job, start, base), job))
     }
 
-    fn new(check: &Check, start: Instant, base: &BaseUrl) -> Self {
-        let mut check = CheckReport::new(check).expect("the search has finished");
+    fn new(job: &Job, start: Instant, base: &BaseUrl) -> Self {
+        let mut job = job.report();
+        let check = &mut job.check;
         base.apply(&mut check.search.link);
         base.apply(check.properties.iter_mut().flat_map(|property| &mut property.link));
         base.apply(check.smaller_cases.iter_mut().flat_map(|case| &mut case.link));
-        Self { check, seconds: start.elapsed().as_secs_f64() }
+        Self { job, seconds: start.elapsed().as_secs_f64() }
     }
 
     /// Returns the exit status that applies without `--expect`.
     pub(crate) fn status(&self) -> Status {
-        match self.check.search.result {
+        match self.job.check.search.result {
             SearchResult::Limit | SearchResult::Stopped => Status::Inconclusive,
             SearchResult::Found | SearchResult::None => {
-                Status::failed_if(self.check.search.is_violation())
+                Status::failed_if(self.job.check.search.is_violation())
             }
         }
     }
 
     /// Adds the exit status to the output, and a note if the result is not the expected one.
     pub(crate) fn answer(&self, text: String, expect: Option<Expect>) -> Answer {
-        let (status, note) = match (expect, self.check.search.result) {
+        let (status, note) = match (expect, self.job.check.search.result) {
             (None, _) | (_, SearchResult::Limit | SearchResult::Stopped) => (self.status(), None),
             (Some(Expect::Found), SearchResult::Found)
             | (Some(Expect::None), SearchResult::None) => (Status::Fine, None),

@@ -10,7 +10,7 @@ use std::{
 
 use coordinator_core::{
     explore::{
-        Budget, Exploration, Method, QueryResult,
+        Budget, Method,
         writes::{Need, Unjudged, WriteSearch},
     },
     lab::{Diagnostic, Span, TEMPLATES, Template, format},
@@ -104,8 +104,8 @@ fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
     }
     // A reduced search may skip a handler that has no effect, and a proof may count one that no run reaches.
     let method = if args.coverage { Method::Exact } else { args.settings.method() };
-    let (search, mut check) = check::Report::of(&query, method, base)?;
-    let is_whole = search.check.search.result == SearchResult::None;
+    let (search, job) = check::Report::of(&args.settings.job(&query).method(method), base)?;
+    let is_whole = search.job.check.search.result == SearchResult::None;
     let warning = |it: &Diagnostic| Warning {
         line: it.span.at.line,
         column: it.span.at.column,
@@ -117,12 +117,9 @@ fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
         text: program.text()[it.start as usize..it.end as usize].into(),
     };
     let warnings = program.checked().warnings().iter().map(warning).collect();
-    let story = match check.answer() {
-        QueryResult::Found(witness) => Story::of(&witness),
-        _ => Story::default(),
-    };
+    let story = job.witness().map(Story::of).unwrap_or_default();
     let unreached = (args.coverage && is_whole)
-        .then(|| program.checked().unreached(check.reached()).iter().map(unreached).collect());
+        .then(|| program.checked().unreached(job.reached()).iter().map(unreached).collect());
     let checked = Checked { warnings, search, story, unreached, coverage: args.coverage };
     let text = if args.json { json(&checked) } else { checked.text(&args.program.file) };
     Ok(checked.search.answer(text, args.settings.expect))

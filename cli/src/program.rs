@@ -8,7 +8,6 @@ mod task;
 use std::{ffi::OsString, fs::File, io::Write, path::Path};
 
 use coordinator_core::{
-    explore::{Exploration, QueryResult},
     report::SearchResult,
     scenario::{Draft, Link, Scenario},
     simulate::recorded,
@@ -129,21 +128,15 @@ fn check(
     }
     let session = &connection.session;
     let query = args.settings.query(&connection.scenario()?, Origin::Lab)?;
-    let (search, mut check) = check::Report::of(&query, args.settings.method(), base)?;
+    let (search, job) = check::Report::of(&args.settings.job(&query), base)?;
     connection.confirm()?;
-    let witness = match check.answer() {
-        QueryResult::Found(witness) => Some(witness),
-        _ => None,
-    };
-    let story = witness.as_deref().map(Story::of).unwrap_or_default();
+    let witness = job.witness();
+    let story = witness.map(Story::of).unwrap_or_default();
     let checked = Checked { search, story, calls: session.calls() };
-    let text = if args.json {
-        json(&checked)
-    } else {
-        checked.text(witness.as_ref().map(|it| &it.scenario))
-    };
+    let text =
+        if args.json { json(&checked) } else { checked.text(witness.map(|it| &it.scenario)) };
     let mut answer = checked.search.answer(text, args.settings.expect);
-    if checked.search.check.search.result == SearchResult::Limit {
+    if checked.search.job.check.search.result == SearchResult::Limit {
         answer.note = session.growth_hint();
     }
     if let (Some(path), Some(witness)) = (&args.output, witness) {
@@ -165,7 +158,7 @@ impl Checked {
         let mut text: String = lines.collect();
         text += &self.story.text();
         if let Some(scenario) = found {
-            text += &invitation(scenario, self.search.check.search.link.as_deref());
+            text += &invitation(scenario, self.search.job.check.search.link.as_deref());
         }
         text
     }

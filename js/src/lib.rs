@@ -9,9 +9,8 @@ mod scenario;
 mod types;
 
 use coordinator_core::{
-    checker::Progress,
-    explore::{Check, Exploration},
-    report::{self, CaseReport, CheckReport, Played},
+    job::{Job, JobReport},
+    report::{self, Played},
 };
 use js_sys::{Date, JSON};
 use serde::Serialize;
@@ -52,7 +51,7 @@ pub fn check(
     #[wasm_bindgen(unchecked_optional_param_type = "Limits")] limits: &JsValue,
 ) -> Result<JsValue, JsError> {
     let mut search = Search::new(scenario, limits)?;
-    while search.answer.is_none() {
+    while !search.job.is_finished() {
         search.go_on(SLICE);
     }
     search.answer()
@@ -61,9 +60,7 @@ pub fn check(
 /// An incremental search. It runs only during calls to `advance`, so the page can do other work in between.
 #[wasm_bindgen]
 pub struct Search {
-    check: Check,
-    progress: Progress,
-    answer: Option<CheckReport>,
+    job: Job,
     seconds: f64,
 }
 
@@ -92,9 +89,9 @@ struct Told {
 /// A finished search and its duration.
 #[derive(Serialize, Tsify)]
 #[tsify(rename = "Answer")]
-struct Timed<'a> {
+struct Timed {
     #[serde(flatten)]
-    search: &'a CheckReport,
+    search: JobReport,
     /// Seconds spent searching.
     seconds: f64,
 }
@@ -110,11 +107,8 @@ impl Search {
         #[wasm_bindgen(unchecked_optional_param_type = "Limits")] limits: &JsValue,
     ) -> Result<Self, JsError> {
         let is_protocol = scenario::protocol(scenario).is_some();
-        let (query, method) =
-            limits::query(&scenario::read(scenario)?.scenario, is_protocol, limits)?;
-        let mut check = Check::with_method(&query, method)?;
-        let progress = check.advance(0);
-        Ok(Self { check, progress, answer: None, seconds: 0.0 })
+        let job = limits::job(&scenario::read(scenario)?.scenario, is_protocol, limits)?.start()?;
+        Ok(Self { job, seconds: 0.0 })
     }
 
     /// Searches up to `states` more states and returns the progress.
@@ -135,14 +129,15 @@ impl Search {
     /// Returns the progress of the search.
     #[wasm_bindgen(getter, unchecked_return_type = "Progress")]
     pub fn progress(&self) -> Result<JsValue, JsError> {
+        let progress = self.job.progress();
         object(&Told {
-            done: self.answer.is_some(),
-            states: self.progress.states,
-            transitions: self.progress.transitions,
-            depth: self.progress.depth,
-            complete_depth: self.progress.complete_depth,
-            frontier: self.progress.frontier,
-            bytes: self.progress.bytes,
+            done: self.job.is_finished(),
+            states: progress.states,
+            transitions: progress.transitions,
+            depth: progress.depth,
+            complete_depth: progress.complete_depth,
+            frontier: progress.frontier,
+            bytes: progress.bytes,
             seconds: self.seconds,
         })
     }
@@ -151,26 +146,25 @@ impl Search {
     /// search itself.
     #[wasm_bindgen(getter, unchecked_return_type = "CaseReport[]")]
     pub fn smaller_cases(&self) -> Result<JsValue, JsError> {
-        object(&CaseReport::all(&self.check))
+        object(&self.job.smaller_cases())
     }
 
     /// Returns the result once the search has ended.
     #[wasm_bindgen(getter, unchecked_return_type = "Answer | undefined")]
     pub fn answer(&self) -> Result<JsValue, JsError> {
-        match &self.answer {
-            Some(search) => object(&Timed { search, seconds: self.seconds }),
-            None => Ok(JsValue::UNDEFINED),
+        if !self.job.is_finished() {
+            return Ok(JsValue::UNDEFINED);
         }
+        object(&Timed { search: self.job.report(), seconds: self.seconds })
     }
 
     fn go_on(&mut self, states: u32) {
-        if self.answer.is_some() {
+        if self.job.is_finished() {
             return;
         }
         let start = Date::now();
-        self.progress = self.check.advance(states);
-        self.answer = CheckReport::new(&self.check);
-        // A clock that is set back must not make it shorter.
+        self.job.advance(states);
+        // The system clock may have been set back.
         self.seconds += (Date::now() - start).max(0.0) / 1000.0;
     }
 }

@@ -6,6 +6,7 @@ use coordinator_core::{
     checker::Limits,
     explore::{Budget, Goal, Grain, Method, Query, Timing},
     fault::{BUDGET_KINDS, BudgetInfo},
+    job::{JobBuilder, Options},
     scenario::Scenario,
 };
 use serde::{
@@ -63,12 +64,12 @@ pub(crate) struct Asked {
     goal: Goal,
     /// The memory limit in MiB: 1024 by default, at most 2048.
     memory: Option<Count>,
-    /// The maximum number of states to store.
-    states: Option<Count>,
+    #[serde(skip)]
+    options: Options,
 }
 
-/// The names of the fields that are not in the fault budget's table.
-const OTHER_FIELDS: [&str; 12] = [
+/// The names of the fields that come from no table of the core.
+const OTHER_FIELDS: [&str; 11] = [
     "unbounded",
     "reduction",
     "timeouts",
@@ -80,18 +81,21 @@ const OTHER_FIELDS: [&str; 12] = [
     "grain",
     "goal",
     "memory",
-    "states",
 ];
 
+const FIRST_OPTION: usize = BUDGET_KINDS.len() + OTHER_FIELDS.len();
+
 /// The names of all fields.
-pub(crate) const FIELDS: [&str; BUDGET_KINDS.len() + OTHER_FIELDS.len()] = {
-    let mut fields = [""; BUDGET_KINDS.len() + OTHER_FIELDS.len()];
+pub(crate) const FIELDS: [&str; FIRST_OPTION + Options::ALL.len()] = {
+    let mut fields = [""; FIRST_OPTION + Options::ALL.len()];
     let mut place = 0;
     while place < fields.len() {
         fields[place] = if place < BUDGET_KINDS.len() {
             BUDGET_KINDS[place].key
-        } else {
+        } else if place < FIRST_OPTION {
             OTHER_FIELDS[place - BUDGET_KINDS.len()]
+        } else {
+            Options::ALL[place - FIRST_OPTION].id
         };
         place += 1;
     }
@@ -131,7 +135,11 @@ impl<'de> Visitor<'de> for AskedFields {
                 (None, "grain") => asked.grain = in_any_case(fields.next_value()?)?,
                 (None, "goal") => asked.goal = fields.next_value()?,
                 (None, "memory") => asked.memory = fields.next_value()?,
-                (None, "states") => asked.states = fields.next_value()?,
+                (None, id) if Options::ALL.iter().any(|option| option.id == id) => {
+                    let value = fields.next_value::<Option<Count>>()?;
+                    let text = value.map(|Count(it)| it.to_string()).unwrap_or_default();
+                    asked.options.set(id, &text).map_err(Error::custom)?;
+                }
                 (None, unknown) => return Err(Error::unknown_field(unknown, &FIELDS)),
             }
         }
@@ -235,12 +243,12 @@ pub(crate) fn whole(number: f64) -> Option<u32> {
     fits.then_some(number as u32)
 }
 
-/// Builds the query for a run, and selects the search method, from the caller's options.
-pub(crate) fn query(
+/// Builds the check of a run from the caller's options.
+pub(crate) fn job(
     scenario: &Scenario,
     is_protocol: bool,
     limits: &JsValue,
-) -> Result<(Query, Method), JsError> {
+) -> Result<JobBuilder, JsError> {
     let asked = read(limits).map_err(|why| JsError::new(&why))?;
     let memory = asked.memory.map_or(MEMORY, |memory| memory.0);
     if memory > MOST_MEMORY {
@@ -262,13 +270,10 @@ pub(crate) fn query(
             GrainName::Step => Grain::Step,
         },
         goal: asked.goal,
-        limits: Limits {
-            states: asked.states.map_or(u32::MAX, |states| states.0),
-            bytes: u64::from(memory) << 20,
-        },
+        limits: Limits { bytes: u64::from(memory) << 20, ..Limits::default() },
         ..Query::new(scenario)
     };
-    Ok((query, method))
+    Ok(JobBuilder::from(query).method(method).options(asked.options))
 }
 
 fn read(limits: &JsValue) -> Result<Asked, String> {
@@ -286,7 +291,7 @@ pub(crate) fn settings<T: Default + DeserializeOwned>(
     }
     let object = text(value).filter(|text| text.starts_with('{'))?;
     Some(serde_json::from_str(&object).map_err(|error| {
-        // The text is not the script's own, so that line and column mean nothing to it.
+        // The caller never saw this JSON text, so its line and column would not help.
         let why = error.to_string();
         why.rsplit_once(" at line ").map_or(&*why, |(why, _)| why).to_owned()
     }))

@@ -1,5 +1,6 @@
 //! The parts of `coordinator.d.ts` that cannot be derived from a single Rust type.
 
+use coordinator_core::{fault::BUDGET_KINDS, job::Options};
 use wasm_bindgen::prelude::*;
 
 #[wasm_bindgen(typescript_custom_section)]
@@ -12,7 +13,7 @@ const SCENARIO: &str = r#"
 export type Scenario = string | ScenarioFile;
 "#;
 
-/// Declares one field per kind of budgeted fault. TypeScript merges declarations of the same interface.
+/// Declares one field per kind of budgeted fault and per named option. TypeScript merges declarations of the same interface.
 #[allow(dead_code, reason = "rustc does not see that it goes into the `.wasm`")]
 const FAULT_BUDGET: &str = {
     const BYTES: [u8; LENGTH] = fault_budget::<LENGTH>().0;
@@ -23,11 +24,15 @@ const FAULT_BUDGET: &str = {
         let mut text = ([0; N], 0);
         text = written(text, "export interface Limits {\n");
         let mut place = 0;
-        while place < coordinator_core::fault::BUDGET_KINDS.len() {
+        while place < BUDGET_KINDS.len() + Options::ALL.len() {
+            let (name, about) = match place.checked_sub(BUDGET_KINDS.len()) {
+                None => (BUDGET_KINDS[place].key, BUDGET_KINDS[place].about),
+                Some(index) => (Options::ALL[index].id, Options::ALL[index].about),
+            };
             text = written(text, "  /** ");
-            text = written(text, coordinator_core::fault::BUDGET_KINDS[place].about);
+            text = written(text, about);
             text = written(text, ". */\n  ");
-            text = written(text, coordinator_core::fault::BUDGET_KINDS[place].key);
+            text = written(text, name);
             text = written(text, "?: number;\n");
             place += 1;
         }
@@ -60,7 +65,7 @@ const DECLARED_FAULT_BUDGET: &str = FAULT_BUDGET;
 #[cfg(test)]
 mod tests {
     use coordinator_core::{
-        explore::{Check, Exploration, Query},
+        job::{Job, JobReport},
         report::{self, BoundReport, CheckReport, Played, PropertyReport, SearchReport},
         scenario::{Link, entry},
     };
@@ -95,16 +100,16 @@ mod tests {
     #[test]
     fn the_declarations_name_every_key_of_a_search() {
         let run = entry("2pc-commit").expect("it is in the library").scenario();
-        let mut check = Check::new(&Query::new(run)).expect("it can be searched");
-        check.finish();
-        let report = serde_json::to_value(CheckReport::new(&check)).expect("it is JSON");
-        declares(&[SearchReport::DECL, CheckReport::DECL].concat(), &report);
+        let report = Job::check(run).start().expect("it can be searched").finish();
+        let report = serde_json::to_value(report).expect("it is JSON");
+        declares(&[SearchReport::DECL, CheckReport::DECL, JobReport::DECL].concat(), &report);
         declares(PropertyReport::DECL, &report["properties"][0]);
         declares(BoundReport::DECL, &report["bounds"][0]);
         assert!(CheckReport::DECL.contains(": CaseReport[];"), "{}", CheckReport::DECL);
         assert!(CheckReport::DECL.contains("extends SearchReport"), "{}", CheckReport::DECL);
         assert!(SearchReport::DECL.contains("    link: string | null;"), "{}", SearchReport::DECL);
-        assert!(crate::Timed::DECL.contains("extends CheckReport"), "{}", crate::Timed::DECL);
+        assert!(JobReport::DECL.contains("extends CheckReport"), "{}", JobReport::DECL);
+        assert!(crate::Timed::DECL.contains("extends JobReport"), "{}", crate::Timed::DECL);
     }
 
     #[test]

@@ -2,9 +2,8 @@
 
 use coordinator_core::{
     analysis::narrate,
-    checker::Limits,
-    explore::{Check, Exploration, Query, QueryResult},
-    report::CheckReport,
+    job::JobBuilder,
+    report::SearchResult,
     scenario::{Intervention, Scenario},
     trace::Trace,
 };
@@ -213,38 +212,28 @@ fn check_prove(prove: &Prove, references: &References<'_>, wrong: &mut Vec<Strin
         let words = VOTE_WORDS.join(", ");
         wrong.push(format!("`claim`: with `votes=own`, name the votes, using one of: {words}"));
     }
-    let query = match prove.settings() {
-        Ok(settings) => settings.of(scenario),
+    let start = || -> Result<_, Box<dyn std::error::Error>> {
+        Ok(JobBuilder::from(prove.settings()?.of(scenario)).set("states", MOST_STATES)?.start()?)
+    };
+    let search = match start() {
+        Ok(mut job) if references.searches => job.finish().check.search,
+        Ok(_) => return Ok(()),
         Err(error) => {
             wrong.push(format!("`query`: {error}"));
             return Ok(());
         }
     };
-    let limits = Limits { states: MOST_STATES, ..query.limits };
-    let mut search = match Check::new(&Query { limits, ..query }) {
-        Ok(search) => search,
-        Err(error) => {
-            wrong.push(format!("`query`: {error}"));
-            return Ok(());
+    wrong.extend(match (search.result, prove.finds) {
+        (SearchResult::Found, true) | (SearchResult::None, false) => None,
+        (SearchResult::Found, false) => Some(format!(
+            "`finds` is false, but the search found a run. {}",
+            search.why.unwrap_or_default()
+        )),
+        (SearchResult::None, true) => Some("`finds` is true, but the search found no run".into()),
+        (SearchResult::Limit | SearchResult::Stopped, _) => {
+            Some(format!("`query`: no answer after {} states. {}", search.states, search.sentence))
         }
-    };
-    if !references.searches {
-        return Ok(());
-    }
-    match (search.finish(), prove.finds) {
-        ((QueryResult::Found(_), _), true) | ((QueryResult::None, _), false) => {}
-        ((QueryResult::Found(witness), _), false) => {
-            wrong.push(format!("`finds` is false, but the search found a run. {}", witness.why));
-        }
-        ((QueryResult::None, _), true) => {
-            wrong.push("`finds` is true, but the search found no run".into());
-        }
-        ((QueryResult::Limit(_) | QueryResult::Unfinished, progress), _) => {
-            let report = CheckReport::new(&search).unwrap_or_else(|| CheckReport::stopped(&search));
-            let (states, reason) = (progress.states, report.search.sentence);
-            wrong.push(format!("`query`: no answer after {states} states. {reason}"));
-        }
-    }
+    });
     Ok(())
 }
 

@@ -24,6 +24,19 @@ suite('every schedule', (test) => {
     assert.equal(await answer(page).getByText(/^The form has changed/).count(), 0);
   });
 
+  test('a named option limits the search, and is part of the URL', async ({ page, open }) => {
+    await open('#/check/2pc-commit?goal=violated&states=10');
+    await button(page, 'Start').click();
+    await answer(page).getByRole('heading', { name: /^Inconclusive: too many states/ }).waitFor();
+    await page.getByText('More search options (changed)').click();
+    await field(page, 'State limit').fill('1000000');
+    await field(page, 'State limit').press('Tab');
+    await eventually(async () => assert.match(await fragment(page), /goal=violated&states=1000000$/));
+    await answer(page).getByText(/^The form has changed/).waitFor();
+    await button(page, 'Start').click();
+    await answer(page).getByRole('heading', { name: /^No property can be violated/ }).waitFor();
+  });
+
   test('a defect outside the bounds of a quick check is never shown as a pass', async ({ page, open }) => {
     await open('#/check/m7');
     await page.getByRole('button', { name: 'Is it safe?' }).click();

@@ -21,7 +21,9 @@ use coordinator_core::{
 };
 
 use crate::{
-    messages::{CONVENTION, Figures, Reply, Request, SmallerCase, Ticket},
+    messages::{
+        CONVENTION, Figures, Reply, Request, SmallerCase, Ticket, split_options, with_options,
+    },
     saga::SagaCheck,
 };
 use check::Checking;
@@ -243,13 +245,14 @@ fn goal(link: &str, settings: SearchSettings) -> Reply {
 }
 
 fn smaller_case(link: &str, settings: SearchSettings) -> Reply {
+    let (link, options) = split_options(link);
     let link = match Link::parse(link) {
         Ok(link) => link,
         Err(error) => return Reply::Failed(error.to_string()),
     };
     let case = settings.of(link.scenario).smaller_case();
     Reply::SmallerCase(case.map(|case| SmallerCase {
-        link: Link::new(case.scenario).code(),
+        link: with_options(&Link::new(case.scenario).code(), options),
         grain: case.grain,
         changes: case.changes,
     }))

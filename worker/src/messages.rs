@@ -8,6 +8,7 @@ use coordinator_core::{
     batch::{FaultRates, Tally},
     checker::{Progress, SearchOutcome},
     explore::{Change, Grain, SearchSettings},
+    job::Options,
     protocol::Convention,
     report::{
         BoundReport, CaseReport, CellReport, CheckReport, PropertyReport, SearchReport,
@@ -27,7 +28,7 @@ use wasm_bindgen::{JsCast as _, JsValue};
 use crate::saga;
 
 /// The message format version. Increment it whenever [`Request`], [`Reply`] or the link format changes.
-pub const VERSION: u32 = 18;
+pub const VERSION: u32 = 19;
 
 /// The convention by which Compare counts costs, in single runs and in a [`Request::Batch`].
 pub const CONVENTION: Convention = Convention::RStar;
@@ -53,6 +54,7 @@ pub enum Request {
     /// Searches every schedule.
     Check {
         /// The run to vary, with its interventions: if it violates a property within the budget, the check fails.
+        /// Named options may follow; see [`with_options`].
         link: String,
         /// Fault budget, goal and limits.
         settings: SearchSettings,
@@ -122,6 +124,18 @@ pub enum Request {
         /// The failures to inject.
         bounds: Bounds,
     },
+}
+
+/// Appends named options to the link code of a [`Request::Check`] or [`Request::SmallerCase`], as a query string.
+pub fn with_options(code: &str, options: Options) -> String {
+    let query = options.added_to("");
+    if query.is_empty() { code.into() } else { format!("{code}?{query}") }
+}
+
+/// Returns the link code and the options. The inverse of [`with_options`].
+pub fn split_options(link: &str) -> (&str, Options) {
+    let (code, query) = link.split_once('?').unwrap_or((link, ""));
+    (code, Options::of_query(query))
 }
 
 /// A reply from the worker to the page.

@@ -1,4 +1,4 @@
-//! What may be said to the commands that search through all schedules.
+//! The arguments of the commands that search every schedule.
 
 use clap::{
     Arg, ArgAction, ArgMatches, Args as Arguments, Command, FromArgMatches, ValueEnum,
@@ -8,11 +8,14 @@ use coordinator_core::{
     checker::Limits,
     explore::{Budget, Goal, Grain, Method, Query, Timing},
     fault::{BUDGET_KINDS, FaultKind},
+    job::JobBuilder,
     protocol::ProtocolFamily,
     scenario::Scenario,
 };
 
-use super::{EXIT_STATUS, PROTOCOL, Participants, SCENARIO, SURVEY_STATUS, number};
+use super::{
+    EXIT_STATUS, PROTOCOL, Participants, SCENARIO, SURVEY_STATUS, number, options::OptionFlags,
+};
 use crate::{answer::Problem, input::Origin};
 
 pub(super) const CHECK_STATUS: &str = "\
@@ -97,7 +100,7 @@ pub(crate) struct Check {
     pub(crate) json: bool,
 }
 
-/// What a search may do, and what it looks for.
+/// The faults, goal and options of a search.
 #[derive(Debug, Arguments)]
 pub(crate) struct Settings {
     #[command(flatten)]
@@ -114,6 +117,8 @@ pub(crate) struct Settings {
     /// Skips this many counterexamples. Each new one has its last fault in a different process state.
     #[arg(long, value_name = "K", default_value = "0")]
     pub(crate) skip: u8,
+    #[command(flatten)]
+    pub(crate) options: OptionFlags,
     /// Exits with status 0 if the search has this result, and 1 if it has the opposite result.
     #[arg(long, value_enum, ignore_case = true, value_name = "RESULT")]
     pub(crate) expect: Option<Expect>,
@@ -126,7 +131,7 @@ pub(crate) enum Expect {
     None,
 }
 
-/// What a search may do.
+/// The participants, faults and timing of a search.
 #[derive(Debug, Arguments)]
 pub(crate) struct Schedules {
     #[command(flatten)]
@@ -155,6 +160,11 @@ impl Settings {
         let mut query = self.schedules.query(scenario, origin)?;
         query.budget.unbounded = self.unbounded;
         Ok(Query { goal: Goal::of_text(&self.goal), skip: self.skip, ..query })
+    }
+
+    /// Returns the job that answers a query with the selected method and options.
+    pub(crate) fn job(&self, query: &Query) -> JobBuilder {
+        JobBuilder::from(query.clone()).method(self.method()).options(self.options.0)
     }
 
     /// Returns the search method that the flags select.

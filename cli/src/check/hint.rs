@@ -1,7 +1,7 @@
 //! Suggests what to try after a search has run out of states or memory.
 
 use coordinator_core::{
-    explore::{Change, Grain, Method, Query, SmallerCase},
+    explore::{Change, Grain, Method, Query, QueryLimit, SmallerCase},
     report::CheckReport,
     scenario::Link,
 };
@@ -9,7 +9,9 @@ use coordinator_core::{
 /// Returns advice for a search that was too large.
 pub(super) fn after_limit(query: &Query, method: Method, report: &CheckReport) -> Option<String> {
     if method == Method::Exact {
-        return Some("remove --no-reduction to search fewer states, or raise --memory".into());
+        let is_count = report.search.limit == Some(QueryLimit::States);
+        let limit = if is_count { "--states" } else { "--memory" };
+        return Some(format!("remove --no-reduction to search fewer states, or raise {limit}"));
     }
     // The command would repeat a result that the report already has.
     report.smaller_cases.is_empty().then(|| smaller_case(query)).flatten()

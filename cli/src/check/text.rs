@@ -19,7 +19,7 @@ impl Report {
     }
 
     fn headline(&self) -> Vec<String> {
-        let search = &self.check.search;
+        let search = &self.job.check.search;
         let mut lines = vec![search.sentence.clone()];
         lines.extend(search.why.clone());
         lines.extend(interventions(&search.faults, &search.ordering));
@@ -28,7 +28,7 @@ impl Report {
     }
 
     fn table(&self) -> Vec<String> {
-        titled("Properties:", self.check.properties.iter().flat_map(|it| self.row(it)))
+        titled("Properties:", self.job.check.properties.iter().flat_map(|it| self.row(it)))
     }
 
     fn row(&self, property: &PropertyReport) -> Vec<String> {
@@ -37,7 +37,7 @@ impl Report {
         let why = why.as_ref().map(|why| format!(": {why}")).unwrap_or_default();
         let mut lines = vec![format!("  {result:11}  {name} ({id}){why}")];
         // The run below the headline is not printed twice.
-        if (link, faults) != (&self.check.search.link, &self.check.search.faults) {
+        if (link, faults) != (&self.job.check.search.link, &self.job.check.search.faults) {
             let run = faults.iter().cloned().chain(link.iter().map(|it| format!("Run: {it}")));
             lines.extend(run.map(|line| format!("{:17}{line}", "")));
         }
@@ -46,11 +46,11 @@ impl Report {
 
     fn bounds(&self) -> Vec<String> {
         let row = |BoundReport { name, value }: &BoundReport| format!("  {name:11}  {value}");
-        titled("Bounds:", self.check.bounds.iter().map(row))
+        titled("Bounds:", self.job.check.bounds.iter().map(row))
     }
 
     fn smaller_cases(&self) -> Vec<String> {
-        let rows = self.check.smaller_cases.iter().flat_map(|case| {
+        let rows = self.job.check.smaller_cases.iter().flat_map(|case| {
             let run =
                 case.why.iter().cloned().chain(case.link.iter().map(|it| format!("Run: {it}")));
             once(format!("  {}", smaller_case(case))).chain(run.map(|line| format!("    {line}")))
@@ -59,7 +59,7 @@ impl Report {
     }
 
     fn statistics(&self) -> Vec<String> {
-        let SearchReport { covered, transitions, depth, bytes, .. } = &self.check.search;
+        let SearchReport { covered, transitions, depth, bytes, .. } = &self.job.check.search;
         let (seconds, memory) = (self.seconds, bytes >> 20);
         // A proof has no depth.
         let depth = if *depth == 0 { String::new() } else { format!(", depth {depth}") };

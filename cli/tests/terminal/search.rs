@@ -22,6 +22,14 @@ fn another_run_is_found_by_skipping_the_first() {
 }
 
 #[test]
+fn a_named_option_has_a_flag() {
+    assert_eq!(found("check 2pc-commit --crashes 1 --states 10", 3)["limit"], "states");
+    let heard = say(&["check", "2pc-commit", "--states", "many"]);
+    assert_eq!(heard.status, 2);
+    assert!(heard.err.contains("'--states': expected a whole number"), "{}", heard.err);
+}
+
+#[test]
 fn one_crash_blocks_two_phase_commit_and_the_run_that_shows_it_has_a_link() {
     let found = found("check 2pc-commit --crashes 1 --goal blocked --no-reduction", 0);
     assert_eq!(found["result"], "found");

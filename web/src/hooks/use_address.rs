@@ -66,7 +66,7 @@ pub fn use_address(state: &UseReducerHandle<State>, opened: &str) {
 
     let shown = (
         state.run.clone(),
-        (state.screen, state.settings.clone(), state.playing),
+        (state.screen, state.settings.clone(), state.options, state.playing),
         (state.cursor, state.view),
         state.problem.is_none(),
     );

@@ -11,6 +11,7 @@ use coordinator_core::{
     explore::SearchSettings,
     scenario::{Link, Scenario},
 };
+use coordinator_worker::messages::{split_options, with_options};
 use yew::prelude::*;
 
 use crate::{
@@ -85,10 +86,10 @@ pub fn Check(props: &CheckProps) -> Html {
                 } else {
                     { questions::questions(state, check, &dispatch) }
                     <section ref={result} class="check-zone check-outcome" aria-label="Result" tabindex="-1">
-                        { outcome(check, &state.run, is_current(check, state.run.scenario(), &settings), smaller.as_ref(), &dispatch) }
+                        { outcome(check, &state.run, is_current(check, state, &settings), smaller.as_ref(), &dispatch) }
                     </section>
                     <section class="check-zone check-form" aria-label="Query">
-                        <CheckForm run={state.run.clone()} settings={settings.clone()} code={code.clone()}
+                        <CheckForm run={state.run.clone()} settings={settings.clone()} options={state.options} code={code.clone()}
                             worker={worker.clone()} dispatch={dispatch.clone()} />
                     </section>
                 }
@@ -125,12 +126,14 @@ fn kinds(state: &UseReducerHandle<State>) -> Html {
 }
 
 /// Returns whether the last search matches the form, ignoring requests for another run.
-fn is_current(check: &SearchHandle, run: &Scenario, now: &SearchSettings) -> bool {
-    let asked = check.state.asked.as_ref();
+fn is_current(check: &SearchHandle, state: &State, now: &SearchSettings) -> bool {
+    let (asked, run) = (check.state.asked.as_ref(), state.run.scenario());
     // A counterexample stays valid, but a pass also vouches for the run that was checked.
     let covers_run = matches!(&check.state.stage, Stage::Done(it) if it.report.link.is_none() && !it.properties.is_empty());
     asked.is_some_and(|(link, settings)| {
+        let (link, options) = split_options(link);
         SearchSettings { skip: now.skip, ..settings.clone() } == *now
+            && options == state.options
             && Link::parse_without_program(link).is_ok_and(|link| {
                 is_same_search(&link.scenario, run, now) && (!covers_run || link.scenario == *run)
             })
@@ -140,10 +143,12 @@ fn is_current(check: &SearchHandle, run: &Scenario, now: &SearchSettings) -> boo
 fn check_bar(check: &SearchHandle, settings: &SearchSettings, state: &State) -> Html {
     let start = {
         let (check, run, settings) = (check.clone(), state.run.clone(), settings.clone());
+        let options = state.options;
         Callback::from(move |_| {
-            // On a phone it stands above the form that was just scrolled through.
+            // On a phone, the result is above the form and has scrolled out of view.
             focus::show_first(".check-outcome");
-            check.start(Link::new(run.scenario().clone()).code(), settings.clone());
+            let code = Link::new(run.scenario().clone()).code();
+            check.start(with_options(&code, options), settings.clone());
         })
     };
     let stop = {
@@ -156,7 +161,7 @@ fn check_bar(check: &SearchHandle, settings: &SearchSettings, state: &State) -> 
             format!("{} states in the current search", labels::grouped(figures.states.into()))
         }
         Stage::Running(_) => "Starting…".into(),
-        Stage::Done(_) if is_current(check, state.run.scenario(), settings) => {
+        Stage::Done(_) if is_current(check, state, settings) => {
             check.state.result().unwrap_or_default()
         }
         Stage::Idle | Stage::Done(_) | Stage::Failed(_) => {

@@ -4,6 +4,7 @@
 
 use coordinator_core::{
     explore::SearchSettings,
+    job::Options,
     protocols::ProtocolId,
     scenario::{Draft, Link, LinkError, Scenario, entry},
 };
@@ -62,6 +63,7 @@ pub fn open(address: &str, received: &str) -> Opening {
     };
     state.screen = route.screen;
     state.settings = route.settings().unwrap_or(state.settings);
+    state.options = Options::of_query(&route.query);
     if state.problem.is_none() {
         state.problem = misfit(received, &route, state.run.scenario());
     }
@@ -76,9 +78,10 @@ pub fn actions(received: &str) -> Vec<Action> {
         Action::Open { link, .. } => misfit(received, &route, &link.scenario),
         _ => None,
     };
-    let asked = route.settings().map(Action::Ask);
+    let options = Action::SetOptions(Options::of_query(&route.query));
+    let asked = route.settings().map(|settings| [Action::Ask(settings), options]);
     let opened = [Action::Go(route.screen), opened];
-    asked.into_iter().chain(opened).chain(problem.map(Action::CannotOpen)).collect()
+    asked.into_iter().flatten().chain(opened).chain(problem.map(Action::CannotOpen)).collect()
 }
 
 /// Returns the action that opens a pasted link. A link with a cursor does not start playback.
@@ -144,8 +147,12 @@ mod tests {
         let state = opened("#/check/3pc-commit?crashes=2");
         assert_eq!((state.screen, state.settings.query().as_str()), (Screen::Check, "crashes=2"));
         let actions = actions("#/check/3pc-commit?crashes=2");
-        let [Action::Ask(settings), Action::Go(Screen::Check), Action::Open { link, play: false }] =
-            &actions[..]
+        let [
+            Action::Ask(settings),
+            Action::SetOptions(_),
+            Action::Go(Screen::Check),
+            Action::Open { link, play: false },
+        ] = &actions[..]
         else {
             panic!("{actions:?}")
         };

@@ -2,8 +2,9 @@
 
 use coordinator_core::{
     checker::Progress,
-    explore::{Check, Exploration, Query, QueryResult, SearchSettings},
-    report::{CaseReport, CheckReport},
+    explore::SearchSettings,
+    job::{Job, JobBuilder},
+    report::SearchResult,
     scenario::Link,
 };
 
@@ -12,34 +13,34 @@ use super::{
     minimise::{minimise, minimise_case},
     programs,
 };
-use crate::messages::{Checked, Figures, Reply};
+use crate::messages::{Checked, Figures, Reply, split_options};
 
 /// A job that searches every schedule.
 pub(super) struct Checking {
-    query: Query,
-    check: Check,
+    job: Job,
     /// The number of smaller cases that the page has received.
     reported_cases: usize,
 }
 
 impl Checking {
     pub(super) fn new(link: &str, settings: SearchSettings) -> Result<Self, String> {
+        let (link, options) = split_options(link);
         let link = Link::parse(link).map_err(|error| error.to_string())?;
-        let query = settings.of(link.scenario);
-        let check = Check::new(&query).map_err(|error| error.to_string())?;
-        Ok(Self { query, check, reported_cases: 0 })
+        let job = JobBuilder::from(settings.of(link.scenario)).options(options).start();
+        Ok(Self { job: job.map_err(|error| error.to_string())?, reported_cases: 0 })
     }
 
     pub(super) fn advance(&mut self) -> Progress {
-        let progress = self.check.advance(SLICE);
+        self.job.advance(SLICE);
+        let progress = self.job.progress();
         // A proof has no depth. Any that it reports belongs to one of its preliminary searches.
-        if self.query.budget.unbounded { Progress { depth: 0, ..progress } } else { progress }
+        if self.job.query().budget.unbounded { Progress { depth: 0, ..progress } } else { progress }
     }
 
     /// Returns the smaller cases if there is a new one, or else the result if the check has finished.
     pub(super) fn reply(&mut self, figures: Figures) -> Option<Reply> {
-        let Self { query, check, reported_cases } = self;
-        let mut cases = CaseReport::all(check);
+        let Self { job, reported_cases } = self;
+        let (query, mut cases) = (job.query(), job.smaller_cases());
         if cases.len() > *reported_cases {
             *reported_cases = cases.len();
             for case in &mut cases {
@@ -47,17 +48,17 @@ impl Checking {
             }
             return Some(Reply::Cases(cases));
         }
-        let mut report = CheckReport::new(check)?;
+        let mut report = job.is_finished().then(|| job.report().check)?;
         minimise(&mut report, query);
-        let is_exhaustive = check.answer() == QueryResult::None;
+        let is_exhaustive = report.search.result == SearchResult::None;
         let program = query.scenario.program.as_ref().filter(|_| is_exhaustive);
-        let remarks = program.map_or_else(Vec::new, |it| programs::unreached(it, check.reached()));
+        let remarks = program.map_or_else(Vec::new, |it| programs::unreached(it, job.reached()));
         Some(Reply::Checked(Checked::new(report, figures, remarks)))
     }
 
     /// Returns the partial result. The `latest` statistics are replaced if they belong to a smaller case.
     pub(super) fn stopped(&self, latest: Figures) -> Reply {
-        let report = CheckReport::stopped(&self.check);
+        let report = self.job.report().check;
         let search = &report.search;
         let figures = if u64::from(latest.states) == search.states {
             latest

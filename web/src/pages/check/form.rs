@@ -5,6 +5,7 @@ use std::rc::Rc;
 use coordinator_core::{
     explore::{Goal, Grain, SearchSettings, Timing},
     fault::{BUDGET_KINDS, BudgetInfo},
+    job::{Options, SearchOption},
     num::bounded,
     protocols::ProtocolId,
     scenario::Draft,
@@ -45,6 +46,8 @@ pub(crate) struct CheckFormProps {
     pub run: Rc<Run>,
     /// The settings.
     pub settings: SearchSettings,
+    /// The named options.
+    pub options: Options,
     /// The run's link code, without interventions.
     pub code: Rc<String>,
     /// Parses goals that are expressions.
@@ -56,7 +59,7 @@ pub(crate) struct CheckFormProps {
 /// Renders the search form.
 #[component]
 pub(crate) fn CheckForm(props: &CheckFormProps) -> Html {
-    let CheckFormProps { run, settings, code, worker, dispatch } = props;
+    let CheckFormProps { run, settings, code, worker, dispatch, .. } = props;
     let (wrong, say) = use_wrong((run.clone(), Some(settings.clone())));
     let words = use_goal_words(worker, code, settings);
     let choices = Choices::new(run, (wrong.clone(), say.clone()), dispatch);
@@ -73,7 +76,7 @@ pub(crate) fn CheckForm(props: &CheckFormProps) -> Html {
                 { participants(&choices) }
                 { searched_votes(&ask, &choices) }
             </section>
-            { sought(&ask, words) }
+            { sought(&ask, words, props.options) }
             { faults(&ask) }
             if !is_unbounded {
                 { schedules(&ask) }
@@ -224,7 +227,7 @@ fn expression(ask: &Asking, words: Option<GoalWords>) -> Html {
     }
 }
 
-fn sought(ask: &Asking, words: Option<GoalWords>) -> Html {
+fn sought(ask: &Asking, words: Option<GoalWords>, options: Options) -> Html {
     html! {
         <section>
             <h2>{ term("goal", "Query") }</h2>
@@ -233,8 +236,34 @@ fn sought(ask: &Asking, words: Option<GoalWords>) -> Html {
             { expression(ask, words) }
             { ask.number(("memory", "Memory limit (MiB)", "The search stops when it reaches this limit"),
                 ask.settings.memory, SearchSettings::MEMORY, |settings, memory| settings.memory = memory) }
+            <details class="more-faults">
+                <summary>{ if options == Options::default() { "More search options" } else { "More search options (changed)" } }</summary>
+                { for Options::ALL.iter().map(|option| named_option(ask, options, option)) }
+            </details>
         </section>
     }
+}
+
+/// Renders the field of a named option, which is empty for the default.
+fn named_option(ask: &Asking, options: Options, option: &'static SearchOption) -> Html {
+    let SearchOption { id, name, about, .. } = *option;
+    let (dispatch, say) = (ask.dispatch.clone(), ask.say.clone());
+    let onchange = Callback::from(move |event: Event| {
+        let (mut options, text) =
+            (options, event.target_unchecked_into::<HtmlInputElement>().value());
+        let why =
+            options.set(id, &text).err().map(|error| labels::sentence(&error.why.to_string()));
+        say.emit(why.map(|why| Wrong { control: id.into(), why: why.into(), typed: None }));
+        dispatch.dispatch(Action::SetOptions(options));
+    });
+    let value = options.get(option).map(|it| it.to_string()).unwrap_or_default();
+    let error = ask.wrong.as_ref().filter(|it| it.control == id).map(|it| it.why.clone());
+    field(
+        (id, name),
+        about,
+        error,
+        html! { <input type="number" {id} inputmode="numeric" min="0" {value} {onchange} /> },
+    )
 }
 
 /// The number of fault kinds shown by default: crashes, lost and duplicated messages, partitions and their repairs.
@@ -272,7 +301,8 @@ fn unbounded_faults(ask: &Asking) -> Html {
     html! {
         <>
             <p class="about">
-                { "The check covers any number of crashes, recoveries, lost and duplicated messages, partitions and timeouts, with asynchronous timing. It does not check whether a process can be blocked." }
+                { "The check covers any number of crashes, recoveries, lost and duplicated messages, partitions and \
+                    timeouts, with asynchronous timing. It does not check whether a process can be blocked." }
             </p>
             <details class="more-faults">
                 <summary>{ labels::more_faults(budget, rare) }</summary>

@@ -2,6 +2,7 @@
 
 use coordinator_core::{
     explore::{Budget, Goal, SearchSettings},
+    job::Options,
     protocol::ProtocolFamily,
     scenario::Link,
 };
@@ -68,6 +69,7 @@ pub(super) fn questions(state: &State, search: &SearchHandle, dispatch: &Dispatc
         let (run, search, dispatch) = (state.run.clone(), search.clone(), dispatch.clone());
         let onclick = Callback::from(move |_: MouseEvent| {
             dispatch.dispatch(Action::Ask(settings.clone()));
+            dispatch.dispatch(Action::SetOptions(Options::default()));
             search.start(Link::new(run.scenario().clone()).code(), settings.clone());
             focus::show_first(".check-outcome");
         });

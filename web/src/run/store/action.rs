@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use coordinator_core::{
     explore::SearchSettings,
+    job::Options,
     protocol::{Convention, ProcessId, WorkOutcome},
     scenario::{Fault, LeftOut, Link, Scenario, Trigger},
 };
@@ -23,6 +24,8 @@ pub enum Action {
     Enable(&'static Acts),
     /// Changes the model check settings.
     Ask(SearchSettings),
+    /// Changes the named options of the model check.
+    SetOptions(Options),
     /// Opens a run.
     Open {
         /// The run and its cursor.

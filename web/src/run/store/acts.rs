@@ -29,7 +29,7 @@ impl Acts {
 fn address(state: &State) -> String {
     let run = state.link().address_as(state.run.entry);
     let query = if state.screen.has_query() {
-        state.settings.clone().fitting(state.run.scenario().info()).query()
+        state.options.added_to(&state.settings.clone().fitting(state.run.scenario().info()).query())
     } else {
         String::new()
     };

@@ -32,6 +32,7 @@ impl State {
             }
             Action::Enable(acts) => self.acts = Some(acts),
             Action::Ask(settings) => self.settings = settings,
+            Action::SetOptions(options) => self.options = options,
             Action::CannotOpen(problem) => self.problem = Some(problem),
             Action::Open { .. }
             | Action::Edit(..)

@@ -1,0 +1,37 @@
+//! A flag for each named search option of the core.
+
+use clap::{Arg, ArgMatches, Args, Command, Error, FromArgMatches, error::ErrorKind};
+use coordinator_core::job::Options;
+
+/// The values of the flags.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct OptionFlags(pub(crate) Options);
+
+impl Args for OptionFlags {
+    fn augment_args(command: Command) -> Command {
+        let flags = Options::ALL.iter();
+        command.args(flags.map(|it| Arg::new(it.id).long(it.id).value_name("K").help(it.about)))
+    }
+
+    fn augment_args_for_update(command: Command) -> Command {
+        Self::augment_args(command)
+    }
+}
+
+impl FromArgMatches for OptionFlags {
+    fn from_arg_matches(matches: &ArgMatches) -> Result<Self, Error> {
+        let mut options = Options::default();
+        for id in Options::ALL.iter().map(|option| option.id) {
+            let value = matches.get_one::<String>(id).map_or("", String::as_str);
+            options.set(id, value).map_err(|error| {
+                let message = format!("invalid value '{value}' for '--{id}': {}", error.why);
+                Error::raw(ErrorKind::ValueValidation, message)
+            })?;
+        }
+        Ok(Self(options))
+    }
+
+    fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), Error> {
+        Self::from_arg_matches(matches).map(|flags| *self = flags)
+    }
+}
