@@ -1,5 +1,9 @@
 //! The programming tasks of the course, which are defined by the files in `tasks/`.
 
+mod markers;
+#[cfg(test)]
+mod tests;
+
 use std::sync::LazyLock;
 
 use coordinator_core::protocol::ProtocolFamily;
@@ -11,12 +15,24 @@ use crate::{Error, Language};
 static FILES: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/tasks");
 
 static TASKS: LazyLock<Vec<Task>> = LazyLock::new(|| {
-    let files = FILES.files().filter(|it| it.path().extension().is_some_and(|it| it == "toml"));
+    let files = with_extension("toml");
     let parse = |text| Task::parse(text).expect("a test parses every task");
-    let mut tasks: Vec<Task> = files.filter_map(|it| it.contents_utf8()).map(parse).collect();
+    let mut tasks: Vec<Task> = files.map(|(_, text)| parse(text)).collect();
     tasks.sort_by_key(|task| task.number);
     tasks
 });
+
+/// The file name and text of every starter and model answer.
+static SOURCES: LazyLock<Vec<(String, String)>> = LazyLock::new(|| {
+    let expand = |(name, text)| markers::expand(name, text).expect("a test expands every source");
+    with_extension("py").chain(with_extension("mjs")).flat_map(expand).collect()
+});
+
+/// Returns the name and text of each file in `tasks/` that has this extension.
+fn with_extension(extension: &str) -> impl Iterator<Item = (&'static str, &'static str)> {
+    let files = FILES.files().filter(move |it| it.path().extension() == Some(extension.as_ref()));
+    files.filter_map(|it| it.path().to_str().zip(it.contents_utf8()))
+}
 
 /// A specification, and the checks that a program must pass.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -30,9 +46,9 @@ pub struct Task {
     pub title: String,
     /// The judge that a solution must declare: `commit`, `saga` or `store`. Any judge is accepted by default.
     pub judge: Option<String>,
-    /// The file name of the starter, without its extension.
+    /// The name of the starter, which a marked source in `tasks/` declares.
     pub starter: String,
-    /// The file name of the model answer, without its extension.
+    /// The name of the model answer, which a marked source in `tasks/` declares.
     pub answer: String,
     /// The task whose solution a learner can start from.
     pub continues: Option<u8>,
@@ -180,6 +196,6 @@ impl Task {
 }
 
 fn file(stem: &str, language: Language) -> &'static str {
-    let file = FILES.get_file(format!("{stem}.{}", language.extension()));
-    file.and_then(|it| it.contents_utf8()).unwrap_or_default()
+    let file = format!("{stem}.{}", language.extension());
+    SOURCES.iter().find(|(name, _)| *name == file).map_or("", |(_, text)| text)
 }

@@ -1,9 +1,12 @@
+//: version starter-12 = choreography-starter
+//: version answer-12 = choreography
 // A saga without an orchestrator: each service reacts to its neighbours' events.
 
 import { Process, serve } from './coordinator.mjs';
 
 /** @typedef {import('./coordinator.mjs').Body} Body */
 
+//: in answer-12
 /** @type {Record<string, string>} */
 const STATE_AFTER = { did: 'DONE', refused: 'REFUSED', undid: 'UNDONE' };
 
@@ -40,6 +43,8 @@ class Service extends Process {
 
   /** @param {Body[]} log */
   onBoot(log) {
+    //: in starter-12 | // TODO: restore the state and the outbox from the log, and publish the event again.
+    //: in answer-12
     for (const record of log) {
       if (record.type === 'sent') {
         this.outbox = null;
@@ -53,6 +58,10 @@ class Service extends Process {
 
   /** @param {string} src @param {Body} body */
   onMessage(src, { type }) {
+    //: in starter-12 | // TODO: compensate after FAILED or UNDONE.
+    //: in starter-12 | // TODO: handle RECEIPT, and events that arrive twice.
+    //: in starter-12 | if (type === 'ORDERED' || type === 'DONE') this.perform('step', this.step);
+    //: in answer-12
     if (type === 'RECEIPT') {
       if (this.outbox && src === this.subscriber(this.outbox)) {
         this.append('sent'); // losing this record only causes a duplicate
@@ -76,12 +85,20 @@ class Service extends Process {
 
   /** @param {string} work @param {string} outcome */
   onFinished(work, outcome) {
+    //: in starter-12 | // TODO: handle the other outcomes, and keep the event in the outbox.
+    //: in starter-12 | if (outcome === 'done') {
+    //: in starter-12 |   this.force('did', { step: this.step });
+    //: in starter-12 |   this.send(this.previous, 'RECEIPT');
+    //: in starter-12 |   this.send(this.next, 'DONE');
+    //: in starter-12 | }
+    //: in answer-12
     if (outcome === 'failed') this.state = work === 'step' ? 'IDLE' : 'DONE'; // the sender will retry
     else if (work === 'compensate') this.commit('undid', 'UNDONE', this.next);
     else if (outcome === 'refused') this.commit('refused', 'FAILED', this.previous);
     else this.commit('did', 'DONE', this.previous);
   }
 
+  //: in answer-12
   /**
    * Saves the result and its event in one record, then acknowledges the event that caused it.
    * @param {string} record @param {string} event @param {string} sender
@@ -94,6 +111,7 @@ class Service extends Process {
     this.relay();
   }
 
+  //: in answer-12
   relay(again = false) {
     if (!this.outbox) return;
     if (again) this.resend(this.subscriber(this.outbox), this.outbox);
@@ -102,7 +120,8 @@ class Service extends Process {
   }
 
   onTimeout() {
-    this.relay(true);
+    //: in starter-12 | // TODO: resend the event in the outbox.
+    this.relay(true); //: in answer-12
   }
 
   awaits() {
@@ -110,7 +129,8 @@ class Service extends Process {
   }
 }
 
-/** Publishes the order and records how the saga ends. */
+//: in starter-12 | /** Complete. It publishes the order and records how the saga ends. */
+/** Publishes the order and records how the saga ends. */ //: in answer-12
 class Bus extends Process {
   static states = { OPEN: 'undecided', COMPLETED: 'decided commit', COMPENSATED: 'decided abort' };
   static timers = { order: 1 };

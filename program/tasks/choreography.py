@@ -1,9 +1,12 @@
+#: version starter-12 = choreography-starter
+#: version answer-12 = choreography
 """A saga without an orchestrator: each service reacts to its neighbours' events."""
 
 from __future__ import annotations
 
 from coordinator import Body, Process, serve
 
+#: in answer-12
 STATE_AFTER = {"did": "DONE", "refused": "REFUSED", "undid": "UNDONE"}
 
 
@@ -35,6 +38,8 @@ class Service(Process):
 
     def on_boot(self, log: list[Body]) -> None:
         self.outbox: str | None = None  # the event that has no receipt yet
+        #: in starter-12 | # TODO: restore the state and the outbox from the log, and publish the event again.
+        #: in answer-12
         for record in log:
             if record["type"] == "sent":
                 self.outbox = None
@@ -44,6 +49,11 @@ class Service(Process):
         self.relay()
 
     def on_message(self, src: str, body: Body) -> None:
+        #: in starter-12 | # TODO: compensate after FAILED or UNDONE.
+        #: in starter-12 | # TODO: handle RECEIPT, and events that arrive twice.
+        #: in starter-12 | if body["type"] in ("ORDERED", "DONE"):
+        #: in starter-12 |     self.perform("step", self.step)
+        #: in answer-12
         kind = body["type"]
         if kind == "RECEIPT":
             if self.outbox and src == self.subscriber(self.outbox):
@@ -63,6 +73,12 @@ class Service(Process):
             self.resend(src, "RECEIPT")
 
     def on_finished(self, work: str, outcome: str, step: int | None) -> None:
+        #: in starter-12 | # TODO: handle the other outcomes, and keep the event in the outbox.
+        #: in starter-12 | if outcome == "done":
+        #: in starter-12 |     self.force("did", step=step)
+        #: in starter-12 |     self.send(self.previous, "RECEIPT")
+        #: in starter-12 |     self.send(self.next, "DONE")
+        #: in answer-12
         if outcome == "failed":
             self.state = "IDLE" if work == "step" else "DONE"  # the sender will retry
         elif work == "compensate":
@@ -72,6 +88,7 @@ class Service(Process):
         else:
             self.commit("did", "DONE", sender=self.previous)
 
+    #: in answer-12
     def commit(self, record: str, event: str, sender: str) -> None:
         """Saves the result and its event in one record, then acknowledges the event that caused it."""
         self.force(record, step=self.step, event=event)
@@ -80,6 +97,7 @@ class Service(Process):
         self.outbox = event
         self.relay()
 
+    #: in answer-12
     def relay(self, again: bool = False) -> None:
         if self.outbox:
             send = self.resend if again else self.send
@@ -87,14 +105,17 @@ class Service(Process):
             self.arm("relay", again)
 
     def on_timeout(self, timer: str, again: bool) -> None:
-        self.relay(again=True)
+        #: in starter-12 | # TODO: resend the event in the outbox.
+        #: in starter-12 | pass
+        self.relay(again=True)  #: in answer-12
 
     def awaits(self, timer: str) -> list[str]:
         return [self.subscriber(self.outbox)] if self.outbox else []
 
 
 class Bus(Process):
-    """Publishes the order and records how the saga ends."""
+    #: in starter-12 | """Complete. It publishes the order and records how the saga ends."""
+    """Publishes the order and records how the saga ends."""  #: in answer-12
 
     states = {"OPEN": "undecided", "COMPLETED": "decided commit", "COMPENSATED": "decided abort"}
     timers = {"order": 1}

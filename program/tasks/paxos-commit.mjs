@@ -1,3 +1,5 @@
+//: version starter-10 = paxos-commit-starter
+//: version answer-10 = paxos-commit
 // Paxos Commit with three acceptors. Each ballot covers the votes of all participants at once.
 
 import { Process, serve } from './coordinator.mjs';
@@ -12,6 +14,9 @@ const MAJORITY = 2;
  * @param {(Accepted | null)[]} reports
  */
 function chooseVote(reports) {
+  //: in starter-10 | // TODO: a vote that one of these acceptors reports may already be chosen.
+  //: in starter-10 | return 'aborted';
+  //: in answer-10
   const found = reports.filter((report) => report !== null);
   if (found.length === 0) return 'aborted';
   return found.reduce((best, report) => (report.ballot > best.ballot ? report : best)).vote;
@@ -27,11 +32,15 @@ class Acceptor extends Process {
 
   /** @param {Body[]} log */
   onBoot(log) {
-    for (const record of log) this.remember(record.ballot, record.votes ?? {});
+    //: in starter-10 | // TODO: restore both from the log.
+    for (const record of log) this.remember(record.ballot, record.votes ?? {}); //: in answer-10
   }
 
   /** @param {string} src @param {Body} body */
   onMessage(src, { type, ballot, votes }) {
+    //: in starter-10 | // TODO: answer 1a with 1b.
+    //: in starter-10 | // TODO: answer VOTE and 2a with 2b. The reply to VOTE goes to this.coordinator.
+    //: in answer-10
     if (type === '1a' && ballot > this.promised) {
       this.remember(ballot, {});
       this.force('promise', { ballot });
@@ -44,6 +53,7 @@ class Acceptor extends Process {
     }
   }
 
+  //: in answer-10
   /** @param {number} ballot @param {Record<string, string>} votes */
   remember(ballot, votes) {
     this.promised = ballot;
@@ -51,6 +61,8 @@ class Acceptor extends Process {
   }
 }
 
+//: in starter-10 | // The rest of this file is complete.
+//: in starter-10 |
 /** Leads one ballot after a timeout. The coordinator owns ballot 1, p1 ballot 2, and so on. */
 class Leader extends Process {
   static timers = { outcome: 1 };

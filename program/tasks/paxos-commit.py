@@ -1,3 +1,5 @@
+#: version starter-10 = paxos-commit-starter
+#: version answer-10 = paxos-commit
 """Paxos Commit with three acceptors. Each ballot covers the votes of all participants at once."""
 
 from __future__ import annotations
@@ -16,6 +18,9 @@ class Accepted(TypedDict):
 
 def choose_vote(reports: list[Accepted | None]) -> str:
     """Returns the vote to propose for a participant, given what each of a majority has accepted."""
+    #: in starter-10 | # TODO: a vote that one of these acceptors reports may already be chosen.
+    #: in starter-10 | return "aborted"
+    #: in answer-10
     found = [report for report in reports if report]
     if not found:
         return "aborted"
@@ -28,10 +33,15 @@ class Acceptor(Process):
     def on_boot(self, log: list[Body]) -> None:
         self.promised = 0  # lower ballots are ignored
         self.accepted: dict[str, Accepted] = {}  # by participant
-        for record in log:
-            self.remember(record["ballot"], record.get("votes", {}))
+        #: in starter-10 | # TODO: restore both from the log.
+        for record in log:  #: in answer-10
+            self.remember(record["ballot"], record.get("votes", {}))  #: in answer-10
 
     def on_message(self, src: str, body: Body) -> None:
+        #: in starter-10 | # TODO: answer 1a with 1b.
+        #: in starter-10 | # TODO: answer VOTE and 2a with 2b. The reply to VOTE goes to self.coordinator.
+        #: in starter-10 | pass
+        #: in answer-10
         kind, ballot = body["type"], body["ballot"]
         if kind == "1a" and ballot > self.promised:
             self.remember(ballot, {})
@@ -44,12 +54,16 @@ class Acceptor(Process):
             self.force("accept", ballot=ballot, votes=votes)
             self.send(leader, "2b", ballot=ballot, votes=votes)
 
+    #: in answer-10
     def remember(self, ballot: int, votes: dict[str, str]) -> None:
         self.promised = ballot
         for participant, vote in votes.items():
             self.accepted[participant] = {"ballot": ballot, "vote": vote}
 
 
+#: in starter-10 | # The rest of this file is complete.
+#: in starter-10 |
+#: in starter-10 |
 class Leader(Process):
     """Leads one ballot after a timeout. The coordinator owns ballot 1, p1 ballot 2, and so on."""
 

@@ -1,10 +1,13 @@
+//: version starter-5 = store-starter
+//: version answer-5 = store
 // A key-value store with strict two-phase locking, wait-die and two-phase commit.
 
 import { Process, serve } from './coordinator.mjs';
 
 /** @typedef {import('./coordinator.mjs').Body} Body */
 
-/** A database without locks. A value is the name of the transaction that wrote it. */
+//: in starter-5 | /** Complete. A database without locks. A value is the name of the transaction that wrote it. */
+/** A database without locks. A value is the name of the transaction that wrote it. */ //: in answer-5
 class Storage extends Process {
   static states = { IDLE: 'not involved', ACTIVE: 'undecided, locks', READY: 'in doubt, locks' };
 
@@ -80,6 +83,8 @@ class Storage extends Process {
 }
 
 class Shard extends Storage {
+  //: in starter-5 | // TODO: add a lock table.
+  //: in answer-5
   /** @type {Map<string, Record<string, string>>} Each transaction's locks: READ or WRITE, by key. */
   locks = new Map();
   /** @type {Map<string, {type: string, key: string}>} Each transaction's pending request. */
@@ -88,6 +93,8 @@ class Shard extends Storage {
   /** @param {Body[]} log */
   onBoot(log) {
     super.onBoot(log);
+    //: in starter-5 | // TODO: after a restart, lock each prepared transaction's writes and ask for its outcome.
+    //: in answer-5
     for (const [txn, keys] of this.open) {
       for (const key of keys) this.lock(txn, 'WRITE', key);
       this.send(txn, 'INQUIRY');
@@ -96,6 +103,18 @@ class Shard extends Storage {
 
   /** @param {string} src @param {Body} body */
   onMessage(src, { type, key, first }) {
+    //: in starter-5 | if (type === 'READ' || type === 'WRITE') {
+    //: in starter-5 |   // TODO: reply NO if a crash has lost the transaction's earlier operations.
+    //: in starter-5 |   // TODO: take a lock first. If another transaction holds it, wait or die.
+    //: in starter-5 |   this.execute(src, type, key);
+    //: in starter-5 | } else if (type === 'VOTE-REQ') {
+    //: in starter-5 |   // TODO: prepare the transaction, or reply NO if a crash has lost it.
+    //: in starter-5 |   this.send(src, 'YES');
+    //: in starter-5 | } else {
+    //: in starter-5 |   this.finish(src, type);
+    //: in starter-5 |   // TODO: release the transaction's locks, and retry the requests that are waiting.
+    //: in starter-5 | }
+    //: in answer-5
     if (type === 'COMMIT' || type === 'ABORT') {
       this.finish(src, type);
       this.release(src);
@@ -109,6 +128,7 @@ class Shard extends Storage {
     }
   }
 
+  //: in answer-5
   /** @param {string} txn @param {string} type @param {string} key */
   request(txn, type, key) {
     const holders = [...this.locks]
@@ -124,6 +144,7 @@ class Shard extends Storage {
     }
   }
 
+  //: in answer-5
   /** @param {string} txn @param {string} type @param {string} key */
   lock(txn, type, key) {
     const held = this.locks.get(txn) ?? {};
@@ -131,6 +152,7 @@ class Shard extends Storage {
     this.locks.set(txn, held);
   }
 
+  //: in answer-5
   /** @param {string} txn */
   release(txn) {
     this.locks.delete(txn);
@@ -142,7 +164,8 @@ class Shard extends Storage {
   }
 }
 
-/** Runs one transaction of the script, then coordinates its commit. */
+//: in starter-5 | /** Complete. It runs one transaction of the script, then coordinates its commit. */
+/** Runs one transaction of the script, then coordinates its commit. */ //: in answer-5
 class Client extends Process {
   static states = {
     UNKNOWN: 'decided abort', // has not started, or crashed before committing

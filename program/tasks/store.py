@@ -1,10 +1,13 @@
+#: version starter-5 = store-starter
+#: version answer-5 = store
 """A key-value store with strict two-phase locking, wait-die and two-phase commit."""
 
 from coordinator import Body, Process, serve
 
 
 class Storage(Process):
-    """A database without locks. A value is the name of the transaction that wrote it."""
+    #: in starter-5 | """Complete. A database without locks. A value is the name of the transaction that wrote it."""
+    """A database without locks. A value is the name of the transaction that wrote it."""  #: in answer-5
 
     states = {"IDLE": "not involved", "ACTIVE": "undecided, locks", "READY": "in doubt, locks"}
 
@@ -66,6 +69,9 @@ class Storage(Process):
 class Shard(Storage):
     def on_boot(self, log: list[Body]) -> None:
         super().on_boot(log)
+        #: in starter-5 | # TODO: create the lock table.
+        #: in starter-5 | # TODO: after a restart, lock each prepared transaction's writes and ask for its outcome.
+        #: in answer-5
         self.locks: set[tuple[str, str, str]] = set()  # (transaction, READ or WRITE, key)
         self.waiting: dict[str, tuple[str, str]] = {}  # each transaction's pending request
         for txn in sorted(self.open):
@@ -74,6 +80,17 @@ class Shard(Storage):
 
     def on_message(self, src: str, body: Body) -> None:
         kind = body["type"]
+        #: in starter-5 | if kind in ("READ", "WRITE"):
+        #: in starter-5 |     # TODO: reply NO if a crash has lost the transaction's earlier operations.
+        #: in starter-5 |     # TODO: take a lock first. If another transaction holds it, wait or die.
+        #: in starter-5 |     self.execute(src, kind, body["key"])
+        #: in starter-5 | elif kind == "VOTE-REQ":
+        #: in starter-5 |     # TODO: prepare the transaction, or reply NO if a crash has lost it.
+        #: in starter-5 |     self.send(src, "YES")
+        #: in starter-5 | else:
+        #: in starter-5 |     self.finish(src, kind)
+        #: in starter-5 |     # TODO: release the transaction's locks, and retry the requests that are waiting.
+        #: in answer-5
         if kind in ("COMMIT", "ABORT"):
             self.finish(src, kind)
             self.release(src)
@@ -85,6 +102,7 @@ class Shard(Storage):
         else:
             self.request(src, kind, body["key"])
 
+    #: in answer-5
     def request(self, txn: str, kind: str, key: str) -> None:
         holders = {
             holder
@@ -99,6 +117,7 @@ class Shard(Storage):
         else:
             self.send(txn, "NO")
 
+    #: in answer-5
     def release(self, txn: str) -> None:
         self.locks = {lock for lock in self.locks if lock[0] != txn}
         self.waiting.pop(txn, None)
@@ -107,7 +126,8 @@ class Shard(Storage):
 
 
 class Client(Process):
-    """Runs one transaction of the script, then coordinates its commit."""
+    #: in starter-5 | """Complete. It runs one transaction of the script, then coordinates its commit."""
+    """Runs one transaction of the script, then coordinates its commit."""  #: in answer-5
 
     states = {
         "UNKNOWN": "decided abort",  # has not started, or crashed before committing

@@ -3,14 +3,14 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { EXAMPLES, RUN, downloadInPage, executeInPage } from '../../tests/e2e/harness/runner.mjs';
 
 const TASKS = new URL('../../program/tasks/', import.meta.url);
-const EXTENSIONS = { javascript: 'mjs', python: 'py' };
+const LANGUAGES = ['javascript', 'python'];
 const FULL_CHECK = { check: { participants: 3, query: 'crashes=1&recoveries=1&goal=violated' } };
 const ROUNDS = 5;
 const GOALS = { start: 5_000, run: 200, check: 2_000, task: 10_000, megabytes: 512 };
 
 export async function measurePrograms(launch, url) {
   const rows = [];
-  for (const language of Object.keys(EXTENSIONS)) {
+  for (const language of LANGUAGES) {
     // A new browser, so that the peak memory belongs to one language.
     const browser = await launch();
     try {
@@ -49,21 +49,22 @@ async function measureLanguage(browser, url, language) {
     row('a later run', await median(RUN), GOALS.run),
     row('a full check of 2PC', await median(FULL_CHECK), GOALS.check),
   ];
-  for (const { number, source } of answers(language)) {
+  for (const { number, source } of await answers(url, language)) {
     rows.push(row(`the answer to task ${number}`, await time(source, { task: { number, baseline: false } }), GOALS.task));
   }
   if (process.platform === 'linux') rows.push(row('the peak memory of the tab', await peakMegabytes(browser), GOALS.megabytes, 'MB'));
   return rows;
 }
 
-/** Returns the model answer of each task. */
-function answers(language) {
-  const read = (name) => readFileSync(new URL(name, TASKS), 'utf8');
+/** Returns the model answer of each task, as the site serves it. */
+function answers(url, language) {
   const files = readdirSync(TASKS).filter((name) => name.endsWith('.toml'));
-  return files.sort().map((name) => {
-    const [, stem] = /^answer = "(.+?)"/m.exec(read(name));
-    return { number: Number.parseInt(name, 10), source: read(`${stem}.${EXTENSIONS[language]}`) };
-  });
+  const answer = async (name) => {
+    const number = Number.parseInt(name, 10);
+    const task = await (await fetch(`${url}learn/programs/${number}.json`)).json();
+    return { number, source: task.answer[language] };
+  };
+  return Promise.all(files.sort().map(answer));
 }
 
 /** Returns the highest resident memory that a tab's process has had. Its workers are threads of that process. */

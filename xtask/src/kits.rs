@@ -1,10 +1,13 @@
 //! The interpreters, compilers and linters for the kits and tasks in `program`.
+#[path = "../../program/src/task/markers.rs"]
+mod markers;
+
 use std::ffi::OsString;
 use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
 
-use anyhow::{Result, ensure};
+use anyhow::{Error, Result, ensure};
 
 use crate::environment::Environment;
 use crate::files::{self, built, cache, root};
@@ -15,6 +18,8 @@ const REQUIREMENTS: &str = "tests/lint/requirements.txt";
 /// A copy of the requirements, written after a successful installation.
 const INSTALLED: &str = "installed-from.txt";
 const BROWSER_HOST: &str = "web/runner/sandbox/host.py";
+/// The folder for generated starters and answers. The configuration in `tests/lint` also names it.
+const GENERATED: &str = "target/tasks";
 const GO_FILES: [&str; 2] = ["program/kits/go/2pc.go", "program/kits/go/coordinator.go"];
 
 /// Returns whether Python is 3.9 or newer and can create a virtual environment.
@@ -63,8 +68,10 @@ pub(crate) fn path() -> Result<OsString> {
     Ok(std::env::join_paths(node.into_iter().chain(std::env::split_paths(&users)))?)
 }
 
-/// Lints and type-checks the Python, Go and Rust files. `tests/lint` covers JavaScript.
+/// Lints and type-checks the Python, Go and Rust files, and the generated starters and answers in both
+/// languages. `npm test` in `tests/lint` covers the other JavaScript files.
 pub(crate) fn lint(environment: &Environment) -> Result<()> {
+    lint_generated(environment)?;
     let ruff = ["check", "--config", "tests/lint/ruff.toml", "program", BROWSER_HOST];
     run(environment.own(linter("ruff")?)?.args(ruff))?;
     let mypy = ["--config-file", "tests/lint/mypy.ini", "program/kits", "program/tasks"];
@@ -79,6 +86,27 @@ pub(crate) fn lint(environment: &Environment) -> Result<()> {
     ensure!(is_formatted, "the Go kit is not formatted: run `gofmt -w program/kits/go`");
     run(environment.own("go")?.arg("vet").args(GO_FILES))?;
     lint_rust(environment)
+}
+
+/// Generates the starters and answers, and checks them as learners receive them.
+fn lint_generated(environment: &Environment) -> Result<()> {
+    let folder = root().join(GENERATED);
+    files::remove(&folder)?;
+    fs::create_dir_all(&folder)?;
+    for entry in fs::read_dir(root().join("program/tasks"))? {
+        let path = entry?.path();
+        if path.extension().is_some_and(|it| it == "py" || it == "mjs") {
+            let generated = markers::expand(&path.to_string_lossy(), &fs::read_to_string(&path)?);
+            for (name, text) in generated.map_err(Error::msg)? {
+                fs::write(folder.join(name), text)?;
+            }
+        }
+    }
+    run(environment.command("npm")?.args(["--prefix", "tests/lint", "run", "tasks"]))?;
+    let ruff = ["check", "--config", "tests/lint/ruff.toml", "--no-respect-gitignore", GENERATED];
+    run(environment.own(linter("ruff")?)?.args(ruff))?;
+    // A separate run, because some generated modules have the same name as their source.
+    run(environment.own(linter("mypy")?)?.args(["--config-file", "tests/lint/mypy.ini", GENERATED]))
 }
 
 /// Checks the Rust kit in a package like the one that `coordinator program new` writes.

@@ -12,6 +12,7 @@ use std::{
     process::{Command, Output, Stdio},
 };
 
+use coordinator_program::{Language, Task};
 use serde_json::{Value, json};
 
 use crate::heard::{command, say, say_with};
@@ -170,9 +171,10 @@ fn rust_example_matches_the_template() {
 #[test]
 #[ignore = "long: `cargo xtask test` runs it"]
 fn schema_accepts_saga_and_store_traces() {
-    for answer in ["saga-timeouts", "choreography", "store"] {
-        let project = Project::new("javascript", answer);
-        fs::copy(format!("{ROOT}/program/tasks/{answer}.mjs"), project.main()).unwrap();
+    for number in [11, 12, 5] {
+        let task = Task::numbered(number).unwrap();
+        let project = Project::new("javascript", &task.answer);
+        fs::write(project.main(), task.answer(Language::JavaScript)).unwrap();
         let start = project.build();
         let heard = say(&["program", "run", "--trace-wire", "--", &start[0], &start[1]]);
         assert_valid_trace(&heard.exits(0).err);

@@ -1,4 +1,11 @@
-"""The three rounds of three-phase commit. Without an election, a crash can still block it."""
+#: version starter-1 = two-phase-without-decision
+#: version answer-1 = two-phase-votes
+#: version starter-2 = two-phase-without-log
+#: version answer-2 = two-phase-recovery
+#: in starter-1 | """Two-phase commit. Complete the coordinator; the participant is finished."""
+#: in answer-1 | """Two-phase commit, for a world in which nothing fails."""
+#: in starter-2 | """Two-phase commit that forgets everything in a crash. Add the log and the timeouts."""
+"""Two-phase commit that recovers from crashes and lost messages."""  #: from answer-2
 
 from __future__ import annotations
 
@@ -9,15 +16,16 @@ class Coordinator(Process):
     states = {
         "INITIAL": "not involved, presumes abort",
         "WAIT": "undecided",
-        "PRECOMMIT": "undecided",
         "COMMIT": "decided commit, keeps",
         "ABORT": "decided abort, keeps",
         "END": "not involved, presumes abort",
     }
-    timers = {"replies": 1}
+    timers = {"replies": 1}  #: from starter-2
 
     def on_boot(self, log: list[Body]) -> None:
         self.missing: set[str] = set()  # participants that have not replied yet
+        #: in starter-2 | # Restore the state from the log, and resend a decision that may not have arrived.
+        #: from answer-2
         last = log[-1]["type"] if log else None
         if last == "end":
             self.state = "END"
@@ -27,50 +35,63 @@ class Coordinator(Process):
             self.repeat_decision()
 
     def on_start(self) -> None:
-        self.begin_round("WAIT", "VOTE-REQ")
+        #: in starter-1 | self.state = "WAIT"
+        #: in starter-1 | self.missing = set(self.participants)
+        #: in starter-1 | self.send(self.participants, "VOTE-REQ")
+        self.begin_round("WAIT", "VOTE-REQ")  #: from answer-1
 
     def on_message(self, src: str, body: Body) -> None:
         kind = body["type"]
         if kind == "YES" and self.state == "WAIT":
-            self.missing.discard(src)
-            if not self.missing:
-                self.begin_round("PRECOMMIT", "PRE-COMMIT")
-        elif kind == "NO" and self.state == "WAIT":
-            self.decide("ABORT")
-        elif kind == "ACK" and self.state == "PRECOMMIT":
+            #: in starter-1 | pass  # Count the vote. Once every participant has voted YES, commit.
+            #: from answer-1
             self.missing.discard(src)
             if not self.missing:
                 self.decide("COMMIT")
-        elif kind == "DONE" and self.state in ("COMMIT", "ABORT"):
+        elif kind == "NO" and self.state == "WAIT":
+            #: in starter-1 | pass  # Abort.
+            self.decide("ABORT")  #: from answer-1
+        elif kind == "ACK" and self.state in ("COMMIT", "ABORT"):
+            #: in starter-1 | pass  # Once every participant has acknowledged the decision, enter END.
+            #: from answer-1
             self.missing.discard(src)
             if not self.missing:
-                self.disarm("replies")
-                self.append("end")
+                #: in starter-2 | # Log that the transaction is finished, and stop the timer.
+                self.disarm("replies")  #: from answer-2
+                self.append("end")  #: from answer-2
                 self.state = "END"
-        elif kind == "INQUIRY" and self.state not in ("WAIT", "PRECOMMIT"):
-            self.send(src, "COMMIT" if self.state == "COMMIT" else "ABORT")
+        #: in starter-2 | # Answer INQUIRY, unless the votes are still being collected.
+        elif kind == "INQUIRY" and self.state != "WAIT":  #: from answer-2
+            self.send(src, "COMMIT" if self.state == "COMMIT" else "ABORT")  #: from answer-2
 
+    #: from starter-2
     def on_timeout(self, timer: str, again: bool) -> None:
+        #: in starter-2 | pass  # Abort if a vote is missing. Resend the decision if an ACK is missing.
+        #: from answer-2
         if self.state == "WAIT":
             self.decide("ABORT")
-        elif self.state == "PRECOMMIT":
-            self.decide("COMMIT")  # the silent participants have voted YES
         elif self.state in ("COMMIT", "ABORT"):
             self.repeat_decision()
 
+    #: from starter-2
     def awaits(self, timer: str) -> set[str]:
         return self.missing
 
+    #: from answer-1
     def decide(self, outcome: str) -> None:
-        self.force(outcome.lower())
+        #: in starter-2 | # Log the decision.
+        self.force(outcome.lower())  #: from answer-2
         self.begin_round(outcome, outcome)
 
+    #: from answer-1
     def begin_round(self, state: str, message: str) -> None:
         self.state = state
         self.missing = set(self.participants)
         self.send(self.participants, message)
-        self.arm("replies")
+        #: in starter-2 | # Start the timer.
+        self.arm("replies")  #: from answer-2
 
+    #: from answer-2
     def repeat_decision(self) -> None:
         self.resend(self.missing, self.state)
         self.arm("replies", again=True)
@@ -81,25 +102,28 @@ class Participant(Process):
         "UNKNOWN": "decided abort",  # has no work, because it has not started or has crashed
         "INITIAL": "undecided, locks",
         "READY": "in doubt, locks",
-        "PRECOMMITTED": "in doubt, locks",
         "COMMITTED": "decided commit",
         "ABORTED": "decided abort",
     }
-    timers = {"silence": 2}
+    timers = {"silence": 2}  #: from starter-2
 
+    #: from starter-2
     def on_boot(self, log: list[Body]) -> None:
+        #: in starter-2 | pass  # Restore the state from the log. If it is READY, ask for the outcome.
+        #: from answer-2
         last = log[-1]["type"] if log else None
         if last == "commit":
             self.state = "COMMITTED"
         elif last == "abort":
             self.state = "ABORTED"
-        elif last in ("prepare", "pre-commit"):
-            self.state = "READY" if last == "prepare" else "PRECOMMITTED"
+        elif last == "prepare":
+            self.state = "READY"
             self.ask()
 
     def on_start(self) -> None:
         self.state = "INITIAL"
-        self.arm("silence")
+        #: in starter-2 | # Start the timer.
+        self.arm("silence")  #: from answer-2
 
     def on_message(self, src: str, body: Body) -> None:
         kind = body["type"]
@@ -107,68 +131,64 @@ class Participant(Process):
             self.perform("prepare")
         elif kind == "VOTE-REQ" and self.state in ("UNKNOWN", "ABORTED"):
             self.send(src, "NO")
-        elif kind == "PRE-COMMIT" and self.state == "READY":
-            self.force("pre-commit")
-            self.state = "PRECOMMITTED"
-            self.send(src, "ACK")
-            self.arm("silence")
         elif kind in ("COMMIT", "ABORT"):
-            if self.state in ("INITIAL", "READY", "PRECOMMITTED"):
+            if self.state in ("INITIAL", "READY"):
                 self.finish(kind)
-            self.send(src, "DONE")
+            self.send(src, "ACK")
 
     def on_finished(self, work: str, outcome: str, step: int | None) -> None:
         if self.state != "INITIAL":
             return  # aborted while preparing
         if outcome == "yes":
-            self.force("prepare")
+            #: in starter-2 | # Log the vote.
+            self.force("prepare")  #: from answer-2
             self.send(self.coordinator, "YES")
             self.state = "READY"
-            self.arm("silence")
+            #: in starter-2 | # Restart the timer.
+            self.arm("silence")  #: from answer-2
         else:
             self.finish("ABORT")
             self.send(self.coordinator, "NO")
 
+    #: from starter-2
     def on_timeout(self, timer: str, again: bool) -> None:
+        #: in starter-2 | pass  # Abort in INITIAL. In READY, ask for the outcome and restart the timer.
+        #: from answer-2
         if self.state == "INITIAL":
             self.finish("ABORT")
-        elif self.state in ("READY", "PRECOMMITTED"):
+        elif self.state == "READY":
             self.ask()
 
+    #: from starter-2
     def awaits(self, timer: str) -> set[str]:
         return {self.coordinator}
 
+    #: from answer-2
     def ask(self) -> None:
         self.send(self.coordinator, "INQUIRY")
         self.arm("silence", again=True)
 
     def finish(self, outcome: str) -> None:
-        self.disarm("silence")
-        self.force(outcome.lower())
+        #: in starter-2 | # Stop the timer and log the outcome.
+        self.disarm("silence")  #: from answer-2
+        self.force(outcome.lower())  #: from answer-2
         self.state = "COMMITTED" if outcome == "COMMIT" else "ABORTED"
 
 
 serve(
     Coordinator,
     Participant,
-    name="Three-phase commit",
+    name="Two-phase commit",
     judge="commit",
     messages={
         "VOTE-REQ": "voting",
         "YES": "vote yes",
         "NO": "vote no",
-        "PRE-COMMIT": "pre-commit",
-        "ACK": "pre-commit",
         "COMMIT": "decision",
         "ABORT": "decision",
-        "DONE": "acknowledgement",
-        "INQUIRY": "recovery",
+        "ACK": "acknowledgement",
+        "INQUIRY": "recovery",  #: from starter-2
     },
-    records={
-        "prepare": "prepare",
-        "pre-commit": "pre-commit",
-        "commit": "decision",
-        "abort": "decision",
-        "end": "end",
-    },
+    #: before starter-2 | records={},
+    records={"prepare": "prepare", "commit": "decision", "abort": "decision", "end": "end"},  #: from starter-2
 )

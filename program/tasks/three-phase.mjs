@@ -1,20 +1,32 @@
-// Three-phase commit in which the participants elect a new leader if the coordinator fails.
+//: version starter-3 = three-phase-without-round
+//: version answer-3 = three-phase-round
+//: version starter-6 = three-phase-without-election
+//: version starter-7 = three-phase-without-decision
+//: version answer-7 = three-phase-election
+//: in starter-3 | // Two-phase commit with the declarations of three-phase commit. Add the PRE-COMMIT round.
+//: in answer-3 | // The three rounds of three-phase commit. Without an election, a crash can still block it.
+//: in starter-6 | // Three-phase commit without its timeout and recovery rules. Write them at the comments.
+//: in starter-7 | // Three-phase commit whose elected leader never decides. Complete `endRound`.
+// Three-phase commit in which the participants elect a new leader if the coordinator fails. //: from answer-7
 
 import { Process, serve } from './coordinator.mjs';
 
 /** @typedef {import('./coordinator.mjs').Body} Body */
 
+//: from starter-6
 /** @type {Record<string, string>} The outcome that a participant reports in each decided state. */
 const OUTCOMES = { UNKNOWN: 'ABORT', ABORTED: 'ABORT', COMMITTED: 'COMMIT' };
 
 class Coordinator extends Process {
   static states = {
-    INITIAL: 'not involved',
+    //: before starter-6 | INITIAL: 'not involved, presumes abort',
+    INITIAL: 'not involved', //: from starter-6
     WAIT: 'undecided',
     PRECOMMIT: 'undecided',
     COMMIT: 'decided commit, keeps',
     ABORT: 'decided abort, keeps',
-    END: 'not involved',
+    //: before starter-6 | END: 'not involved, presumes abort',
+    END: 'not involved', //: from starter-6
   };
   static timers = { replies: 1 };
 
@@ -41,12 +53,14 @@ class Coordinator extends Process {
   onMessage(src, { type }) {
     if (type === 'YES' && this.state === 'WAIT') {
       this.missing.delete(src);
-      if (this.missing.size === 0) this.beginRound('PRECOMMIT', 'PRE-COMMIT');
+      //: in starter-3 | if (this.missing.size === 0) this.decide('COMMIT'); // Begin the PRE-COMMIT round instead.
+      if (this.missing.size === 0) this.beginRound('PRECOMMIT', 'PRE-COMMIT'); //: from answer-3
     } else if (type === 'NO' && this.state === 'WAIT') {
       this.decide('ABORT');
     } else if (type === 'ACK' && this.state === 'PRECOMMIT') {
-      this.missing.delete(src);
-      if (this.missing.size === 0) this.decide('COMMIT');
+      //: in starter-3 | // Count the ACK, and commit after the last one.
+      this.missing.delete(src); //: from answer-3
+      if (this.missing.size === 0) this.decide('COMMIT'); //: from answer-3
     } else if (type === 'DONE' && ['COMMIT', 'ABORT'].includes(this.state)) {
       this.missing.delete(src);
       if (this.missing.size === 0) {
@@ -54,16 +68,27 @@ class Coordinator extends Process {
         this.append('end');
         this.state = 'END';
       }
-    } else if ((type === 'COMMIT' || type === 'ABORT') && ['WAIT', 'PRECOMMIT'].includes(this.state)) {
-      this.decide(type); // an elected leader has decided
-    } else if (type === 'INQUIRY' && ['COMMIT', 'ABORT'].includes(this.state)) {
-      this.send(src, this.state);
+    //: in starter-3 | } else if (type === 'INQUIRY' && this.state !== 'WAIT') {
+    //: in starter-3 |   // There is no decision in PRECOMMIT either.
+    //: in answer-3 | } else if (type === 'INQUIRY' && !['WAIT', 'PRECOMMIT'].includes(this.state)) {
+    //: before starter-6 |   this.send(src, this.state === 'COMMIT' ? 'COMMIT' : 'ABORT');
+    } else if ((type === 'COMMIT' || type === 'ABORT') && ['WAIT', 'PRECOMMIT'].includes(this.state)) { //: from starter-6
+      this.decide(type); // an elected leader has decided //: from starter-6
+    } else if (type === 'INQUIRY' && ['COMMIT', 'ABORT'].includes(this.state)) { //: from starter-6
+      this.send(src, this.state); //: from starter-6
     }
   }
 
   onTimeout() {
+    //: in starter-3 | // In PRECOMMIT, commit without the missing ACKs.
+    //: in starter-6 | if (['WAIT', 'PRECOMMIT'].includes(this.state)) {
+    //: in starter-6 |   // Decide. The outcome depends on whether a vote or an ACK is missing.
+    //: in starter-6 | } else if (['COMMIT', 'ABORT'].includes(this.state)) {
+    //: in starter-6 |   this.repeatDecision();
+    //: in starter-6 | }
+    //: not starter-6
     if (this.state === 'WAIT') this.decide('ABORT');
-    else if (this.state === 'PRECOMMIT') this.decide('COMMIT'); // the silent participants have voted YES
+    else if (this.state === 'PRECOMMIT') this.decide('COMMIT'); // the silent participants have voted YES //: from answer-3
     else if (['COMMIT', 'ABORT'].includes(this.state)) this.repeatDecision();
   }
 
@@ -97,14 +122,15 @@ class Participant extends Process {
     INITIAL: 'undecided, locks',
     READY: 'in doubt, locks',
     PRECOMMITTED: 'in doubt, locks',
-    COLLECTING: 'in doubt, locks', // elected, and waiting for the others' states
-    SETTLING: 'in doubt, locks', // elected, and waiting for their ACKs
-    ASKING: 'in doubt, locks', // restarted, so it stays out of elections
+    COLLECTING: 'in doubt, locks', // elected, and waiting for the others' states //: from starter-6
+    SETTLING: 'in doubt, locks', // elected, and waiting for their ACKs //: from starter-6
+    ASKING: 'in doubt, locks', // restarted, so it stays out of elections //: from starter-6
     COMMITTED: 'decided commit',
     ABORTED: 'decided abort',
   };
   static timers = { silence: 2 };
 
+  //: from starter-6
   leader = this.coordinator;
   /** Whether it knows that every vote was YES. */
   committable = false;
@@ -118,8 +144,12 @@ class Participant extends Process {
       this.state = 'COMMITTED';
     } else if (last === 'abort') {
       this.state = 'ABORTED';
-    } else if (last === 'prepare' || last === 'pre-commit') {
-      this.ask();
+    //: in starter-3 | } else if (last === 'prepare') { // Recover from a pre-commit record too.
+    //: in starter-3 |   this.state = 'READY';
+    } else if (last === 'prepare' || last === 'pre-commit') { //: from answer-3
+      //: in answer-3 | this.state = last === 'prepare' ? 'READY' : 'PRECOMMITTED';
+      //: in starter-6 | // Restarted in doubt: only ask for the outcome.
+      this.ask(); //: not starter-6
     }
   }
 
@@ -130,28 +160,40 @@ class Participant extends Process {
 
   /** @param {string} src @param {Body} body */
   onMessage(src, { type }) {
-    const isQuestion = type === 'STATE-REQ' || type === 'INQUIRY';
+    const isQuestion = type === 'STATE-REQ' || type === 'INQUIRY'; //: from starter-6
     if (type === 'VOTE-REQ' && this.state === 'INITIAL') {
       this.perform('prepare');
     } else if (type === 'VOTE-REQ' && ['UNKNOWN', 'ABORTED'].includes(this.state)) {
       this.send(src, 'NO');
+    //: before starter-6 | } else if (type === 'PRE-COMMIT' && this.state === 'READY') {
+    //: in starter-3 |   // Log it, enter PRECOMMITTED and reply ACK.
+    //: in answer-3 |   this.force('pre-commit');
+    //: in answer-3 |   this.state = 'PRECOMMITTED';
+    //: in answer-3 |   this.send(src, 'ACK');
+    //: in answer-3 |   this.arm('silence');
     } else if (type === 'COMMIT' || type === 'ABORT') {
-      if (!(this.state in OUTCOMES)) this.finish(type);
-      if (src === this.coordinator) this.send(src, 'DONE');
-    } else if (isQuestion && this.state === 'INITIAL') {
-      this.finish('ABORT');
-      this.send(src, 'ABORT');
-    } else if (isQuestion && this.state in OUTCOMES) {
-      this.send(src, OUTCOMES[this.state]);
-    } else if (['READY', 'PRECOMMITTED', 'COLLECTING', 'SETTLING'].includes(this.state)) {
-      this.onMessageInDoubt(src, type);
+      //: in starter-3 | if (['INITIAL', 'READY'].includes(this.state)) this.finish(type); // Also in PRECOMMITTED.
+      //: in answer-3 | if (['INITIAL', 'READY', 'PRECOMMITTED'].includes(this.state)) this.finish(type);
+      //: before starter-6 | this.send(src, 'DONE');
+      if (!(this.state in OUTCOMES)) this.finish(type); //: from starter-6
+      if (src === this.coordinator) this.send(src, 'DONE'); //: from starter-6
+    } else if (isQuestion && this.state === 'INITIAL') { //: from starter-6
+      this.finish('ABORT'); //: from starter-6
+      this.send(src, 'ABORT'); //: from starter-6
+    } else if (isQuestion && this.state in OUTCOMES) { //: from starter-6
+      this.send(src, OUTCOMES[this.state]); //: from starter-6
+    } else if (['READY', 'PRECOMMITTED', 'COLLECTING', 'SETTLING'].includes(this.state)) { //: from starter-6
+      this.onMessageInDoubt(src, type); //: from starter-6
     }
   }
 
+  //: from starter-6
   /** @param {string} src @param {string} type */
   onMessageInDoubt(src, type) {
-    // The view rule: ignore a leader that has been replaced.
-    const current = this.rank(src) >= this.rank(this.leader);
+    //: in starter-6 | // Apply the view rule: `current` must be false if `src` has been replaced as leader.
+    //: in starter-6 | const current = true;
+    // The view rule: ignore a leader that has been replaced. //: from starter-7
+    const current = this.rank(src) >= this.rank(this.leader); //: from starter-7
     if (type === 'PRE-COMMIT' && current) {
       this.preCommit();
       this.follow(src);
@@ -182,32 +224,45 @@ class Participant extends Process {
   }
 
   onTimeout() {
+    //: before starter-6 | if (this.state === 'INITIAL') this.finish('ABORT');
+    //: in starter-3 | else if (this.state === 'READY') this.ask(); // Also in PRECOMMITTED.
+    //: in answer-3 | else if (['READY', 'PRECOMMITTED'].includes(this.state)) this.ask();
+    //: from starter-6
     if (this.state === 'INITIAL') {
-      this.finish('ABORT');
+      //: in starter-6 | // It has not voted, so it can decide alone.
+      this.finish('ABORT'); //: from starter-7
     } else if (['READY', 'PRECOMMITTED'].includes(this.state)) {
       this.elect();
     } else if (['COLLECTING', 'SETTLING'].includes(this.state)) {
-      this.endRound(); // the silent participants have crashed
+      //: in starter-6 | // Carry on without the silent participants.
+      this.endRound(); // the silent participants have crashed //: from starter-7
     } else if (this.state === 'ASKING') {
       this.ask();
     }
   }
 
   awaits() {
-    if (this.state === 'ASKING') return [this.coordinator, ...this.peers()];
-    return this.leader === this.me ? this.missing : [this.leader];
+    //: before starter-6 | return [this.coordinator];
+    if (this.state === 'ASKING') return [this.coordinator, ...this.peers()]; //: from starter-6
+    return this.leader === this.me ? this.missing : [this.leader]; //: from starter-6
   }
 
+  //: from starter-6
   peers() {
     return this.participants.filter((p) => p !== this.me);
   }
 
+  //: from starter-6
   /** @param {string} process */
   rank(process) {
     return [this.coordinator, ...this.participants].indexOf(process);
   }
 
+  //: from starter-6
   elect() {
+    //: in starter-6 | // Follow the participant after `this.leader` if it comes before `this.me`.
+    //: in starter-6 | // Otherwise become the leader, and begin the COLLECTING round.
+    //: from starter-7
     const rank = this.rank(this.leader) + 1;
     if (rank < this.rank(this.me)) {
       this.follow(this.participants[rank - 1]);
@@ -217,6 +272,7 @@ class Participant extends Process {
     }
   }
 
+  //: from starter-6
   /** @param {string} leader */
   follow(leader) {
     this.leader = leader;
@@ -225,6 +281,7 @@ class Participant extends Process {
     this.arm('silence');
   }
 
+  //: from starter-6
   /** @param {string} state @param {string} message */
   beginRound(state, message) {
     this.state = state;
@@ -233,18 +290,26 @@ class Participant extends Process {
     this.arm('silence');
   }
 
+  //: from starter-6
   /** @param {string} src */
   countReply(src) {
     this.missing.delete(src);
     if (this.missing.size === 0) this.endRound();
   }
 
+  //: from starter-6
   endRound() {
+    //: in starter-7 | // Every running participant has replied to this leader.
+    //: before answer-7 | // In COLLECTING, begin the SETTLING round if `this.committable`, and abort otherwise.
+    //: before answer-7 | // In SETTLING, commit.
+    //: in starter-7 | this.ask(); // Replace this line, which only waits for someone else to decide.
+    //: from answer-7
     if (this.state === 'SETTLING') this.finish('COMMIT');
     else if (this.committable) this.beginRound('SETTLING', 'PRE-COMMIT');
     else this.finish('ABORT'); // every survivor is in READY, so nobody has committed
   }
 
+  //: from starter-6
   preCommit() {
     if (this.committable) return;
     this.force('pre-commit');
@@ -252,8 +317,9 @@ class Participant extends Process {
   }
 
   ask() {
-    this.state = 'ASKING';
-    this.send([this.coordinator, ...this.peers()], 'INQUIRY');
+    //: before starter-6 | this.send(this.coordinator, 'INQUIRY');
+    this.state = 'ASKING'; //: from starter-6
+    this.send([this.coordinator, ...this.peers()], 'INQUIRY'); //: from starter-6
     this.arm('silence', true);
   }
 
@@ -262,6 +328,7 @@ class Participant extends Process {
     this.disarm('silence');
     this.force(outcome.toLowerCase());
     this.state = outcome === 'COMMIT' ? 'COMMITTED' : 'ABORTED';
+    //: from starter-6
     if (this.leader === this.me) this.send([this.coordinator, ...this.peers()], outcome);
     // Clearing the variables leaves the checker fewer states to search.
     this.leader = this.coordinator;
@@ -283,6 +350,7 @@ serve([Coordinator, Participant], {
     ABORT: 'decision',
     DONE: 'acknowledgement',
     INQUIRY: 'recovery',
+    //: from starter-6
     'STATE-REQ': 'recovery',
     UNCERTAIN: 'recovery',
     COMMITTABLE: 'recovery',
