@@ -10,23 +10,63 @@ use crate::heard::{say, say_with};
 
 const LANGUAGES: [Language; 2] = [Language::Python, Language::JavaScript];
 
+/// Declares a module of tests for each task, so that they run in parallel and can be selected by name.
+macro_rules! task_tests {
+    ($($module:ident = $number:literal),* $(,)?) => {
+        const TESTED: &[u8] = &[$($number),*];
+
+        $(mod $module {
+            use super::*;
+
+            #[test]
+            #[ignore = "long: `cargo xtask test` runs it"]
+            fn only_the_answer_passes_in_python() {
+                assert_task(Task::numbered($number).unwrap(), Language::Python);
+            }
+
+            #[test]
+            #[ignore = "long: `cargo xtask test` runs it"]
+            fn only_the_answer_passes_in_javascript() {
+                assert_task(Task::numbered($number).unwrap(), Language::JavaScript);
+            }
+
+            #[test]
+            #[ignore = "long: `cargo xtask test` runs it"]
+            fn shortcuts_fail() {
+                assert_shortcuts_fail(Task::numbered($number).unwrap());
+            }
+        })*
+    };
+}
+
+task_tests! {
+    task_01 = 1, task_02 = 2, task_03 = 3, task_04 = 4, task_05 = 5,
+    task_06 = 6, task_07 = 7, task_08 = 8, task_09 = 9, task_10 = 10,
+    task_11 = 11, task_12 = 12, task_13 = 13, task_14 = 14, task_15 = 15,
+}
+
 /// Checks a source against a task, and returns the check that failed.
 fn failure(test: &str, task: &Task, language: Language, source: &str) -> Option<Value> {
+    outcomes(test, task, language, source).into_iter().find(|it| it["result"] == "failed")
+}
+
+/// Checks a source against a task, and returns the outcome of each check.
+fn outcomes(test: &str, task: &Task, language: Language, source: &str) -> Vec<Value> {
     let project = Project::new(&format!("{test}-{}", task.number), language, source);
     let heard = project.run(&format!("check --task {} --json", task.number));
     assert!(heard.status < 2, "task {} in {language:?}: {}{}", task.number, heard.out, heard.err);
     let outcome = &heard.json()["task"];
-    let failed = outcome["checks"].as_array().unwrap().iter().find(|it| it["result"] == "failed");
-    assert_eq!(
-        (outcome["passed"] == true, heard.status == 0),
-        (failed.is_none(), failed.is_none())
-    );
-    failed.cloned()
+    let checks = outcome["checks"].as_array().unwrap();
+    let passed = checks.iter().all(|it| it["result"] != "failed");
+    assert_eq!((outcome["passed"] == true, heard.status == 0), (passed, passed));
+    checks.clone()
 }
 
 #[test]
 fn every_lesson_has_a_complete_task() {
-    assert!(Task::all().iter().map(|it| it.number).eq(1..=15));
+    let numbers: Vec<u8> = Task::all().iter().map(|it| it.number).collect();
+    assert_eq!(numbers, TESTED, "list every task in `task_tests!`");
+    assert!(numbers.iter().zip(1..).all(|(number, expected)| *number == expected), "{numbers:?}");
     for task in Task::all() {
         let page = fs::read_to_string(Path::new("../docs/tasks").join(format!("{}.md", task.page)))
             .unwrap();
@@ -51,6 +91,7 @@ fn every_lesson_has_a_complete_task() {
     }
 }
 
+/// Asserts that the starter fails with a hint, the answer passes, and each wrong answer fails as stated.
 fn assert_task(task: &Task, language: Language) {
     let context = format!("task {} in {language:?}", task.number);
     let check = |source: &str| failure(language.extension(), task, language, source);
@@ -63,28 +104,19 @@ fn assert_task(task: &Task, language: Language) {
         "the starter of {context} gets no hint: {}",
         starter["why"]
     );
-    assert_eq!(check(task.answer(language)).map(|it| it["why"].clone()), None, "{context}");
+    let answer = outcomes(language.extension(), task, language, task.answer(language));
+    for (check, outcome) in task.checks.iter().zip(answer) {
+        let why = outcome["why"].as_str().unwrap_or_default();
+        assert_ne!(outcome["result"], "failed", "the answer to {context}: {why}");
+        if check.baseline && check.query.is_none() {
+            assert!(why.contains("With the built-in two-phase commit"), "{context}: {why}");
+        }
+    }
     for wrong in &task.wrong {
         let edits = if language == Language::Python { &wrong.python } else { &wrong.javascript };
         let failed = check(&edited(task.answer(language), edits)).unwrap_or_default();
         let found = (failed["name"].as_str(), failed["because"].as_str());
         assert_eq!(found, (Some(&*wrong.check), Some(&*wrong.because)), "{context}: {}", wrong.why);
-    }
-}
-
-#[test]
-#[ignore = "long: `cargo xtask test` runs it"]
-fn tasks_accept_their_answers_and_reject_their_mistakes_in_python() {
-    for task in Task::all() {
-        assert_task(task, Language::Python);
-    }
-}
-
-#[test]
-#[ignore = "long: `cargo xtask test` runs it"]
-fn tasks_accept_their_answers_and_reject_their_mistakes_in_javascript() {
-    for task in Task::all() {
-        assert_task(task, Language::JavaScript);
     }
 }
 
@@ -116,21 +148,14 @@ const VOTE_SHORTCUTS: [(&str, &str); 2] = [
 const STORE_SHORTCUTS: [(&str, &str); 1] =
     [("always abort", "Shard.on_message = lambda self, src, body: self.send(src, 'NO')")];
 
-#[test]
-#[ignore = "long: `cargo xtask test` runs it"]
-fn shortcuts_fail_every_task() {
-    for task in Task::all() {
-        let others = if task.judge.as_deref() == Some("store") {
-            &STORE_SHORTCUTS[..]
-        } else {
-            &VOTE_SHORTCUTS
-        };
-        for (name, statement) in SHORTCUTS.iter().chain(others) {
-            let sabotage = format!("\nfor cls in {ROLES}:\n    {statement}\nserve(");
-            let source = edited(task.answer(Language::Python), &[("\nserve(", sabotage)]);
-            let failed = failure("shortcut", task, Language::Python, &source);
-            assert!(failed.is_some(), "a program can {name} and pass task {}", task.number);
-        }
+fn assert_shortcuts_fail(task: &Task) {
+    let is_store = task.judge.as_deref() == Some("store");
+    let others = if is_store { &STORE_SHORTCUTS[..] } else { &VOTE_SHORTCUTS };
+    for (name, statement) in SHORTCUTS.iter().chain(others) {
+        let sabotage = format!("\nfor cls in {ROLES}:\n    {statement}\nserve(");
+        let source = edited(task.answer(Language::Python), &[("\nserve(", sabotage)]);
+        let failed = failure("shortcut", task, Language::Python, &source);
+        assert!(failed.is_some(), "a program can {name} and pass task {}", task.number);
     }
 }
 
@@ -223,9 +248,7 @@ fn a_comparison_uses_the_learners_own_two_phase_commit() {
     let three = Project::new("own-3pc", Language::Python, answer(9));
     let two = Project::new("own-2pc", Language::Python, answer(2));
     let flags = ["program", "check", "--task", "9", "--reply-timeout", "120", "--"];
-    let built_in = say(&[&flags[..], &three.command()].concat()).exits(0).out;
     let own = say(&[&flags[..], &three.command(), &["--"], &two.command()].concat()).exits(0).out;
-    assert!(built_in.contains("With the built-in two-phase commit"), "{built_in}");
     assert!(
         !own.contains("With the built-in") && own.matches(" messages and ").count() >= 2,
         "{own}"
