@@ -1,9 +1,11 @@
 // The Lab's view for Python and JavaScript programs.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { markedLines, source } from './editor.mjs';
 import { eventually } from './patience.mjs';
 import { button, stage } from './play.mjs';
+import { DIST } from './suite.mjs';
 
 /** @typedef {import('playwright-core').Page} Page */
 
@@ -17,15 +19,13 @@ export const check = (page) => page.getByRole('region', { name: 'Check', exact: 
 export const variables = (page) => page.getByRole('group', { name: 'Variables' });
 
 /**
- * Returns the JavaScript starter or model answer of a task.
+ * Returns the JavaScript starter or model answer of a task, from the built site.
  * @param {number} number
  * @param {'starter' | 'answer'} kind
  */
 export function taskSource(number, kind) {
-  /** @param {string} name */
-  const read = (name) => readFileSync(new URL(`../../../program/tasks/${name}`, import.meta.url), 'utf8');
-  const [, stem] = new RegExp(`^${kind} = "(.+)"`, 'm').exec(read(`${String(number).padStart(2, '0')}.toml`)) ?? [];
-  return read(`${stem}.mjs`);
+  const task = JSON.parse(readFileSync(join(DIST, `learn/programs/${number}.json`), 'utf8'));
+  return task[kind].javascript;
 }
 
 /**
