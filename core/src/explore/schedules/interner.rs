@@ -1,7 +1,10 @@
 //! Interning: assigns consecutive ids to values, so that a small id can replace a large value.
 
 use alloc::vec::Vec;
-use core::hash::{Hash, Hasher};
+use core::hash::{BuildHasher, Hash};
+
+use hashbrown::HashTable;
+use rustc_hash::FxBuildHasher;
 
 use crate::num::{bounded, low_half};
 
@@ -9,14 +12,15 @@ use crate::num::{bounded, low_half};
 #[derive(Clone)]
 pub(in crate::explore) struct Interner<T> {
     values: Vec<T>,
+    /// The hash of each value, so that growing the table does not hash them again.
     hashes: Vec<u32>,
-    /// An open-addressing table. Each slot holds an id plus one, or 0 if it is empty.
-    slots: Vec<u32>,
+    /// The ids. An `IndexSet` would take twice the memory for these and the hashes.
+    table: HashTable<u32>,
 }
 
 impl<T: Eq + Hash> Interner<T> {
     pub(in crate::explore) fn new() -> Self {
-        Self { values: Vec::new(), hashes: Vec::new(), slots: alloc::vec![0; 16] }
+        Self { values: Vec::new(), hashes: Vec::new(), table: HashTable::new() }
     }
 
     /// Creates a set in which `first` has the id 0.
@@ -28,36 +32,23 @@ impl<T: Eq + Hash> Interner<T> {
 
     /// Returns the id of a value, or `None` if it has not been interned.
     pub(in crate::explore) fn find(&self, value: &T) -> Option<u32> {
-        self.lookup(value, hash(value)).ok()
+        self.lookup(value, hash(value))
     }
 
-    /// Returns the id of a value, or else the empty slot for it.
-    fn lookup(&self, value: &T, hash: u32) -> Result<u32, usize> {
-        let mut slot = hash as usize & (self.slots.len() - 1);
-        while let Some(place) = self.slots[slot].checked_sub(1) {
-            let index = place as usize;
-            if self.hashes[index] == hash && self.values[index] == *value {
-                return Ok(place);
-            }
-            slot = (slot + 1) & (self.slots.len() - 1);
-        }
-        Err(slot)
+    fn lookup(&self, value: &T, hash: u32) -> Option<u32> {
+        self.table.find(widened(hash), |id| self.value(*id) == value).copied()
     }
 
     /// Returns the id of a value, interning it if necessary.
     pub(in crate::explore) fn number(&mut self, value: T) -> u32 {
         let hash = hash(&value);
-        let slot = match self.lookup(&value, hash) {
-            Ok(number) => return number,
-            Err(slot) => slot,
-        };
+        if let Some(number) = self.lookup(&value, hash) {
+            return number;
+        }
         let number = bounded(self.values.len());
-        self.slots[slot] = number + 1;
         self.values.push(value);
         self.hashes.push(hash);
-        if self.values.len() * 2 > self.slots.len() {
-            self.grow();
-        }
+        self.table.insert_unique(widened(hash), number, |id| widened(self.hashes[*id as usize]));
         number
     }
 
@@ -83,19 +74,7 @@ impl<T: Eq + Hash> Interner<T> {
     /// Returns the approximate memory use in bytes, excluding the values' own allocations.
     pub(in crate::explore) fn bytes(&self) -> u64 {
         let each = self.values.capacity() * size_of::<T>();
-        (each + (self.hashes.capacity() + self.slots.capacity()) * size_of::<u32>()) as u64
-    }
-
-    fn grow(&mut self) {
-        let mask = self.slots.len() * 2 - 1;
-        self.slots = alloc::vec![0; mask + 1];
-        for (number, hash) in (1..).zip(&self.hashes) {
-            let mut slot = *hash as usize & mask;
-            while self.slots[slot] != 0 {
-                slot = (slot + 1) & mask;
-            }
-            self.slots[slot] = number;
-        }
+        (each + self.hashes.capacity() * size_of::<u32>() + self.table.allocation_size()) as u64
     }
 }
 
@@ -132,60 +111,13 @@ impl Memo {
     }
 }
 
-/// Computes a platform-independent hash. Lengths are widened; all other values have a fixed width.
 fn hash<T: Hash>(value: &T) -> u32 {
-    let mut hasher = Mixer(0);
-    value.hash(&mut hasher);
-    let hash = hasher.finish();
-    low_half(hash ^ (hash >> 32))
+    low_half(FxBuildHasher.hash_one(value))
 }
 
-/// A word-at-a-time multiplicative hash, like rustc's.
-struct Mixer(u64);
-
-impl Mixer {
-    const fn mix(&mut self, word: u64) {
-        self.0 = (self.0.rotate_left(5) ^ word).wrapping_mul(0x517c_c1b7_2722_0a95);
-    }
-}
-
-impl Hasher for Mixer {
-    fn finish(&self) -> u64 {
-        let mixed = (self.0 ^ (self.0 >> 32)).wrapping_mul(0x9e37_79b9_7f4a_7c15);
-        mixed ^ (mixed >> 29)
-    }
-
-    fn write(&mut self, bytes: &[u8]) {
-        for chunk in bytes.chunks(8) {
-            let mut word = [0; 8];
-            word[..chunk.len()].copy_from_slice(chunk);
-            self.mix(u64::from_le_bytes(word));
-        }
-    }
-
-    fn write_u8(&mut self, number: u8) {
-        self.mix(u64::from(number));
-    }
-
-    fn write_u16(&mut self, number: u16) {
-        self.mix(u64::from(number));
-    }
-
-    fn write_u32(&mut self, number: u32) {
-        self.mix(u64::from(number));
-    }
-
-    fn write_u64(&mut self, number: u64) {
-        self.mix(number);
-    }
-
-    fn write_usize(&mut self, number: usize) {
-        self.mix(number as u64);
-    }
-
-    fn write_isize(&mut self, number: isize) {
-        self.mix(number.cast_unsigned() as u64);
-    }
+/// Fills both halves of a hash, because the table reads its lowest and its highest bits.
+fn widened(hash: u32) -> u64 {
+    u64::from(hash) << 32 | u64::from(hash)
 }
 
 #[cfg(test)]
