@@ -9,6 +9,11 @@ mod motion;
 mod page;
 mod transport;
 
+#[allow(deprecated, unused_imports, reason = "the imports of the released paths are the test")]
+#[rustfmt::skip]
+#[path = "../compatibility/fe747e2b/api/applications.rs"]
+mod paths_fe747e2b;
+
 use wasm_bindgen_test::wasm_bindgen_test_configure;
 
 wasm_bindgen_test_configure!(run_in_browser);

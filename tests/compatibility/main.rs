@@ -5,6 +5,8 @@
 mod cli;
 mod fixtures;
 mod saved_data;
+#[allow(dead_code, reason = "the generated clients are compiled but never run")]
+mod source;
 mod subset;
 
 #[allow(deprecated, clippy::pedantic, reason = "frozen client program")]
@@ -16,3 +18,8 @@ mod client_88da739;
 #[rustfmt::skip]
 #[path = "e5ffda5/client.rs"]
 mod client_e5ffda5;
+
+#[allow(warnings, clippy::all, clippy::pedantic, clippy::nursery, reason = "generated client")]
+#[rustfmt::skip]
+#[path = "fe747e2b/api/libraries.rs"]
+mod api_fe747e2b;

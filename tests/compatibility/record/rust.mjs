@@ -1,0 +1,118 @@
+// Writes the Rust client of a release from rustdoc's JSON. Usage: node rust.mjs DOC_DIRECTORY FIXTURES
+// docs/compatibility.md has the command that writes the JSON.
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import process from 'node:process';
+import { Api } from './rust/api.mjs';
+import { Checks } from './rust/checks.mjs';
+import { Printer } from './rust/syntax.mjs';
+
+/** @typedef {import('./rust/api.mjs').Export} Export */
+/** @typedef {import('./rust/api.mjs').Json} Json */
+
+/** The crates whose items are frozen. */
+const LIBRARIES = ['checker', 'lab', 'workflow', 'core', 'saga', 'program', 'learn'];
+/** The crates of the site, which promise only their paths. */
+const APPLICATIONS = ['worker', 'web'];
+/** The CLI's feature that enables `reference-model` in the core. */
+const IF_FEATURE = '#[cfg(feature = "stateright")] ';
+const WIDTH = 130;
+
+const [directory, fixtures] = process.argv.slice(2).map((path) => resolve(path));
+const crateName = (/** @type {string} */ name) => `coordinator_${name}`;
+const api = new Api(directory, [...LIBRARIES, ...APPLICATIONS].map(crateName));
+const lastSegment = (/** @type {string} */ path) => path.slice(path.lastIndexOf(':') + 1);
+
+/**
+ * Returns `use` declarations for the paths, one for each module.
+ * @param {string[]} paths
+ * @param {string} suffix The text after each name.
+ */
+function imports(paths, suffix) {
+  /** @type {Map<string, string[]>} */
+  const modules = new Map();
+  for (const path of [...new Set(paths)].sort()) {
+    const module = path.slice(0, path.lastIndexOf('::'));
+    modules.set(module, [...(modules.get(module) ?? []), lastSegment(path) + suffix]);
+  }
+  const line = new RegExp(`.{1,${WIDTH}}$|(.{1,${WIDTH}},) `, 'g');
+  const wrap = (/** @type {string} */ text) => text.replace(line, (all, head) => (head ? `${head}\n    ` : all));
+  return [...modules].map(([module, names]) => wrap(`use ${module}::${names.length > 1 ? `{${names.join(', ')}}` : names[0]};`));
+}
+
+/**
+ * Imports every path, without bringing a name into scope.
+ * @param {Export[]} all
+ */
+function pathChecks(all) {
+  const paths = (/** @type {boolean} */ optional) => imports(all.filter((it) => it.optional === optional).map(({ path }) => path), ' as _');
+  return [...paths(false), ...paths(true).map((line) => IF_FEATURE + line)];
+}
+
+/**
+ * Checks each item that a library defines, followed by its `impl` blocks.
+ * @param {Json} owner
+ * @param {Export[]} all
+ */
+function itemChecks(owner, all) {
+  const checks = new Checks(new Printer(api, owner));
+  /** @type {Set<Json>} */
+  const blocks = new Set(Object.values(owner.index).filter((item) => item.inner.impl && item.crate_id === 0));
+  for (const { path, item } of all.filter((it) => it.owner === owner)) {
+    if (!item) continue;
+    checks.item(path, item);
+    if (api.preferred(item)?.path !== path) continue;
+    const own = [...blocks].filter((block) => block.inner.impl.for.resolved_path?.id === item.id);
+    for (const block of own) blocks.delete(block);
+    checks.impls(path, own);
+  }
+  for (const block of blocks) checks.impls(block.inner.impl.for.resolved_path?.path ?? owner.name, [block]);
+  return checks;
+}
+
+/**
+ * Returns the client of a library. Types whose names are unique in the file are imported, and other paths are written in full.
+ * @param {string} name
+ */
+function library(name) {
+  const all = api.exports(name);
+  const { statements, skipped } = itemChecks(/** @type {Json} */ (api.crates.get(name)), all);
+  const optional = new Set(all.filter((it) => it.optional).map(({ path }) => path));
+  const pathsIn = (/** @type {string} */ text) => [...text.matchAll(/«(.*?)»/g)].map(([, path]) => path);
+  const used = [...new Set(statements.flatMap(({ text }) => pathsIn(text)))];
+  const isUnique = (/** @type {string} */ path) => used.every((other) => other === path || lastSegment(other) !== lastSegment(path));
+  const short = new Set(used.filter((path) => /^[A-Z].*[a-z]/.test(lastSegment(path)) && !optional.has(path) && isUnique(path)));
+  const lines = statements.map(({ text, optional: isOptional }) => {
+    const attribute = isOptional || pathsIn(text).some((path) => optional.has(path)) ? IF_FEATURE : '';
+    return attribute + text.replace(/«(.*?)»/g, (_, path) => (short.has(path) ? lastSegment(path) : path));
+  });
+  const notes = [...new Set(skipped)].map((reason) => `// Not checked: ${reason}`);
+  for (const note of notes) process.stderr.write(`${name}: ${note.slice(3)}\n`);
+  const others = all.filter(({ path }) => !short.has(path));
+  return [notes, ['use crate::source::*;', ...imports([...short], '')], pathChecks(others), lines];
+}
+
+/**
+ * Returns the client of an application. It leaves out the hidden items that Yew derives for the properties of a component.
+ * @param {string} name
+ */
+function application(name) {
+  const all = api.exports(name);
+  const hidden = all.filter(({ item }) => JSON.stringify(item?.attrs ?? []).includes('#[doc(hidden)]')).map(({ path }) => `${path}::`);
+  return pathChecks(all.filter(({ path }) => !hidden.some((prefix) => `${path}::`.startsWith(prefix))));
+}
+
+/**
+ * @param {string} name
+ * @param {string[][]} sections
+ */
+function save(name, sections) {
+  const header = `// @generated by record/rust.mjs from the release ${basename(fixtures)}. Frozen: do not edit. See docs/compatibility.md.`;
+  const text = [[header], ...sections].filter((lines) => lines.length > 0).map((lines) => lines.join('\n')).join('\n\n');
+  writeFileSync(join(fixtures, 'api', `${name}.rs`), `${text}\n`);
+}
+
+mkdirSync(join(fixtures, 'api'), { recursive: true });
+for (const name of LIBRARIES) save(name, library(crateName(name)));
+save('libraries', [LIBRARIES.map((name) => `#[path = "${name}.rs"] mod ${crateName(name)}_client;`)]);
+save('applications', APPLICATIONS.map((name) => application(crateName(name))));
