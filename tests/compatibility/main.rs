@@ -4,6 +4,7 @@
 
 mod cli;
 mod fixtures;
+mod kits;
 mod saved_data;
 #[allow(dead_code, reason = "the generated clients are compiled but never run")]
 mod source;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use coordinator_core::{
     scenario::{Link, Scenario},
-    simulate::simulate,
+    simulate::{is_recorded, simulate},
 };
 use coordinator_learn::{
     progress::{Change, Record},
@@ -14,7 +14,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use crate::{
-    fixtures::{RELEASES, Release, parse},
+    fixtures::{E5FFDA5, FE747E2B, RELEASES, Release, parse},
     subset::missing,
 };
 
@@ -77,40 +77,47 @@ fn links_files_and_library_names_open_the_same_runs() {
 
 #[test]
 fn shared_links_keep_their_run_position_and_notes() {
-    for release in RELEASES {
-        let (links, lecture) = (site(&release).links, lecture(&release));
-        assert_eq!(
-            missing(&parse(&release.text("lecture.json")), &parse(&lecture.to_json())),
-            None
-        );
-        let play = run_in(&links["play"]);
-        assert_eq!((play.cursor, play.check), (Some(9), Some(simulate(&lecture).digest())));
-        assert_eq!(play.scenario, lecture);
-        assert_eq!(run_in(&links["embed"]).scenario, lecture);
+    let (links, lecture) = (site(&E5FFDA5).links, lecture(&E5FFDA5));
+    assert_eq!(missing(&parse(&E5FFDA5.text("lecture.json")), &parse(&lecture.to_json())), None);
+    let play = run_in(&links["play"]);
+    assert_eq!((play.cursor, play.check), (Some(9), Some(simulate(&lecture).digest())));
+    assert_eq!(play.scenario, lecture);
+    assert_eq!(run_in(&links["embed"]).scenario, lecture);
+}
+
+#[test]
+fn shared_links_keep_their_recording_or_workflow_model() {
+    let links = site(&FE747E2B).links;
+    let [recording, saga] = ["recording", "saga"].map(|name| run_in(&links[name]));
+    for link in [&recording, &saga] {
+        assert_eq!(Some(simulate(&link.scenario).digest()), link.check);
     }
+    assert!(is_recorded(&recording.scenario));
+    assert!(saga.scenario.program.as_ref().is_some_and(|it| it.workflow().is_some()));
 }
 
 #[test]
 fn a_task_link_keeps_its_run_goal_faults_and_text() {
-    for release in RELEASES {
+    for (release, run) in [(E5FFDA5, lecture(&E5FFDA5)), (FE747E2B, run_in("2pc-commit").scenario)]
+    {
         let links = site(&release).links;
         let code = links["task"].rsplit(['#', '/']).next().expect("the link has a code");
         let task = TaskLink::parse(code).expect("the link opens");
         assert_eq!((&*task.goal, &*task.text), ("down(p1)", "Stop p1 & explain “why”."));
         assert_eq!(task.may, ["crash"]);
-        assert_eq!(task.block().expect("the task is valid").1, lecture(&release));
+        assert_eq!(task.block().expect("the task is valid").1, run);
     }
 }
 
 #[test]
-fn progress_keeps_every_exercise_and_card() {
+fn progress_keeps_every_exercise_card_answer_and_program() {
     for release in RELEASES {
         let local = site(&release).local;
         for text in [&release.text("coordinator-progress.json"), &local["coordinator-learn"]] {
             let record = Record::parse(text).expect("the progress opens");
             assert_eq!(missing(&parse(text), &parse(&record.text())), None);
         }
-        let undo = &local["coordinator-learn-change"];
-        assert_eq!(missing(&parse(undo), &json!(parse::<Change>(undo))), None);
     }
+    let undo = &site(&E5FFDA5).local["coordinator-learn-change"];
+    assert_eq!(missing(&parse(undo), &json!(parse::<Change>(undo))), None);
 }

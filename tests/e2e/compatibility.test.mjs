@@ -5,8 +5,10 @@ import { join } from 'node:path';
 import { test as nodeTest } from 'node:test';
 import { exercises } from '../compatibility/exercises.mjs';
 import { source } from './harness/editor.mjs';
+import { block } from './harness/learn.mjs';
 import { eventually } from './harness/patience.mjs';
-import { button, fragment, library } from './harness/play.mjs';
+import { button, fragment, library, stage } from './harness/play.mjs';
+import { file, restoreBackup, run, showsSource } from './harness/programs.mjs';
 import { DIST, suite } from './harness/suite.mjs';
 
 const read = (path) => readFileSync(new URL(path, import.meta.url));
@@ -14,6 +16,7 @@ const fixture = (name) => JSON.parse(read(`../compatibility/e5ffda5/${name}`));
 const { links, local, session, pages } = fixture('site.json');
 const lecture = fixture('lecture.json');
 const progress = fixture('coordinator-progress.json');
+const latest = JSON.parse(read('../compatibility/fe747e2b/site.json'));
 const versions = JSON.parse(local['coordinator-lab-versions']);
 const STILL = { reducedMotion: 'reduce' };
 
@@ -22,7 +25,15 @@ const shows = (page, text) => page.getByText(text).and(page.locator(':visible'))
 const becomes = (actual, expected) => eventually(async () => assert.deepEqual(await actual(), expected));
 const stored = (page, key) => page.evaluate((name) => localStorage.getItem(name), key);
 
-for (const release of ['88da739', 'e5ffda5']) {
+/** Fills the storage before the first page loads. */
+const restoreStorage = (page, storage) =>
+  page.addInitScript((saved) => {
+    if (location.protocol === 'about:' || localStorage.length > 0) return;
+    Object.assign(localStorage, saved.local);
+    Object.assign(sessionStorage, saved.session);
+  }, storage);
+
+for (const release of ['88da739', 'e5ffda5', 'fe747e2b']) {
   nodeTest(`the JavaScript client of ${release} runs`, async () => {
     const engine = await import('../../js/pkg/coordinator.js');
     await engine.default({ module_or_path: read('../../js/pkg/coordinator_bg.wasm') });
@@ -31,11 +42,11 @@ for (const release of ['88da739', 'e5ffda5']) {
   });
 }
 
-nodeTest('every page, exercise and interview question of e5ffda5 still exists', () => {
+nodeTest('every page, exercise and interview question still exists', () => {
   const questions = Object.keys(progress.cards).map((id) => `learn/interview/${id}.html`);
-  assert.deepEqual([...pages, ...questions].filter((path) => !existsSync(join(DIST, path))), []);
+  assert.deepEqual([...pages, ...latest.pages, ...questions].filter((path) => !existsSync(join(DIST, path))), []);
   const current = exercises(DIST);
-  assert.deepEqual(progress.solved.filter((id) => !current.includes(id)), []);
+  assert.deepEqual([...progress.solved, ...latest.exercises].filter((id) => !current.includes(id)), []);
 });
 
 suite('data saved by e5ffda5', (test) => {
@@ -87,11 +98,7 @@ suite('data saved by e5ffda5', (test) => {
   }, STILL);
 
   test('storage opens whole', async ({ page, url }) => {
-    await page.addInitScript((saved) => {
-      if (localStorage.length > 0) return;
-      Object.assign(localStorage, saved.local);
-      Object.assign(sessionStorage, saved.session);
-    }, { local, session });
+    await restoreStorage(page, { local, session });
 
     await page.goto(url + links.visit);
     await page.locator(`html[data-theme=${local['coordinator-theme']}]`).waitFor();
@@ -117,5 +124,80 @@ suite('data saved by e5ffda5', (test) => {
       await page.getByRole('button', { name: date }).click();
       await becomes(() => source(page), text);
     }
+  }, STILL);
+});
+
+suite('data saved by fe747e2b', (test) => {
+  const { links, sources } = latest;
+  const text = (name) => read(`../compatibility/fe747e2b/${name}`).toString();
+  const findings = (page) => page.getByRole('region', { name: 'Findings' });
+  const TASK = 'lab.html#/program/task/1/javascript';
+  const PROGRAM = 'lab.html#/program/javascript';
+
+  test('saga, recording, answer and check links open', async ({ page, url }) => {
+    await page.goto(`${url}lab.html#/saga/parallel`);
+    await findings(page).getByRole('status').getByText(/^Found/).waitFor();
+    await page.goto(url + links.saga);
+    await page.getByRole('list', { name: 'Defects' }).getByRole('button', { name: /ChargeCard|ReserveStock/, pressed: true }).waitFor();
+
+    await page.goto(url + links.recording);
+    await showsSource(page, sources[PROGRAM]);
+    await becomes(() => slider(page).inputValue(), '12');
+    await page.goto(url + links.compareRecording);
+    await becomes(() => page.locator('.stage').count(), 2);
+
+    await page.goto(url + links.answer);
+    await shows(page, 'Stop p1 & explain “why”.');
+    await page.getByRole('button', { name: /^Process p1, .*down/ }).waitFor();
+
+    await page.goto(`${url}#/check/2pc?goal=safety&unbounded`);
+    await page.getByRole('checkbox', { name: /^Any number of faults/, checked: true }).waitFor();
+  }, STILL);
+
+  test('the saga, programs and stage solutions open whole', async ({ page, url }) => {
+    await restoreStorage(page, { local: latest.local, session: latest.session });
+    // The tab was last in the saga view.
+    await page.goto(`${url}lab.html`);
+    await showsSource(page, text('sagas/shop.asl.json'));
+    await becomes(() => page.getByLabel('Failing compensations').inputValue(), '2');
+    await button(page, 'Assumptions').click();
+    await becomes(() => page.getByLabel('Role: Login').inputValue(), 'No effect');
+    await button(page, 'Files').click();
+    await button(page, 'Save as shop.asl.json').waitFor();
+    await page.getByRole('button', { name: /^keys\.saga\.yaml/ }).click();
+    await showsSource(page, text('sagas/keys.saga.yaml'));
+
+    for (const [path, source] of Object.entries(sources).filter(([path]) => !path.endsWith('saga'))) {
+      await page.goto(url + path);
+      await showsSource(page, source);
+    }
+    // The last of them is a program for the released kit, which now runs with the site's kit.
+    await run(page);
+    await stage(page).getByText(/committed/i).first().waitFor();
+    await restoreBackup(page);
+    await showsSource(page, '// An earlier program\n');
+  }, STILL);
+
+  test('answers, the task draft and the attempt open whole', async ({ page, url }) => {
+    await restoreStorage(page, { local: latest.local, session: latest.session });
+    await page.goto(`${url}learn/index.html`);
+    await page.getByRole('link', { name: /^Continue: 4\./ }).waitFor();
+    await page.goto(`${url}learn/tasks/two-phase-commit.html`);
+    await block(page, 'predict-1').scrollIntoViewIfNeeded();
+    await block(page, 'predict-1').getByText('of 4N = 12').waitFor();
+
+    await page.goto(`${url}learn/task-builder.html`);
+    await becomes(() => page.getByLabel('Instructions').inputValue(), 'Stop p1 & explain “why”.');
+    await page.goto(url + links.task);
+    await page.getByRole('button', { name: /^Process p1, .*down/ }).waitFor();
+  }, STILL);
+
+  test('exported progress brings its programs', async ({ page, url }) => {
+    await page.goto(`${url}learn/index.html`);
+    await page.getByText('Export, import or reset your progress').click();
+    await page.getByLabel('Import a file').setInputFiles(file('progress.json', text('coordinator-progress.json')));
+    await shows(page, /Imported 3 programs/);
+    await page.goto(url + TASK);
+    await showsSource(page, sources[TASK]);
   }, STILL);
 });

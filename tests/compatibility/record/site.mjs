@@ -1,135 +1,145 @@
 // Records the links, files and storage that a released site writes. Usage: node site.mjs DIST FIXTURES
-// The labels of the controls are those of e5ffda5.
+// The steps cover what fe747e2b added, and use the labels of its controls. Run cli.mjs first.
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import process from 'node:process';
 import { launch } from '../../e2e/harness/browser.mjs';
-import { button, choose, link, process as node, seek, tab } from '../../e2e/harness/play.mjs';
+import { setSource, source } from '../../e2e/harness/editor.mjs';
+import { block, live, predict } from '../../e2e/harness/learn.mjs';
+import { PATIENCE_MS, setTimeLimits } from '../../e2e/harness/patience.mjs';
+import { button, link, seek } from '../../e2e/harness/play.mjs';
+import { STILL, check, download, file, run, share, showsSource } from '../../e2e/harness/programs.mjs';
 import { serve } from '../../e2e/harness/server.mjs';
 import { exercises } from '../exercises.mjs';
 
 const [dist, fixtures] = process.argv.slice(2).map((path) => resolve(path));
 const server = await serve(dist, '/');
 const browser = await launch();
-const context = await browser.newContext({ reducedMotion: 'reduce', permissions: ['clipboard-read', 'clipboard-write'] });
-await context.addInitScript(() => delete Navigator.prototype.serviceWorker);
+const context = await browser.newContext(STILL);
+context.setDefaultTimeout(PATIENCE_MS);
+await context.addInitScript(() => Reflect.deleteProperty(Navigator.prototype, 'serviceWorker'));
+await context.addInitScript(setTimeLimits, {});
 const page = await context.newPage();
+/** @type {Record<string, string>} */
 const links = {};
+/**
+ * The text that each URL of the Lab shows in its editor, so that tests need not know how it is stored.
+ * @type {Record<string, string>}
+ */
+const sources = {};
 
-const relative = (url) => url.replace(server.url, '');
-const menu = () => button(page, 'Present and export').click();
+const read = (/** @type {string} */ name) => readFileSync(join(fixtures, name), 'utf8');
+const relative = (/** @type {string} */ url) => url.replace(server.url, '');
 
+/** @param {string} path */
 async function open(path) {
   await page.goto('about:blank');
   await page.goto(server.url + path);
   await page.waitForLoadState('networkidle');
 }
 
-async function copy(label) {
-  await page.evaluate(() => navigator.clipboard.writeText(''));
-  await button(page, label).click();
-  for (;;) {
-    const text = await page.evaluate(() => navigator.clipboard.readText());
-    if (text) return relative(text);
+/**
+ * Replaces the text in the editor, and waits until it is saved.
+ * @param {string} path The URL that opens the text again.
+ * @param {string} text A text that ends with a unique line.
+ */
+async function write(path, text) {
+  await setSource(page, text);
+  const isSaved = (/** @type {string} */ line) => Object.values(localStorage).some((value) => value.includes(line));
+  await page.waitForFunction(isSaved, text.trimEnd().split('\n').at(-1) ?? '');
+  sources[path] = text;
+}
+
+/** Leaves a solution of two stages. */
+async function stages() {
+  for (const stage of ['collect-votes', 'survive-a-participant']) {
+    const path = `lab.html#/stage/${stage}`;
+    await open(path);
+    await write(path, `${await source(page)}// Unfinished: ${stage}\n`);
   }
 }
 
-async function embed(fill) {
-  await menu();
-  await button(page, 'Embed in a page').click();
-  await fill?.();
-  await page.getByRole('dialog').getByRole('combobox', { name: 'Colours' }).selectOption('Dark');
-  const field = await page.getByRole('textbox', { name: 'For the HTML of your page' }).elementHandle();
-  await page.waitForFunction((it) => it.value.includes('theme=dark'), field);
-  const [, source] = (await field.inputValue()).match(/src="(.*?)"/);
-  await page.keyboard.press('Escape');
-  return relative(source.replaceAll('&amp;', '&'));
+/** Leaves a program in each language, a backup and a solved task, and shares a recording. */
+async function programs() {
+  await open('lab.html#/program/python');
+  await write('lab.html#/program/python', '# Draft: “naïve” 版\n');
+
+  const task = 'lab.html#/program/task/1/javascript';
+  await open(task);
+  await page.getByText('Start over, or see the model answer').click();
+  const starter = await source(page);
+  await button(page, 'Show the model answer').click();
+  await button(page, 'Check the model answer').waitFor();
+  const answer = await source(page);
+  await button(page, 'Back to my solution').click();
+  await showsSource(page, starter);
+  await write(task, `${answer}// My solution\n`);
+  await button(page, 'Check my solution').click();
+  await check(page).getByText('Solved: every check passes.').waitFor();
+
+  const own = 'lab.html#/program/javascript';
+  await open(own);
+  await write(own, '// An earlier program\n');
+  sources[own] = read('kits/javascript/main.mjs');
+  await page.getByLabel('Open a program or a recorded run').setInputFiles(file('main.mjs', sources[own]));
+  await showsSource(page, sources[own]);
+  await write(own, `${sources[own]}// My program\n`);
+  await run(page);
+  await seek(page, 12);
+  links.recording = relative(await share(page));
+  links.compareRecording = relative(await link(page, 'Compare this run').evaluate((/** @type {HTMLAnchorElement} */ it) => it.href));
 }
 
-async function play() {
-  await open('#/play/2pc-commit');
-  await menu();
-  await page.locator('input[type=file]').setInputFiles(join(fixtures, 'lecture.json'));
-  await page.waitForURL(/#\/play\/1/);
-  await seek(page, 9);
-  await tab(page, 'Notes').click();
-  links.play = await copy('Share');
-  links.embed = await embed(async () => {
-    await page.getByRole('spinbutton', { name: 'From step' }).fill('3');
-    await page.getByRole('spinbutton', { name: 'To step' }).fill('12');
-    await page.getByRole('spinbutton', { name: 'To step' }).blur();
-    await page.getByRole('dialog').getByRole('combobox').first().selectOption({ index: 2 });
-  });
-  await menu();
-  await link(page, 'Make a task of this run').click();
-  await page.getByLabel(/^Goal, /).fill('down(p1)');
+/** Leaves a task draft and an attempt at that task, and shares the attempt. */
+async function customTask() {
+  await open('learn/task-builder.html');
+  await page.getByLabel('Goal', { exact: true }).fill('down(p1)');
   await page.getByRole('checkbox', { name: 'Crash a process' }).check();
-  await page.getByLabel('What the solver reads').fill('Stop p1 & explain “why”.');
-  links.task = relative(await link(page, 'Open the task').evaluate((it) => it.href));
+  await page.getByLabel('Instructions').fill('Stop p1 & explain “why”.');
+  links.task = relative(await link(page, 'Open the task').evaluate((/** @type {HTMLAnchorElement} */ it) => it.href));
+  await open(links.task);
+  await page.getByRole('button', { name: /^Process p1, / }).press('Enter');
+  await page.getByRole('menuitem', { name: 'Crash here' }).press('Enter');
+  await page.keyboard.press('End');
+  links.answer = relative(await page.getByRole('link', { name: /^Link to your answer/ }).evaluate((/** @type {HTMLAnchorElement} */ it) => it.href));
 }
 
-async function compare() {
-  await open(`compare.html#/compare/3pc,${links.play.split('/').at(-1)},paxos-commit?faults=2&by=phase&at=3&view=diagram`);
-  await menu();
-  await page.getByRole('textbox', { name: 'Title of this comparison' }).fill('Who waits, & why? 50%');
-  await page.keyboard.press('Tab');
-  await page.keyboard.press('Escape');
-  await page.waitForURL(/title=/);
-  links.compare = await copy('Share');
-  links.embedCompare = await embed();
-  await open('compare.html#/compare/2pc-abort,3pc?runs=1000&latency=5-to-15&slow=2x10&crash=70&recover=300&loss=7');
-  links.batch = await copy('Share');
-  await open('#/check/2pc-commit?crashes=2&recoveries=1&losses=3&goal=commit&total-failure&async&step');
-  links.check = relative(page.url());
-}
-
-async function lab() {
-  const editor = page.getByRole('textbox', { name: 'Protocol', exact: true });
-  const write = async (comment) => {
-    await editor.fill(`${await editor.inputValue()}// ${comment}\n`);
-    await page.waitForFunction((it) => localStorage.getItem('coordinator-lab')?.includes(it), comment);
-    await page.waitForLoadState('networkidle');
-  };
-  await open('lab.html');
-  await write('First draft: “naïve” 版');
-  await open('lab.html');
-  await seek(page, 9);
-  links.lab = await copy('Share');
-  await open('lab.html#/stage/collect-votes');
-  await page.waitForFunction((it) => !it.value.includes('First draft'), await editor.elementHandle());
-  await write('Unfinished stage');
-}
-
-/** Answers one question, imports a record of every exercise and question, and lets the site write the result. */
+/** Answers a question in each of two tasks, and exports the progress with the programs. */
 async function progress() {
-  const questions = readdirSync(join(dist, 'learn/interview')).filter((name) => name !== 'index.html');
-  const cards = Object.fromEntries(questions.map((name, index) => [name.replace('.html', ''), { box: index % 5, seen: 20_000 + index }]));
-  await open('learn/interview/index.html');
-  for (const label of ['Ask me a question', 'Show the answer', 'I knew it']) await button(page, label).click();
-  await open(`learn/index.html#progress=${encodeURIComponent(JSON.stringify({ version: 1, solved: exercises(dist), cards }))}`);
-  await page.getByText('Carry your progress elsewhere').click();
-  const download = page.waitForEvent('download');
-  await button(page, 'Save as a file').click();
-  writeFileSync(join(fixtures, 'coordinator-progress.json'), readFileSync(await (await download).path()));
-  links.progress = await copy('Copy as a link');
+  await open('learn/tasks/two-phase-commit.html#predict-1');
+  await block(page, 'predict-1').getByRole('textbox').fill('12');
+  await page.keyboard.press('Enter');
+  await page.getByText(/^1 of \d+ done$/).first().waitFor();
+  await open('learn/tasks/saga.html');
+  await live(page);
+  await predict(page, 'predict-1');
+  await open('learn/index.html');
+  await page.getByText('Export, import or reset your progress').click();
+  writeFileSync(join(fixtures, 'coordinator-progress.json'), (await download(page, button(page, 'Save as a file'))).text);
 }
 
-/** Leaves an edit in the undo history of the tab, a second recent run, and a theme. */
-async function visit() {
-  await page.evaluate(() => sessionStorage.clear());
-  await open('#/play/3pc-commit@9');
-  await choose(page, node(page, 'p1'), 'Crash here');
-  await page.waitForURL(/#\/play\/1/);
-  links.visit = relative(page.url());
-  await page.getByRole('button', { name: /^Colours:/ }).click();
-  await page.waitForFunction(() => localStorage.getItem('coordinator-theme') !== 'system');
+/** Leaves a definition with assumptions, bounds and an earlier version, and shares a finding. The tab stays in the saga view. */
+async function saga() {
+  const pick = (/** @type {string[]} */ ...names) => page.getByLabel('Open a file').setInputFiles(names.map((name) => file(name, read(`sagas/${name}`))));
+  await open('lab.html#/saga');
+  await pick('keys.saga.yaml');
+  await showsSource(page, read('sagas/keys.saga.yaml'));
+  await pick('shop.asl.json', 'shop.asl.json.assumptions.yaml');
+  sources['lab.html#/saga'] = read('sagas/shop.asl.json');
+  await showsSource(page, sources['lab.html#/saga']);
+  await page.getByLabel('Failing compensations').selectOption('2');
+  await page.getByRole('region', { name: 'Findings' }).getByRole('status').getByText(/^Found/).waitFor();
+  await button(page, 'Share').click();
+  await page.getByText(/^Copied a link/).waitFor();
+  links.saga = relative(await page.evaluate(() => navigator.clipboard.readText()));
 }
 
 try {
-  for (const step of [play, compare, lab, progress, visit]) await step();
+  for (const step of [stages, programs, customTask, progress, saga]) await step();
   const storage = await page.evaluate(() => ({ local: { ...localStorage }, session: { ...sessionStorage } }));
-  const pages = readdirSync(dist, { recursive: true }).filter((path) => path.endsWith('.html')).sort();
-  writeFileSync(join(fixtures, 'site.json'), `${JSON.stringify({ links, ...storage, pages }, null, 2)}\n`);
+  const pages = readdirSync(dist, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.html')).sort();
+  const site = { links, sources, ...storage, pages, exercises: exercises(dist) };
+  writeFileSync(join(fixtures, 'site.json'), `${JSON.stringify(site, null, 2)}\n`);
 } finally {
   await browser.close();
   await server.close();

@@ -1,0 +1,21 @@
+# Reserve the stock and authorise the card in parallel, then ship.
+version: 1
+name: Order
+defaults: { timeout: 30s, retries: 2 }  # for every task
+cancellation: true            # the user may cancel
+steps:
+  ReserveStock:
+    service: Inventory
+    compensation: ReleaseStock  # undoes the step
+  AuthorizeCard:
+    service: Payments
+    after: []                 # waits for no other step
+    compensation: VoidAuthorization
+  ShipOrder:
+    service: Shipping
+    after: [ReserveStock, AuthorizeCard]
+    pivot: true               # cannot be undone
+    retries: forever          # until it succeeds or is refused
+  SendReceipt:                # no `after`: waits for all above
+    service: Email
+    effect: false             # leaves nothing to undo
