@@ -15,7 +15,7 @@ import { exercises } from '../exercises.mjs';
 const [dist, fixtures] = process.argv.slice(2).map((path) => resolve(path));
 const server = await serve(dist, '/');
 const browser = await launch();
-const context = await browser.newContext(STILL);
+const context = await browser.newContext({ ...STILL, reducedMotion: 'reduce' });
 context.setDefaultTimeout(PATIENCE_MS);
 await context.addInitScript(() => Reflect.deleteProperty(Navigator.prototype, 'serviceWorker'));
 await context.addInitScript(setTimeLimits, {});
