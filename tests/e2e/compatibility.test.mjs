@@ -181,8 +181,8 @@ suite('data saved by fe747e2b', (test) => {
   test('answers, the task draft and the attempt open whole', async ({ page, url }) => {
     await restoreStorage(page, { local: latest.local, session: latest.session });
     await page.goto(`${url}learn/index.html`);
-    await page.getByRole('link', { name: /^Continue: 4\./ }).waitFor();
-    await page.goto(`${url}learn/tasks/two-phase-commit.html`);
+    // Task 4 was also started, but task 1 has the latest answer.
+    await page.getByRole('link', { name: /^Continue: 1\./ }).click();
     await block(page, 'predict-1').scrollIntoViewIfNeeded();
     await block(page, 'predict-1').getByText('of 4N = 12').waitFor();
 

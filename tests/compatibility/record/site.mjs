@@ -104,15 +104,15 @@ async function customTask() {
   links.answer = relative(await page.getByRole('link', { name: /^Link to your answer/ }).evaluate((/** @type {HTMLAnchorElement} */ it) => it.href));
 }
 
-/** Answers a question in each of two tasks, and exports the progress with the programs. */
+/** Answers a question in task 4 and then in task 1, and exports the progress with the programs. */
 async function progress() {
+  await open('learn/tasks/saga.html');
+  await live(page);
+  await predict(page, 'predict-1');
   await open('learn/tasks/two-phase-commit.html#predict-1');
   await block(page, 'predict-1').getByRole('textbox').fill('12');
   await page.keyboard.press('Enter');
   await page.getByText(/^1 of \d+ done$/).first().waitFor();
-  await open('learn/tasks/saga.html');
-  await live(page);
-  await predict(page, 'predict-1');
   await open('learn/index.html');
   await page.getByText('Export, import or reset your progress').click();
   writeFileSync(join(fixtures, 'coordinator-progress.json'), (await download(page, button(page, 'Save as a file'))).text);
