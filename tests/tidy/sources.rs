@@ -24,6 +24,11 @@ impl Source {
         ["rs", "mjs", "js"].iter().any(|extension| self.is(extension))
     }
 
+    /// Returns whether the first line marks the file as the output of a program.
+    pub(crate) fn is_generated(&self) -> bool {
+        self.text.lines().next().is_some_and(|line| line.contains("@generated"))
+    }
+
     /// Whether the rules themselves stand here, which must name what they forbid.
     pub(crate) fn is_tidy(&self) -> bool {
         self.path.starts_with("tests/tidy/")
@@ -67,8 +72,8 @@ pub(crate) fn has_word(line: &str, word: &str) -> bool {
 
 /// Every text file that git knows or would take, or that lies in the tree if there is no git.
 pub(crate) fn all() -> Vec<Source> {
-    let root =
-        Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the package lies in the workspace");
+    let package = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let root = package.ancestors().nth(2).expect("the package is in the workspace's `tests`");
     let paths = listed_by_git(root).unwrap_or_else(|| found_in(root, root));
     let wanted = |path: &String| !GENERATED.iter().any(|name| path.ends_with(name));
     // Binary files and files that were deleted but not yet committed have no text.
