@@ -1,10 +1,13 @@
 //! `cargo xtask js`: the engine as a module that any page can import, with its TypeScript declarations.
+use std::fs;
+
 use anyhow::Result;
 
 use crate::environment::Environment;
 use crate::files::{self, root};
 use crate::package::copy_licences;
-use crate::process::run;
+use crate::page::wasm;
+use crate::process::{run, run_if_changed};
 use crate::toolchain::WASM;
 
 /// The module's name, which is also the prefix of the other generated files.
@@ -26,11 +29,15 @@ pub(crate) fn build(environment: &Environment) -> Result<()> {
         WASM,
     ]))?;
     let compiled = files::built().join(WASM).join("page/coordinator_js.wasm");
+    let work = wasm::work_folder("js-module")?;
+    let module = work.join(format!("{MODULE}_bg.wasm"));
     let mut bindgen = environment.command("wasm-bindgen")?;
-    bindgen.args(["--target=web", "--out-name", MODULE, "--out-dir"]).arg(&draft);
-    run(bindgen.arg(compiled))?;
-    let wasm = draft.join(format!("{MODULE}_bg.wasm"));
-    run(environment.command("wasm-opt")?.arg("-Oz").arg(&wasm).arg("--output").arg(&wasm))?;
+    bindgen.args(["--target=web", "--out-name", MODULE, "--out-dir"]).arg(&work);
+    run_if_changed(bindgen.arg(&compiled), &compiled, &module)?;
+    wasm::optimise(environment, &module, &["-Oz"], &draft)?;
+    for name in [".js", ".d.ts", "_bg.wasm.d.ts"].map(|suffix| format!("{MODULE}{suffix}")) {
+        fs::copy(work.join(&name), draft.join(name))?;
+    }
     copy_licences(&draft)?;
     files::publish(&draft, &target)?;
     environment.say(&format!("the engine for JavaScript is in {}", target.display()))

@@ -6,17 +6,17 @@ mod release;
 mod runner;
 mod scripts;
 mod split;
-mod wasm;
+pub(crate) mod wasm;
 
 use std::collections::BTreeMap;
 use std::fs;
-use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result};
 
 use crate::files::root;
-pub(crate) use release::build;
+use crate::process::hash;
+pub(crate) use release::{build, build_generators};
 
 /// Returns the folder that [`build`] writes.
 pub(crate) fn folder() -> PathBuf {
@@ -51,11 +51,4 @@ pub(crate) fn read(folder: &Path) -> Result<BTreeMap<String, Vec<u8>>> {
 /// Reads a text file of the workspace.
 fn source(path: &str) -> Result<String> {
     fs::read_to_string(root().join(path)).with_context(|| format!("cannot read {path}"))
-}
-
-/// Returns 16 hexadecimal digits that change with the content.
-fn hash(content: &impl Hash) -> String {
-    let mut hasher = DefaultHasher::new();
-    content.hash(&mut hasher);
-    format!("{:016x}", hasher.finish())
 }

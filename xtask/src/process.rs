@@ -1,12 +1,14 @@
 //! Running other programs.
-use std::fs::File;
+use std::fs::{self, File};
+use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::Path;
 use std::process::{Command, Stdio};
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result, bail, ensure};
 
 use crate::{files, setup};
 
@@ -42,11 +44,52 @@ pub(crate) fn run_quietly(command: &mut Command) -> Result<()> {
     Ok(())
 }
 
+/// Runs a tool that converts `input` to `output`, unless the same command last converted the same bytes.
+pub(crate) fn run_if_changed(command: &mut Command, input: &Path, output: &Path) -> Result<()> {
+    let bytes = fs::read(input).with_context(|| format!("cannot read {}", input.display()))?;
+    // The command's `Debug` form includes the PATH, which names the versions of the tools.
+    let key = hash(&(format!("{command:?}"), bytes));
+    let stamp = output.with_added_extension("stamp");
+    if output.exists() && fs::read_to_string(&stamp).is_ok_and(|last| last == key) {
+        return Ok(());
+    }
+    // A tool that fails or is interrupted may leave half of its output.
+    fs::write(&stamp, "")?;
+    run_quietly(command)?;
+    Ok(fs::write(stamp, key)?)
+}
+
+/// Returns 16 hexadecimal digits that change with the content.
+pub(crate) fn hash(content: &impl Hash) -> String {
+    let mut hasher = DefaultHasher::new();
+    content.hash(&mut hasher);
+    format!("{:016x}", hasher.finish())
+}
+
+/// Runs every job on one of `threads` threads, and reports all failures.
+pub(crate) fn in_parallel<T: Sync>(
+    threads: usize,
+    jobs: &[T],
+    run: impl Fn(&T) -> Result<()> + Sync,
+) -> Result<()> {
+    let next = AtomicUsize::new(0);
+    let work = || -> Vec<String> {
+        let taken = std::iter::from_fn(|| jobs.get(next.fetch_add(1, Ordering::Relaxed)));
+        taken.filter_map(|job| run(job).err()).map(|error| format!("{error:#}")).collect()
+    };
+    let errors: Vec<String> = thread::scope(|scope| {
+        let workers: Vec<_> = (0..threads).map(|_| scope.spawn(work)).collect();
+        workers.into_iter().flat_map(|it| it.join().expect("errors are returned")).collect()
+    });
+    ensure!(errors.is_empty(), "{}", errors.join("\n"));
+    Ok(())
+}
+
 /// Runs an installer with its output in the log `name`, and prints its latest line periodically.
 pub(crate) fn run_logged(command: &mut Command, name: &str) -> Result<()> {
     let shown = shown(command);
     let folder = files::cache()?.join("log");
-    std::fs::create_dir_all(&folder)?;
+    fs::create_dir_all(&folder)?;
     let path = folder.join(format!("{name}.txt"));
     let log = File::create(&path).with_context(|| format!("cannot write {}", path.display()))?;
     command.stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log);
@@ -75,7 +118,7 @@ fn with_progress<T>(name: &str, log: &Path, work: impl FnOnce() -> T) -> T {
 }
 
 fn tail(path: &Path) -> String {
-    let text = std::fs::read(path).unwrap_or_default();
+    let text = fs::read(path).unwrap_or_default();
     let text = String::from_utf8_lossy(&text);
     let lines: Vec<&str> = text.lines().collect();
     lines[lines.len().saturating_sub(LINES_SHOWN)..].join("\n")
@@ -84,4 +127,42 @@ fn tail(path: &Path) -> String {
 fn shown(command: &Command) -> String {
     let words = std::iter::once(command.get_program()).chain(command.get_args());
     words.map(|word| word.to_string_lossy()).collect::<Vec<_>>().join(" ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[cfg(unix)]
+    #[test]
+    fn a_tool_runs_again_unless_its_output_is_current() {
+        let folder = files::draft_of(&files::built().join("xtask/tests/changed")).unwrap();
+        let (input, output, ran) = (folder.join("in"), folder.join("out"), folder.join("ran"));
+        let runs = |text: &str, script: &str| {
+            fs::write(&input, text).unwrap();
+            let mut command = Command::new("sh");
+            command.current_dir(&folder).args(["-c", &format!("touch ran; cp in out; {script}")]);
+            assert_eq!(run_if_changed(&mut command, &input, &output).is_ok(), script != "false");
+            fs::remove_file(&ran).is_ok()
+        };
+        assert!(runs("a", "true") && !runs("a", "true"));
+        assert!(runs("b", "true"), "another input");
+        assert!(runs("b", ":") && runs("b", "true"), "another command, and the first again");
+        assert!(runs("c", "false") && runs("b", "true"), "a failure overwrote the output");
+        fs::remove_file(&output).unwrap();
+        assert!(runs("b", "true"), "the output is missing");
+    }
+
+    #[test]
+    fn a_failed_job_does_not_stop_the_others() {
+        let sum = AtomicUsize::new(0);
+        let result = in_parallel(2, &[1, 2, 4, 8], |job| {
+            sum.fetch_add(*job, Ordering::Relaxed);
+            ensure!(*job > 2, "job {job}");
+            Ok(())
+        });
+        let error = result.unwrap_err().to_string();
+        assert!(error.contains("job 1") && error.contains("job 2"), "{error}");
+        assert_eq!(sum.into_inner(), 15);
+    }
 }

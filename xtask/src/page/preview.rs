@@ -10,7 +10,7 @@ use super::html::{self, POLICY, Pages};
 use super::{editor, runner, source, wasm};
 use crate::environment::Environment;
 use crate::files::{self, built};
-use crate::process::run;
+use crate::process::{in_parallel, run};
 
 const PROFILE: &str = "preview";
 const PACKAGES: [&str; 3] = ["coordinator-web", "coordinator-worker", runner::PACKAGE];
@@ -28,7 +28,8 @@ pub(crate) fn build(environment: &Environment) -> Result<PathBuf> {
         generator.join().expect("errors are returned")
     })?;
     environment.say("[2/3] generating JavaScript bindings")?;
-    wasm::in_parallel(&[&MODULES[..], &[runner::MODULE]].concat(), |name| {
+    let cores = thread::available_parallelism()?.get();
+    in_parallel(cores, &[&MODULES[..], &[runner::MODULE]].concat(), |name| {
         run(&mut wasm::bindgen(environment, &wasm::compiled(PROFILE, name), &draft)?)
     })?;
     environment.say("[3/3] writing the pages")?;

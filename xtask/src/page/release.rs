@@ -5,6 +5,7 @@
 use std::fs;
 use std::path::Path;
 use std::process::Command;
+use std::thread;
 
 use anyhow::{Context, Result};
 use base64::prelude::{BASE64_STANDARD, Engine};
@@ -15,7 +16,7 @@ use super::split::Chunks;
 use super::{editor, folder, hash, read, runner, source, wasm};
 use crate::environment::Environment;
 use crate::files::{self, built, root};
-use crate::process::{output_of, run, run_quietly};
+use crate::process::{in_parallel, output_of, run, run_if_changed};
 use crate::test::SECOND_ENGINE;
 
 /// Flags of `wasm-opt`. Less inlining and a sorted order make the result compress better.
@@ -44,26 +45,38 @@ pub(crate) fn build(environment: &Environment) -> Result<()> {
 }
 
 fn compile(environment: &Environment) -> Result<()> {
-    // The same features as the tests use, so that `cargo xtask test` compiles nothing twice.
-    let mut generators = environment.own("cargo")?;
-    generators.args(["build", "--locked", "--workspace", SECOND_ENGINE]);
-    run(generators.args(["--bin=coordinator-site", "--bin=coordinator-prerender"]))?;
-    let builds =
-        [("page", &["coordinator-web"][..]), ("worker", &["coordinator-worker", runner::PACKAGE])];
-    wasm::in_parallel(&builds, |(profile, packages)| {
+    let compile = |profile, packages: &[&str]| {
         // `web/build.rs` reads the variable.
         run(wasm::compile(environment, profile, packages)?.env("COORDINATOR_IN_PARTS", "1"))
-    })
+    };
+    let builds: [&(dyn Fn() -> Result<()> + Sync); 3] = [
+        &|| compile("page", &["coordinator-web"]),
+        &|| compile("worker", &["coordinator-worker", runner::PACKAGE]),
+        &|| build_generators(environment, &["coordinator-site", "coordinator-prerender"]),
+    ];
+    in_parallel(builds.len(), &builds, |build| build())
 }
 
-/// Writes the WebAssembly, the scripts and the style sheet.
+/// Compiles native binaries with the same features as the tests, so that `cargo xtask test` compiles nothing twice.
+pub(crate) fn build_generators(environment: &Environment, names: &[&str]) -> Result<()> {
+    let mut command = environment.own("cargo")?;
+    command.args(["build", "--locked", "--workspace", SECOND_ENGINE]);
+    run(command.args(names.iter().map(|name| format!("--bin={name}"))))
+}
+
+/// Writes the WebAssembly, the scripts and the style sheet. Only modules that have changed are processed again.
 fn write_modules(environment: &Environment, site: &Path) -> Result<Chunks> {
-    let (work, assets) = (files::draft_of(&built().join("modules"))?, site.join("assets"));
+    let (work, assets) = (wasm::work_folder("modules")?, site.join("assets"));
     let chunks = Chunks::split(environment, &wasm::compiled("page", "app"), &work)?;
+    let bindgen = |name: &str, module: &Path, flags: &[&str]| {
+        let mut command = wasm::bindgen(environment, module, &work)?;
+        run_if_changed(command.args(flags), module, &work.join(format!("{name}_bg.wasm")))
+    };
     // The chunks import the main module's function table.
-    run(wasm::bindgen(environment, &work.join("app.wasm"), &work)?.arg("--keep-lld-exports"))?;
+    bindgen("app", &work.join("app.wasm"), &["--keep-lld-exports"])?;
+    bindgen(runner::MODULE, &wasm::compiled("worker", runner::MODULE), &[])?;
     for (profile, name) in [("page", "embed"), ("worker", "worker")] {
-        run(&mut wasm::bindgen(environment, &wasm::compiled(profile, name), &work)?)?;
+        bindgen(name, &wasm::compiled(profile, name), &[])?;
         wasm::write_loader(name, &work)?;
     }
 
@@ -74,7 +87,6 @@ fn write_modules(environment: &Environment, site: &Path) -> Result<Chunks> {
     command.arg(format!("style={}", work.join("style.css").display()));
     run(command.args(entries).arg("--format=esm"))?;
     editor::write(environment, &assets)?;
-    run(&mut wasm::bindgen(environment, &wasm::compiled("worker", runner::MODULE), &work)?)?;
     runner::write(environment, &work, site)?;
     // A run that is saved as one HTML file includes `embed.js`.
     let entries = ["worker_loader.js", "embed_loader.js", "embed.js"];
@@ -91,11 +103,13 @@ fn write_modules(environment: &Environment, site: &Path) -> Result<Chunks> {
     let for_first_load = [FOR_SIZE, &["--converge"]].concat();
     modules.push(("app_bg.wasm", &assets, &for_first_load));
     modules.extend(chunks.all().map(|name| (name, &*assets, FOR_SIZE)));
-    wasm::in_parallel(&modules, |(name, folder, flags)| {
-        let mut command = environment.command("wasm-opt")?;
-        command.args(*flags).arg("--strip-debug").arg(work.join(name));
-        // It warns about the label names in each chunk, which it strips anyway.
-        run_quietly(command.arg("--output").arg(folder.join(name)))
+    in_parallel(thread::available_parallelism()?.get(), &modules, |(name, folder, flags)| {
+        wasm::optimise(
+            environment,
+            &work.join(name),
+            &[flags, &["--strip-debug"][..]].concat(),
+            folder,
+        )
     })?;
     Ok(chunks)
 }

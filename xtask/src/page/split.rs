@@ -5,7 +5,7 @@ use std::path::Path;
 use anyhow::{Result, ensure};
 
 use crate::environment::Environment;
-use crate::process::run;
+use crate::process::run_if_changed;
 
 /// The chunks of the application.
 pub(super) struct Chunks {
@@ -18,7 +18,8 @@ impl Chunks {
     /// wasm-bindgen removes, so it has to run first.
     pub(super) fn split(environment: &Environment, module: &Path, folder: &Path) -> Result<Self> {
         let mut command = environment.command("wasm-split-cli")?;
-        run(command.arg(module).arg(folder).args(["--out-name", "app"]))?;
+        command.arg(module).arg(folder).args(["--out-name", "app"]);
+        run_if_changed(&mut command, module, &folder.join("app.wasm"))?;
         Ok(Self { loader: fs::read_to_string(folder.join("__wasm_split.js"))? })
     }
 

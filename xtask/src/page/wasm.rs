@@ -2,12 +2,12 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::thread;
 
 use anyhow::Result;
 
 use crate::environment::Environment;
 use crate::files::built;
+use crate::process::run_if_changed;
 use crate::toolchain::WASM;
 
 /// Returns the command that compiles the binaries of some packages for the browser.
@@ -40,15 +40,24 @@ pub(super) fn write_loader(name: &str, folder: &Path) -> Result<()> {
     Ok(fs::write(folder.join(format!("{name}_loader.js")), script)?)
 }
 
-/// Runs a single-threaded tool on several modules at once.
-pub(super) fn in_parallel<T: Sync>(
-    modules: &[T],
-    tool: impl Fn(&T) -> Result<()> + Sync,
+/// Optimises a module with `wasm-opt` and copies the result into a folder. The result is cached beside the module.
+pub(crate) fn optimise(
+    environment: &Environment,
+    module: &Path,
+    flags: &[&str],
+    folder: &Path,
 ) -> Result<()> {
-    modules.chunks(thread::available_parallelism()?.get()).try_for_each(|batch| {
-        thread::scope(|scope| {
-            let jobs: Vec<_> = batch.iter().map(|module| scope.spawn(|| tool(module))).collect();
-            jobs.into_iter().try_for_each(|job| job.join().expect("errors are returned"))
-        })
-    })
+    let optimised = module.with_added_extension("optimised");
+    let mut command = environment.command("wasm-opt")?;
+    command.args(flags).arg(module).arg("--output").arg(&optimised);
+    run_if_changed(&mut command, module, &optimised)?;
+    fs::copy(optimised, folder.join(module.file_name().expect("a module is a file")))?;
+    Ok(())
+}
+
+/// Returns a folder for intermediate files, which later builds reuse.
+pub(crate) fn work_folder(name: &str) -> Result<PathBuf> {
+    let folder = built().join(name);
+    fs::create_dir_all(&folder)?;
+    Ok(folder)
 }
