@@ -1,8 +1,12 @@
 //! `cargo xtask test`: runs every check, with independent ones in parallel.
+mod changed;
+mod native;
 mod steps;
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::process::ExitCode;
+use std::sync::LazyLock;
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -24,8 +28,16 @@ struct Step {
     lane: Lane,
     /// The prerequisite steps. This step does not run if one of them fails.
     after: &'static [&'static str],
-    run: fn(&Environment) -> Result<Verdict>,
+    run: Run,
 }
+
+type Run = fn(&Environment, &Parts) -> Result<Verdict>;
+
+/// The parts of a step to run, or `None` for all of it. `test/changed.txt` describes their syntax.
+type Parts = Option<BTreeSet<String>>;
+
+/// The steps to run, by name.
+type Selection = BTreeMap<&'static str, Parts>;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Needs {
@@ -87,19 +99,24 @@ struct Done {
     took: Duration,
 }
 
-/// Runs the named steps, or all of them. A failure skips only the steps that depend on it.
-pub(crate) fn test(names: &[&str]) -> Result<ExitCode> {
-    let steps = chosen(names)?;
+/// Runs the steps that the arguments select. A failure skips only the steps that depend on it.
+pub(crate) fn test(words: &[&str]) -> Result<ExitCode> {
+    let selection = chosen(words)?;
+    let steps: Vec<_> = STEPS.into_iter().filter(|it| selection.contains_key(it.name)).collect();
     let start = Instant::now();
     let purposes: Vec<_> = steps.iter().filter_map(|step| step.needs.purpose()).collect();
-    let (environment, unready) = set_up(&purposes);
-    let unready = unready.as_slice();
-    // One alone is watched.
-    let run = if steps.len() == 1 { run_in_sight } else { run_logged };
+    // The steps that need only Cargo do not wait for the set-up.
+    let (plain, set_up) = (Environment::plain(), LazyLock::new(|| set_up(&purposes)));
+    let lacks = |purpose| set_up.1.contains(&purpose);
+    let runner = if steps.len() == 1 { run_in_sight } else { run_logged };
+    let run = |step: &Step| {
+        let environment = if step.needs == Needs::Cargo { &plain } else { &set_up.0 };
+        runner(step, environment, &selection[step.name])
+    };
     let mut done = thread::scope(|scope| {
         let lanes = LANES.map(|lane| {
-            let (steps, environment) = (of(lane, &steps), &environment);
-            scope.spawn(move || run_lane(&steps, unready, |step| run(step, environment)))
+            let steps = of(lane, &steps);
+            scope.spawn(move || run_lane(&steps, lacks, run))
         });
         let joined = lanes.into_iter().map(|lane| lane.join().expect("a step returns its failure"));
         joined.flatten().collect::<Vec<_>>()
@@ -113,9 +130,6 @@ pub(crate) fn test(names: &[&str]) -> Result<ExitCode> {
 
 /// Runs the set-up. Returns the environment and the purposes whose tools are still missing.
 fn set_up(purposes: &[Purpose]) -> (Environment, Vec<Purpose>) {
-    if purposes.is_empty() {
-        return (Environment::plain(), Vec::new());
-    }
     match setup::set_up_all(purposes) {
         Ok(environment) => return (environment, Vec::new()),
         Err(error) => eprintln!("\nerror: {error:#}\n"),
@@ -126,25 +140,39 @@ fn set_up(purposes: &[Purpose]) -> (Environment, Vec<Purpose>) {
     }
 }
 
-fn chosen(names: &[&str]) -> Result<Vec<Step>> {
+/// Parses `--changed [REVISION]`, or the names of steps. No name selects every step.
+fn chosen(names: &[&str]) -> Result<Selection> {
+    match names {
+        ["--changed"] => return changed::select(None),
+        ["--changed", revision] => return changed::select(Some(revision)),
+        _ if names.contains(&"--changed") => {
+            bail!("--changed takes one revision at most, and no steps")
+        }
+        _ => {}
+    }
     let known = STEPS.map(|step| step.name);
     if let Some(unknown) = names.iter().find(|name| !known.contains(name)) {
         bail!("`{unknown}` is not a step; the steps are: {}", known.join(" "));
     }
-    Ok(STEPS.into_iter().filter(|it| names.is_empty() || names.contains(&it.name)).collect())
+    let chosen = known.into_iter().filter(|name| names.is_empty() || names.contains(name));
+    Ok(chosen.map(|name| (name, None)).collect())
 }
 
 fn of(lane: Lane, steps: &[Step]) -> Vec<Step> {
     steps.iter().copied().filter(|step| step.lane == lane).collect()
 }
 
-/// Runs steps in order, except those whose purpose is `unready` or whose prerequisite failed.
-fn run_lane(steps: &[Step], unready: &[Purpose], run: impl Fn(&Step) -> Outcome) -> Vec<Done> {
+/// Runs steps in order, except those that lack their tools or whose prerequisite failed.
+fn run_lane(
+    steps: &[Step],
+    lacks: impl Fn(Purpose) -> bool,
+    run: impl Fn(&Step) -> Outcome,
+) -> Vec<Done> {
     let mut failed = Vec::new();
     let mut done = Vec::new();
     for step in steps {
+        let lacks_tools = step.needs.purpose().is_some_and(&lacks);
         let start = Instant::now();
-        let lacks_tools = step.needs.purpose().is_some_and(|it| unready.contains(&it));
         let outcome = match step.after.iter().copied().find(|name| failed.contains(name)) {
             _ if lacks_tools => Outcome::NotRun(SET_UP),
             Some(failed) => Outcome::NotRun(failed),
@@ -159,16 +187,16 @@ fn run_lane(steps: &[Step], unready: &[Purpose], run: impl Fn(&Step) -> Outcome)
 }
 
 /// Runs a step with its output on the terminal.
-fn run_in_sight(step: &Step, environment: &Environment) -> Outcome {
+fn run_in_sight(step: &Step, environment: &Environment, parts: &Parts) -> Outcome {
     println!("\n=== {}: {}", step.name, step.what);
-    ended((step.run)(environment)).unwrap_or_else(|error| {
+    ended((step.run)(environment, parts)).unwrap_or_else(|error| {
         eprintln!("error: {error:#}");
         Outcome::Failed
     })
 }
 
 /// Runs a step whose output goes to a file, and is shown if it fails.
-fn run_logged(step: &Step, environment: &Environment) -> Outcome {
+fn run_logged(step: &Step, environment: &Environment, parts: &Parts) -> Outcome {
     let start = Instant::now();
     let log = built().join("xtask").join(format!("{}.txt", step.name));
     println!("=== {}: {}", step.name, step.what);
@@ -177,7 +205,7 @@ fn run_logged(step: &Step, environment: &Environment) -> Outcome {
         // Steps of the longest lane come first; what runs beside them uses what they leave.
         let environment =
             if step.lane == Lane::Page { environment } else { environment.giving_way() };
-        ended((step.run)(&environment))
+        ended((step.run)(&environment, parts))
     };
     let outcome = run().unwrap_or_else(|error| {
         let said = std::fs::read(&log).unwrap_or_default();

@@ -4,7 +4,7 @@ use std::process::Command;
 
 use anyhow::{Context, Result, bail};
 
-use super::{Lane, Needs, Step, Verdict, is_ci};
+use super::{Lane, Needs, Parts, Run, Step, Verdict, is_ci, native};
 use crate::browser;
 use crate::environment::Environment;
 use crate::js;
@@ -15,25 +15,11 @@ use crate::process::{output_of, run};
 use crate::setup::Purpose;
 use crate::toolchain::{BARE_METAL, BareMetal};
 
-/// All steps, cheapest first within each lane.
+/// All steps. Within a lane, those that need no set-up come first, because they run during it.
 pub(super) const STEPS: [Step; 15] = [
     step("fmt", "the sources are formatted", Needs::Cargo, Lane::Native, fmt),
-    step(
-        "deny",
-        "licences and sources of the dependencies",
-        Needs::Only(Purpose::Licences),
-        Lane::Native,
-        deny,
-    ),
     step("tidy", "the sources follow the project's conventions", Needs::Cargo, Lane::Native, tidy),
     step("clippy", "Clippy reports no warnings", Needs::Cargo, Lane::Native, clippy),
-    step(
-        "native",
-        "all native tests, including the slow ones",
-        Needs::Only(Purpose::Programs),
-        Lane::Native,
-        native,
-    ),
     step("examples", "the examples in the documentation run", Needs::Cargo, Lane::Native, examples),
     step(
         "docs",
@@ -41,6 +27,20 @@ pub(super) const STEPS: [Step; 15] = [
         Needs::Cargo,
         Lane::Native,
         docs,
+    ),
+    step(
+        "deny",
+        "licences and sources of the dependencies",
+        Needs::Only(Purpose::Licences),
+        Lane::Native,
+        deny,
+    ),
+    step(
+        "native",
+        "all native tests, including the slow ones",
+        Needs::Only(Purpose::Programs),
+        Lane::Native,
+        native::run,
     ),
     step(
         "sql",
@@ -91,23 +91,18 @@ pub(super) const STEPS: [Step; 15] = [
     },
 ];
 
-type Run = fn(&Environment) -> Result<Verdict>;
-
 const fn step(name: &'static str, what: &'static str, needs: Needs, lane: Lane, run: Run) -> Step {
     Step { name, what, needs, lane, after: &[], run }
 }
 
-/// The number of random cases per property test. The default is a few hundred.
-const CASES: (&str, &str) = ("COORDINATOR_CASES", "3000");
-
-fn fmt(environment: &Environment) -> Result<Verdict> {
+fn fmt(environment: &Environment, _: &Parts) -> Result<Verdict> {
     if !cargo_has("fmt") {
         return Ok(Verdict::Skipped("rustfmt is not installed: `rustup component add rustfmt`"));
     }
     cargo(environment, &["fmt", "--all", "--check"])
 }
 
-fn deny(environment: &Environment) -> Result<Verdict> {
+fn deny(environment: &Environment, _: &Parts) -> Result<Verdict> {
     run(environment.command("cargo-deny")?.args([
         "--workspace",
         "check",
@@ -118,7 +113,7 @@ fn deny(environment: &Environment) -> Result<Verdict> {
     Ok(Verdict::Passed)
 }
 
-fn sql(environment: &Environment) -> Result<Verdict> {
+fn sql(environment: &Environment, _: &Parts) -> Result<Verdict> {
     let Some(programs) = postgres::programs() else {
         return Ok(Verdict::Skipped("PostgreSQL was not found; see docs/install.md"));
     };
@@ -128,7 +123,7 @@ fn sql(environment: &Environment) -> Result<Verdict> {
     Ok(Verdict::Passed)
 }
 
-fn scripts(environment: &Environment) -> Result<Verdict> {
+fn scripts(environment: &Environment, _: &Parts) -> Result<Verdict> {
     if !js::is_built() {
         bail!("the type check needs the declarations in js/pkg: run the step `js` first");
     }
@@ -137,17 +132,14 @@ fn scripts(environment: &Environment) -> Result<Verdict> {
     Ok(Verdict::Passed)
 }
 
-// Which features a dependency is compiled with depends on the packages that are asked for. These four ask
-// for the whole workspace, so that they share what they compile.
-
 /// The flag that enables the CLI's stateright engine for tests. User builds omit it.
 pub(crate) const SECOND_ENGINE: &str = "--features=coordinator/stateright";
 
-fn tidy(environment: &Environment) -> Result<Verdict> {
-    cargo(environment, &["test", "--workspace", "--test", "tidy"])
+fn tidy(environment: &Environment, _: &Parts) -> Result<Verdict> {
+    cargo(environment, &["test", "--package=coordinator-tidy"])
 }
 
-fn clippy(environment: &Environment) -> Result<Verdict> {
+fn clippy(environment: &Environment, _: &Parts) -> Result<Verdict> {
     if !cargo_has("clippy") {
         return Ok(Verdict::Skipped("clippy is not installed: `rustup component add clippy`"));
     }
@@ -155,27 +147,18 @@ fn clippy(environment: &Environment) -> Result<Verdict> {
     cargo(environment, &words)
 }
 
-fn native(environment: &Environment) -> Result<Verdict> {
-    let mut command = environment.own("cargo")?;
-    command.args(["test", "--workspace", "--tests", SECOND_ENGINE, "--no-fail-fast"]);
-    command.env(CASES.0, CASES.1).env("PATH", kits::path()?);
-    // Tests that take long are marked as ignored.
-    run(command.args(["--", "--include-ignored"]))?;
-    Ok(Verdict::Passed)
-}
-
-fn examples(environment: &Environment) -> Result<Verdict> {
+fn examples(environment: &Environment, _: &Parts) -> Result<Verdict> {
     cargo(environment, &["test", "--workspace", "--doc"])
 }
 
-fn docs(environment: &Environment) -> Result<Verdict> {
+fn docs(environment: &Environment, _: &Parts) -> Result<Verdict> {
     let mut command = environment.own("cargo")?;
     run(command.args(["doc", "--workspace", "--no-deps"]).env("RUSTDOCFLAGS", "-D warnings"))?;
     Ok(Verdict::Passed)
 }
 
 /// Checks the `no_std` crates against a target with no operating system or standard library.
-fn no_std(environment: &Environment) -> Result<Verdict> {
+fn no_std(environment: &Environment, _: &Parts) -> Result<Verdict> {
     let check = [
         "check",
         "--package=coordinator-checker",
@@ -194,13 +177,13 @@ fn no_std(environment: &Environment) -> Result<Verdict> {
     }
 }
 
-fn in_browser(environment: &Environment) -> Result<Verdict> {
+fn in_browser(environment: &Environment, _: &Parts) -> Result<Verdict> {
     let mut command = environment.command("wasm-pack")?;
     command.args(["test", "--headless", "--chrome", "--chromedriver"]);
     command.arg(browser::chromedriver().context("chromedriver is not installed")?);
     command.arg("tests/browser");
-    // What runs here are single runs: to optimise what plays them takes longer than it saves.
-    for package in ["core", "lab", "tests"] {
+    // These tests simulate only a few runs, so optimisation would take longer than it saves.
+    for package in ["checker", "core", "lab", "tests", "workflow"] {
         command
             .arg("--config")
             .arg(format!("profile.dev.package.coordinator-{package}.opt-level=0"));
@@ -209,39 +192,56 @@ fn in_browser(environment: &Environment) -> Result<Verdict> {
     Ok(Verdict::Passed)
 }
 
-fn build_page(environment: &Environment) -> Result<Verdict> {
+fn build_page(environment: &Environment, _: &Parts) -> Result<Verdict> {
     page::build(environment)?;
     run(environment.command("node")?.arg("xtask/bench/budget.mjs"))?;
     Ok(Verdict::Passed)
 }
 
-fn javascript(environment: &Environment) -> Result<Verdict> {
+fn javascript(environment: &Environment, _: &Parts) -> Result<Verdict> {
     js::build(environment)?;
     Ok(Verdict::Passed)
 }
 
-fn end_to_end(environment: &Environment) -> Result<Verdict> {
+fn end_to_end(environment: &Environment, parts: &Parts) -> Result<Verdict> {
     if !page::is_built() {
         bail!("the page is not built: run the step `page` first");
     }
     if !js::is_built() {
         bail!("the JavaScript package is not built: run the step `js` first");
     }
-    let folder = browser::tests_folder();
-    let files =
-        fs::read_dir(&folder)?.map(|entry| Ok(entry?.path())).collect::<Result<Vec<_>>>()?;
-    let mut files: Vec<_> =
-        files.into_iter().filter(|file| file.to_string_lossy().ends_with(".test.mjs")).collect();
-    files.sort();
-    // A file at a time for each of two cores: most of a test is waiting for the browser.
+    let files = end_to_end_files(parts)?;
+    if files.is_empty() {
+        return Ok(Verdict::Skipped("the changed test file was deleted"));
+    }
+    // Three files keep two cores busy, because tests often wait for the browser.
     let mut command = node_tests(environment)?;
-    command.arg("--test-concurrency=2").args(files);
+    command.arg("--test-concurrency=3").args(files);
     command.env("CHROME", browser::headless().context("there is no Chromium")?);
     run(&mut command)?;
     Ok(Verdict::Passed)
 }
 
-fn other_engines(environment: &Environment) -> Result<Verdict> {
+/// Returns the names of the test files that `parts` selects, in order.
+pub(super) fn end_to_end_files(parts: &Parts) -> Result<Vec<String>> {
+    let mut names = Vec::new();
+    for entry in fs::read_dir(browser::tests_folder())? {
+        let entry = entry?;
+        let name = entry.file_name().to_string_lossy().into_owned();
+        if name.ends_with(".test.mjs") {
+            let text = fs::read_to_string(entry.path())?;
+            let selects =
+                |it: &String| name.starts_with(it) || (it.starts_with('/') && text.contains(it));
+            if parts.as_ref().is_none_or(|parts| parts.iter().any(selects)) {
+                names.push(name);
+            }
+        }
+    }
+    names.sort();
+    Ok(names)
+}
+
+fn other_engines(environment: &Environment, _: &Parts) -> Result<Verdict> {
     if !browser::missing_engine_packages().is_empty() {
         return Ok(Verdict::Skipped("Firefox, WebKitGTK or Xvfb is missing; see docs/install.md"));
     }

@@ -1,7 +1,7 @@
 use super::*;
 
 fn step(name: &'static str, after: &'static [&'static str]) -> Step {
-    let run = |_: &Environment| Ok(Verdict::Passed);
+    let run = |_: &Environment, _: &Parts| Ok(Verdict::Passed);
     Step { name, what: "", needs: Needs::Cargo, lane: Lane::Page, after, run }
 }
 
@@ -9,7 +9,7 @@ fn step(name: &'static str, after: &'static [&'static str]) -> Step {
 fn outcomes(steps: &[Step], failing: &[&str]) -> Vec<Outcome> {
     let run =
         |step: &Step| if failing.contains(&step.name) { Outcome::Failed } else { Outcome::Passed };
-    run_lane(steps, &[], run).into_iter().map(|done| done.outcome).collect()
+    run_lane(steps, |_| false, run).into_iter().map(|done| done.outcome).collect()
 }
 
 #[test]
@@ -33,8 +33,7 @@ fn a_step_runs_after_one_that_failed_unless_it_looks_at_its_result() {
 
 #[test]
 fn without_the_set_up_what_needs_none_runs_all_the_same() {
-    let purposes: Vec<_> = STEPS.iter().filter_map(|step| step.needs.purpose()).collect();
-    let outcomes = run_lane(&STEPS, &purposes, |_| Outcome::Passed);
+    let outcomes = run_lane(&STEPS, |_| true, |_| Outcome::Passed);
     for (step, done) in STEPS.iter().zip(outcomes) {
         let expected = match step.needs {
             Needs::Cargo => Outcome::Passed,
@@ -46,7 +45,8 @@ fn without_the_set_up_what_needs_none_runs_all_the_same() {
 
 #[test]
 fn missing_linters_do_not_block_the_browser_tests() {
-    let done = run_lane(&STEPS, &[Purpose::Licences, Purpose::Lint], |_| Outcome::Passed);
+    let lacks = |purpose| matches!(purpose, Purpose::Licences | Purpose::Lint);
+    let done = run_lane(&STEPS, lacks, |_| Outcome::Passed);
     let blocked: Vec<_> = done.iter().filter(|it| it.outcome.is_bad()).map(|it| it.name).collect();
     assert_eq!(blocked, ["deny", "scripts"]);
 }
@@ -72,11 +72,11 @@ fn every_step_has_a_lane_that_is_run_and_a_name_of_its_own() {
 }
 
 #[test]
-fn steps_are_chosen_by_name_and_keep_their_order() {
-    let names =
-        |words: &[&str]| chosen(words).map(|it| it.iter().map(|it| it.name).collect::<Vec<_>>());
-    assert_eq!(names(&["e2e", "fmt", "page"]).unwrap(), ["fmt", "page", "e2e"]);
+fn steps_are_chosen_by_name() {
+    let names = |words: &[&str]| chosen(words).map(|it| it.into_keys().collect::<Vec<_>>());
+    assert_eq!(names(&["e2e", "fmt", "page"]).unwrap(), ["e2e", "fmt", "page"]);
     assert_eq!(names(&[]).unwrap().len(), STEPS.len());
+    assert!(names(&["fmt", "--changed"]).unwrap_err().to_string().ends_with("and no steps"));
     let error = names(&["fmt", "format"]).unwrap_err().to_string();
     assert!(error.starts_with("`format` is not a step; the steps are: fmt"), "{error}");
 }
