@@ -202,9 +202,10 @@ fn run_logged(step: &Step, environment: &Environment, parts: &Parts) -> Outcome 
     println!("=== {}: {}", step.name, step.what);
     let run = || {
         let environment = environment.logging_to(&log)?;
-        // Steps of the longest lane come first; what runs beside them uses what they leave.
+        // The native tests use the time that the site's tests spend waiting. Earlier steps keep their priority, because
+        // they hold a lock of Cargo's that the site's build needs.
         let environment =
-            if step.lane == Lane::Page { environment } else { environment.giving_way() };
+            if step.name == "native" { environment.giving_way() } else { environment };
         ended((step.run)(&environment, parts))
     };
     let outcome = run().unwrap_or_else(|error| {

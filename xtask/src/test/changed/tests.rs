@@ -1,4 +1,4 @@
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashMap};
 
 use tinyjson::JsonValue;
 
@@ -44,8 +44,11 @@ fn targets(package: &JsonValue) -> Vec<String> {
         kind @ ("bin" | "test") => format!("--{kind}={}", text(&target["name"])),
         _ => "--lib".to_owned(),
     };
-    let targets = list(&package["targets"]).iter();
-    targets.filter(|target| target["test"] == JsonValue::Boolean(true)).map(flag).collect()
+    let is_tested = |target: &&JsonValue| {
+        let fields = target.get::<HashMap<_, _>>().unwrap();
+        fields["test"] == JsonValue::Boolean(true) && !fields.contains_key("required-features")
+    };
+    list(&package["targets"]).iter().filter(is_tested).map(flag).collect()
 }
 
 #[test]
