@@ -1,5 +1,4 @@
-//! Development tasks, including `cargo xtask setup | env | build | serve | js | test | bench | screens`, and `seal`,
-//! which Trunk calls.
+//! Development tasks: the commands of `cargo xtask help`, and `seal`, which Trunk calls.
 mod apt;
 mod args;
 mod bench;
@@ -7,6 +6,7 @@ mod browser;
 mod debian;
 mod environment;
 mod files;
+mod fuzz;
 mod js;
 mod kits;
 mod npm;
@@ -38,6 +38,9 @@ cargo xtask js                         build the JavaScript package in js/pkg
 cargo xtask package [--no-build]       build and test the crates, the npm tarball and an archive of the site:
                                        target/packages; --no-build reuses dist and js/pkg
 cargo xtask test [STEP...]             run every check, or only the named steps
+cargo xtask fuzz [TARGET...] [--seconds 300]
+                                       fuzz the parsers of links, scenarios, goals, lab, wire and sagas, each for
+                                       that long; needs a C++ compiler
 cargo xtask bench [page|checker]       benchmark the simulator and the site; `page` measures the existing
                                        build only, and `checker` compares the checker with stateright
 cargo xtask bench programs             time checks of Python and JavaScript programs beside the Lab's
@@ -79,6 +82,7 @@ fn run(words: &[&str]) -> Result<ExitCode> {
         ["package"] => package::build_and_package(&setup::set_up(Purpose::Test)?)?,
         ["package", "--no-build"] => package::package(&setup::set_up(Purpose::Test)?)?,
         ["test", steps @ ..] => return test::test(steps),
+        ["fuzz", options @ ..] => fuzz::fuzz(options)?,
         ["bench"] => bench::bench(Scope::All)?,
         ["bench", "page"] => bench::bench(Scope::Page)?,
         ["bench", "checker"] => bench::checker::bench()?,

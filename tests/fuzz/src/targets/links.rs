@@ -1,0 +1,66 @@
+//! Links. An input that starts with `#` is parsed as it is, without that character.
+//!
+//! Any other input is the payload of a code, and gets a correct checksum. Text between two separators is compressed,
+//! as a program is, so that mutations reach the program's parser.
+
+use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
+use coordinator_core::scenario::{FIRST, Link};
+use miniz_oxide::deflate::compress_to_vec;
+
+use super::{SEPARATOR, split_once};
+use crate::{Target, checks, samples};
+
+pub(crate) const TARGET: Target = Target {
+    name: "links",
+    run,
+    seeds,
+    sources: &["core/src/scenario/link.rs", "core/src/protocol/wire", "core/src/protocols.rs"],
+};
+
+/// The compression level that links use.
+const COMPRESSION: u8 = 10;
+
+fn run(input: &[u8]) -> bool {
+    let text = match input {
+        [b'#', text @ ..] => String::from_utf8_lossy(text).into_owned(),
+        payload => code(payload),
+    };
+    let Some(link) = checks::accepted(Link::parse(&text)) else { return false };
+    assert_eq!(Link::parse(&link.code()).as_ref(), Ok(&link));
+    checks::save_and_play(&link.scenario);
+    true
+}
+
+fn code(input: &[u8]) -> String {
+    let compressed = split_once(input, SEPARATOR).and_then(|(before, rest)| {
+        let (program, after) = split_once(rest, SEPARATOR)?;
+        Some([before, &compress(program), after].concat())
+    });
+    let payload = compressed.as_deref().unwrap_or(input);
+    let checksum = crc32fast::hash(payload).to_le_bytes();
+    format!("1{}", URL_SAFE_NO_PAD.encode([&checksum, payload].concat()))
+}
+
+/// Returns a program's text as a payload stores it.
+fn compress(program: &[u8]) -> Vec<u8> {
+    postcard::to_allocvec(&compress_to_vec(program, COMPRESSION)).expect("bytes serialise")
+}
+
+/// Returns the input from which [`code`] builds this link.
+fn input(link: &Link) -> Vec<u8> {
+    let bytes = URL_SAFE_NO_PAD.decode(&link.code()[1..]).expect("a code is base64url");
+    let payload = &bytes[size_of::<u32>()..];
+    let Some(program) = &link.scenario.program else { return payload.to_vec() };
+    let program = program.text().as_bytes();
+    let (before, after) = split_once(payload, &compress(program)).expect("it has the program");
+    [before, program, after].join(SEPARATOR)
+}
+
+fn seeds() -> Vec<Vec<u8>> {
+    let frozen = samples::files("tests/links/v1.txt", "txt").concat();
+    let frozen = frozen.split_whitespace().filter_map(|code| Link::parse(code).ok());
+    let links = samples::scenarios().into_iter().map(Link::new).chain(frozen);
+    let first = Link::new(FIRST.scenario());
+    let texts = [format!("#https://example.org/{first}@3/1"), format!("#{}", first.code())];
+    links.map(|link| input(&link)).chain(texts.map(Vec::from)).collect()
+}

@@ -1,0 +1,81 @@
+//! Saga files, Step Functions and Seata definitions. A separator and an assumptions file may follow the definition.
+
+use coordinator_core::simulate::workflow_scenario;
+use coordinator_saga::{
+    Assumptions, Document, Error, TEMPLATES, check, decode, read, sarif, workflow::Bounds,
+};
+use serde_json::Value;
+
+use super::{SEPARATOR, split_once};
+use crate::{Target, checks, samples};
+
+pub(crate) const TARGET: Target = Target { name: "sagas", run, seeds, sources: &["saga/src"] };
+
+/// The memory limit of a search, which keeps it short.
+const SEARCH_BYTES: u64 = 20_000;
+
+fn run(input: &[u8]) -> bool {
+    let document = match import(input) {
+        Ok(document) => document,
+        Err(error) => {
+            check_message(&error.message);
+            return false;
+        }
+    };
+    check_round_trip(&Assumptions::of(&document));
+    let report = check(&document, Bounds { bytes: SEARCH_BYTES, ..Bounds::default() });
+    serde_json::from_str::<Value>(&sarif(&[("file", Ok(&report))])).expect("SARIF is JSON");
+    for (machine, report) in document.machines.iter().zip(&report.machines) {
+        check_message(&report.summary);
+        report.bounds.iter().for_each(|bound| check_message(bound));
+        for finding in report.defects.iter().chain(&report.requirements) {
+            check_message(&finding.message);
+            check_message(&finding.fix);
+        }
+        if let (Some(workflow), Some(defect)) = (machine.workflow(), report.defects.first())
+            && let Some(scenario) = checks::accepted(workflow_scenario(workflow, &defect.run))
+        {
+            checks::save_and_play(&scenario);
+        }
+    }
+    true
+}
+
+fn import(input: &[u8]) -> Result<Document, Error> {
+    let Some((definition, saved)) = split_once(input, SEPARATOR) else {
+        return read(&decode(input)?, &Assumptions::default());
+    };
+    let saved = Assumptions::parse(&decode(saved)?)?;
+    check_round_trip(&saved);
+    read(&decode(definition)?, &saved)
+}
+
+fn check_round_trip(assumptions: &Assumptions) {
+    let text = assumptions.to_yaml();
+    assert_eq!(Assumptions::parse(&text).as_ref(), Ok(assumptions), "{text}");
+}
+
+/// Checks that a message is safe to print on a terminal.
+fn check_message(message: &str) {
+    assert!(!message.is_empty() && !message.contains(char::is_control), "{message:?}");
+}
+
+/// Returns the templates and the definitions in tests and manuals, alone and with their inferred assumptions.
+fn seeds() -> Vec<Vec<u8>> {
+    let tests = samples::files("saga/tests", "rs").concat();
+    let manuals = samples::files("docs", "md").concat();
+    let mut sources: Vec<String> = TEMPLATES.iter().map(|it| it.source.into()).collect();
+    sources.extend(samples::between(&manuals, "```yaml\n", "```").into_iter().map(String::from));
+    sources.extend(samples::between(&tests, "r#\"", "\"#").into_iter().map(String::from));
+    sources.extend(samples::files("tests/fuzz/seeds/sagas", "yaml"));
+    let mut seeds = Vec::new();
+    for source in sources {
+        let Ok(document) = import(source.as_bytes()) else { continue };
+        let inferred = Assumptions::of(&document);
+        if !inferred.is_empty() {
+            seeds.push([source.as_bytes(), inferred.to_yaml().as_bytes()].join(SEPARATOR));
+        }
+        seeds.push(source.into());
+    }
+    seeds
+}
