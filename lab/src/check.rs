@@ -238,7 +238,8 @@ impl Checker<'_> {
             return design;
         };
         if self.judge != Judge::AtomicCommit {
-            let message = "`last resource` is allowed only in a commit protocol: remove this line, or write `judge commit`.";
+            let message = "`last resource` is allowed only in a commit protocol: remove this line, \
+                or write `judge commit`.";
             self.complain(named.span, message);
             return design;
         }

@@ -130,14 +130,16 @@ impl<'a> Lints<'a, '_> {
             });
             if !waits {
                 let message = format!(
-                    "If the decision is lost, a process in state `{0}` waits forever. Arm a timer, and ask for the decision when the timer fires.",
+                    "If the decision is lost, a process in state `{0}` waits forever. Arm a timer, \
+                     and ask for the decision when the timer fires.",
                     state.name,
                 );
                 self.warn(state.span, message, "timeout-handling");
             }
             if !state.locks && self.info.role == Role::Participant {
                 let message = format!(
-                    "A process in state `{}` is in doubt and may still have to commit. Add `locks` to the state so that other transactions cannot overwrite its changes.",
+                    "A process in state `{}` is in doubt and may still have to commit. \
+                     Add `locks` to the state so that other transactions cannot overwrite its changes.",
                     state.name,
                 );
                 self.warn(state.span, message, "in-doubt");
@@ -168,8 +170,8 @@ impl<'a> Lints<'a, '_> {
                         }
                         Standing::InDoubt if times_out && !settles => {
                             let message = format!(
-                                "A process in state `{}` is in doubt. It must not decide alone, because the others may have \
-                                    decided differently.",
+                                "A process in state `{}` is in doubt. It must not decide alone, \
+                                 because the others may have decided differently.",
                                 from.name,
                             );
                             wrong.push((statement.span, message, "unilateral-abort"));

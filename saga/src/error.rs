@@ -63,7 +63,8 @@ pub(crate) fn nearest<'a>(
         .into_iter()
         .filter(|it| length <= MAX_QUOTED && it.chars().count().abs_diff(length) <= limit);
     let distances = similar.map(|it| (strsim::osa_distance(&name, &it.to_lowercase()), it));
-    distances.filter(|it| it.0 <= limit).min_by_key(|it| it.0).map(|it| it.1)
+    let (distance, nearest) = distances.min_by_key(|(distance, _)| *distance)?;
+    (distance <= limit).then_some(nearest)
 }
 
 /// Returns a suffix such as ``; did you mean `after`?``, or nothing if no candidate is close.

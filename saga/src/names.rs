@@ -121,7 +121,8 @@ impl Name {
         !self.is_compound() && (self.verb_in(NOTIFY) || is_sent || is_topic)
     }
 
-    /// Returns whether a task without an effect plainly notifies or logs, so that the saga does not depend on its result.
+    /// Returns whether a task without an effect plainly notifies or logs, so that the saga does not depend on its
+    /// result.
     pub(crate) fn only_reports(&self) -> bool {
         let logs = self.stem.first().is_some_and(|it| is_in("log logging emit", it));
         let checks = self.has("check validate validation verify");

@@ -87,14 +87,14 @@ pub(crate) fn is_private(text: &str) -> bool {
     };
     let digits = text.replace('-', "");
     let has_port = |it: &str| {
-        it.split_once(':').is_some_and(|it| it.1.len() > 1 && it.1.parse::<u16>().is_ok())
+        it.split_once(':').is_some_and(|(_, port)| port.len() > 1 && port.parse::<u16>().is_ok())
     };
     let is_ipv6 = |it: &str| it.len() > 2 && it.parse::<Ipv6Addr>().is_ok();
     let mut numbers = text.split(|it: char| !it.is_ascii_digit() && it != '.');
     text.strip_prefix('/').is_some_and(|it| it.starts_with(char::is_alphanumeric))
         || text.split(['/', '\\']).filter(|it| it.contains(char::is_alphanumeric)).count() > 2
-        || text.split_once("://").is_some_and(|it| !it.1.is_empty())
-        || text.split_once('@').is_some_and(|it| !it.0.is_empty() && !it.1.is_empty())
+        || text.split_once("://").is_some_and(|(_, address)| !address.is_empty())
+        || text.split_once('@').is_some_and(|(user, host)| !user.is_empty() && !host.is_empty())
         || digits.split(|it: char| !it.is_ascii_digit()).any(|it| it.len() >= ACCOUNT_DIGITS)
         || numbers.any(|it| it.trim_matches('.').parse::<Ipv4Addr>().is_ok())
         || parts(":").any(|it| it.starts_with("arn:") || has_port(it) || is_ipv6(it))

@@ -181,7 +181,8 @@ fn requirement_fix(workflow: &Workflow, finding: &Finding) -> Option<String> {
             "Give each run of {opposites} its own id, and make {name} undo only the run whose id it is sent"
         ),
         FindingKind::MustRejectLateRequest => format!(
-            "Make {opposites} record the saga's id even if there is nothing to undo, and reject {name} for a recorded id"
+            "Make {opposites} record the saga's id even if there is nothing to undo, \
+             and reject {name} for a recorded id"
         ),
         FindingKind::MustSucceed => {
             format!("Make sure that {name} cannot be refused for good, and alert on long retries")

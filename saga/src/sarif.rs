@@ -10,10 +10,10 @@ use crate::{Error, FindingReport, MachineReport, Report, Verdict};
 /// The id, level and description of a kind of result.
 type Rule = (String, &'static str, &'static str);
 
-/// Formats the results for some files as one SARIF log. A path should be relative to the root of the repository.
+/// Formats the report or error of each file as one SARIF log. Paths should be relative to the root of the repository.
 ///
-/// Only defects are results of the level `error`, and requirements are notes. A file or state machine that got no
-/// verdict is a warning or a note; unless it is not a saga, it also marks the invocation as unsuccessful.
+/// A defect has the level `error`, and a requirement has the level `note`. A state machine that is not a saga is also a
+/// `note`. An invalid definition or an inconclusive search is a `warning`, and marks the invocation as unsuccessful.
 pub fn sarif(files: &[(&str, Result<&Report, &Error>)]) -> String {
     let mut log = Log::default();
     for (path, outcome) in files {

@@ -92,14 +92,14 @@ impl State {
     fn successors(&self) -> Vec<usize> {
         match &self.body {
             Body::Choice { branches, default } => {
-                branches.iter().map(|it| it.1).chain(*default).collect()
+                branches.iter().map(|(_, next)| *next).chain(*default).collect()
             }
             _ => Vec::from_iter(self.next),
         }
     }
 
     fn handlers(&self) -> impl Iterator<Item = usize> {
-        self.task().into_iter().flat_map(|task| task.catch.iter().map(|it| it.1))
+        self.task().into_iter().flat_map(|task| task.catch.iter().map(|(_, next)| *next))
     }
 }
 
@@ -186,10 +186,15 @@ fn complete(machine: &mut Machine, root: &Node, saved: &Assumptions) -> Result<(
     machine.model = Model::Saga(privacy::workflow(definition, &mut machine.notes)?);
     machine.notes.extend(roles::early_endings(&chart, &rows));
     if chart.is_persistent {
-        machine.notes.push("The engine reports to a Seata server, which retries a failed rollback until it succeeds".into());
+        machine.notes.push(
+            "The engine reports to a Seata server, \
+            which retries a failed rollback until it succeeds"
+                .into(),
+        );
     }
     machine.notes.push(
-        "Runs end where the definition ends: the server's forward recovery and its transaction timeout are not modelled".into(),
+        "Runs end where the definition ends: the server's forward recovery and its transaction timeout are \
+         not modelled".into(),
     );
     if rows.values().any(|row| row.assumption.result_checked) {
         machine.notes.push(

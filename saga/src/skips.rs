@@ -7,11 +7,12 @@ pub(crate) fn skipping(steps: &BTreeMap<usize, BTreeSet<usize>>) -> impl Iterato
     let skips = |own: &BTreeSet<usize>| {
         steps.values().any(|other| own.len() < other.len() && own.is_subset(other))
     };
-    steps.iter().filter(move |it| skips(it.1)).map(|it| *it.0)
+    steps.iter().filter(move |(_, own)| skips(own)).map(|(branch, _)| *branch)
 }
 
 pub(crate) fn skip_note(choice: &str, target: &str) -> String {
     format!(
-        "The branch from {choice} to {target} skips steps, and counts as a success. If it gives up, end it with a Fail state"
+        "The branch from {choice} to {target} skips steps, and counts as a success. If it gives up, \
+         end it with a Fail state"
     )
 }

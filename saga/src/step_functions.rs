@@ -57,7 +57,9 @@ fn model(source: &Source<'_>, saved: &Assumptions, result: &mut Machine) -> Resu
     }
     if source.has_computed_type() {
         notes.push(
-            "The type is a placeholder, so this is checked as a Standard workflow, without the limit of an Express one".into(),
+            "The type is a placeholder, so this is checked as a Standard workflow, \
+             without the limit of an Express one"
+                .into(),
         );
     }
     let roles = Roles::new(&machine, &|task| saved.get(&source.name, task));

@@ -17,7 +17,8 @@ pub(crate) fn by_text(source: &str) -> Option<Error> {
         });
     }
     if let Some(line) = line_of("resource \"aws_sfn_state_machine\"") {
-        let advice = "check the JSON file of its `definition`, or the definition that AWS shows for the deployed state machine";
+        let advice = "check the JSON file of its `definition`, \
+            or the definition that AWS shows for the deployed state machine";
         return Some(Error::new(line, 0, format!("Terraform is not supported: {advice}")));
     }
     let modules = ["aws-stepfunctions", "aws_stepfunctions", "awscdk.services.stepfunctions"];

@@ -75,9 +75,9 @@ pub(crate) fn parse_one(source: &str) -> Result<Node, Error> {
 
 /// Parses text that was taken from a file. `line_at` returns the file's line for a byte offset in the text.
 pub(crate) fn parse_embedded(text: &str, line_at: &dyn Fn(usize) -> u32) -> Result<Node, Error> {
-    let starts = text.match_indices('\n').map(|it| it.0 + 1);
+    let starts = text.match_indices('\n').map(|(offset, _)| offset + 1);
     let starts: Vec<usize> = std::iter::once(0).chain(starts).collect();
-    let offsets: Vec<usize> = text.char_indices().map(|it| it.0).collect();
+    let offsets: Vec<usize> = text.char_indices().map(|(offset, _)| offset).collect();
     let place = |line: u32, column: u32| {
         let start = starts.get(line.saturating_sub(1) as usize).map_or(text.len(), |it| *it);
         let index = offsets.partition_point(|it| *it < start) + column.saturating_sub(1) as usize;

@@ -107,7 +107,11 @@ impl Thread {
     fn leaves<'a>(&'a self, visit: &mut dyn FnMut(&'a Self)) {
         match self {
             Self::Calling { .. } | Self::Choosing { .. } => visit(self),
-            Self::Parallel { running, .. } => running.iter().for_each(|it| it.1.leaves(visit)),
+            Self::Parallel { running, .. } => {
+                for (_, thread) in running {
+                    thread.leaves(visit);
+                }
+            }
             Self::Compensating { inner, .. } => inner.leaves(visit),
         }
     }
@@ -169,7 +173,10 @@ impl Execution {
 
     /// Takes a branch of the pending [choice](Self::choice). Does nothing if the branch is not possible.
     pub fn choose(&mut self, workflow: &Workflow, branch: u8, events: &mut Vec<Event>) {
-        let Some((state, _)) = self.choice().filter(|it| it.1.contains(&branch)) else { return };
+        let Some((state, _)) = self.choice().filter(|(_, branches)| branches.contains(&branch))
+        else {
+            return;
+        };
         self.resume(workflow, state, Some(branch), events);
     }
 

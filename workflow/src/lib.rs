@@ -6,8 +6,8 @@
 //!
 //! # What counts as half done
 //!
-//! A saga that *completes* must have applied every step on its path, except one that a fallback replaced. Any other saga must leave no step applied. A saga
-//! that has handed over to a person may end in any state.
+//! A saga that *completes* must have applied every step on its path, except one that a fallback replaced. Any other
+//! saga must leave no step applied. A saga that has handed over to a person may end in any state.
 //!
 //! Services are assumed to be idempotent unless declared otherwise, to accept a compensation with nothing to undo, and
 //! to reject a request that its compensation has overtaken. Where a run relies on one of these, the search reports a

@@ -106,7 +106,7 @@ impl Script {
                 let is_visit =
                     |it: &Move| matches!(it, Move::Choose { state: own, .. } if *own == state);
                 let default = execution.default_branch(workflow, !moves.iter().any(is_visit));
-                let place = self.choices.iter().position(|it| it.0 == state);
+                let place = self.choices.iter().position(|(choice, _)| *choice == state);
                 let given = place.map(|place| self.choices.remove(place).1);
                 let branch = given.filter(|it| possible.contains(it)).or(default);
                 Move::Choose { state, branch: branch.unwrap_or_default() }
@@ -144,14 +144,14 @@ impl Run {
         if !self.loses_late_requests {
             system.deliver_late_requests(workflow, &mut log);
         }
-        let repeated = log.reliances.iter().filter(|it| it.0 == FindingKind::NotIdempotent);
+        let repeated = log.reliances.iter().filter(|(kind, _)| *kind == FindingKind::NotIdempotent);
         Outcome {
             ending: system.execution.ending(),
             is_completed: system.execution.completion(workflow).is_some(),
             is_handed_over: system.ledger.is_handed_over(workflow),
             applied: system.ledger.applied(workflow),
             half_done: system.half_done(workflow),
-            repeated: repeated.map(|it| it.1).collect(),
+            repeated: repeated.map(|(_, task)| *task).collect(),
             events: log.events,
         }
     }

@@ -262,7 +262,9 @@ impl Search {
             let failures = (0..=u8::MAX).zip(&workflow.task(task).failures);
             let possible =
                 failures.filter(|(_, failure)| system.may_fail(workflow, task, failure.kind));
-            moves.extend(possible.map(|it| (Move::Finish { task, failure: Some(it.0) }, cost)));
+            moves.extend(
+                possible.map(|(index, _)| (Move::Finish { task, failure: Some(index) }, cost)),
+            );
         }
         let possible = |it: &Interruption| system.execution.may_interrupt(workflow, *it);
         let interruptions = Interruption::ALL.into_iter().filter(possible);

@@ -24,8 +24,8 @@ pub enum Move {
 
 /// The state of an orchestrator, its services and the requests between them.
 ///
-/// A late request arrives only after the execution has ended. Any earlier arrival leaves the same effects as that, or as
-/// a timeout after the effect.
+/// A late request arrives only after the execution has ended. Any earlier arrival leaves the same effects as that, or
+/// as a timeout after the effect.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct System {
     pub(crate) execution: Execution,

@@ -53,7 +53,8 @@ impl TaskSet {
     /// Returns the tasks, lowest first.
     pub fn iter(mut self) -> impl Iterator<Item = TaskId> {
         core::iter::from_fn(move || {
-            let (base, word) = [0, 64, 128, 192].into_iter().zip(self.0).find(|it| it.1 != 0)?;
+            let (base, word) =
+                [0, 64, 128, 192].into_iter().zip(self.0).find(|(_, word)| *word != 0)?;
             let task = TaskId(base + u8::try_from(word.trailing_zeros()).ok()?);
             self.remove(task);
             Some(task)

@@ -40,7 +40,8 @@ impl Workflow {
     pub const MAX_DEPTH: u32 = 16;
     /// The maximum length of a name, in characters.
     pub const MAX_NAME: usize = 256;
-    /// The maximum number of services in a run, which is what the core's model checker supports. The last one hosts any others.
+    /// The maximum number of services in a run, which is what the core's model checker supports. The last one hosts
+    /// any others.
     pub const MAX_SERVICES: u8 = 29;
 
     /// Validates a definition. A lane that can fail before its first task gets a delay, which is one more task.
@@ -182,7 +183,7 @@ fn services(tasks: &[Task], opposites: &[TaskSet]) -> (Vec<String>, Vec<u8>) {
         if !names.contains(name) {
             names.push(name.clone());
         }
-        (0..last).zip(&names).find(|it| it.1 == name).map_or(last, |it| it.0)
+        (0..last).zip(&names).find(|(_, known)| *known == name).map_or(last, |(host, _)| host)
     };
     let hosts = first.into_iter().map(host).collect();
     if names.len() > usize::from(Workflow::MAX_SERVICES) {

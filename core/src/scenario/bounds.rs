@@ -67,7 +67,9 @@ impl Trigger {
                 counted(*nth)
             }
             Self::Received(MessageRef { copy: 1.., .. }) => {
-                Err("a fault cannot be triggered by the arrival of a duplicate: use the original message as the trigger".into())
+                Err("a fault cannot be triggered by the arrival of a duplicate: \
+                    use the original message as the trigger"
+                    .into())
             }
             Self::Sent(message) | Self::Received(message) => message.check(setup),
         }

@@ -73,7 +73,8 @@ pub enum LinkError {
     Step(String),
     /// The format version is unknown.
     #[error(
-        "this link ({length} characters of data) uses format version `{version}`, but only version `1` is supported: open the link on the site that created it, or update Coordinator"
+        "this link ({length} characters of data) uses format version `{version}`, but only version `1` is supported: \
+         open the link on the site that created it, or update Coordinator"
     )]
     Version {
         /// The version's character.
@@ -83,7 +84,8 @@ pub enum LinkError {
     },
     /// The code contains an invalid character.
     #[error(
-        "this link has an invalid character `{found}` at position {place} of its {length} characters of data: copy the whole link again"
+        "this link has an invalid character `{found}` at position {place} of its {length} characters of data: \
+         copy the whole link again"
     )]
     Character {
         /// The first invalid character.
@@ -95,7 +97,8 @@ pub enum LinkError {
     },
     /// The checksum is wrong.
     #[error(
-        "this link is incomplete or was changed (its {length} characters of data fail the checksum): ask for the link again"
+        "this link is incomplete or was changed (its {length} characters of data fail the checksum): \
+         ask for the link again"
     )]
     Damaged {
         /// The length of the code.
@@ -103,7 +106,8 @@ pub enum LinkError {
     },
     /// The checksum is correct, but this version cannot decode the fields.
     #[error(
-        "this link needs a newer version of Coordinator to read its {length} characters of data: reload the page, or open the link on the site that created it"
+        "this link needs a newer version of Coordinator to read its {length} characters of data: reload the page, \
+         or open the link on the site that created it"
     )]
     Newer {
         /// The length of the code.

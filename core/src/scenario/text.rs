@@ -96,7 +96,7 @@ impl Scenario {
         let (text, program) = program::taken_out(text.trim_start_matches('\u{feff}'), END);
         let mut lines = lines(&text);
         let Some((line, _, Some(id))) =
-            lines.next().filter(|it| it.1.eq_ignore_ascii_case("protocol"))
+            lines.next().filter(|(_, key, _)| key.eq_ignore_ascii_case("protocol"))
         else {
             return Err(TextError::NoProtocol);
         };
@@ -403,7 +403,8 @@ mod tests {
             ),
             (
                 "protocol: 2pc\nat tick 5: C times out waiting for tea",
-                "line 2: unknown timeout `tea`; a process can time out waiting for votes, acknowledgements, a request to vote, the decision, the end of its recovery",
+                "line 2: unknown timeout `tea`; a process can time out waiting for votes, acknowledgements, \
+                 a request to vote, the decision, the end of its recovery",
             ),
             ("protocol: 2pc\nseed: x", "line 2: `x` is not a whole number in the allowed range"),
             (
@@ -412,7 +413,8 @@ mod tests {
             ),
             (
                 "protocol: 2pc\nat once",
-                "line 2: cannot read `at once`; write a setting such as `seed: 2`, or a fault such as `at tick 20: crash C`",
+                "line 2: cannot read `at once`; write a setting such as `seed: 2`, \
+                 or a fault such as `at tick 20: crash C`",
             ),
             ("protocol: 2pc\nparticipants: 0", "line 2: expected 1 to 64 participants, found 0"),
         ] {

@@ -29,7 +29,8 @@ impl Lints<'_, '_> {
             let Some(writes) = writes.filter(|_| info.purpose != Purpose::Begin) else { continue };
             if !asked.iter().any(|expression| expression.any(&reads)) {
                 let message = format!(
-                    "`{0}` is never read after a crash: add `on boot when log has {0} {{ … }}` to recover from this record.",
+                    "`{0}` is never read after a crash: add `on boot when log has {0} {{ … }}` \
+                     to recover from this record.",
                     info.name,
                 );
                 self.warn(writes.span, message, "failure-recovery");
@@ -54,7 +55,8 @@ impl Lints<'_, '_> {
             let Some(reader) = reader else { continue };
             let variable = (reader.read_first() & missing).trailing_zeros() as usize;
             let message = format!(
-                "A crash resets `{}`, but line {} reads that variable in state `{}`. Restore its value in this handler.",
+                "A crash resets `{}`, but line {} reads that variable in state `{}`. \
+                 Restore its value in this handler.",
                 self.info.variables[variable].name,
                 reader.handler.span.at.line,
                 self.info.states[usize::from(state)].name,

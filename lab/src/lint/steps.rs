@@ -27,15 +27,18 @@ impl Lints<'_, '_> {
         for (span, record, read_only) in writes {
             let (problem, concept) = match record.purpose {
                 Purpose::Reserves if !releases => (
-                    "makes a reservation that is never released if the saga is cancelled: also write a record declared as `releases`",
+                    "makes a reservation that is never released if the saga is cancelled: \
+                     also write a record declared as `releases`",
                     "tcc",
                 ),
                 Purpose::Releases if !reserves => (
-                    "releases a reservation, but no record makes one: use `reserves` for the record that makes the reservation",
+                    "releases a reservation, but no record makes one: \
+                     use `reserves` for the record that makes the reservation",
                     "tcc",
                 ),
                 Purpose::Applies if read_only => (
-                    "records a change, but the step is declared `read-only`: use a `progress` record, or remove `read-only`",
+                    "records a change, but the step is declared `read-only`: use a `progress` record, \
+                     or remove `read-only`",
                     "compensation",
                 ),
                 _ => continue,

@@ -25,12 +25,14 @@ const MISTAKES: &[(&str, &str, &str)] = &[
     (
         "yes += p",
         "yes += 1",
-        "`+` cannot be applied to a set of processes and a number. A set contains processes, not numbers: add a process, as in `yes += p`.",
+        "`+` cannot be applied to a set of processes and a number. A set contains processes, not numbers: \
+         add a process, as in `yes += p`.",
     ),
     (
         "yes += p",
         "yes += p\n    yes += q",
-        "Unknown value `q`. Expected one of: `p`, `yes`, `no`, `silent`, `me`, `all`, `attempt`, `coordinator`, `participants`.",
+        "Unknown value `q`. Expected one of: `p`, `yes`, `no`, `silent`, `me`, `all`, `attempt`, \
+         `coordinator`, `participants`.",
     ),
     ("VOTE-REQ: voting", "VOTE-REQ: votng", "Unknown phase `votng`. Did you mean `voting`?"),
     ("if yes + no ==", "if yes + no =", "`=` assigns a value. To compare, write `==`."),
@@ -56,7 +58,8 @@ const MISTAKES: &[(&str, &str, &str)] = &[
     (
         "END: not involved, presumes abort\n",
         "END\n",
-        "State `END` needs an outcome. Add a colon followed by `undecided`, `in doubt`, `decided commit`, `decided abort` or `not involved`.",
+        "State `END` needs an outcome. Add a colon followed by `undecided`, `in doubt`, `decided commit`, \
+         `decided abort` or `not involved`.",
     ),
     ("awaits silent", "awaits 3", "Expected a process or a set of processes, found a number."),
     ("awaits coordinator", "awaits acceptors", "This program has no `role acceptor`."),

@@ -35,7 +35,8 @@ fn a_vote_on_a_record_that_may_be_lost() {
     warns(
         &[("force prepare", "append prepare")],
         &[
-            "118:5: `YES` is sent before this record is on disk, so a crash can make the process forget its vote. Use `force` to wait for the write.",
+            "118:5: `YES` is sent before this record is on disk, so a crash can make the process forget its vote. \
+             Use `force` to wait for the write.",
         ],
     );
 }
@@ -55,9 +56,8 @@ fn a_decision_before_its_record() {
 fn an_acknowledgement_of_what_may_be_lost() {
     warns(
         &[("    force commit\n    goto COMMITTED", "    append commit\n    goto COMMITTED")],
-        &[
-            "127:5: `ACK` is sent before this record is on disk, so a crash can make the process forget what it acknowledged. Use `force` to wait for the write.",
-        ],
+        &["127:5: `ACK` is sent before this record is on disk, \
+             so a crash can make the process forget what it acknowledged. Use `force` to wait for the write."],
     );
 }
 
@@ -66,7 +66,8 @@ fn a_record_that_nothing_reads() {
     warns(
         &[("  on boot when log has prepare { goto READY; inquire() }\n", "")],
         &[
-            "118:5: `prepare` is never read after a crash: add `on boot when log has prepare { … }` to recover from this record.",
+            "118:5: `prepare` is never read after a crash: add `on boot when log has prepare { … }` to recover \
+             from this record.",
         ],
     );
 }
@@ -75,9 +76,8 @@ fn a_record_that_nothing_reads() {
 fn a_variable_that_a_crash_empties() {
     warns(
         &[("    silent = participants\n    repeat COMMIT", "    repeat COMMIT")],
-        &[
-            "87:3: A crash resets `silent`, but line 67 reads that variable in state `COMMIT`. Restore its value in this handler.",
-        ],
+        &["87:3: A crash resets `silent`, but line 67 reads that variable in state `COMMIT`. \
+             Restore its value in this handler."],
     );
 }
 
@@ -89,9 +89,8 @@ fn a_counter_without_a_bound() {
     );
     warns(
         &[counts],
-        &[
-            "133:34: `asked` can grow without limit, so a search would never finish. Add a guard such as `if asked < 3 { … }`.",
-        ],
+        &["133:34: `asked` can grow without limit, so a search would never finish. \
+             Add a guard such as `if asked < 3 { … }`."],
     );
     let bounded = ("{ asked += 1;", "{ if asked < 3 { asked += 1 };");
     warns(&[counts, bounded], &[]);
@@ -122,23 +121,22 @@ fn who_waits_in_doubt() {
     warns(
         &[("on timeout decision in READY", "on timeout decision in ABORTED")],
         &[
-            "106:5: If the decision is lost, a process in state `READY` waits forever. Arm a timer, and ask for the decision when the timer fires.",
+            "106:5: If the decision is lost, a process in state `READY` waits forever. Arm a timer, \
+             and ask for the decision when the timer fires.",
         ],
     );
     warns(
         &[("READY: in doubt, locks", "READY: in doubt")],
-        &[
-            "106:5: A process in state `READY` is in doubt and may still have to commit. Add `locks` to the state so that other transactions cannot overwrite its changes.",
-        ],
+        &["106:5: A process in state `READY` is in doubt and may still have to commit. \
+             Add `locks` to the state so that other transactions cannot overwrite its changes."],
     );
     warns(
         &[(
             "on timeout decision in READY { inquire() }",
             "on timeout decision in READY { abort() }",
         )],
-        &[
-            "138:5: A process in state `READY` is in doubt. It must not decide alone, because the others may have decided differently.",
-        ],
+        &["138:5: A process in state `READY` is in doubt. It must not decide alone, \
+             because the others may have decided differently."],
     );
 }
 
@@ -160,7 +158,8 @@ fn a_message_that_nothing_answers() {
     warns(
         &[("  ignore VOTE-REQ, COMMIT, ABORT, prepare", "  ignore VOTE-REQ, ABORT, prepare")],
         &[
-            "125:3: `COMMIT` can arrive late or twice, but it is not handled in UNKNOWN, INITIAL, PREPARING, ABORTED. If that is intended, add `ignore COMMIT in UNKNOWN, INITIAL, PREPARING, ABORTED`.",
+            "125:3: `COMMIT` can arrive late or twice, but it is not handled in UNKNOWN, INITIAL, PREPARING, ABORTED. \
+             If that is intended, add `ignore COMMIT in UNKNOWN, INITIAL, PREPARING, ABORTED`.",
         ],
     );
     warns(

@@ -28,7 +28,8 @@ fn its_programs_run() {
         assert_eq!(
             told(program.warnings()),
             [
-                "59:5: If the decision is lost, a process in state `READY` waits forever. Arm a timer, and ask for the decision when the timer fires."
+                "59:5: If the decision is lost, a process in state `READY` waits forever. Arm a timer, \
+                 and ask for the decision when the timer fires."
             ]
         );
     }

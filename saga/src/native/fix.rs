@@ -67,7 +67,7 @@ fn after_pivot(workflow: &Workflow, pivot: TaskId, failed: TaskId) -> String {
     let lanes = workflow.state(workflow.definition().start).kind.lanes();
     let (mut committed, mut others, mut implied) =
         (TaskSet::one(pivot), TaskSet::EMPTY, TaskSet::EMPTY);
-    for (task, lane) in workflow.task_ids().zip(lanes).filter(|it| it.0 != pivot) {
+    for (task, lane) in workflow.task_ids().zip(lanes).filter(|(task, _)| *task != pivot) {
         let after: TaskSet = lane.after.iter().copied().map(TaskId).collect();
         if (after & committed).is_empty() {
             others.insert(task);

@@ -28,8 +28,8 @@ pub(super) fn definition(name: &str, saga: &Saga<'_>, order: &Order) -> Definiti
     let catch = |next| vec![Catcher { errors: Errors::ALL, next }];
     let mut rollbacks: Vec<(Scope, StateId)> = Vec::new();
     let mut rollback = |builder: &mut Builder, scope| {
-        if let Some(known) = rollbacks.iter().find(|it| it.0 == scope) {
-            return known.1;
+        if let Some((_, state)) = rollbacks.iter().find(|(known, _)| *known == scope) {
+            return *state;
         }
         let name = match scope {
             Scope::Started => "Compensate started steps",
@@ -61,8 +61,9 @@ pub(super) fn definition(name: &str, saga: &Saga<'_>, order: &Order) -> Definiti
 impl Builder {
     /// Adds the steps, whose tasks are numbered like their lanes, and then their compensations. Returns the pivot too.
     fn steps(&mut self, saga: &Saga<'_>, order: &Order) -> (Vec<Lane>, Option<TaskId>) {
-        let lane_of =
-            |step: usize| (0..=u8::MAX).zip(&order.sorted).find(|it| *it.1 == step).map(|it| it.0);
+        let lane_of = |step: usize| {
+            (0..=u8::MAX).zip(&order.sorted).find(|(_, it)| **it == step).map(|(lane, _)| lane)
+        };
         let pivot = saga.steps.iter().position(|it| it.is_pivot);
         let mut lanes = Vec::new();
         for &index in &order.sorted {

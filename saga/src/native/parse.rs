@@ -92,7 +92,8 @@ fn check_keys(node: &Node, subject: &str, keys: &[&str]) -> Result<(), Error> {
         return Ok(());
     };
     let word = entry.key.to_lowercase().replace(['_', '-'], "");
-    let Some((key, _)) = SYNONYMS.iter().find(|it| keys.contains(&it.0) && it.1.contains(&&*word))
+    let Some((key, _)) =
+        SYNONYMS.iter().find(|(key, synonyms)| keys.contains(key) && synonyms.contains(&&*word))
     else {
         return node.check_keys(subject, keys);
     };

@@ -39,15 +39,15 @@ pub(super) fn correlations(chart: &Chart, routed: &[usize]) -> BTreeMap<usize, C
     let correlation = |&choice: &usize| {
         let Body::Choice { branches, .. } = &chart.states[choice].body else { return None };
         let conditions: Vec<Condition> =
-            branches.iter().map(|it| Condition::parse(&it.0)).collect();
+            branches.iter().map(|(text, _)| Condition::parse(text)).collect();
         let paths: BTreeSet<&str> =
-            conditions.iter().flat_map(Condition::comparisons).map(|it| it.0).collect();
+            conditions.iter().flat_map(Condition::comparisons).map(|(path, _)| path).collect();
         let earlier =
             std::iter::successors(Some(choice), |it| *origins.get(it)?).take(routed.len());
         let earlier = earlier.take_while(|it| !matches!(chart.states[*it].body, Body::Trigger));
         let mut tasks = earlier.filter_map(|it| Some((it, chart.states[it].task()?)));
         let (index, task) =
-            tasks.find(|it| paths.iter().any(|path| assignment(it.1, path).is_some()))?;
+            tasks.find(|(_, task)| paths.iter().any(|path| assignment(task, path).is_some()))?;
         Some((choice, correlate(index, task, &conditions).filter(|_| !task.is_loop)?))
     };
     routed.iter().filter_map(correlation).collect()
@@ -56,7 +56,7 @@ pub(super) fn correlations(chart: &Chart, routed: &[usize]) -> BTreeMap<usize, C
 /// Returns the expression that a task assigns to the variable at the start of a path, and the rest of the path.
 fn assignment<'a>(task: &'a Task, path: &'a str) -> Option<(&'a str, &'a str)> {
     let (variable, rest) = path.strip_prefix(ROOT)?.strip_prefix('[')?.split_once(']')?;
-    task.output.iter().find(|it| it.0 == variable).map(|it| (&*it.1, rest))
+    task.output.iter().find(|(name, _)| name == variable).map(|(_, value)| (&**value, rest))
 }
 
 /// Translates a path in the machine's variables into a path in the task's result.
@@ -66,13 +66,12 @@ fn source(task: &Task, path: &str) -> Option<String> {
 }
 
 fn correlate(index: usize, task: &Task, conditions: &[Condition]) -> Option<Correlation> {
-    let entries = task
-        .status
-        .iter()
-        .filter_map(|it| if let Test::Result(test) = &it.0 { Some((test, it.1)) } else { None });
+    let entries = task.status.iter().filter_map(|(test, status)| {
+        if let Test::Result(test) = test { Some((test, *status)) } else { None }
+    });
     let entries: Vec<(&Condition, Status)> = entries.collect();
     let mut literals: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
-    for (path, literal) in entries.iter().flat_map(|it| it.0.comparisons()) {
+    for (path, literal) in entries.iter().flat_map(|(test, _)| test.comparisons()) {
         literals.entry(path).or_default().insert(literal);
     }
     for (path, literal) in conditions.iter().flat_map(Condition::comparisons) {
@@ -86,9 +85,9 @@ fn correlate(index: usize, task: &Task, conditions: &[Condition]) -> Option<Corr
     for values in results(literals)? {
         let variable = |path: &str| values.get(&*source(task, path)?).copied();
         let branches = candidates(conditions.iter().map(|it| it.given(&variable)));
-        for entry in
-            candidates(entries.iter().map(|it| it.0.given(&|path| values.get(path).copied())))
-        {
+        for entry in candidates(
+            entries.iter().map(|(test, _)| test.given(&|path| values.get(path).copied())),
+        ) {
             // A result without a status ends the execution before the choice.
             let Some((_, status)) = entries.get(entry) else { continue };
             let possible = match status {

@@ -170,7 +170,7 @@ fn depths(text: &str) -> impl Iterator<Item = (usize, i32)> {
 }
 
 fn is_balanced(text: &str) -> bool {
-    depths(text).all(|it| it.1 >= 0)
+    depths(text).all(|(_, depth)| depth >= 0)
 }
 
 /// Splits at the operators outside brackets and quotes.

@@ -65,13 +65,13 @@ enum Verdict {
 }
 
 pub(super) fn is_known(class: &str) -> bool {
-    class == THROWABLE || SUPERCLASSES.iter().any(|it| it.0 == class)
+    class == THROWABLE || SUPERCLASSES.iter().any(|(known, _)| *known == class)
 }
 
 fn extends(class: &str, ancestor: &str) -> bool {
     let parent = |class: &&str| {
-        let known = SUPERCLASSES.iter().find(|it| it.0 == *class);
-        (*class != THROWABLE).then(|| known.map_or(RUNTIME, |it| it.1))
+        let known = SUPERCLASSES.iter().find(|(known, _)| known == class);
+        (*class != THROWABLE).then(|| known.map_or(RUNTIME, |(_, parent)| *parent))
     };
     std::iter::successors(Some(class), parent).any(|it| it == ancestor)
 }
@@ -133,11 +133,12 @@ fn classes<'a>(task: &'a Task, refusals: &'a [String]) -> Vec<&'a str> {
         TaskType::Script | TaskType::SubMachine => &[RUNTIME],
         TaskType::Async => return Vec::new(),
     };
-    let rules = task.retry.iter().map(|it| &it.0).chain(task.catch.iter().map(|it| &it.0));
+    let retried = task.retry.iter().map(|(classes, _)| classes);
+    let rules = retried.chain(task.catch.iter().map(|(classes, _)| classes));
     let tested = task
         .status
         .iter()
-        .filter_map(|it| if let Test::Exception(it) = &it.0 { Some(it) } else { None });
+        .filter_map(|(test, _)| if let Test::Exception(class) = test { Some(class) } else { None });
     let named = rules.flatten().chain(tested).chain(refusals).map(String::as_str);
     general.iter().copied().chain(named.filter(|it| *it != THROWABLE)).collect()
 }
@@ -146,11 +147,11 @@ fn classes<'a>(task: &'a Task, refusals: &'a [String]) -> Vec<&'a str> {
 fn results(task: &Task) -> Vec<Failure> {
     let failure = |kind, clears| Failure { kind, error: None, clears };
     let entries = || {
-        task.status
-            .iter()
-            .filter_map(|it| if let Test::Result(test) = &it.0 { Some((test, it.1)) } else { None })
+        task.status.iter().filter_map(|(test, status)| {
+            if let Test::Result(test) = test { Some((test, *status)) } else { None }
+        })
     };
-    let has = |status| entries().any(|it| it.1 == status);
+    let has = |wanted| entries().any(|(_, status)| status == wanted);
     let mut failures = Vec::new();
     if has(Status::Failed) || task.kind == TaskType::SubMachine {
         failures.push(failure(FailureKind::Refused, has(Status::Failed)));
@@ -160,7 +161,7 @@ fn results(task: &Task) -> Vec<Failure> {
             [FailureKind::Failed, FailureKind::FailedAfterEffect].map(|it| failure(it, false)),
         );
     }
-    let is_total = entries().any(|it| it.0.given(&|_| None) == Truth::Known(true));
+    let is_total = entries().any(|(test, _)| test.given(&|_| None) == Truth::Known(true));
     if has(Status::Succeeded) && !has(Status::Failed) && !has(Status::Unknown) && !is_total {
         failures.push(Failure {
             error: Some(NO_STATUS.into()),
@@ -180,8 +181,8 @@ pub(super) fn behaviour(task: &Task, refusals: &[String]) -> Behaviour {
         let retrier = task
             .retry
             .iter()
-            .position(|it| matches(&it.0) || (it.0.is_empty() && is_network(class)));
-        let catcher = task.catch.iter().position(|it| matches(&it.0));
+            .position(|(classes, _)| matches(classes) || (classes.is_empty() && is_network(class)));
+        let catcher = task.catch.iter().position(|(classes, _)| matches(classes));
         for verdict in verdicts(task, class) {
             let (error, catcher) = match verdict {
                 Verdict::Throws => (format!("{BROKEN_STATUS} after {class}"), None),
@@ -208,14 +209,16 @@ pub(super) fn behaviour(task: &Task, refusals: &[String]) -> Behaviour {
             }
         }
     }
-    let retriers = repeated.into_iter().zip(&task.retry).filter(|it| !it.0.is_empty());
-    let retry = retriers
-        .map(|(errors, rule)| Retrier { errors: Errors::Only(errors), retries: Some(rule.1) });
+    let retriers = repeated.into_iter().zip(&task.retry).filter(|(errors, _)| !errors.is_empty());
+    let retry = retriers.map(|(errors, (_, retries))| Retrier {
+        errors: Errors::Only(errors),
+        retries: Some(*retries),
+    });
     Behaviour { failures, retry: retry.collect(), caught }
 }
 
-/// Lists the failures of a compensation that a trigger runs. Any status but `SU` stops the rollback, whatever its `Catch`
-/// (`TaskStateRouter`), and the server resumes the rollback of a persistent machine (`SagaResourceManager`).
+/// Lists the failures of a compensation that a trigger runs. Any status but `SU` stops the rollback, whatever its
+/// `Catch` (`TaskStateRouter`), and the server resumes the rollback of a persistent machine (`SagaResourceManager`).
 pub(super) fn of_compensation(task: &Task, is_persistent: bool) -> Behaviour {
     let mut behaviour = behaviour(task, &[]);
     behaviour.caught.clear();

@@ -62,20 +62,25 @@ impl Case<'_> {
                 "Add a `CompensateState` to {name}. If it has no effect or cannot be undone, say so in the assumptions"
             ),
             FindingKind::NotIdempotent => format!("Make {name} idempotent, or remove its `Retry`"),
-            _ if failure.is_some_and(is_silent) => format!("Remove `IsAsync` from {name}, so that Seata sees its failures"),
+            _ if failure.is_some_and(is_silent) => format!("Remove `IsAsync` from {name}, \
+                so that Seata sees its failures"),
             FindingKind::UnknownPivot | FindingKind::FailureAfterPivot => format!(
-                "Lead every failure of {name} to a task that alerts a person, and mark that task as a handover in the assumptions"
+                "Lead every failure of {name} to a task that alerts a person, \
+                 and mark that task as a handover in the assumptions"
             ),
             _ if ends_in(NO_COMPENSATION) => {
                 "Add a `CompensateState` to every task with `IsForUpdate`, or Seata refuses to compensate any".into()
             }
             FindingKind::FailedCompensation => format!(
-                "Add to the `Retry` of {name}: `{{\"Exceptions\": [\"{THROWABLE}\"], \"MaxAttempts\": 3}}`. Seata's server \
+                "Add to the `Retry` of {name}: \
+                 `{{\"Exceptions\": [\"{THROWABLE}\"], \"MaxAttempts\": 3}}`. Seata's server \
                  retries only the compensations that a trigger starts, and only without `\"IsPersist\": false`"
             ),
             _ => match failure {
                 Some((task, failure)) => self.after_failure(state, task, failure),
-                None => self.branch(state).unwrap_or_else(|| format!("Lead the failure of {name} to a `CompensationTrigger`")),
+                None => self
+                    .branch(state)
+                    .unwrap_or_else(|| format!("Lead the failure of {name} to a `CompensationTrigger`")),
             },
         }
     }
@@ -96,14 +101,15 @@ impl Case<'_> {
                 )
             }
             (Some(NO_STATUS), _) => format!(
-                "Add an entry for a negative result to the `Status` of {name}, such as `\"#root == false\": \"FA\"`, because \
-                 a result without a status bypasses `Catch`"
+                "Add an entry for a negative result to the `Status` of {name}, \
+                 such as `\"#root == false\": \"FA\"`, because a result without a status bypasses `Catch`"
             ),
             (Some(_), _)
                 if is_rolled_back && failure.clears && self.finding.applied.contains(task) =>
             {
                 format!(
-                    "{status}, above the entries for results, because Seata does not compensate a task with the status FA"
+                    "{status}, above the entries for results, \
+                     because Seata does not compensate a task with the status FA"
                 )
             }
             _ if is_rolled_back && !self.finding.applied.is_empty() => format!(
@@ -120,7 +126,8 @@ impl Case<'_> {
                 )
             }
             (Some(_), None) => format!(
-                "Add to the end of the `Catch` of {name}: `{{\"Exceptions\": [\"{THROWABLE}\"], \"Next\": {trigger}}}`{advice}"
+                "Add to the end of the `Catch` of {name}: \
+                 `{{\"Exceptions\": [\"{THROWABLE}\"], \"Next\": {trigger}}}`{advice}"
             ),
         }
     }
@@ -137,7 +144,9 @@ impl Case<'_> {
         let choice = self.name(choice);
         self.finding.missing.is_empty().then(|| match self.name(next) {
             NO_CHOICE => format!("Add `\"Default\": {trigger}` to {choice}{advice}"),
-            ROLLED_BACK => "Give each step a `CompensateState`, because Seata may skip the states after a trigger".into(),
+            ROLLED_BACK => "Give each step a `CompensateState`, \
+                because Seata may skip the states after a trigger"
+                .into(),
             next => format!("In {choice}, replace `\"{next}\"` with `{trigger}`{advice}"),
         })
     }
@@ -156,8 +165,9 @@ impl Case<'_> {
         let (source, success) =
             if is_service { ("#root".into(), "true") } else { (format!("[{SUB_STATUS}]"), "'SU'") };
         format!(
-            "Seata continues after the status FA or UN. Add `\"result\": \"$.{source}\"` to the `Output` of {name}, and make its \
-             `Next` a new state that tests the condition for SU, such as `{{\"Type\": \"Choice\", \"Choices\": \
+            "Seata continues after the status FA or UN. Add `\"result\": \"$.{source}\"` to the `Output` of \
+             {name}, and make its `Next` a new state that tests the condition for SU, such as \
+             `{{\"Type\": \"Choice\", \"Choices\": \
              [{{\"Expression\": \"[result] == {success}\", \"Next\": \"{next}\"}}], \"Default\": {trigger}}}`{advice}"
         )
     }

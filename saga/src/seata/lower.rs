@@ -99,7 +99,8 @@ impl Builder<'_> {
 
     /// Returns the added state in which the engine fails with an error.
     fn failure(&mut self, error: &str) -> Result<StateId, Error> {
-        let known = (0..).zip(&self.states).find(|it| it.1.line == 0 && it.1.name == error);
+        let known =
+            (0..).zip(&self.states).find(|(_, state)| state.line == 0 && state.name == error);
         match known {
             Some((id, _)) => Ok(StateId(id)),
             None => self.add(error, 0, Kind::Fail { error: error.into() }),
@@ -136,7 +137,7 @@ impl Builder<'_> {
         let (state, assumption) = (&self.chart.states[index], &self.rows[&index].assumption);
         let Behaviour { mut failures, retry, caught } =
             failures::behaviour(task, &assumption.refusals);
-        let rules = caught.into_iter().zip(&task.catch).filter(|it| !it.0.is_empty());
+        let rules = caught.into_iter().zip(&task.catch).filter(|(errors, _)| !errors.is_empty());
         let route = |errors, next: usize| Catcher {
             errors: Errors::Only(errors),
             next: self.entries[&next],
@@ -190,8 +191,8 @@ impl Builder<'_> {
 
     fn tasks_named(&self, names: &[String]) -> Vec<TaskId> {
         let matching =
-            self.calls.iter().filter(|it| names.contains(&self.chart.states[*it.0].name));
-        matching.flat_map(|it| it.1).copied().collect()
+            self.calls.iter().filter(|(state, _)| names.contains(&self.chart.states[**state].name));
+        matching.flat_map(|(_, tasks)| tasks).copied().collect()
     }
 
     /// Adds the task with which a trigger undoes a step. Each step gets its own, because it is undone separately.

@@ -264,7 +264,7 @@ impl Parser<'_> {
             let next = self.resolve(rule.require("Next", "a rule of `Catch`")?, "Next")?;
             task.catch.push((self.classes(rule)?, next));
         }
-        check_classes(entry, task.catch.iter().map(|it| &it.0))?;
+        check_classes(entry, task.catch.iter().map(|(classes, _)| classes))?;
         // The engine keeps no record of a script, so it has no status and is never compensated.
         if kind == TaskType::Script {
             return Ok(Body::Task(task));
@@ -294,7 +294,7 @@ impl Parser<'_> {
                 .map(|it| self.retrier(it))
                 .collect::<Result<_, _>>()?;
         }
-        check_classes(entry, task.retry.iter().map(|it| &it.0))?;
+        check_classes(entry, task.retry.iter().map(|(classes, _)| classes))?;
         Ok(Body::Task(task))
     }
 
@@ -322,7 +322,11 @@ impl Parser<'_> {
                 quoted(name)
             ));
         } else if !failures::is_known(name) {
-            self.note("Your own exception classes are assumed to extend `RuntimeException`, and not one another".into());
+            self.note(
+                "Your own exception classes are assumed to extend `RuntimeException`, \
+                and not one another"
+                    .into(),
+            );
         }
         name.into()
     }
@@ -343,7 +347,7 @@ impl Parser<'_> {
             };
             map.push((test, status));
         }
-        let tests_result = map.iter().any(|it| matches!(it.0, Test::Result(_)));
+        let tests_result = map.iter().any(|(test, _)| matches!(test, Test::Result(_)));
         if tests_result {
             self.note(
                 "A `Status` with an entry for a failed result is assumed to cover every result"
@@ -363,7 +367,8 @@ impl Parser<'_> {
         } else if let Some(status) = node.get("Status").filter(|_| !map.is_empty() && !can_succeed)
         {
             return Err(status.error(
-                "`Status` maps no result to `SU`, so the task can never succeed: add a last entry such as `\"true\": \"SU\"`",
+                "`Status` maps no result to `SU`, so the task can never succeed: \
+                 add a last entry such as `\"true\": \"SU\"`",
             ));
         }
         Ok(map)

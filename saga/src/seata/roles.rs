@@ -116,7 +116,7 @@ pub(super) fn forward(chart: &Chart, routed: &[usize]) -> BTreeSet<usize> {
 
 /// Returns the states that run only after a rollback, with no step since.
 pub(super) fn rolled_back(chart: &Chart, rows: &Rows) -> BTreeSet<usize> {
-    let steps = rows.iter().filter(|it| it.1.assumption.role.is_step()).map(|it| *it.0);
+    let steps = rows.iter().filter(|(_, row)| row.assumption.role.is_step()).map(|(id, _)| *id);
     let active = chart.reach(steps.chain([chart.start]), |state| match state.body {
         Body::Trigger => Vec::new(),
         _ => state.successors().into_iter().chain(state.handlers()).collect(),

@@ -139,7 +139,8 @@ pub(super) fn hidden_failures(machine: &StateMachine, roles: &Roles) -> Exits {
 /// Returns notes on the branches whose outcome is a guess.
 pub(super) fn early_endings(machine: &StateMachine, roles: &Roles) -> Vec<String> {
     let name = |id: usize| quoted(&machine.states[id].name);
-    let sources: States = hidden_failures(machine, roles).into_iter().map(|it| it.0).collect();
+    let sources: States =
+        hidden_failures(machine, roles).into_iter().map(|(source, _)| source).collect();
     let failure =
         |id| format!("An execution that ends through {} counts as a failed saga", name(id));
     let mut notes: Vec<String> = sources.iter().copied().map(failure).collect();

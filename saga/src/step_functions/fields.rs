@@ -145,7 +145,7 @@ fn resource(arn: &str) -> Resource {
     } else {
         Pattern::Response
     };
-    let integration = arn.split_once(":states:::").map_or("", |it| it.1);
+    let integration = arn.split_once(":states:::").map_or("", |(_, rest)| rest);
     let integration = integration.strip_prefix("aws-sdk:").unwrap_or(integration);
     let (service, action) = integration.split_once(':').unwrap_or_default();
     let action = action.split('.').next().unwrap_or_default();

@@ -14,7 +14,8 @@ pub(crate) fn fix(workflow: &Workflow, finding: &Finding) -> String {
     let Some(state) = finding.state else {
         return if finding.kind == FindingKind::Deadline {
             "Remove the top-level TimeoutSeconds, because no Catch can handle it, and give each task its own. \
-             Or raise it above the sum of all task timeouts, waits and retries. An Express workflow always ends after 300 seconds"
+             Or raise it above the sum of all task timeouts, waits and retries. \
+             An Express workflow always ends after 300 seconds"
         } else {
             "Add a Choice that leaves the loop"
         }
@@ -188,7 +189,7 @@ impl Graph<'_> {
                 self.undone(state).filter(|it| !it.is_empty() && (steps - *it).is_empty())?;
             Some((undone.len(), self.reach(vec![state], Kind::successors).len(), state))
         });
-        covering.min().map(|it| it.2)
+        covering.min().map(|(_, _, state)| state)
     }
 
     /// Returns the state that a failure should lead to, and a sentence about it if it does not exist yet.
@@ -249,7 +250,8 @@ impl Graph<'_> {
             None => format!("a new task `Undo{name}` that has a Retry and {next}"),
         };
         Some(format!(
-            "In the Catch of `{name}`, replace {next} with {change}, so that the step is undone before its fallback runs. \
+            "In the Catch of `{name}`, replace {next} with {change}, \
+             so that the step is undone before its fallback runs. \
              If an error always means that nothing happened, list it under `refusals` in the assumptions"
         ))
     }
@@ -309,7 +311,10 @@ impl Graph<'_> {
             && finding.handler.is_some()
             && finding.errors.iter().any(is_named)
         {
-            text.push_str(". If an error always means that nothing happened, list it under `refusals` in the assumptions");
+            text.push_str(
+                ". If an error always means that nothing happened, \
+                list it under `refusals` in the assumptions",
+            );
         }
         text
     }
@@ -324,7 +329,8 @@ impl Graph<'_> {
         format!(
             "Add a task `Undo{name}` that undoes the step, with a Retry and {next}. \
              Make the catchers of `{}` and of every later state lead through it. \
-             If another task undoes the step, or if the step has no effect or is the pivot, say so in the assumptions instead",
+             If another task undoes the step, or if the step has no effect or is the pivot, \
+             say so in the assumptions instead",
             self.name(outer)
         )
     }
@@ -341,7 +347,8 @@ impl Graph<'_> {
             .any(|it| matches!(self.kind(it), Kind::Fail { error } if error == GAVE_UP));
         if outer != state && succeeds {
             format!(
-                "End the branch of `{name}` that gives up with a Fail state, and make sure that the Catch of `{}` has: {}{addition}",
+                "End the branch of `{name}` that gives up with a Fail state, \
+                 and make sure that the Catch of `{}` has: {}{addition}",
                 self.name(outer),
                 catcher(target)
             )

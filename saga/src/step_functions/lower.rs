@@ -31,7 +31,7 @@ pub(super) fn definition(
     notes: &mut Vec<String>,
 ) -> Result<Definition, Error> {
     let instances = instances(machine, roles, notes)?;
-    let tasks = instances.iter().filter(|it| roles.rows.contains_key(&it.0));
+    let tasks = instances.iter().filter(|(id, _)| roles.rows.contains_key(id));
     let is_checked = |id: &usize| roles.is_step(*id) && roles.rows[id].assumption.result_checked;
     let checked = roles.rows.keys().copied().filter(is_checked);
     let mut lowering = Lowering {
@@ -47,11 +47,13 @@ pub(super) fn definition(
     };
     let latest = timing::latest(machine);
     let is_late = |id: usize| machine.deadline.is_some_and(|it| latest[id] >= it.seconds);
-    let tasks: Vec<Task> =
-        instances.iter().filter_map(|it| lowering.task(it, is_late(it.0))).collect();
+    let tasks: Vec<Task> = instances
+        .iter()
+        .filter_map(|instance @ (id, _)| lowering.task(instance, is_late(*id)))
+        .collect();
     let mut states: Vec<State> = instances.iter().map(|it| lowering.state(it)).collect();
     states.append(&mut lowering.added);
-    if lowering.hidden_failures.iter().any(|it| machine.states[it.0].parent.is_some()) {
+    if lowering.hidden_failures.iter().any(|(id, _)| machine.states[*id].parent.is_some()) {
         states.iter_mut().for_each(let_failure_escape);
     }
     add_notes(machine, &tasks, notes);
@@ -89,7 +91,11 @@ fn add_notes(machine: &StateMachine, tasks: &[Task], notes: &mut Vec<String>) {
     }
     let catchers = machine.states.iter().flat_map(|it| &it.catch).flat_map(|it| &it.errors);
     if catchers.chain(retriers().flat_map(|it| &it.errors)).any(|it| it == "States.BranchFailed") {
-        notes.push("A Parallel state fails with the error of its branch, which `States.BranchFailed` does not match".into());
+        notes.push(
+            "A Parallel state fails with the error of its branch, \
+            which `States.BranchFailed` does not match"
+                .into(),
+        );
     }
 }
 
@@ -119,14 +125,15 @@ fn instances(
     for (id, state) in machine.states.iter().enumerate() {
         let mut paths = state.parent.map_or_else(|| vec![Vec::new()], |it| inside[it].clone());
         all.extend(paths.iter().map(|path| (id, path.clone())));
-        let tasks = all.iter().filter(|it| roles.rows.contains_key(&it.0)).count();
+        let tasks = all.iter().filter(|(id, _)| roles.rows.contains_key(id)).count();
         if tasks > Workflow::MAX_TASKS || all.len() > Workflow::MAX_STATES {
             let (tasks, states) = (Workflow::MAX_TASKS, Workflow::MAX_STATES);
             return Err(Error::new(
                 state.line,
                 0,
                 format!(
-                    "the definition has more than {tasks} tasks or {states} states, counting each Map item: check a part of it"
+                    "the definition has more than {tasks} tasks or {states} states, counting each Map item: \
+                     check a part of it"
                 ),
             ));
         }
@@ -200,7 +207,11 @@ impl Lowering<'_> {
         };
         let role = match assumption.role {
             TaskRole::Compensation => Role::Compensation(
-                self.tasks.iter().filter(|it| is_undone(it.0)).map(|it| *it.1).collect(),
+                self.tasks
+                    .iter()
+                    .filter(|(instance, _)| is_undone(instance))
+                    .map(|(_, task)| *task)
+                    .collect(),
             ),
             TaskRole::NoEffect => Role::NoEffect,
             TaskRole::Handover => Role::Handover,

@@ -21,7 +21,7 @@ impl<'a> Steps<'a> {
     }
 
     fn ids(&self) -> impl Iterator<Item = usize> {
-        self.later.iter().map(|it| it.0)
+        self.later.iter().map(|(id, _)| *id)
     }
 
     /// Returns the steps that a task undoes, with the main one first, and the evidence.

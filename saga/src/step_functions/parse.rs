@@ -67,7 +67,8 @@ pub(super) fn state_machine(root: &Node, notes: &mut Vec<String>) -> Result<Stat
     }
     let machine = StateMachine { states, start, deadline };
     let reached = machine.reach([start], |_, it| it.onward().chain(it.handlers()).collect());
-    if let Some((_, state)) = machine.states.iter().enumerate().find(|it| !reached.contains(&it.0))
+    if let Some((_, state)) =
+        machine.states.iter().enumerate().find(|(id, _)| !reached.contains(id))
     {
         let name = quoted(&state.name);
         let message = format!("no state leads to {name}: add a transition to it, or remove it");
@@ -156,8 +157,9 @@ impl<'a> Parser<'a, '_> {
         let subject = format!("the state {}", quoted(&entry.key));
         let node = literal(&entry.value, &subject)?;
         let kind = literal(node.require("Type", &subject)?, "`Type`")?;
-        let Some((kind, keys)) = TYPES.into_iter().find(|it| kind.as_str() == Some(it.0)) else {
-            let types = TYPES.map(|it| it.0).join("`, `");
+        let Some((kind, keys)) = TYPES.into_iter().find(|(name, _)| kind.as_str() == Some(*name))
+        else {
+            let types = TYPES.map(|(name, _)| name).join("`, `");
             return Err(kind.expected("`Type`", &format!("one of `{types}`")));
         };
         let subject = format!("the {kind} state {}", quoted(&entry.key));

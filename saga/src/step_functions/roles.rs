@@ -67,8 +67,8 @@ impl Roles {
     }
 
     pub(super) fn with(&self, roles: &[TaskRole]) -> States {
-        let rows = self.rows.iter().filter(|it| roles.contains(&it.1.assumption.role));
-        rows.map(|it| *it.0).collect()
+        let rows = self.rows.iter().filter(|(_, row)| roles.contains(&row.assumption.role));
+        rows.map(|(id, _)| *id).collect()
     }
 
     /// Checks that each compensation undoes steps.
@@ -118,7 +118,8 @@ impl Roles {
             && !self.has_declared_handover
         {
             Some(
-                "No task seems to undo another. If this is a saga, mark its compensations or its pivot in the assumptions",
+                "No task seems to undo another. If this is a saga, \
+                 mark its compensations or its pivot in the assumptions",
             )
         } else {
             None
@@ -207,13 +208,13 @@ impl<'a> Inference<'a> {
                 && self.names[*id].undoes()
                 && steps.undone_by(*id).is_none()
         };
-        let unpaired = self.machine.tasks().map(|it| it.0).filter(is_unpaired);
+        let unpaired = self.machine.tasks().map(|(id, _)| id).filter(is_unpaired);
         unpaired.flat_map(|it| harmless.sharing_subject(it)).collect()
     }
 
     /// Applies a rule to the tasks that have no role yet.
     fn infer(&mut self, rule: impl Fn(&Self, usize, &Task) -> Option<(Assumption, &'static str)>) {
-        let open = self.machine.tasks().filter(|it| !self.roles.rows.contains_key(&it.0));
+        let open = self.machine.tasks().filter(|(id, _)| !self.roles.rows.contains_key(id));
         let found: Vec<_> =
             open.filter_map(|(id, task)| Some((id, rule(self, id, task)?))).collect();
         for (id, (assumption, reason)) in found {
@@ -251,8 +252,12 @@ impl<'a> Inference<'a> {
         let machine = self.machine;
         let is_recovery =
             |it: &Assumption| matches!(it.role, TaskRole::Compensation | TaskRole::Handover);
-        let mut avoided: States =
-            self.declared.iter().filter(|it| is_recovery(it.1)).map(|it| *it.0).collect();
+        let mut avoided: States = self
+            .declared
+            .iter()
+            .filter(|(_, assumption)| is_recovery(assumption))
+            .map(|(id, _)| *id)
+            .collect();
         let mut forward = machine.successful(&avoided);
         let is_negative = |id: &usize| {
             let is_declared = self.declared.get(id).is_some_and(|it| it.role.is_step());

@@ -87,7 +87,8 @@ pub(super) fn sources(root: &Node) -> Result<Vec<Source<'_>>, Error> {
     }
     if sources.is_empty() {
         return Err(root.error(
-            "the template has no state machine: open the file that defines it, or the template that the CDK synthesizes",
+            "the template has no state machine: open the file that defines it, \
+             or the template that the CDK synthesizes",
         ));
     }
     sources.sort_by_key(|it| it.line);
@@ -123,7 +124,9 @@ fn limit(properties: &Node) -> Option<Deadline> {
 
 /// Returns the path in a variable such as `${file(./saga.yml)}`, or else the whole text.
 fn file_name(text: &str) -> &str {
-    text.split_once("file(").and_then(|it| it.1.split_once(')')).map_or(text, |it| it.0)
+    text.split_once("file(")
+        .and_then(|(_, rest)| rest.split_once(')'))
+        .map_or(text, |(name, _)| name)
 }
 
 /// Returns the error for a definition that is stored in another file.
@@ -226,7 +229,7 @@ impl<'a> Text<'a> {
     }
 
     fn line_at(&self, offset: usize) -> u32 {
-        let index = self.parts.partition_point(|it| it.0 <= offset).saturating_sub(1);
+        let index = self.parts.partition_point(|(start, _)| *start <= offset).saturating_sub(1);
         self.parts.get(index).map_or(0, |(start, node)| node.line_at(offset.saturating_sub(*start)))
     }
 }

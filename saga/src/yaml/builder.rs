@@ -197,7 +197,7 @@ impl<'a> Builder<'a> {
     fn breaks(&self, text: &str, style: ScalarStyle, span: Span) -> Vec<usize> {
         let (first, last) =
             (span.start.line().saturating_sub(1), span.end.line().saturating_sub(1));
-        let mut visible = text.char_indices().filter(|it| !it.1.is_whitespace()).peekable();
+        let mut visible = text.char_indices().filter(|(_, it)| !it.is_whitespace()).peekable();
         let mut breaks = Vec::new();
         for (index, line) in self.lines.get(first..last).unwrap_or_default().iter().enumerate() {
             let skipped = match (index, style) {
@@ -212,10 +212,10 @@ impl<'a> Builder<'a> {
                     let is_visible = source.next().is_some_and(|it| !"nrt ".contains(it));
                     visible.next_if(|_| is_visible);
                 } else {
-                    visible.next_if(|it| it.1 == character);
+                    visible.next_if(|(_, next)| *next == character);
                 }
             }
-            breaks.push(visible.peek().map_or(text.len(), |it| it.0));
+            breaks.push(visible.peek().map_or(text.len(), |(offset, _)| *offset));
         }
         breaks
     }

@@ -60,7 +60,10 @@ fn each_key_decides_its_finding() {
         (format!("steps: {{{pivot}, B: {{}}}}"), &[FailureAfterPivot]),
         (format!("steps: {{{pivot}, B: {{retries: forever}}}}"), &[]),
         (format!("steps: {{{pivot}, A: {{after: [], compensation: UndoA}}}}"), &[UnknownPivot, FailureAfterPivot]),
-        ("services: {S: {retries: 0}}\nsteps: {A: {service: S, retries: 1, compensation: UndoA}}".into(), &[FailedCompensation]),
+        (
+            "services: {S: {retries: 0}}\nsteps: {A: {service: S, retries: 1, compensation: UndoA}}".into(),
+            &[FailedCompensation],
+        ),
     ] {
         assert_eq!(kinds(&saga(&rest)), expected, "{rest}");
     }

@@ -87,7 +87,8 @@ fn own_keys_and_earlier_mappings_win_a_merge() {
 
 #[test]
 fn brackets_may_close_at_the_indentation_of_their_key() {
-    let source = "version: 1\nsteps:\n  A: {\n    timeout: 1s\n  }\n  B:\n    after: [\n    A,\n    ]\n  C: {\n  timeout: 1s,\n}\n";
+    let source = "version: 1\nsteps:\n  A: {\n    timeout: 1s\n  }\n  B:\n    after: [\n    A,\n    ]\n  \
+        C: {\n  timeout: 1s,\n}\n";
     assert_eq!(task_names(source), ["A", "B", "C"]);
     assert_error(
         "version: 1\nsteps:\n  A: {\n    timeout: 1s\n  }\n  B:\n    retries: x",
@@ -145,7 +146,8 @@ fn embedded_definitions_have_the_lines_of_the_file() {
         (format!("\"{}\"", body.replace('"', "\\\"")), 9),
     ] {
         let source = format!(
-            "Resources:\n  M:\n    Type: AWS::StepFunctions::StateMachine\n    Properties:\n      DefinitionString: {scalar}\n"
+            "Resources:\n  M:\n    Type: AWS::StepFunctions::StateMachine\n    Properties:\n      \
+             DefinitionString: {scalar}\n"
         );
         assert_error(&source, line, "`B`");
     }

@@ -20,7 +20,11 @@ pub(crate) fn machine(patch: &Value, status: &str) -> String {
     let mut all = json!({
         "Reserve": task("Pay", "Release"),
         "Pay": task("Paid", "Refund"),
-        "Paid": { "Type": "Choice", "Choices": [{ "Expression": "[paid] == true", "Next": "Done" }], "Default": "Undo" },
+        "Paid": {
+            "Type": "Choice",
+            "Choices": [{ "Expression": "[paid] == true", "Next": "Done" }],
+            "Default": "Undo",
+        },
         "Release": { "Type": "ServiceTask" },
         "Refund": { "Type": "ServiceTask" },
         "Undo": { "Type": "CompensationTrigger", "Next": "Failed" },
@@ -297,7 +301,11 @@ fn a_task_without_a_compensation_has_an_effect_unless_something_says_otherwise()
 
 #[test]
 fn the_tasks_after_a_trigger_may_be_skipped() {
-    let patch = json!({ "Reserve": { "CompensateState": null }, "Undo": { "Next": "Release" }, "Release": { "Next": "Failed" } });
+    let patch = json!({
+        "Reserve": { "CompensateState": null },
+        "Undo": { "Next": "Release" },
+        "Release": { "Next": "Failed" },
+    });
     let saved = Assumptions::parse(
         "version: 1\nmachines: {M: {Release: {role: compensation, undoes: Reserve}}}",
     );

@@ -58,7 +58,7 @@ fn an_unsupported_or_wrong_construct_is_an_error_on_its_line() {
         ),
     ] {
         let source = machine(&patch, BOOLEAN);
-        let line = source.lines().zip(1..).find(|it| it.0.contains(marker)).unwrap().1;
+        let (_, line) = source.lines().zip(1..).find(|(text, _)| text.contains(marker)).unwrap();
         assert_error(&source, line - u32::from(marker == "a.B"), text);
     }
     assert_error(

@@ -65,11 +65,17 @@ fn assert_fixed(mut definition: Value, saved: &Assumptions) {
 #[test]
 fn the_fixes_remove_the_defects() {
     let catching = |next, error, handler| task(next, json!({ "Catch": [catch(error, handler)] }));
-    let callback = json!({ "Resource": "arn:aws:states:::lambda:invoke.waitForTaskToken", "Catch": [catch("States.ALL", "RefundCard")] });
+    let callback = json!({
+        "Resource": "arn:aws:states:::lambda:invoke.waitForTaskToken",
+        "Catch": [catch("States.ALL", "RefundCard")],
+    });
     let rule = json!({ "Variable": "$.country", "StringEquals": "NZ", "Next": "ChargeCard" });
     for changes in [
         json!({ "ChargeCard": catching("Done", "States.TaskFailed", "RefundCard") }),
-        json!({ "ReserveStock": task("ChargeCard", json!({})), "ChargeCard": catching("Done", "CardError", "RefundCard") }),
+        json!({
+            "ReserveStock": task("ChargeCard", json!({})),
+            "ChargeCard": catching("Done", "CardError", "RefundCard"),
+        }),
         json!({ "RefundCard": task("ReleaseStock", json!({})), "ReleaseStock": task("Failed", json!({})) }),
         json!({ "ReserveStock": step("ChargeCard", "Failed") }),
         json!({ "ReserveStock": step("ChargeCard", "ChargeCard") }),

@@ -21,7 +21,7 @@ fn charge(fields: Value, errors: &[&str]) -> (usize, String) {
     let task = workflow.task_ids().find(|it| workflow.task(*it).name == "ChargeCard").unwrap();
     let inject = |error: &&str| {
         let mut failures = (0..).zip(&workflow.task(task).failures);
-        let failure = failures.find(|it| it.1.error.as_deref() == Some(error)).unwrap().0;
+        let (failure, _) = failures.find(|(_, it)| it.error.as_deref() == Some(error)).unwrap();
         Injection { task, failure: Some(failure), times: Some(1) }
     };
     let script = Script { failures: errors.iter().map(inject).collect(), ..Script::default() };
@@ -189,7 +189,10 @@ fn the_error_of_a_fail_state_reaches_the_catchers_of_its_parallel_state() {
 
 /// Returns a saga that reserves stock for each item, with more fields in its Map state.
 fn items(fields: Value) -> Value {
-    let map = |name: &str, state: Value, next: &str| json!({ "Type": "Map", "ItemProcessor": branch(name, state), "Next": next });
+    let map = |name: &str, state: Value, next: &str| {
+        let processor = branch(name, state);
+        json!({ "Type": "Map", "ItemProcessor": processor, "Next": next })
+    };
     let mut reserve = map("ReserveStock", task("", json!({})), "ChargeCard");
     reserve["Catch"] = json!([catch("States.ALL", "UndoAll")]);
     let Value::Object(fields) = fields else { panic!("expected an object") };

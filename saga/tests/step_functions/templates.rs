@@ -7,7 +7,10 @@ use crate::error;
 /// A saga whose only defect is on its third line.
 const LINES: [&str; 4] = [
     r#"{"StartAt": "Book", "States": {"#,
-    r#""Book": {"Type": "Task", "Resource": "${Book.Arn}", "End": true, "Catch": [{"ErrorEquals": ["States.ALL"], "Next": "Undo"}]},"#,
+    concat!(
+        r#""Book": {"Type": "Task", "Resource": "${Book.Arn}", "End": true, "#,
+        r#""Catch": [{"ErrorEquals": ["States.ALL"], "Next": "Undo"}]},"#,
+    ),
     r#""Undo": {"Type": "Task", "Resource": "${Undo.Arn}", "End": true}"#,
     "}}",
 ];
@@ -46,7 +49,8 @@ fn findings_have_the_lines_of_the_template() {
         ),
         format!("Trip:\n  definition:\n{plain}"),
     ] {
-        let line = (1..).zip(source.lines()).find(|it| it.1.contains("\"Undo\": {")).unwrap().0;
+        let (line, _) =
+            (1..).zip(source.lines()).find(|(_, text)| text.contains("\"Undo\": {")).unwrap();
         let [report] = &reports(&source)[..] else { panic!("expected one state machine") };
         let found: Vec<u32> = report.defects.iter().map(|it| it.line).collect();
         assert_eq!((&*report.name, found), ("Trip", vec![line]), "{source}\n{}", report.summary);
@@ -55,7 +59,10 @@ fn findings_have_the_lines_of_the_template() {
 
 #[test]
 fn a_placeholder_may_be_a_number() {
-    let retry = r#""TimeoutSeconds": ${Limit}, "Retry": [{"ErrorEquals": ["States.ALL"], "MaxAttempts": ${Count}}], "End": true}"#;
+    let retry = concat!(
+        r#""TimeoutSeconds": ${Limit}, "#,
+        r#""Retry": [{"ErrorEquals": ["States.ALL"], "MaxAttempts": ${Count}}], "End": true}"#,
+    );
     let source = format!("{RESOURCE}      DefinitionString: !Sub |\n{}", lines("", ""));
     let report = reports(&source.replace("\"End\": true}", retry)).remove(0);
     assert_eq!(report.verdict, Verdict::Passed, "{}", report.summary);

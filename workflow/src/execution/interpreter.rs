@@ -148,7 +148,7 @@ impl<'a, 'b> Interpreter<'a, 'b> {
     /// Returns whether a state is retried after an error, and counts the retry.
     fn retry(&mut self, state: StateId, counts: &mut [u8], error: &str) -> bool {
         let mut rules = self.kind(state).retriers().iter().zip(counts);
-        let Some((retrier, count)) = rules.find(|it| it.0.errors.contains(error)) else {
+        let Some((retrier, count)) = rules.find(|(rule, _)| rule.errors.contains(error)) else {
             return false;
         };
         match retrier.retries {
@@ -213,7 +213,10 @@ impl<'a, 'b> Interpreter<'a, 'b> {
             match latest.take() {
                 None => {}
                 Some((lane, Progress::Waiting(thread))) => {
-                    running.insert(running.partition_point(|it| it.0 < lane), (lane, thread));
+                    running.insert(
+                        running.partition_point(|(other, _)| *other < lane),
+                        (lane, thread),
+                    );
                 }
                 Some((lane, Progress::Next(_))) => _ = ended.insert(TaskId(lane)),
                 Some((_, Progress::Endless)) => return Progress::Endless,
@@ -232,7 +235,7 @@ impl<'a, 'b> Interpreter<'a, 'b> {
             let ready = (0..=u8::MAX).zip(kind.lanes()).find(|(index, lane)| {
                 !has_ended(index)
                     && lane.after.iter().all(has_ended)
-                    && running.iter().all(|it| it.0 != *index)
+                    && running.iter().all(|(other, _)| other != index)
             });
             match ready {
                 Some((index, lane)) => latest = Some((index, self.enter(Some(lane.start)))),

@@ -66,7 +66,8 @@ impl Collector {
         }
         let Some(HalfDone { applied, missing }) = system.half_done(workflow) else { return };
         let causes = &system.execution.history.causes[..];
-        let (cause, earlier) = causes.split_last().map_or((None, causes), |it| (Some(*it.0), it.1));
+        let (cause, earlier) =
+            causes.split_last().map_or((None, causes), |(last, rest)| (Some(*last), rest));
         let explained = earlier.iter().filter_map(|cause| self.explained.get(cause));
         let explained = explained.fold(TaskSet::EMPTY, |all, steps| all | *steps);
         let wrong = if missing.is_empty() { applied } else { missing };

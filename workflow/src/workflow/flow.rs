@@ -63,8 +63,9 @@ fn undecided(
         |task: TaskId| matches!(definition.tasks[usize::from(task.0)].role, Role::Compensation(_));
     let can_give_up = fixed_point(states, false, |values, _, kind| {
         let rolls_back = |catcher: &Catcher| at(contents, catcher.next).iter().any(undoes);
+        let is_check = |task: &TaskId| definition.tasks[usize::from(task.0)].is_check;
         onward(kind).any(|id| !at(completes, id) || at(values, id))
-            || matches!(kind, Kind::Task { task, catch, .. } if catch.iter().any(rolls_back) || definition.tasks[usize::from(task.0)].is_check)
+            || matches!(kind, Kind::Task { task, catch, .. } if catch.iter().any(rolls_back) || is_check(task))
     });
     let (mut undecided, mut pending) = (vec![None; states.len()], vec![definition.start]);
     while let Some(id) = pending.pop() {
@@ -121,7 +122,9 @@ impl Flow {
             ));
         }
         let ahead = fixed_point(states, TaskSet::EMPTY, |ahead, index, kind| {
-            let own = role(kind).filter(|it| matches!(it.1, Role::Step { .. })).map(|it| it.0);
+            let own = role(kind)
+                .filter(|(_, role)| matches!(role, Role::Step { .. }))
+                .map(|(task, _)| task);
             let all = onward(kind).fold(TaskSet::from_iter(own), |all, id| all | at(ahead, id));
             if completes[index] { all } else { TaskSet::EMPTY }
         });

@@ -44,7 +44,7 @@ pub(super) fn contents(definition: &Definition) -> Result<Vec<TaskSet>, Invalid>
             seen = seen | tasks;
         }
     }
-    Ok(contents.into_iter().map(|it| it.1).collect())
+    Ok(contents.into_iter().map(|(_, tasks)| tasks).collect())
 }
 
 /// Returns the tasks that a loop, the retry of a parallel state or the handler of an interruption may call again.

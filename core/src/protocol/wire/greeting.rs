@@ -286,7 +286,7 @@ fn declared_roles(
     family: ProtocolFamily,
     known: Words<Role>,
 ) -> Result<Vec<RoleDeclaration>, String> {
-    only_fields(value, &known.iter().map(|it| it.0).collect::<Vec<_>>(), "`roles`")?;
+    only_fields(value, &known.iter().map(|(name, _)| *name).collect::<Vec<_>>(), "`roles`")?;
     let declared = known.iter().filter(|(name, _)| value.get(name).is_some());
     let role = |&(name, role): &(&'static str, Role)| {
         let ends_saga = family == ProtocolFamily::Saga && role.leads();

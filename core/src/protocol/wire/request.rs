@@ -35,7 +35,7 @@ pub(crate) fn step_request(
         }
         Input::Finished { work, outcome } => finished(*work, *outcome),
         Input::Timeout(Timer { kind, attempt }) => {
-            let timer = declarations.timers.get(usize::from(*kind)).map_or("", |it| &it.0);
+            let timer = declarations.timers.get(usize::from(*kind)).map_or("", |(name, _)| name);
             format!(r#"{{"again":{},"timeout":"{timer}"}}"#, *attempt > 0)
         }
     };

@@ -99,7 +99,9 @@ impl Reader<'_> {
     /// Returns the `step` field of an effect or record.
     fn step(self, value: &Value) -> Result<u8, String> {
         if self.declarations.family != ProtocolFamily::Saga {
-            return Err("This record is declared with a purpose that only a saga can use: declare another purpose.".into());
+            return Err("This record is declared with a purpose that only a saga can use: \
+                declare another purpose."
+                .into());
         }
         let step = value["step"].as_u64().and_then(|step| u8::try_from(step).ok());
         step.filter(|step| *step < self.setup.participants).ok_or_else(|| {
