@@ -163,9 +163,9 @@ impl Assumptions {
              # Roles: {roles}.\nversion: 1\nmachines:\n"
         );
         for (machine, tasks) in &self.0 {
-            _ = writeln!(text, "  {}:", scalar(machine));
+            _ = writeln!(text, "{}", key("  ", machine));
             for (task, Assumption { role, undoes, idempotent, refusals, result_checked }) in tasks {
-                _ = write!(text, "    {}: {{ role: {}", scalar(task), role.id());
+                _ = write!(text, "{} {{ role: {}", key("    ", task), role.id());
                 if *role == TaskRole::Compensation {
                     _ = write!(text, ", undoes: {}", list(undoes));
                 }
@@ -243,6 +243,17 @@ fn assumption(task: &Entry) -> Result<Assumption, Error> {
     let result_checked =
         node.get("result-checked").map_or(Ok(false), |it| it.boolean("`result-checked`"))?;
     Ok(Assumption { role, undoes, idempotent, refusals, result_checked })
+}
+
+/// Formats a name as a YAML key with its colon. A key above YAML's limit for implicit keys needs the explicit form.
+fn key(indent: &str, name: &str) -> String {
+    const MAX_IMPLICIT_KEY: usize = 1_024;
+    let name = scalar(name);
+    if name.len() < MAX_IMPLICIT_KEY {
+        format!("{indent}{name}:")
+    } else {
+        format!("{indent}? {name}\n{indent}:")
+    }
 }
 
 /// Formats names as a YAML list on one line.

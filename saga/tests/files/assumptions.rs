@@ -8,7 +8,10 @@ use crate::{checked_with, template};
 fn any_name_survives_saving() {
     let mut all = Assumptions::default();
     assert_eq!(Assumptions::parse(&all.to_yaml()), Ok(all.clone()));
-    for name in ["Pay", "null", "a: b", "x, y]", "<<", "#1", "\"'\\", "é😀", " a ", "*a", "1"] {
+    // YAML limits an implicit key to 1,024 characters, including its escapes.
+    let long = ["a".repeat(1_100), "\u{1}".repeat(200), "é".repeat(1_023), "é".repeat(500)];
+    let odd = ["Pay", "null", "a: b", "x, y]", "<<", "#1", "\"'\\", "é😀", " a ", "*a", "1"];
+    for name in odd.into_iter().chain(long.iter().map(String::as_str)) {
         let names = vec![name.to_owned(), "B".into()];
         let compensation = Assumption {
             undoes: names.clone(),
