@@ -2,10 +2,19 @@
 
 use alloc::vec::Vec;
 
+/// The maximum length of a word that gets a suggestion, in characters. A comparison takes quadratic time.
+const MAX_WORD: usize = 100;
+
 /// Returns the known word with the smallest edit distance, provided that less than half of `word` has to change.
 pub fn nearest<'a>(word: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
+    let length = word.chars().count();
+    if length > MAX_WORD {
+        return None;
+    }
     let changes = |known: &&str| distance(word, known);
-    known.into_iter().min_by_key(changes).filter(|near| changes(near) * 2 < word.chars().count())
+    // The distance is at least the difference in length.
+    let similar = known.into_iter().filter(|it| it.chars().count().abs_diff(length) * 2 < length);
+    similar.min_by_key(changes).filter(|near| changes(near) * 2 < length)
 }
 
 /// Returns the edit distance (Levenshtein 1966), computed row by row with the algorithm of Wagner and Fischer.
@@ -22,4 +31,17 @@ fn distance(from: &str, to: &str) -> usize {
         }
     }
     row[to.len()]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::nearest;
+
+    #[test]
+    fn only_words_of_a_bounded_length_are_compared() {
+        assert_eq!(nearest("comit", ["abort", "commit", "committed"]), Some("commit"));
+        let (limit, known) = ("a".repeat(100), "a".repeat(99));
+        assert_eq!(nearest(&limit, [&*known]), Some(&*known));
+        assert_eq!(nearest(&(limit + "a"), [&*known]), None);
+    }
 }
