@@ -34,19 +34,25 @@ impl Program {
             return vec![];
         };
         let mut transitions = vec![];
+        // The current handler, and the states that its earlier paths end in, as a bit set.
+        let (mut handler, mut targets) = (None, 0_u64);
         for way in paths(code) {
+            if handler.replace(way.handler.span) != Some(way.handler.span) {
+                targets = 0;
+            }
             let Some(to) = way.entered().last().map(usize::from) else { continue };
+            if targets & (1 << to) != 0 {
+                continue;
+            }
+            targets |= 1 << to;
             let inputs: Vec<String> =
                 way.handler.events.iter().map(|event| self.input(*event)).collect();
             let left = (0..info.states.len()).filter(|from| way.handler.states & (1 << from) != 0);
             let left: Vec<Option<usize>> =
                 if way.boots() { vec![None] } else { left.map(Some).collect() };
             for from in left.into_iter().filter(|from| *from != Some(to)) {
-                let transition =
-                    Transition { from, to, inputs: inputs.clone(), at: way.handler.span.at };
-                if !transitions.contains(&transition) {
-                    transitions.push(transition);
-                }
+                let (inputs, at) = (inputs.clone(), way.handler.span.at);
+                transitions.push(Transition { from, to, inputs, at });
             }
         }
         transitions

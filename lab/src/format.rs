@@ -2,10 +2,10 @@
 //!
 //! A single-line block stays on one line if it fits. Comments are preserved, and consecutive blank lines are merged.
 
-use alloc::{string::String, vec, vec::Vec};
+use alloc::{format, string::String, vec, vec::Vec};
 
 use crate::{
-    Diagnostic, Program,
+    Diagnostic, Program, Span,
     lexer::{self, Token, TokenKind},
     parser,
 };
@@ -18,7 +18,8 @@ const CONTINUATION: usize = 4;
 /// Formats `source` in the standard style. Formatting is idempotent.
 ///
 /// # Errors
-/// Returns the errors of [`Program::parse`] if the source is invalid.
+/// Returns the errors of [`Program::parse`] if the source is invalid, or an error if the result would exceed
+/// [`Program::MAX_LENGTH`].
 pub fn format(source: &str) -> Result<String, Vec<Diagnostic>> {
     Program::parse(source)?;
     let items = parser::parse(source).items;
@@ -27,7 +28,16 @@ pub fn format(source: &str) -> Result<String, Vec<Diagnostic>> {
     let braces = braces(&tokens);
     let begins_item =
         tokens.iter().map(|token| items.binary_search(&token.span.start).is_ok()).collect();
-    Ok(Printer { source, tokens, braces, begins_item, out: String::new(), column: 0 }.print())
+    let text =
+        Printer { source, tokens, braces, begins_item, out: String::new(), column: 0 }.print();
+    if text.len() > Program::MAX_LENGTH {
+        let (length, limit) = (text.len(), Program::MAX_LENGTH);
+        let message = format!(
+            "The formatted source would be {length} bytes long, but the limit is {limit}: shorten it."
+        );
+        return Err(vec![Diagnostic::error(Span::default(), message)]);
+    }
+    Ok(text)
 }
 
 /// The syntactic role of a brace.

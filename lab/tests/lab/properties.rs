@@ -1,6 +1,6 @@
-//! Any text gives errors or a program that can be run; never a panic, never a wait.
+//! Every text yields either errors or a program that runs, without a panic and with bounded work.
 
-use coordinator_lab::{Program, Saving, TEMPLATES, classes, completions, format};
+use coordinator_lab::{Program, Reason, Saving, TEMPLATES, classes, completions, format};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::world::World;
@@ -142,31 +142,75 @@ fn a_million_texts_are_read() {
     }
 }
 
+/// Returns a program with these handlers, in which a call of `f7` runs `body` 40^7 times.
+fn with_nested_calls(body: &str, handlers: &str) -> String {
+    let function =
+        |level| format!("fn f{level}() {{ {} }}\n", format!("f{}(); ", level - 1).repeat(40));
+    let functions: String = (1..8).map(function).collect();
+    format!(
+        "lab 1\nprotocol \"x\"\njudge commit\nmessages {{ A: recovery }}\nrole participant {{\n\
+         states {{ S: undecided; T: undecided }}\nvar x = {{}}\n\
+         fn f0() {{ {body} }}\n{functions}{handlers}}}\n"
+    )
+}
+
 #[test]
-fn no_text_takes_long() {
-    let header = "lab 1\nprotocol \"x\"\njudge commit\nmessages { A: recovery }\n";
-    let role = "role participant {\n  states { S: undecided; T: undecided }\n  var x = {}\n";
-    let functions: Vec<String> = (1..9)
-        .map(|place| {
-            format!("  fn f{place}() {{ {} }}\n", format!("f{}(); ", place - 1).repeat(40))
-        })
-        .collect();
-    let functions = functions.concat();
-    let branches = "if x == {} { x += me } else { x -= me }\n".repeat(1_000);
-    let handlers = "on A in S when x == {} { f1() }\n".repeat(1_000);
-    let texts = [
-        "{".repeat(60_000),
-        "(".repeat(60_000),
-        "a-".repeat(30_000),
-        "\"".repeat(60_000),
-        "if ".repeat(20_000),
-        "on A { ".repeat(8_000),
-        format!("{header}{role}  fn f0() {{ x += me }}\n{functions}  on start {{ f8() }}\n}}\n"),
-        format!("{header}{role}  on start {{\n{branches}  }}\n}}\n"),
-        format!("{header}{role}  fn f0() {{ x += me }}\n{functions}{handlers}}}\n"),
-        format!("{header}{role}  on boot when log has {}\n}}", "a and log has ".repeat(4_000)),
-    ];
-    for text in texts {
-        use_up(&text, &[0; 20]);
+fn a_handler_with_exponentially_many_calls_stops_at_a_limit() {
+    for (body, limit) in [("x += me", Reason::TooLong), ("send A to me", Reason::TooManyEffects)] {
+        let program = Program::parse(&with_nested_calls(body, "on start { f7() }\n")).unwrap();
+        let failure = World::new(&program, 1).processes[0].node.failure();
+        assert_eq!(failure.map(|failure| failure.reason), Some(limit));
     }
+}
+
+#[test]
+fn the_errors_for_a_repetitive_text_are_short() {
+    let conditions = format!("on boot when log has {}\n", "a and log has ".repeat(4_000));
+    let pieces = ["{", "(", "a-", "\"", "if ", "on A { "];
+    let texts = pieces.map(|piece| piece.repeat(60_000 / piece.len()));
+    for text in texts.into_iter().chain([with_nested_calls("", &conditions)]) {
+        use_up(&text, &[]);
+        let errors = Program::parse(&text).unwrap_err();
+        let longest = errors.iter().map(|error| error.message.len()).max().unwrap();
+        assert!(longest <= 300, "an error for `{text:.20}…` has {longest} bytes");
+    }
+}
+
+#[test]
+fn the_output_for_exponentially_many_paths_is_linear_in_the_source() {
+    let branches = "if x == {} { x += me; goto T } else { x -= me }\n".repeat(1_000);
+    for handlers in [
+        "on start { f7() }\n".into(),
+        format!("on start {{\n{branches}}}\n"),
+        "on A in S when x == {} { f1() }\n".repeat(1_000),
+    ] {
+        let source = with_nested_calls("x += me; goto T", &handlers);
+        use_up(&source, &[0; 20]);
+        let program = Program::parse(&source).unwrap();
+        assert!(program.warnings().len() <= Program::MAX_DIAGNOSTICS);
+        assert!(program.transitions(0).len() <= handlers.matches("on ").count());
+        assert!(format(&source).unwrap().len() <= 2 * source.len());
+        let module = program.tla().unwrap();
+        assert!(module.len() <= 20 * source.len(), "{} bytes of TLA+", module.len());
+    }
+}
+
+#[test]
+fn the_formatter_never_makes_a_source_too_long_to_parse() {
+    let source = with_nested_calls("", &"//\n".repeat(20_000));
+    assert!(Program::parse(&source).is_ok());
+    let errors = format(&source).unwrap_err();
+    assert!(errors[0].message.starts_with("The formatted source would be"), "{}", errors[0]);
+}
+
+#[test]
+fn a_handler_has_one_transition_for_each_pair_of_states() {
+    let states: Vec<String> = (0..64).map(|state| format!("S{state}: undecided")).collect();
+    let handlers = "on A when x { if x { goto S0 } else { goto S0 } }\n".repeat(1_200);
+    let source = format!(
+        "lab 1\nprotocol \"x\"\njudge commit\nmessages {{ A: recovery }}\nrole participant {{\n\
+         states {{ {} }}\nvar x = true\n{handlers}}}\n",
+        states.join("; ")
+    );
+    assert_eq!(Program::parse(&source).unwrap().transitions(0).len(), 1_200 * 63);
 }

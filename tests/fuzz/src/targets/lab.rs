@@ -27,9 +27,11 @@ fn run(input: &[u8]) -> bool {
         }
     };
     check_diagnostics(source, program.warnings());
-    let formatted = lab::format(source).expect("a valid source can be formatted");
-    assert_eq!(lab::format(&formatted).as_ref(), Ok(&formatted));
-    assert_eq!(without_layout(&formatted), without_layout(source));
+    // Formatting fails if it would take the source over the length limit.
+    if let Ok(formatted) = lab::format(source) {
+        assert_eq!(lab::format(&formatted).as_ref(), Ok(&formatted));
+        assert_eq!(without_layout(&formatted), without_layout(source));
+    }
     checks::accepted(program.tla());
     black_box((program.transitions(0), program.writes()));
     checks::save_and_play(&scenario(source));
