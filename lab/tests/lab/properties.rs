@@ -149,8 +149,8 @@ fn with_nested_calls(body: &str, handlers: &str) -> String {
     let functions: String = (1..8).map(function).collect();
     format!(
         "lab 1\nprotocol \"x\"\njudge commit\nmessages {{ A: recovery }}\nrole participant {{\n\
-         states {{ S: undecided; T: undecided }}\nvar x = {{}}\n\
-         fn f0() {{ {body} }}\n{functions}{handlers}}}\n"
+         states {{ S: undecided; T: undecided }}\nvar x = {{}}\nfn f0() {{ {body} }}\n\
+         {functions}{handlers}}}\n"
     )
 }
 

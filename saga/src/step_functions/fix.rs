@@ -311,10 +311,7 @@ impl Graph<'_> {
             && finding.handler.is_some()
             && finding.errors.iter().any(is_named)
         {
-            text.push_str(
-                ". If an error always means that nothing happened, \
-                list it under `refusals` in the assumptions",
-            );
+            text += ". If an error always means that nothing happened, list it under `refusals` in the assumptions";
         }
         text
     }
