@@ -38,6 +38,7 @@ cargo xtask js                         build the JavaScript package in js/pkg
 cargo xtask package [--no-build]       build and test the crates, the npm tarball and an archive of the site:
                                        target/packages; --no-build reuses dist and js/pkg
 cargo xtask test [STEP...]             run every check, or only the named steps
+cargo xtask test --changed [REVISION]  run the checks for the files that differ from REVISION (default: main)
 cargo xtask fuzz [TARGET...] [--seconds 300]
                                        fuzz the parsers of links, scenarios, goals, lab, wire and sagas, each for
                                        that long; needs a C++ compiler
