@@ -38,17 +38,23 @@ suite('the Lab in two tabs', (test) => {
     assert.equal(await stored(page, 'coordinator-lab'), 'third answer');
   });
 
-  test('saves the losing edit as a version when both tabs edit one stage', async ({ page, open, url }) => {
-    await open('lab.html#/stage/collect-votes');
-    const other = await page.context().newPage();
-    await other.goto(`${url}lab.html#/stage/collect-votes`);
-    for (const tab of [page, other]) await button(tab, 'Leave this stage').waitFor();
-    await setSource(page, 'first tab');
-    // After this, the first tab's edit exists only as the stage's solution.
-    await open('lab.html#/stage/presume-abort');
-    await eventually(async () => assert.equal(await stored(other, 'coordinator-lab-stage'), 'presume-abort'));
-    await setSource(other, 'second tab');
-    assert.equal(await stored(other, 'coordinator-lab-solution-collect-votes'), 'second tab');
-    assert.match(await stored(other, 'coordinator-lab-versions'), /first tab/);
-  });
+  for (const [name, address, key] of [
+    ['a stage', 'lab.html#/stage/collect-votes', 'coordinator-lab'],
+    ['a saga', 'lab.html#/saga', 'coordinator-saga'],
+  ]) {
+    test(`${name} follows the other tab, and an edit that it has missed becomes a backup`, async ({ page, open, url }) => {
+      await open(address);
+      const other = await page.context().newPage();
+      await other.goto(url + address);
+      if (key === 'coordinator-lab') for (const tab of [page, other]) await button(tab, 'Leave this stage').waitFor();
+      await setSource(other, 'other tab');
+      await eventually(async () => assert.equal(await source(page), 'other tab'));
+
+      // A tab gets no event for its own write.
+      await page.evaluate((key) => localStorage.setItem(key, 'missed'), key);
+      await setSource(page, 'this tab');
+      await page.getByText(/^This document was also changed in another tab/).waitFor();
+      assert.match(await stored(page, `${key}-versions`), /missed/);
+    });
+  }
 });

@@ -68,6 +68,11 @@ suite('work in the Lab', (test) => {
     await editor(page).press('x');
     assert.equal(await page.evaluate(() => localStorage.getItem('coordinator-lab')), 'my work');
     await page.getByText(/^Autosave failed/).waitFor();
+
+    await setSource(page, 'unsaved');
+    await open('lab.html#/saga');
+    await page.getByLabel('Language').selectOption('Lab language');
+    await hasSource(page, /^unsaved$/);
   }, STILL);
 
   test('a stage opens at the line to edit, with only its own warnings', async ({ page, open }) => {

@@ -120,7 +120,7 @@ suite('programming tasks', (test) => {
     await page.getByLabel('Import a file').setInputFiles(file('a.json', JSON.stringify({ version: 1, solved: [], solutions })));
     await page.getByText(/Could not save these programs.*task\/1\/javascript/).waitFor();
     await open(task(1));
-    await page.getByText(/^Your saved code cannot be read/).waitFor();
+    await page.getByText(/^Some of your saved work cannot be read/).waitFor();
     await setSource(page, '// new');
     assert.equal((await download(page, button(page, 'Download the data'))).text, '{"source":');
     assert.equal(await stored(page, 1), '{"source":');

@@ -152,7 +152,7 @@ suite('programs in the Lab', (test) => {
     const missed = JSON.stringify({ source: '// missed', passed: false, edited: 1 });
     await page.evaluate((text) => localStorage.setItem('coordinator-program-javascript', text), missed);
     await setSource(page, '// from this tab');
-    await page.getByText(/^This program was also changed in another tab/).waitFor();
+    await page.getByText(/^This document was also changed in another tab/).waitFor();
     await showsSource(other, '// from this tab');
     await restoreBackup(page);
     await showsSource(page, '// missed');

@@ -1,30 +1,26 @@
 //! The Lab, where users write, run and model-check their own protocols. Only this page loads its chunk.
-#![allow(
-    clippy::similar_names,
-    reason = "a stage of Learn and the state of the page are called so"
-)]
+#![allow(clippy::similar_names, reason = "`stage` and `state` are both the usual terms")]
 
 mod beside;
 mod check;
 mod code_editor;
 mod controls;
-mod deletions;
 pub mod document;
-mod editor;
+mod files_menu;
+mod frame;
 mod guidance;
 mod header;
 mod hooks;
 mod languages;
 pub mod model_run;
-mod playback;
 mod problems;
 mod programs;
 pub mod requests;
 mod sagas;
+mod saved;
 mod stage_panel;
 pub mod state;
 pub mod state_diagram;
-mod storage;
 mod verdict;
 pub mod versions;
 mod view;
@@ -33,31 +29,14 @@ mod writes;
 use std::rc::Rc;
 
 use coordinator_core::lab::TEMPLATES;
-use coordinator_worker::messages::Remark;
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
-use crate::{
-    hooks::{
-        use_auto_dismiss::use_auto_dismiss, use_job::use_job, use_keys::use_keys,
-        use_playback::use_playback, use_theme::use_theme, use_worker::use_worker,
-    },
-    routes::{self, Screen},
-    run::{
-        model::at_cursor::AtCursor,
-        store::{Action as RunAction, Dispatch},
-    },
-    widgets::{
-        controls::{help::Help, live_line::live_line, transport::transport},
-        menu::ActionMenu,
-        parting,
-        scene::{Place, scene},
-    },
-};
+use crate::{hooks::use_job::use_job, platform::page, routes, widgets::parting};
 use check::check;
+use code_editor::{CodeEditor, Language};
 use controls::{from_link, text_bar};
-use editor::Editor;
-use header::{Header, top_bar};
+use frame::{Frame, Player, use_frame};
 use hooks::{
     use_address, use_filtered_document, use_found, use_line_to_edit, use_replay, use_stage,
 };
@@ -65,23 +44,24 @@ use problems::problems;
 use requests::Requests;
 use stage_panel::StagePanel;
 use state::{Action, Drawing, Part, State};
-use storage::Autosaved;
 pub use view::Lab;
 use writes::writes;
 
 /// The first stage of Learn: a page in `docs/stages`.
 const FIRST_STAGE: &str = "collect-votes";
 
-/// The styles, bundled with this code to keep them out of the first load.
-const STYLE: &str = include_str!("lab/lab.css");
+/// The handle of the view's state.
+type Store = UseReducerHandle<State>;
 
 /// Renders the view for programs in the Lab's language.
 #[component]
 fn LabLanguage() -> Html {
-    let state: UseReducerHandle<Autosaved> = use_reducer(Autosaved::load);
-    let (theme, on_theme) = use_theme();
+    let state: Store = use_reducer(|| {
+        let opened = Action::Open(routes::lab::parse(&page::fragment()));
+        Rc::unwrap_or_clone(Rc::new(State::load(&saved::Browser)).reduce(opened))
+    });
+    let (send, player) = use_frame(&state, Some(&state.run));
     let (checking, judging, weighing) = (use_job(), use_job(), use_job());
-    let worker = use_worker();
     use_address(&state);
     use_stage(&state);
     use_replay(&state);
@@ -100,59 +80,42 @@ fn LabLanguage() -> Html {
         ),
         |_| Requests::new(&state, checking.job.asked.as_ref()),
     );
-    let remarks: Rc<[Remark]> = requests.remarks(&checking.job, &judging.job, &weighing.job).into();
-    let on_run = {
-        let dispatch = state.dispatcher();
-        use_callback((), move |action: RunAction, ()| dispatch.dispatch(Action::Run(action)))
-    };
-    let dispatch = Dispatch::Pane(on_run);
-    use_playback(&state.run, &dispatch);
-    use_auto_dismiss(state.run.notice.as_ref(), &dispatch);
-    use_keys(Screen::Play, &dispatch);
-    let (run, cursor) = (&state.run.run, state.run.cursor);
-    let at = use_memo((run.clone(), cursor), |(run, cursor)| AtCursor::new(run, *cursor));
-    let on_type = {
-        let dispatch = state.dispatcher();
-        use_callback((), move |text: String, ()| {
-            dispatch.dispatch(Action::Type(text, js_sys::Date::now()));
-        })
-    };
+    let remarks = requests.remarks(&checking.job, &judging.job, &weighing.job);
+    let on_change = use_callback(state.dispatcher(), |text, state| {
+        state.dispatch(Action::Type(text, js_sys::Date::now()));
+    });
+    let shared = state.clone();
+    let link = move |()| Ok((shared.address()?, "Copied a link to this program and its run."));
     html! {
-        <div class="app lab">
-            <style>{ STYLE }{ parting::STYLE }</style>
-            { top_bar(&header_of(&state), theme, &on_theme, &worker) }
-            <main class={classes!("lab-parts", front_class(state.front))} tabindex="-1">
-                { notice(state.notice.as_deref(), dispatching(&state, |_| Action::Hush)) }
-                { parts(state.front, &dispatching(&state, Action::Front)) }
-                <section class="lab-editor" aria-label="Editor">
-                    { text_bar(&state, state.is_saved()) }
-                    if state.document.is_read_only() {
-                        { from_link(&state) }
-                    } else if state.stage.is_none() && *state.document.text == *TEMPLATES[0].source {
-                        { welcome() }
-                    }
-                    <Editor document={document.clone()} {to_edit} run={state.run.run.digest} acting={state.acting_line()}
-                        remarks={remarks.clone()} {on_type} />
-                    { problems(&document, hidden, &remarks) }
-                    { about() }
-                </section>
-                <section class="lab-check" aria-label="Check">
-                    if let Some(open) = state.stage.clone().filter(|_| !state.document.is_read_only()) {
-                        <StagePanel state={state.clone()} {open} request={requests.stage.clone()} job={judging} />
-                    } else {
-                        { check(&state, &requests, &checking) }
-                    }
-                    { writes(requests.writes.as_ref(), &weighing) }
-                </section>
-                { run_pane(&state, &at, &dispatch) }
-            </main>
-            { transport(&state.run, &at, (0, run.end()), &dispatch) }
-            { live_line(&at, state.run.playing, state.run.notice.as_ref().map(|it| &*it.words)) }
-            if let Some(request) = state.run.menu {
-                <ActionMenu run={run.clone()} {cursor} {request} past_of={state.run.past_of} {dispatch} />
-            }
-            <Help />
-        </div>
+        <Frame style={parting::STYLE} title={state.run.run.name().to_owned()} layout="lab-parts"
+            front={state.front.name()} player={player.clone()} {link} send={send.clone()}>
+            { frame::notice(state.notice.as_deref(), None, &send) }
+            { parts(state.front, &dispatching(&state, Action::Front)) }
+            <section class="lab-editor" aria-label="Editor">
+                { text_bar(&state, &send) }
+                { files_menu::unreadable(&document.saved, &send) }
+                if document.is_read_only() {
+                    { from_link(&state) }
+                } else if state.stage.is_none() && *document.text == *TEMPLATES[0].source {
+                    { welcome() }
+                }
+                <CodeEditor language={Language::Lab} label="Protocol" read_only={document.is_read_only()}
+                    text={document.text.clone()} problems={document.problems.clone()} {to_edit} {on_change}
+                    acting={state.acting_line()} run={state.run.run.digest}
+                    remarks={remarks.iter().map(|remark| remark.line).collect::<Vec<_>>()} />
+                { problems(&document, hidden, &remarks) }
+                { about() }
+            </section>
+            <section class="lab-check" aria-label="Check">
+                if let Some(open) = state.stage.clone().filter(|_| !document.is_read_only()) {
+                    <StagePanel state={state.clone()} {open} request={requests.stage.clone()} job={judging} />
+                } else {
+                    { check(&state, &requests, &checking) }
+                }
+                { writes(requests.writes.as_ref(), &weighing) }
+            </section>
+            { frame::run_pane("lab-run".into(), player.as_ref().map(|it| run(&state, it)), "") }
+        </Frame>
     }
 }
 
@@ -165,44 +128,37 @@ fn dispatching<T: 'static, R: Reducible + 'static>(
     Callback::from(move |value| dispatch.dispatch(action(value)))
 }
 
-fn header_of(state: &UseReducerHandle<Autosaved>) -> Header {
-    let (shared, dispatch) = (state.clone(), state.dispatcher());
-    Header {
-        run: Some(state.run.run.clone()),
-        link: Callback::from(move |()| {
-            Ok((shared.address()?, "Copied a link to this program and its run."))
-        }),
-        on_say: dispatching(state, Action::Say),
-        on_stay: Callback::from(move |screen| {
-            if screen == Screen::Play {
-                dispatch.dispatch(Action::Front(Part::Run));
-                dispatch.dispatch(Action::Run(RunAction::Play));
-            } else {
-                dispatch.dispatch(Action::Front(Part::Check));
-            }
-        }),
-    }
+/// Returns a callback that dispatches a fixed action.
+fn on<E: 'static, R: Reducible<Action: Clone> + 'static>(
+    state: &UseReducerHandle<R>,
+    action: R::Action,
+) -> Callback<E> {
+    dispatching(state, move |_| action.clone())
 }
 
 /// Renders the network view and the selected diagram.
-fn run_pane(state: &UseReducerHandle<Autosaved>, at: &Rc<AtCursor>, dispatch: &Dispatch) -> Html {
+fn run(state: &Store, player: &Player) -> Html {
     html! {
-        <div class="lab-run">
+        <>
             if state.document.program.is_none() {
                 <p class="told">{ earlier(state) }</p>
             }
             if let Drawing::WithModel(both) = &state.drawing {
-                { beside::own(state, both, dispatch) }
+                { beside::own(state, both, &player.dispatch) }
             } else {
-                { scene(&state.run, at, dispatch, Place::Page) }
+                { player.network() }
             }
             { drawings(state) }
             { match &state.drawing {
-                Drawing::Messages => beside::diagram(&state.run, None, dispatch),
-                Drawing::States => state_diagrams(state, at),
+                Drawing::Messages => player.messages(),
+                Drawing::States => html! {
+                    <section class="diagram-zone" aria-label="State diagrams">
+                        { state_diagram::view(&player.at, on_line(state).as_ref()) }
+                    </section>
+                },
                 Drawing::WithModel(_) => beside::model(state),
             } }
-        </div>
+        </>
     }
 }
 
@@ -220,7 +176,8 @@ fn welcome() -> Html {
 /// Links to the documentation of the language.
 fn about() -> Html {
     html! {
-        <p class="about" title="Programs are sandboxed: they have no unbounded loops and cannot access the clock, the network or files.">
+        <p class="about"
+            title="Programs are sandboxed: they have no unbounded loops and no access to the clock, network or files.">
             <a href={routes::learn::page("reference", "first-protocol")}>{ "Ten-minute tutorial" }</a>{ " · " }
             <a href={routes::learn::page("reference", "lab")}>{ "Language reference" }</a>{ " · " }
             <a href={routes::learn::page("stages", "index")}>{ "Stages" }</a>
@@ -228,53 +185,26 @@ fn about() -> Html {
     }
 }
 
-fn state_diagrams(state: &UseReducerHandle<Autosaved>, at: &AtCursor) -> Html {
-    html! {
-        <section class="diagram-zone" aria-label="State diagrams">
-            { state_diagram::view(at, on_line(state).as_ref()) }
-        </section>
-    }
-}
-
 /// Renders the diagram selector.
-fn drawings(state: &UseReducerHandle<Autosaved>) -> Html {
-    let choice = |name: String, action: Action, is_drawn: bool| {
-        let dispatch = state.dispatcher();
-        let onclick = Callback::from(move |_: MouseEvent| dispatch.dispatch(action.clone()));
-        let pressed = is_drawn.to_string();
-        html! { <button type="button" aria-pressed={pressed} {onclick}>{ name }</button> }
-    };
-    let drawing = &state.drawing;
-    let has_model = matches!(drawing, Drawing::WithModel(_));
-    html! {
-        <div class="lab-drawings" role="group" aria-label="Diagram">
-            { choice("Messages".into(), Action::Draw(Drawing::Messages), *drawing == Drawing::Messages) }
-            { choice("States".into(), Action::Draw(Drawing::States), *drawing == Drawing::States) }
-            if let Some(name) = beside::control_name(state) {
-                { choice(name, Action::DrawModel, has_model) }
-            }
-        </div>
-    }
+fn drawings(state: &Store) -> Html {
+    let tab = |name, drawing| (name, state.drawing == drawing, on(state, Action::Draw(drawing)));
+    let model = beside::control_name(state);
+    let mut tabs = vec![tab("Messages", Drawing::Messages), tab("States", Drawing::States)];
+    let has_model = matches!(state.drawing, Drawing::WithModel(_));
+    tabs.extend(model.as_deref().map(|name| (name, has_model, on(state, Action::DrawModel))));
+    frame::tabs("Diagram", &tabs)
 }
 
 /// Returns a callback that jumps to a source line, if the run matches the current source.
-fn on_line(state: &UseReducerHandle<Autosaved>) -> Option<Callback<u32>> {
+fn on_line(state: &Store) -> Option<Callback<u32>> {
     let dispatch = state.dispatcher();
     state.is_followed().then(|| {
         Callback::from(move |line: u32| {
             dispatch.dispatch(Action::Front(Part::Editor));
-            // Once the editor is there to take the focus.
+            // The editor can take the focus only after its pane has been rendered.
             Timeout::new(0, move || code_editor::show_line(line)).forget();
         })
     })
-}
-
-const fn front_class(front: Part) -> &'static str {
-    match front {
-        Part::Editor => "shows-editor",
-        Part::Run => "shows-run",
-        Part::Check => "shows-check",
-    }
 }
 
 /// Describes the program that runs while the source has errors.
@@ -284,29 +214,7 @@ fn earlier(state: &State) -> String {
     format!("The source has errors. This run uses the last valid version of “{name}”.")
 }
 
-/// Renders the notice about the last action.
-fn notice(words: Option<&str>, close: Callback<MouseEvent>) -> Html {
-    let Some(words) = words else { return html! {} };
-    html! {
-        <div class="told lab-notice" role="alert">
-            <p>{ words }</p>
-            <button type="button" onclick={close}>{ "Close" }</button>
-        </div>
-    }
-}
-
-/// Renders the tabs that select the visible pane on narrow screens.
+/// Renders the tabs of the editor, the run and the check.
 fn parts(front: Part, on_choose: &Callback<Part>) -> Html {
-    let part = |part: Part| {
-        let onclick = on_choose.reform(move |_: MouseEvent| part);
-        let pressed = (part == front).to_string();
-        html! {
-            <button key={part.name()} type="button" aria-pressed={pressed} {onclick}>{ part.name() }</button>
-        }
-    };
-    html! {
-        <div class="lab-front" role="group" aria-label="Lab panels">
-            { for Part::ALL.into_iter().map(part) }
-        </div>
-    }
+    frame::pane_tabs(&Part::ALL.map(|it| (it.name(), it == front, on_choose.reform(move |_| it))))
 }

@@ -9,7 +9,7 @@ pub fn reduced_motion() -> bool {
 
 /// Returns the media query used by [`reduced_motion`].
 pub fn motion_query() -> Option<MediaQueryList> {
-    // There is no browser where the page of a first visit is drawn ahead of time.
+    // Prerendering runs without a browser.
     if cfg!(not(target_arch = "wasm32")) {
         return None;
     }

@@ -30,7 +30,7 @@ pub fn show() {
         "The page has stopped working because of a bug. Reload it to continue. Your run is saved in \
                  the URL, and the browser console has the details.",
     ));
-    // A failure here has no place left to be shown.
+    // There is nowhere left to report a failure.
     let _ = told.set_attribute("role", "alert");
     let _ = body.prepend_with_node_1(&told);
 }

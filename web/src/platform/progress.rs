@@ -57,7 +57,7 @@ pub(crate) fn keep(record: &Record) -> bool {
     kept
 }
 
-pub(super) fn announce_change() {
+fn announce_change() {
     if let (Some(window), Ok(event)) = (web_sys::window(), Event::new(CHANGED)) {
         let _ = window.dispatch_event(&event);
     }
@@ -161,7 +161,8 @@ pub(crate) fn is_solved(id: &str) -> bool {
 /// Returns the message for an invalid record.
 pub(crate) fn unreadable(error: &RecordError) -> String {
     format!(
-        "Your saved progress cannot be read: {error}. New answers will not be saved. To export the data and start over, go to the Learn home page."
+        "Your saved progress cannot be read: {error}. New answers will not be saved. \
+         To export the data and start over, go to the Learn home page."
     )
 }
 
@@ -174,7 +175,7 @@ fn warn_after(block: &Element, words: &str) {
     {
         line.set_class_name("not-kept");
         line.set_text_content(Some(words));
-        // It stands without it too.
+        // The message is still visible without the role.
         let _ = line.set_attribute("role", "alert");
         let _ = block.after_with_node_1(&line);
     }

@@ -1,70 +1,46 @@
-//! Saves the learner's Python and JavaScript programs in local storage.
+//! Reads, exports and imports the learner's Python and JavaScript programs in local storage.
 //!
 //! Each program has its own key, outside the progress record. A tab that runs an earlier release would drop them from
 //! the record when it saves, and two tabs on different tasks would overwrite each other.
 
-#![cfg_attr(test, expect(dead_code, reason = "the tests of the Lab use a substitute for storage"))]
-
-use std::{cell::RefCell, collections::BTreeMap};
+use std::collections::BTreeMap;
 
 use coordinator_learn::{
     progress::{Record, RecordError},
     solution::{Slot, Solution},
 };
-use gloo_events::EventListener;
 
-use super::{page, progress, storage};
+use super::{progress, storage};
 
 /// The prefix of every storage key. The slot's name follows it.
 const PREFIX: &str = "coordinator-program-";
 
-thread_local! {
-    /// The `beforeunload` listener, while there is unsaved code.
-    static WARNING: RefCell<Option<EventListener>> = const { RefCell::new(None) };
-}
-
 /// Saved data that is not a valid solution.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Unreadable(pub(crate) String);
+pub(crate) struct Unreadable;
 
 /// Loads a program, or returns `None` if none is saved.
 pub(crate) fn load(slot: Slot) -> Result<Option<Solution>, Unreadable> {
     read(&slot.name())
 }
 
+/// Returns the storage key of the slot with this name.
+pub(crate) fn key(name: &str) -> String {
+    format!("{PREFIX}{name}")
+}
+
+/// Parses a stored program. Returns `None` if it is invalid or too large.
+pub(crate) fn parse(text: &str) -> Option<Solution> {
+    serde_json::from_str(text).ok().filter(Solution::fits)
+}
+
 fn read(name: &str) -> Result<Option<Solution>, Unreadable> {
-    let parse = |text: String| {
-        serde_json::from_str(&text).ok().filter(Solution::fits).ok_or(Unreadable(text))
-    };
-    storage::read(&format!("{PREFIX}{name}")).map(parse).transpose()
+    storage::read(&key(name)).map(|text| parse(&text).ok_or(Unreadable)).transpose()
 }
 
 /// Saves a program, and returns whether it succeeded. Unreadable data is never overwritten.
-pub(crate) fn save(slot: Slot, solution: &Solution) -> bool {
-    let is_saved = write(&slot.name(), solution);
-    progress::announce_change();
-    is_saved
-}
-
 fn write(name: &str, solution: &Solution) -> bool {
     let text = serde_json::to_string(solution).expect("a solution serialises");
-    solution.fits() && read(name).is_ok() && storage::keep(&format!("{PREFIX}{name}"), &text)
-}
-
-/// Deletes a program, even if it is unreadable.
-pub(crate) fn delete(slot: Slot) {
-    storage::forget(&format!("{PREFIX}{}", slot.name()));
-}
-
-/// Sets whether this tab has unsaved code, so that the browser asks before it leaves the page.
-pub(crate) fn set_unsaved(has_unsaved: bool) {
-    WARNING.set(has_unsaved.then(page::confirm_leaving).flatten());
-}
-
-/// Returns the time of an edit, in milliseconds since the Unix epoch.
-#[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "the time is positive")]
-pub(crate) fn now() -> u64 {
-    js_sys::Date::now() as u64
+    solution.fits() && read(name).is_ok() && storage::keep(&key(name), &text)
 }
 
 /// Returns every readable program.
@@ -87,7 +63,7 @@ pub(crate) fn load_record() -> Result<Record, RecordError> {
 /// Returns a sentence about what was not saved.
 pub(crate) fn save_record(record: &Record) -> Result<(), String> {
     for name in all().keys().filter(|name| !record.solutions().contains_key(*name)) {
-        storage::forget(&format!("{PREFIX}{name}"));
+        storage::forget(&key(name));
     }
     let unsaved = record.solutions().iter().filter(|(name, solution)| !write(name, solution));
     let unsaved: Vec<&str> = unsaved.map(|(name, _)| name.as_str()).collect();
@@ -98,7 +74,8 @@ pub(crate) fn save_record(record: &Record) -> Result<(), String> {
         return Ok(());
     }
     Err(format!(
-        "Could not save these programs: {}. Either browser storage is full, or the copy already saved there cannot be read.",
+        "Could not save these programs: {}. Either browser storage is full, \
+         or the copy already saved there cannot be read.",
         unsaved.join(", ")
     ))
 }

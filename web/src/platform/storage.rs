@@ -27,7 +27,7 @@ fn keep_in(storage: Option<Storage>, key: &str, text: &str) -> bool {
 /// Removes a value from local storage.
 pub fn forget(key: &str) {
     if let Some(storage) = storage() {
-        // A storage that cannot be written keeps nothing that there would be to forget.
+        // Removal fails only if storage is unavailable, and then it holds nothing.
         let _ = storage.remove_item(key);
     }
 }

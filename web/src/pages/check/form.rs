@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use coordinator_core::{
     explore::{Goal, Grain, SearchSettings, Timing},
-    fault::{BUDGET_KINDS, BudgetInfo},
+    fault::{BUDGET_KINDS, Budget, BudgetInfo},
     num::bounded,
     protocols::ProtocolId,
     scenario::Draft,
@@ -237,8 +237,11 @@ fn sought(ask: &Asking, words: Option<GoalWords>) -> Html {
     }
 }
 
-/// The number of fault kinds shown by default: crashes, lost and duplicated messages, partitions and their repairs.
-const USUAL: usize = 6;
+/// Returns the kinds of fault that are shown by default, which an unbounded check always includes, and the others.
+fn usual_and_rare() -> (Vec<BudgetInfo>, Vec<BudgetInfo>) {
+    let included = Budget { unbounded: true, ..Budget::NONE }.with_counts();
+    BUDGET_KINDS.iter().partition(|info| included.count(info.kind) > 0)
+}
 
 fn faults(ask: &Asking) -> Html {
     let is_unbounded = ask.settings.budget.unbounded;
@@ -260,7 +263,7 @@ fn faults(ask: &Asking) -> Html {
 /// Renders the faults of an unbounded check, in which each of the less common kinds is either unlimited or absent.
 fn unbounded_faults(ask: &Asking) -> Html {
     let budget = &ask.settings.budget;
-    let kind = |info: &'static BudgetInfo| {
+    let kind = |&info: &BudgetInfo| {
         let words = (info.id, format!("Any number of {}", info.many));
         ask.tick(words, html! {}, budget.count(info.kind) > 0, move |settings, is_so| {
             if let Some(count) = settings.budget.count_mut(info.kind) {
@@ -268,14 +271,15 @@ fn unbounded_faults(ask: &Asking) -> Html {
             }
         })
     };
-    let rare = &BUDGET_KINDS[USUAL..];
+    let rare = usual_and_rare().1;
     html! {
         <>
             <p class="about">
-                { "The check covers any number of crashes, recoveries, lost and duplicated messages, partitions and timeouts, with asynchronous timing. It does not check whether a process can be blocked." }
+                { "The check covers any number of crashes, recoveries, lost and duplicated messages, partitions and \
+                   timeouts, with asynchronous timing. It does not check whether a process can be blocked." }
             </p>
             <details class="more-faults">
-                <summary>{ labels::more_faults(budget, rare) }</summary>
+                <summary>{ labels::more_faults(budget, &rare) }</summary>
                 { for rare.iter().map(kind) }
             </details>
         </>
@@ -283,7 +287,7 @@ fn unbounded_faults(ask: &Asking) -> Html {
 }
 
 fn counted_faults(ask: &Asking) -> Html {
-    let count = |info: &'static BudgetInfo| {
+    let count = |&info: &BudgetInfo| {
         let value = ask.settings.budget.count(info.kind);
         let words = (info.id, labels::capitalized(info.many), info.about);
         ask.number(
@@ -297,12 +301,12 @@ fn counted_faults(ask: &Asking) -> Html {
             },
         )
     };
-    let (usual, rare) = BUDGET_KINDS.split_at(USUAL);
+    let (usual, rare) = usual_and_rare();
     html! {
         <>
             <div class="counts">{ for usual.iter().map(&count) }</div>
             <details class="more-faults">
-                <summary>{ labels::more_faults(&ask.settings.budget, rare) }</summary>
+                <summary>{ labels::more_faults(&ask.settings.budget, &rare) }</summary>
                 <div class="counts">{ for rare.iter().map(&count) }</div>
                 { ask.tick(("partial-cuts", "Partial partitions"),
                     html! { <>{ term("network-partition", "partitions") }{ " may be one-way, and may overlap" }</> },
@@ -334,10 +338,12 @@ fn schedules(ask: &Asking) -> Html {
             <p class="about">
                 { match timing {
                     Timing::Synchronous => {
-                        "A timer fires only when the expected message can no longer arrive: the sender is down or unreachable, and nothing is in flight."
+                        "A timer fires only when the expected message can no longer arrive: \
+                         the sender is down or unreachable, and nothing is in flight."
                     }
                     Timing::Asynchronous => {
-                        "A running timer may fire at any moment, so a slow process is indistinguishable from a crashed one."
+                        "A running timer may fire at any moment, so a slow process \
+                         is indistinguishable from a crashed one."
                     }
                 } }
             </p>
@@ -348,7 +354,8 @@ fn schedules(ask: &Asking) -> Html {
             { field(("grain", "Crash granularity"), "The points at which a process may crash", None,
                 ask.choice("grain", grain, grains, |settings, it| settings.grain = it)) }
             { ask.tick(("symmetry", "Symmetry reduction"),
-                html! { <>{ term("symmetry-reduction", "treats identical participants as interchangeable") }{ "; unavailable when checking for blocking" }</> }, symmetry,
+                html! { <>{ term("symmetry-reduction", "treats identical participants as interchangeable") }
+                    { "; unavailable when checking for blocking" }</> }, symmetry,
                 |settings, is_so| settings.symmetry = is_so) }
         </section>
     }

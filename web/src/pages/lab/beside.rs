@@ -4,9 +4,10 @@ use coordinator_core::{compare::Parting, fault::Nature};
 use yew::prelude::*;
 
 use super::{
+    Store,
     model_run::ModelRun,
+    on,
     state::{Action, Drawing, State},
-    storage::Autosaved,
 };
 use crate::{
     run::{
@@ -56,16 +57,12 @@ pub(super) fn diagram(
 }
 
 /// Renders the user's run.
-pub(super) fn own(
-    state: &UseReducerHandle<Autosaved>,
-    both: &ModelRun,
-    dispatch: &Dispatch,
-) -> Html {
+pub(super) fn own(state: &Store, both: &ModelRun, dispatch: &Dispatch) -> Html {
     diagram(&state.run, Some((parted(state, "yours", both, 0), over(both, 0))), dispatch)
 }
 
 /// Renders the model answer's run, which is read-only.
-pub(super) fn model(state: &UseReducerHandle<Autosaved>) -> Html {
+pub(super) fn model(state: &Store) -> Html {
     let Drawing::WithModel(both) = &state.drawing else { return html! {} };
     let dispatch = {
         let dispatch = state.dispatcher();
@@ -75,14 +72,14 @@ pub(super) fn model(state: &UseReducerHandle<Autosaved>) -> Html {
             }
         }))
     };
-    let label = format!("The same run with {}", both.name);
+    let name = both.name;
     html! {
-        <section class="diagram-zone" aria-label={label}>
-            { parted(state, both.name, both, 1) }
+        <section class="diagram-zone" aria-label={format!("The same run with {name}")}>
+            { parted(state, name, both, 1) }
             for (nth, (fault, why)) in both.absent.iter().enumerate() {
                 <p class="absent" key={nth}>
                     { icon(Icon::Warning) }
-                    <span>{ format!("The fault “{fault}” was skipped when running {}, because {why}.", both.name) }</span>
+                    <span>{ format!("The fault “{fault}” was skipped when running {name}, because {why}.") }</span>
                 </p>
             }
             <SpaceTime run={both.run.clone()} cursor={both.cursors[1]} selection={Selection::None}
@@ -92,7 +89,7 @@ pub(super) fn model(state: &UseReducerHandle<Autosaved>) -> Html {
 }
 
 /// Renders one run's behaviour at the first difference, and its consequence.
-fn parted(state: &UseReducerHandle<Autosaved>, name: &str, both: &ModelRun, place: usize) -> Html {
+fn parted(state: &Store, name: &str, both: &ModelRun, place: usize) -> Html {
     let name = html! { <strong>{ labels::capitalized(name) }{ ": " }</strong> };
     let Some(parted) = &both.parted else {
         return html! { <p class="parting">{ name }{ "Every process behaves the same way in both runs." }</p> };
@@ -102,8 +99,7 @@ fn parted(state: &UseReducerHandle<Autosaved>, name: &str, both: &ModelRun, plac
         let Parting { cursor: then, sentence } = &came_to[place];
         format!("{}: {sentence}", if then > cursor { "Later" } else { "By then" })
     });
-    let dispatch = state.dispatcher();
-    let onclick = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::ShowParting));
+    let onclick = on(state, Action::ShowParting);
     let is_seen = both.cursors[place] >= *cursor;
     parting::button(
         html! { <>{ name }{ sentence }</> },
@@ -121,7 +117,7 @@ fn over(both: &ModelRun, place: usize) -> Callback<Sheet, Html> {
         html! {
             <>
                 if let Some(parted) = parted {
-                    <div class="st-parting" style={format!("transform:translateX({}px)", picture.columns.x(parted))}></div>
+                    <div class="st-parting" style={format!("transform:translateX({}px)", picture.columns.x(parted))} />
                 }
                 { just_now(&picture, cursor) }
             </>

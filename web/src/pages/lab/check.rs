@@ -2,7 +2,7 @@
 
 use coordinator_core::{
     explore::{Budget, Condition, Goal, SearchSettings, Timing},
-    fault::{BUDGET_KINDS, BudgetInfo},
+    fault::{BUDGET_KINDS, BudgetInfo, FaultKind},
     num::bounded,
     protocol::ProtocolInfo,
 };
@@ -10,9 +10,9 @@ use coordinator_worker::messages::Request;
 use yew::prelude::*;
 
 use super::{
+    Store, dispatching,
     requests::Requests,
     state::{Action, Part, State},
-    storage::Autosaved,
     verdict::verdict,
 };
 use crate::{
@@ -21,28 +21,22 @@ use crate::{
     widgets::{controls::field::SelectField, smaller_cases::largest_case},
 };
 
-/// The number of fault kinds shown by default: those that every protocol must tolerate.
-const FIRST: usize = 4;
-/// The number of fault kinds that an unbounded check always includes.
-const UNBOUNDED: usize = 6;
+/// The kinds of fault that are shown by default: those that every protocol must tolerate.
+const COMMON: [FaultKind; 4] =
+    [FaultKind::Crash, FaultKind::Recover, FaultKind::Drop, FaultKind::Duplicate];
 /// The maximum number of faults of each kind.
-const MOST: u8 = 3;
+const MAX_FAULTS: u8 = 3;
 /// The timing models and their labels.
 const TIMINGS: [(Timing, &str); 2] =
     [(Timing::Synchronous, "synchronous"), (Timing::Asynchronous, "asynchronous")];
 
 /// Renders the check form and its result.
-pub(super) fn check(
-    state: &UseReducerHandle<Autosaved>,
-    requests: &Requests,
-    job: &JobHandle,
-) -> Html {
+pub(super) fn check(state: &Store, requests: &Requests, job: &JobHandle) -> Html {
     let request = requests.check.as_ref();
-    let dispatch = state.dispatcher();
     let fields = Form {
         settings: &state.settings,
         info: state.run.run.scenario().info(),
-        on_change: Callback::from(move |settings| dispatch.dispatch(Action::Ask(settings))),
+        on_change: dispatching(state, Action::Ask),
     };
     html! {
         <>
@@ -63,19 +57,25 @@ pub(super) struct Form<'a> {
 /// Renders the settings around a submit button.
 pub(super) fn form(fields: &Form<'_>, onsubmit: Callback<SubmitEvent>, button: Html) -> Html {
     let is_unbounded = fields.settings.budget.unbounded;
-    let (first, more) = BUDGET_KINDS.split_at(if is_unbounded { UNBOUNDED } else { FIRST });
+    // An unbounded check always includes some kinds, so they need no field.
+    let included = Budget { unbounded: is_unbounded, ..Budget::NONE }.with_counts();
+    let kinds = BUDGET_KINDS.iter().filter(|info| included.count(info.kind) == 0).copied();
+    let (common, more): (Vec<_>, Vec<_>) = kinds.partition(|info| COMMON.contains(&info.kind));
+    let more_faults = labels::more_faults(&fields.settings.budget, &more);
     let timing_name = if is_unbounded { "asynchronous" } else { TIMINGS[timing_place(fields)].1 };
     html! {
         <form {onsubmit}>
             { goal(fields) }
             if is_unbounded {
-                <p class="asked any-faults about">{ "Any number of crashes, recoveries, lost and duplicated messages, partitions and timeouts" }</p>
+                <p class="asked any-faults about">
+                    { "Any number of crashes, recoveries, lost and duplicated messages, partitions and timeouts" }
+                </p>
             } else {
-                { for first.iter().map(|info| faults(fields, info)) }
+                { for common.iter().map(|info| faults(fields, info)) }
             }
             { button }
             <details class="more">
-                <summary>{ labels::more_faults(&fields.settings.budget, more) }{ format!(" · Timing: {timing_name}") }</summary>
+                <summary>{ format!("{more_faults} · Timing: {timing_name}") }</summary>
                 <div>
                     { switch(fields, UNBOUNDED_SWITCH) }
                     if !is_unbounded { { timing(fields) } }
@@ -141,7 +141,8 @@ fn timing(fields: &Form<'_>) -> Html {
         settings.timing = TIMINGS.get(place).map_or(Timing::Synchronous, |(timing, _)| *timing);
     });
     html! {
-        <div class="asked timing" title="With asynchronous timing, a timeout can occur when a process is slow but has not crashed">
+        <div class="asked timing"
+            title="With asynchronous timing, a timeout can occur when a process is slow but has not crashed">
             <label for="lab-timing">{ "Timing" }</label>
             <SelectField id="lab-timing" {choices} chosen={timing_place(fields)} {onchange} />
         </div>
@@ -185,16 +186,17 @@ fn switch(fields: &Form<'_>, (id, label, title, field): Switch) -> Html {
 }
 
 /// Renders the budget field for one kind of fault.
-fn faults(fields: &Form<'_>, info: &'static BudgetInfo) -> Html {
+fn faults(fields: &Form<'_>, info: &BudgetInfo) -> Html {
     let id = AttrValue::from(format!("lab-{}", info.id));
     let choices: Vec<AttrValue> = if fields.settings.budget.unbounded {
         vec!["0".into(), "any".into()]
     } else {
-        (0..=MOST).map(|count| count.to_string().into()).collect()
+        (0..=MAX_FAULTS).map(|count| count.to_string().into()).collect()
     };
     let chosen = usize::from(fields.settings.budget.count(info.kind)).min(choices.len() - 1);
+    let kind = info.kind;
     let onchange = ask(fields, move |settings, count: usize| {
-        if let Some(allowed) = settings.budget.count_mut(info.kind) {
+        if let Some(allowed) = settings.budget.count_mut(kind) {
             *allowed = bounded(count);
         }
     });
@@ -248,7 +250,7 @@ pub(super) fn unanswered(
 }
 
 /// Renders a button that shows the run found again.
-pub(super) fn show(state: &UseReducerHandle<Autosaved>, link: Option<&String>) -> Option<Html> {
+pub(super) fn show(state: &Store, link: Option<&String>) -> Option<Html> {
     link.cloned().map(|link| {
         let dispatch = state.dispatcher();
         let onclick = Callback::from(move |_: MouseEvent| {

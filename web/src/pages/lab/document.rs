@@ -2,12 +2,9 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
-    lab::{Diagnostic, TEMPLATES},
-    protocol::Program,
-};
+use coordinator_core::{lab::Diagnostic, protocol::Program};
 
-use super::{deletions::Deletions, versions::Versions};
+use super::{saved::SavedDocument, versions::Versions};
 
 /// The text in the editor.
 #[derive(Clone, Debug, PartialEq)]
@@ -22,23 +19,40 @@ pub struct Document {
     pub own: Option<Rc<str>>,
     /// The earlier versions.
     pub versions: Rc<Versions>,
-    deletions: Deletions,
+    /// The user's own source and its backups. Change it only through [`Self::update`].
+    pub(super) saved: SavedDocument,
 }
 
 impl Document {
     /// Creates a document from `text`, or from the first template if it is `None`.
     pub fn new(text: Option<&str>, versions: Versions) -> Self {
-        let text: Rc<str> = unix(text.unwrap_or(TEMPLATES[0].source)).into();
+        Self::of(SavedDocument::in_memory(text, versions))
+    }
+
+    pub(super) fn of(saved: SavedDocument) -> Self {
+        let (text, versions) = (unix(saved.text()), saved.versions.clone());
         let mut document = Self {
             text: text.clone(),
             problems: [].into(),
             program: None,
             own: None,
-            versions: Rc::new(versions),
-            deletions: Deletions::new(text.clone()),
+            versions,
+            saved,
         };
         document.show(text);
         document
+    }
+
+    /// Changes the saved document, and shows the result unless a program from a link is open.
+    pub(super) fn update(&mut self, change: impl FnOnce(&mut SavedDocument)) {
+        change(&mut self.saved);
+        self.versions = self.saved.versions.clone();
+        let text = unix(self.saved.text());
+        match &mut self.own {
+            Some(own) => *own = text,
+            None if text != self.text => self.show(text),
+            None => {}
+        }
     }
 
     /// Returns whether the document is read-only.
@@ -48,24 +62,22 @@ impl Document {
 
     /// Applies an edit made at `now`, in milliseconds. A large deletion saves a version first.
     pub fn type_in(&mut self, text: &str, now: f64) {
-        let text: Rc<str> = unix(text).into();
-        if let Some(lost) = self.deletions.edit(&self.text, &text) {
-            self.keep(&lost, now);
-        }
-        self.show(text);
+        self.update(|saved| saved.edit(&unix(text), now));
     }
 
     /// Shows a program from a link, setting the user's own source aside.
     pub fn read(&mut self, text: &str) {
         self.own.get_or_insert_with(|| self.text.clone());
-        self.show(unix(text).into());
+        self.show(unix(text));
     }
 
     /// Makes the linked program editable, saving the user's previous source as a version.
     pub fn adopt(&mut self, now: f64) {
-        if let Some(own) = self.own.take() {
-            self.keep(&own, now);
-            self.deletions = Deletions::new(self.text.clone());
+        if self.own.take().is_some() {
+            let text = self.text.clone();
+            self.update(|saved| {
+                saved.replace(&text, now);
+            });
         }
     }
 
@@ -78,9 +90,10 @@ impl Document {
 
     /// Saves `text` as a version, unless it is a template.
     pub fn keep(&mut self, text: &str, now: f64) {
-        if !TEMPLATES.iter().any(|template| template.source == text) {
-            Rc::make_mut(&mut self.versions).keep(text, now);
-        }
+        self.update(|saved| {
+            saved.back_up(text, now);
+            saved.save();
+        });
     }
 
     /// Returns the user's own source, which is restored on the next visit.
@@ -98,12 +111,14 @@ impl Document {
     }
 }
 
-fn unix(text: &str) -> String {
-    text.replace("\r\n", "\n")
+fn unix(text: &str) -> Rc<str> {
+    text.replace("\r\n", "\n").into()
 }
 
 #[cfg(test)]
 mod tests {
+    use coordinator_core::lab::TEMPLATES;
+
     use super::*;
 
     fn own() -> String {

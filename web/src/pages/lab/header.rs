@@ -8,6 +8,7 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
+use super::frame::{Command, FrameProps};
 use crate::{
     hooks::use_address,
     platform::{clipboard, dialog, focus, worker::WorkerHandle},
@@ -25,34 +26,23 @@ use crate::{
     },
 };
 
-/// The data and callbacks that the current view supplies to the header.
-pub(super) struct Header {
-    /// The run to export, if there is one.
-    pub(super) run: Option<Rc<Run>>,
-    /// Returns the URL to share and the sentence that confirms it, or the reason that there is none.
-    pub(super) link: Callback<(), Result<(String, &'static str), &'static str>>,
-    /// Shows a notice.
-    pub(super) on_say: Callback<Rc<str>>,
-    /// Shows the pane that corresponds to Play or Check.
-    pub(super) on_stay: Callback<Screen>,
-}
-
 /// Renders the header and the dialogs that its links open.
 pub(super) fn top_bar(
-    view: &Header,
+    view: &FrameProps,
     theme: Theme,
     on_theme: &Callback<()>,
     worker: &WorkerHandle,
 ) -> Html {
     let share = share(view);
-    let on_say = view.on_say.clone();
+    let run = view.exported.clone().or_else(|| Some(view.player.as_ref()?.state.run.clone()));
+    let send = view.send.clone();
     let dispatch = Dispatch::Pane(Callback::from(move |action| {
         if let RunAction::Say(message) | RunAction::Complain(message) = action {
-            on_say.emit(message);
+            send.emit(Command::Say(message));
         }
     }));
     let formats = html! {
-        if let Some(run) = view.run.clone() {
+        if let Some(run) = run.clone() {
             <ExportFormats {run} worker={worker.clone()} {dispatch} />
         } else {
             <p class="about">{ "There is no run to export yet." }</p>
@@ -66,7 +56,7 @@ pub(super) fn top_bar(
             { files("Export this run", formats) }
         </nav>
     };
-    let workflow = view.run.as_ref().filter(|run| lab::is_workflow(run.scenario()));
+    let workflow = run.as_ref().filter(|run| lab::is_workflow(run.scenario()));
     let links = html! {
         <>
             <a href={LEARN_PAGE}>{ "Learn" }</a>
@@ -101,7 +91,9 @@ fn RunLinks(props: &RunLinksProps) -> Html {
     html! {
         <>
             <a href={run_url(Screen::Play, &code)} title="Open this run in Play">{ "Play" }</a>
-            <a href={run_url(Screen::Check, &code)} title="Search this model under crashes and lost messages">{ "Check" }</a>
+            <a href={run_url(Screen::Check, &code)} title="Search this model under crashes and lost messages">
+                { "Check" }
+            </a>
             <a href={comparison(&code)} title="Compare this run with a built-in protocol">{ "Compare" }</a>
         </>
     }
@@ -123,11 +115,13 @@ fn screen_link(screen: Screen) -> Html {
     html! { <a href={entry_url(screen)} aria-haspopup="dialog" {onclick}>{ screen.name() }</a> }
 }
 
-fn choice(view: &Header, screen: Screen) -> Html {
-    let (name, on_stay) = (screen.name(), view.on_stay.clone());
+fn choice(view: &FrameProps, screen: Screen) -> Html {
+    let (name, send) = (screen.name(), view.send.clone());
     let stay = Callback::from(move |_: MouseEvent| {
-        on_stay.emit(screen);
-        if screen == Screen::Check {
+        send.emit(Command::Show(screen));
+        if screen == Screen::Play {
+            send.emit(Command::Run(RunAction::Play));
+        } else {
             // The closing dialog restores focus to its link first.
             Timeout::new(0, start_check).forget();
         }
@@ -136,7 +130,9 @@ fn choice(view: &Header, screen: Screen) -> Html {
     html! {
         <dialog id={dialog_id(screen)} class="lab-choice" aria-label={title.clone()}>
             <h2>{ title }</h2>
-            <p>{ format!("The {name} page supports only the built-in protocols. Your program runs here in the Lab.") }</p>
+            <p>
+                { format!("The {name} page supports only the built-in protocols. Your program runs here in the Lab.") }
+            </p>
             <form method="dialog">
                 <button class="primary" onclick={stay}>{ format!("{name} my program") }</button>
                 <a href={entry_url(screen)}>{ format!("{name} a built-in protocol") }</a>
@@ -156,8 +152,8 @@ fn start_check() {
 }
 
 /// Returns a callback that copies a link to the program and its run, or reports why it cannot.
-fn share(view: &Header) -> Callback<MouseEvent> {
-    let (link, on_say) = (view.link.clone(), view.on_say.clone());
+fn share(view: &FrameProps) -> Callback<MouseEvent> {
+    let (link, on_say) = (view.link.clone(), view.send.reform(Command::Say));
     Callback::from(move |_| match link.emit(()) {
         Err(why) => on_say.emit(why.into()),
         Ok((url, confirmation)) => {

@@ -2,17 +2,16 @@
 
 use std::rc::Rc;
 
-use coordinator_learn::stage::Stage;
 use gloo_timers::callback::Timeout;
+use serde::de::DeserializeOwned;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use super::{
-    code_editor,
+    Store, code_editor,
     document::Document,
     guidance::{WarningFilter, line_to_edit},
     state::{Action, State},
-    storage::Autosaved,
 };
 use crate::{
     hooks::{
@@ -31,7 +30,7 @@ const REST_MS: u32 = 250;
 
 /// Opens URLs entered in the address bar, and clears the fragment once the user owns the source.
 #[hook]
-pub(super) fn use_address(state: &UseReducerHandle<Autosaved>) {
+pub(super) fn use_address(state: &Store) {
     let dispatcher = state.dispatcher();
     let url =
         use_hash_change(move |fragment| dispatcher.dispatch(Action::Open(lab::parse(&fragment))));
@@ -47,22 +46,11 @@ pub(super) fn use_address(state: &UseReducerHandle<Autosaved>) {
             url.replace(LAB_PAGE);
         }
     });
-    use_title(state.run.run.name().into());
-}
-
-/// Sets the title of the page.
-#[hook]
-pub(super) fn use_title(name: String) {
-    use_effect_with(name, |name| {
-        if let Some(document) = web_sys::window().and_then(|window| window.document()) {
-            document.set_title(&format!("{name} · Lab · Coordinator"));
-        }
-    });
 }
 
 /// Simulates the program after a pause in typing.
 #[hook]
-pub(super) fn use_replay(state: &UseReducerHandle<Autosaved>) {
+pub(super) fn use_replay(state: &Store) {
     let dispatcher = state.dispatcher();
     use_effect_with(state.document.text.clone(), |_| {
         let timer = Timeout::new(REST_MS, move || dispatcher.dispatch(Action::Replay));
@@ -72,33 +60,33 @@ pub(super) fn use_replay(state: &UseReducerHandle<Autosaved>) {
 
 /// Fetches the definition of the open stage.
 #[hook]
-pub(super) fn use_stage(state: &UseReducerHandle<Autosaved>) {
+pub(super) fn use_stage(state: &Store) {
     let name = state.stage.as_ref().map(|open| open.name.clone());
     let dispatcher = state.dispatcher();
     use_effect_with(name, move |name| {
         if let Some(name) = name.clone() {
             spawn_local(async move {
-                let stage = fetched(&name).await;
+                let stage =
+                    fetch(&routes::learn::stage_data(&name), &format!("the stage “{name}”")).await;
                 dispatcher.dispatch(Action::Begin(name, stage, js_sys::Date::now()));
             });
         }
     });
 }
 
-async fn fetched(name: &str) -> Result<Rc<Stage>, String> {
-    let text = files::fetch(&(page::root() + &routes::learn::stage_data(name))).await;
-    let text = text.ok_or_else(|| {
-        format!("Could not load the stage “{name}”. Check the URL and your connection.")
-    })?;
-    let stage: Stage = serde_json::from_str(&text).map_err(|error| {
-        format!("Could not read the stage “{name}”: {error}. Try reloading the page.")
-    })?;
-    Ok(Rc::new(stage))
+/// Downloads a JSON file of the site. `name` describes it in the error message.
+pub(super) async fn fetch<T: DeserializeOwned>(url: &str, name: &str) -> Result<Rc<T>, String> {
+    let text = files::fetch(&(page::root() + url)).await;
+    let text =
+        text.ok_or_else(|| format!("Could not load {name}. Check the URL and your connection."))?;
+    serde_json::from_str(&text)
+        .map(Rc::new)
+        .map_err(|error| format!("Could not read {name}: {error}. Reload the page."))
 }
 
 /// Shows a run that was found, once.
 #[hook]
-pub(super) fn use_found(state: &UseReducerHandle<Autosaved>, found: Option<String>) {
+pub(super) fn use_found(state: &Store, found: Option<String>) {
     let dispatcher = state.dispatcher();
     use_effect_with(found, move |found| {
         if let Some(link) = found.clone() {
@@ -134,4 +122,12 @@ pub(super) fn use_line_to_edit(state: &State) -> Option<u32> {
         }
     });
     line.filter(|_| is_starter)
+}
+
+/// Returns the number of hints that the user has revealed about `topic`, and the callback that reveals another.
+#[hook]
+pub(super) fn use_hints(topic: Option<(String, Option<String>)>) -> (usize, Callback<MouseEvent>) {
+    let revealed = use_state_eq(|| (None, 0));
+    let count = if revealed.0 == topic { revealed.1 } else { 0 };
+    (count, Callback::from(move |_| revealed.set((topic.clone(), count + 1))))
 }

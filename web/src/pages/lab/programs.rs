@@ -2,13 +2,13 @@
 
 mod check;
 mod comparison;
-mod document;
+mod grading;
 mod inspector;
 mod jobs;
 mod material;
-mod outcome;
 mod python;
 mod reference;
+mod requests;
 mod run_pane;
 mod state;
 mod task_panel;
@@ -23,22 +23,14 @@ use yew::prelude::*;
 
 use super::{
     code_editor::{self, CodeEditor},
-    dispatching, front_class,
-    header::{self, Header},
-    notice, parts,
-    playback::{Playback, use_cursor},
-    state::Part,
+    dispatching,
+    frame::{self, Frame, use_frame},
+    on, parts,
+    saved::Browser,
 };
-use crate::{
-    hooks::{
-        use_listener::use_listener,
-        use_pasted_link::{follow, use_pasted_link},
-        use_theme::use_theme,
-        use_worker::use_worker,
-    },
-    routes::Screen,
-    run::store::Action as RunAction,
-    widgets::controls::help::Help,
+use crate::hooks::{
+    use_pasted_link::{follow, use_pasted_link},
+    use_worker::use_worker,
 };
 use jobs::{Jobs, use_jobs};
 use run_pane::RunPane;
@@ -74,18 +66,13 @@ type Store = UseReducerHandle<State>;
 /// Renders the view.
 #[component]
 pub(super) fn Programs(props: &ProgramsProps) -> Html {
-    let state: Store = use_reducer(|| State::new(&props.content));
-    let (theme, on_theme) = use_theme();
+    let state: Store = use_reducer(|| State::new(&Browser, &props.content));
+    let (send, player) = use_frame(&state, state.played.as_ref().map(|it| &it.state));
     let worker = use_worker();
     let jobs = use_jobs(&state);
     material::use_material(&state);
     python::use_engine(&state);
-    use_other_tabs(&state);
     use_pasted_link(follow);
-    super::hooks::use_title(state.title());
-    let at = use_cursor(state.played.as_ref().map(|it| &*it.state));
-    let on_run =
-        use_callback(state.dispatcher(), |action, state| state.dispatch(Action::Run(action)));
     let on_change =
         use_callback(state.dispatcher(), |text, state| state.dispatch(Action::Type(text)));
     let error = use_memo(
@@ -94,53 +81,35 @@ pub(super) fn Programs(props: &ProgramsProps) -> Html {
     );
     let mark =
         (*error).as_ref().and_then(|it| Some((it.line?, AttrValue::from(it.message.clone()))));
-    let digest = at.as_ref().map_or(0, |at| at.run.digest);
-    let classes =
-        classes!("lab-parts", front_class(state.front), at.is_none().then_some("has-no-run"));
+    let (at, shared) = (player.as_ref().map(|it| &*it.at), state.clone());
     html! {
-        <div class="app lab programs">
-            <style>{ super::STYLE }{ STYLE }</style>
-            { header::top_bar(&header_of(&state), theme, &on_theme, &worker) }
-            <main class={classes} tabindex="-1">
-                <div class="lab-notices">
-                    { notice(state.notice.as_deref(), on(&state, Action::Hush)) }
-                    { python::download(&state) }
-                </div>
-                { parts(state.front, &dispatching(&state, Action::Front)) }
-                <section class="lab-editor" aria-label="Editor">
-                    { toolbar::text_bar(&state, &jobs, &worker) }
-                    { toolbar::banner(&state, &props.on_copy) }
-                    if let Some(text) = state.source() {
-                        <CodeEditor key={state.shows_answer.to_string()} language={highlighting(&state)} {text}
-                            read_only={state.is_read_only()} label="Program" acting={state.acting_line()} run={digest}
-                            error={mark} {on_change} />
-                    } else {
-                        <p class="placeholder">{ without_source(&state) }</p>
-                    }
-                    { inspector::error(&state, (*error).as_ref()) }
-                    { inspector::output(&state.output) }
-                    { at.as_deref().map(|at| inspector::variables(&state, at)) }
-                    { state.language().filter(|_| state.slot().is_some()).map(reference::about) }
-                </section>
-                <section class="lab-check" aria-label="Check">{ check_pane(&state, &jobs) }</section>
-                <RunPane state={state.clone()} at={at.clone()} jobs={jobs.clone()} on_run={on_run.clone()} />
-            </main>
-            if let (Some(played), Some(at)) = (&state.played, at) {
-                <Playback run={played.state.clone()} {at} {on_run} />
-            }
-            <Help />
-        </div>
+        <Frame view="programs" style={STYLE} title={state.title()} front={state.front.name()} player={player.clone()}
+            layout={classes!("lab-parts", at.is_none().then_some("has-no-run"))}
+            link={move |()| shared.share()} send={send.clone()}>
+            <div class="lab-notices">
+                { frame::notice(state.notice.as_deref(), None, &send) }
+                { python::download(&state) }
+            </div>
+            { parts(state.front, &dispatching(&state, Action::Front)) }
+            <section class="lab-editor" aria-label="Editor">
+                { toolbar::text_bar(&state, &jobs, &worker, &send) }
+                { toolbar::banner(&state, &props.on_copy, &send) }
+                if let Some(text) = state.source() {
+                    <CodeEditor key={state.shows_answer.to_string()} language={highlighting(&state)} {text}
+                        read_only={state.is_read_only()} label="Program" acting={state.acting_line()}
+                        run={at.map_or(0, |at| at.run.digest)} error={mark} {on_change} />
+                } else {
+                    <p class="placeholder">{ without_source(&state) }</p>
+                }
+                { inspector::error(&state, (*error).as_ref()) }
+                { inspector::output(&state.output) }
+                { at.map(|at| inspector::variables(&state, at)) }
+                { state.language().filter(|_| state.slot().is_some()).map(reference::about) }
+            </section>
+            <section class="lab-check" aria-label="Check">{ check_pane(&state, &jobs) }</section>
+            <RunPane state={state.clone()} player={player.clone()} jobs={jobs.clone()} />
+        </Frame>
     }
-}
-
-/// Follows the edits that other tabs save. A page in the back-forward cache misses their `storage` events.
-#[hook]
-fn use_other_tabs(state: &Store) {
-    let refresh =
-        use_callback(state.dispatcher(), |_: Event, state| state.dispatch(Action::Refresh));
-    let window = || web_sys::window().map(Into::into);
-    use_listener(window, "storage", refresh.clone());
-    use_listener(window, "pageshow", refresh);
 }
 
 fn check_pane(state: &Store, jobs: &Jobs) -> Html {
@@ -151,29 +120,6 @@ fn check_pane(state: &Store, jobs: &Jobs) -> Html {
             html! { <TaskPanel state={state.clone()} task={task.clone()} jobs={jobs.clone()} /> }
         }
         (Some(_), None) => html! {},
-    }
-}
-
-/// Returns a callback that dispatches a fixed action.
-fn on<E: 'static>(state: &Store, action: Action) -> Callback<E> {
-    dispatching(state, move |_| action.clone())
-}
-
-fn header_of(state: &Store) -> Header {
-    let (shared, dispatch) = (state.clone(), state.dispatcher());
-    let run = state.played.as_ref().map(|played| played.state.run.clone());
-    Header {
-        run,
-        link: Callback::from(move |()| shared.share()),
-        on_say: dispatching(state, Action::Say),
-        on_stay: Callback::from(move |screen| {
-            if screen == Screen::Play {
-                dispatch.dispatch(Action::Front(Part::Run));
-                dispatch.dispatch(Action::Run(RunAction::Play));
-            } else {
-                dispatch.dispatch(Action::Front(Part::Check));
-            }
-        }),
     }
 }
 

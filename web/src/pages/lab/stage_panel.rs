@@ -3,18 +3,19 @@
 use std::rc::Rc;
 
 use coordinator_core::analysis::verdict::Verdict;
-use coordinator_learn::{
-    blocks::Hint,
-    stage::{Failure, Stage},
-};
+use coordinator_learn::{blocks::Hint, stage::Stage};
 use coordinator_worker::messages::{Judged, Reply, Request};
 use yew::prelude::*;
 
 use super::{
+    Store,
     check::{on_submit, show, start_button, unanswered},
     controls::replace,
+    dispatching,
+    hooks::use_hints,
+    on,
     state::{Action, OpenStage, State},
-    storage::Autosaved,
+    verdict::answer,
     versions::summary,
 };
 use crate::{
@@ -31,7 +32,7 @@ use crate::{
 /// The properties of a [`StagePanel`].
 #[derive(Clone, PartialEq, Properties)]
 pub(super) struct StagePanelProps {
-    pub(super) state: UseReducerHandle<Autosaved>,
+    pub(super) state: Store,
     pub(super) open: OpenStage,
     /// The request that checks the program against the stage.
     pub(super) request: Option<Request>,
@@ -52,26 +53,22 @@ pub(super) fn StagePanel(props: &StagePanelProps) -> Html {
             progress::note(&format!("stages/{name}#write-1"));
         }
     });
-    {
-        // What came of another stage says nothing of this one.
-        let job = job.clone();
-        use_effect_with(open.name.clone(), move |_| job.forget());
-    }
-    // What the hints are for that were asked for, and how many.
-    let seen: Seen = use_state_eq(|| (None, 0));
+    // The result for the previous stage does not apply to this one.
+    let previous = job.clone();
+    use_effect_with(open.name.clone(), move |_| previous.forget());
+    let failure = judged.and_then(|judged| judged.failure.as_ref());
+    let (count, reveal) = use_hints(failure.map(|it| (it.because.clone(), it.crashed.clone())));
     let Some(stage) = &open.stage else {
         return html! { <p role="status">{ "Loading the stage…" }</p> };
     };
-    let leave = {
-        let dispatch = state.dispatcher();
-        Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::LeaveStage))
-    };
+    let fitting = stage.hints.iter().filter(|hint| failure.is_some_and(|it| it.fits(hint)));
+    let hints: Vec<&str> = fitting.flat_map(Hint::rungs).collect();
     html! {
         <>
             <header class="stage-head">
                 <h2>{ &stage.title }</h2>
                 <a href={routes::learn::page("stages", &open.name)}>{ "Lesson" }</a>
-                <IconButton icon={Icon::Cross} name="Leave this stage" onclick={leave} />
+                <IconButton icon={Icon::Cross} name="Leave this stage" onclick={on(state, Action::LeaveStage)} />
             </header>
             if let Some(text) = state.text_before_stage() {
                 { resume(state, text) }
@@ -85,24 +82,29 @@ pub(super) fn StagePanel(props: &StagePanelProps) -> Html {
             </ol>
             <form onsubmit={on_submit(request.as_ref(), job)}>
                 { start_button(request.as_ref(), job) }
-                if let Some(failure) = judged.and_then(|judged| judged.failure.as_ref()) {
-                    { next_hint(stage, failure, &seen) }
+                if count < hints.len() {
+                    <button type="button" onclick={reveal}>
+                        { if count == 0 { "Show a hint" } else { "Another hint" } }
+                    </button>
                 }
             </form>
             <div class="verdict" role="status">
                 { match (unanswered(state, request.as_ref(), job), judged) {
                     (Some(words), _) => words,
-                    (None, Some(judged)) => answer(state, stage, judged),
+                    (None, Some(judged)) => result(state, stage, judged),
                     (None, None) => html! {
                         <p class="about">
-                            { format!("Each check tries every order of events and every combination of votes, with {}.", sizes(stage)) }
+                            { "Each check tries every order of events and every combination of votes, with " }
+                            { sizes(stage) }{ "." }
                         </p>
                     },
                 } }
             </div>
-            if let Some(failure) = judged.and_then(|judged| judged.failure.as_ref()) {
+            if failure.is_some() {
                 <ol class="hints" aria-live="polite">
-                    { for hints(stage, failure).take(seen_of(&seen, failure)).map(|hint| html! { <li>{ rich(hint) }</li> }) }
+                    for hint in hints.iter().take(count) {
+                        <li>{ rich(hint) }</li>
+                    }
                 </ol>
             }
             if job.job.progress != Progress::Idle {
@@ -112,20 +114,9 @@ pub(super) fn StagePanel(props: &StagePanelProps) -> Html {
     }
 }
 
-/// The cause of a failure, and the role whose crash exposes it.
-type Topic = (String, Option<String>);
-/// The topic and number of the revealed hints.
-type Seen = UseStateHandle<(Option<Topic>, usize)>;
-
-fn topic(failure: &Failure) -> Topic {
-    (failure.because.clone(), failure.crashed.clone())
-}
-
 /// Offers to restore the source that the stage's starter code replaced.
-fn resume(state: &UseReducerHandle<Autosaved>, text: &str) -> Html {
-    let dispatch = state.dispatcher();
-    let onclick =
-        Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Resume(js_sys::Date::now())));
+fn resume(state: &Store, text: &str) -> Html {
+    let onclick = dispatching(state, |_| Action::Resume(js_sys::Date::now()));
     html! {
         <p class="welcome">
             { format!("Your previous program ({}) is saved in the Files menu. ", summary(text)) }
@@ -160,15 +151,12 @@ fn item(place: usize, say: &str, judged: Option<&Judged>) -> Html {
 }
 
 /// Renders the result of the last check.
-fn answer(state: &UseReducerHandle<Autosaved>, stage: &Stage, judged: &Judged) -> Html {
+fn result(state: &Store, stage: &Stage, judged: &Judged) -> Html {
     let Some(failure) = &judged.failure else { return passed(state, stage) };
     let mistake = judged.mistake.and_then(|place| stage.mistakes.get(place));
     html! {
         <>
-            <p class="answer found">
-                { icon(Icon::Warning) }<strong>{ "A check failed." }</strong>
-                { show(state, failure.run.as_ref()) }
-            </p>
+            { answer("found", Icon::Warning, "A check failed.", show(state, failure.run.as_ref())) }
             <p>{ &failure.why }</p>
             if let Some(mistake) = mistake {
                 <p><strong>{ "Why: " }</strong>{ rich(&mistake.why) }</p>
@@ -178,17 +166,12 @@ fn answer(state: &UseReducerHandle<Autosaved>, stage: &Stage, judged: &Judged) -
 }
 
 /// Renders the message for a solved stage.
-fn passed(state: &UseReducerHandle<Autosaved>, stage: &Stage) -> Html {
-    let go_on = {
-        let dispatch = state.dispatcher();
-        Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::GoOn))
-    };
+fn passed(state: &Store, stage: &Stage) -> Html {
     let violated = still_violated(state);
+    let solved = format!("Solved: all checks pass with {}.", sizes(stage));
     html! {
         <>
-            <p class={classes!("answer", if violated.is_some() { "limit" } else { "none" })}>
-                { icon(Icon::Check) }<strong>{ format!("Solved: all checks pass with {}.", sizes(stage)) }</strong>
-            </p>
+            { answer(if violated.is_some() { "limit" } else { "none" }, Icon::Check, &solved, None) }
             if let Some(words) = violated {
                 <p class="told">{ words }</p>
             }
@@ -196,7 +179,9 @@ fn passed(state: &UseReducerHandle<Autosaved>, stage: &Stage) -> Html {
                 <p>{ rich(after) }</p>
             }
             if let Some(next) = &stage.next {
-                <p><button type="button" class="primary" onclick={go_on}>{ format!("Next: {}", next.title) }</button></p>
+                <p><button type="button" class="primary" onclick={on(state, Action::GoOn)}>
+                    { format!("Next: {}", next.title) }
+                </button></p>
             } else {
                 <p><a href={routes::LEARN_PAGE}>{ "Back to the course" }</a></p>
             }
@@ -210,40 +195,17 @@ fn still_violated(state: &State) -> Option<String> {
     let verdict = Verdict::at(trace, trace.len());
     let property = verdict.violated().filter(|_| state.is_followed())?;
     Some(format!(
-        "Your run still violates “{}” ({}): {} This stage does not detect the violation because it checks different properties, different faults or a different number of participants.",
+        "Your run still violates “{}” ({}): {} This stage does not detect the violation because it checks \
+         different properties, different faults or a different number of participants.",
         property.name, property.id, property.why
     ))
 }
 
-/// Returns the hints for a failure, least specific first.
-fn hints<'a>(stage: &'a Stage, failure: &'a Failure) -> impl Iterator<Item = &'a str> {
-    let fitting = stage.hints.iter().filter(|hint| failure.fits(hint));
-    fitting.flat_map(Hint::rungs)
-}
-
-/// Returns the number of hints revealed for this failure.
-fn seen_of(seen: &Seen, failure: &Failure) -> usize {
-    if seen.0.as_ref() == Some(&topic(failure)) { seen.1 } else { 0 }
-}
-
-/// Renders the button that reveals the next hint.
-fn next_hint(stage: &Stage, failure: &Failure, seen: &Seen) -> Option<Html> {
-    let count = seen_of(seen, failure);
-    (count < hints(stage, failure).count()).then(|| {
-        let (seen, topic) = (seen.clone(), topic(failure));
-        let onclick =
-            Callback::from(move |_: MouseEvent| seen.set((Some(topic.clone()), count + 1)));
-        let name = if count == 0 { "Show a hint" } else { "Another hint" };
-        html! { <button type="button" {onclick}>{ name }</button> }
-    })
-}
-
 /// Renders the controls that load the stage's programs. They take two clicks, to prevent accidental spoilers.
-fn texts(state: &UseReducerHandle<Autosaved>, stage: &Rc<Stage>) -> Html {
+fn texts(state: &Store, stage: &Rc<Stage>) -> Html {
     let write = |source: fn(&Stage) -> &str| {
-        let (stage, text, dispatch) =
-            (stage.clone(), state.document.text.clone(), state.dispatcher());
-        Callback::from(move |_: MouseEvent| replace(&dispatch, &text, source(&stage)))
+        let stage = stage.clone();
+        replace(state).reform(move |_| source(&stage).into())
     };
     html! {
         <details>

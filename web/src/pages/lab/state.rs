@@ -14,9 +14,12 @@ use coordinator_core::{
 use coordinator_learn::stage::Stage;
 use yew::Reducible;
 
-use super::{document::Document, model_run::ModelRun};
+use super::{document::Document, frame::Command, model_run::ModelRun, saved::SavedDocument};
 use crate::{
-    routes::lab::{self, Opened},
+    routes::{
+        Screen,
+        lab::{self, Opened},
+    },
     run::{
         model::{markers::MarkerKind, run::Run},
         store::{Action as RunAction, State as RunState},
@@ -83,6 +86,11 @@ impl Part {
     /// All panes, in display order.
     pub const ALL: [Self; 3] = [Self::Editor, Self::Run, Self::Check];
 
+    /// Returns the pane that corresponds to Play or Check.
+    pub(super) fn of(screen: Screen) -> Self {
+        if screen == Screen::Play { Self::Run } else { Self::Check }
+    }
+
     /// Returns the pane's label.
     pub const fn name(self) -> &'static str {
         match self {
@@ -98,7 +106,7 @@ impl Part {
 pub enum Action {
     /// Updates the source after an edit.
     Type(String, f64),
-    /// Saves a version, such as source about to be replaced or written by another tab.
+    /// Saves a version of a source that is about to be replaced.
     Keep(Rc<str>, f64),
     /// Opens the content of a URL.
     Open(Opened),
@@ -114,7 +122,7 @@ pub enum Action {
     GoOn,
     /// Closes the stage, keeping the source.
     LeaveStage,
-    /// Simulates the program, if it has no errors.
+    /// Adopts what other tabs have saved, then simulates the program if it has no errors.
     Replay,
     /// Applies an action to the run.
     Run(RunAction),
@@ -136,6 +144,18 @@ pub enum Action {
     Say(Rc<str>),
     /// Dismisses the notice.
     Hush,
+}
+
+impl From<Command> for Action {
+    fn from(command: Command) -> Self {
+        match command {
+            Command::Run(action) => Self::Run(action),
+            Command::Show(screen) => Self::Front(Part::of(screen)),
+            Command::Say(words) => Self::Say(words),
+            Command::Hush => Self::Hush,
+            Command::Refresh => Self::Replay,
+        }
+    }
 }
 
 /// The initial number of participants: enough for two to disagree about a third.
@@ -230,7 +250,7 @@ impl State {
             }
             Opened::Stage(name) => {
                 self.document.put_away();
-                // Who comes back to a stage goes on with it.
+                // A link to the open stage must not restart it.
                 if self.stage.as_ref().is_none_or(|open| open.name != name) {
                     self.stage = Some(OpenStage { name, stage: None, begins: true, before: None });
                 }
@@ -317,24 +337,26 @@ impl Reducible for State {
                 next.document.type_in(&text, now);
             }
             Action::Type(..) => {}
-            Action::Keep(text, now) => next.document.keep(&text, now),
+            Action::Keep(text, now) => {
+                // Leaving a stage may have opened another source since the caller read `text`.
+                next.document.keep(&next.document.to_save().clone(), now);
+                next.document.keep(&text, now);
+            }
             Action::Open(opened) => next.open(opened),
             Action::Adopt(now) => {
                 // A shared program must not replace the solution of the stage that was open.
-                next.stage = None;
+                next.leave_stage();
                 next.document.adopt(now);
             }
             Action::PutAway => next.open(Opened::Nothing),
             Action::Begin(name, came, now) => next.begin(&name, came, now),
             Action::Resume(now) => next.resume(now),
             Action::GoOn => next.go_on(),
-            Action::LeaveStage => {
-                next.stage = None;
-                if matches!(next.drawing, Drawing::WithModel(_)) {
-                    next.drawing = Drawing::Messages;
-                }
+            Action::LeaveStage => next.leave_stage(),
+            Action::Replay => {
+                next.document.update(SavedDocument::refresh);
+                next.replay();
             }
-            Action::Replay => next.replay(),
             Action::Run(action) => next.act(action),
             Action::Ask(settings) => next.settings = settings,
             Action::ShowFound(link) => next.show_found(&link),
@@ -354,6 +376,7 @@ impl Reducible for State {
             reset_for(family, &mut next.settings);
         }
         next.keep_beside();
+        next.notice = next.document.saved.notice.take().map(Rc::from).or(next.notice);
         if next == *self { self } else { Rc::new(next) }
     }
 }

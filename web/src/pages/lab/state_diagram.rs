@@ -1,4 +1,4 @@
-//! Draws a state diagram for each role. States are columns and each transition has its own row, so labels never overlap.
+//! Draws a state diagram for each role. States are columns and transitions are rows, so labels never overlap.
 
 use coordinator_core::{
     lab,
@@ -57,7 +57,7 @@ pub fn state_diagrams(at: &AtCursor) -> Vec<StateDiagram> {
         let state_of = |snapshot: &Snapshot, id: ProcessId| {
             let view = &snapshot.processes[id.index()];
             let place = info.states.iter().position(|state| *state.name == *view.status.state);
-            // Before the transaction begins it is in none of its own, and will begin in the first.
+            // Until the transaction begins, a process is in no declared state, so it is shown in the first.
             Some(place.unwrap_or(0)).filter(|_| view.up)
         };
         let states = info.states.iter().enumerate().map(|(place, state)| StateColumn {
@@ -113,7 +113,7 @@ pub(super) fn view(at: &AtCursor, on_line: Option<&Callback<u32>>) -> Html {
 }
 
 fn one(diagram: &StateDiagram, on_line: Option<&Callback<u32>>) -> Html {
-    // The first column is for those that restart.
+    // The first column is the origin of the transitions after a restart.
     let style = format!("--columns:{}", diagram.states.len() + 1);
     let column = |place: usize| place + 2;
     let state = |(place, state): (usize, &StateColumn)| {
@@ -140,14 +140,19 @@ fn one(diagram: &StateDiagram, on_line: Option<&Callback<u32>>) -> Html {
         let onclick = on_line.map(|on_line| on_line.reform(move |_: MouseEvent| line));
         html! {
             <li key={row} style={place} class={classes!("transition", direction, is_taken.then_some("is-taken"))}>
-                <button type="button" aria-label={name.clone()} title={name} disabled={onclick.is_none()} {onclick}>{ inputs }</button>
+                <button type="button" aria-label={name.clone()} title={name} disabled={onclick.is_none()} {onclick}>
+                    { inputs }
+                </button>
             </li>
         }
     };
     html! {
         <section class="state-diagram" aria-label={format!("States of the {}", diagram.role)} {style}>
             <h2>{ diagram.role }</h2>
-            <ul class="states"><li class="role-state"><small>{ "restart" }</small></li>{ for diagram.states.iter().enumerate().map(state) }</ul>
+            <ul class="states">
+                <li class="role-state"><small>{ "restart" }</small></li>
+                { for diagram.states.iter().enumerate().map(state) }
+            </ul>
             <ul class="transitions">{ for diagram.transitions.iter().enumerate().map(arrow) }</ul>
         </section>
     }

@@ -7,10 +7,10 @@ use coordinator_worker::messages::{Checked, Reply};
 use yew::prelude::*;
 
 use super::{
+    Store,
     check::{show, unanswered},
     requests::Requests,
     state::{Action, Part},
-    storage::Autosaved,
 };
 use crate::{
     hooks::use_job::JobHandle,
@@ -18,7 +18,7 @@ use crate::{
     routes::lab,
     run::{model::run::Run, store::Action as RunAction},
     widgets::{
-        controls::icon::icon,
+        controls::icon::{Icon, icon},
         smaller_cases::smaller_cases,
         verdict_table::{
             Counterexamples, PASSED, UNSETTLED, explanation, headline_style, verdict_table,
@@ -27,14 +27,11 @@ use crate::{
 };
 
 /// The description of a check, shown until there is a result.
-pub(super) const ABOUT: &str = "The checker tries every order of events and every combination of votes, injecting the selected faults at each step. If it finds a matching run, it opens that run in the player.";
+pub(super) const ABOUT: &str = "The checker tries every order of events and every combination of votes, \
+    injecting the selected faults at each step. If it finds a matching run, it opens that run in the player.";
 
 /// Renders the result of the last check, or why there is none.
-pub(super) fn verdict(
-    state: &UseReducerHandle<Autosaved>,
-    requests: &Requests,
-    job: &JobHandle,
-) -> Html {
+pub(super) fn verdict(state: &Store, requests: &Requests, job: &JobHandle) -> Html {
     let request = requests.checked.as_ref();
     let checked = match job.job.answer(request) {
         Some(Reply::Checked(checked)) => Some(checked),
@@ -87,9 +84,7 @@ pub(super) fn Headline(props: &HeadlineProps) -> Html {
     let (class, shape) = if violated.is_some() { UNSETTLED } else { style };
     html! {
         <>
-            <p class={classes!("answer", class)}>
-                { icon(shape) }<strong>{ &checked.report.sentence }</strong>{ show.clone() }
-            </p>
+            { answer(class, shape, &checked.report.sentence, show.clone()) }
             if let Some(property) = violated {
                 <p class="told">
                     { format!("The current run violates “{}” ({}). {}", property.name, property.id,
@@ -101,6 +96,11 @@ pub(super) fn Headline(props: &HeadlineProps) -> Html {
             }
         </>
     }
+}
+
+/// Renders the first line of a result, with an optional action.
+pub(super) fn answer(class: &'static str, shape: Icon, words: &str, action: Option<Html>) -> Html {
+    html! { <p class={classes!("answer", class)}>{ icon(shape) }<strong>{ words }</strong>{ action }</p> }
 }
 
 /// Explains why a check did not report a property that the run on screen violates.
@@ -115,13 +115,14 @@ fn why_unreported(checked: &Checked, id: &str, is_same_run: bool) -> &'static st
             "The run has changed since this check. Add its faults to the check settings and check again."
         }
         (true, true) => {
-            "The run is outside the bounds of this check. Add the run’s faults to the check settings or choose asynchronous timing, then check again."
+            "The run is outside the bounds of this check. Add the run’s faults to the check settings or choose \
+             asynchronous timing, then check again."
         }
     }
 }
 
 /// Plays a counterexample from its start. With reduced motion it stays at the violation.
-fn play(state: &UseReducerHandle<Autosaved>) -> Callback<String> {
+fn play(state: &Store) -> Callback<String> {
     let dispatch = state.dispatcher();
     Callback::from(move |link| {
         dispatch.dispatch(Action::ShowFound(link));

@@ -1,9 +1,11 @@
 //! A bounded history of replaced programs, newest first.
 
+use std::mem;
+
 use serde::{Deserialize, Serialize};
 
 /// The maximum number of versions.
-const MOST_KEPT: usize = 10;
+const MAX_VERSIONS: usize = 10;
 
 /// An earlier version of the source.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -24,34 +26,46 @@ impl Versions {
         &self.0
     }
 
-    /// Adds a version replaced at time `at`. Blank text is ignored, and only the newer of two duplicates is kept.
+    /// Adds the newest version, replaced at time `at`. Blank text is ignored, and an earlier duplicate is removed.
     pub fn keep(&mut self, text: &str, at: f64) {
+        // The time does not decide its place, because an imported time or the clock may be wrong.
         if !text.trim().is_empty() {
-            self.add(Version { text: text.into(), at });
+            *self =
+                Self::of([Version { text: text.into(), at }].into_iter().chain(self.0.drain(..)));
         }
     }
 
-    /// Merges another list, such as one from another tab.
+    /// Merges another list by time.
     pub fn merge(&mut self, other: Self) {
-        other.0.into_iter().for_each(|version| self.add(version));
+        self.0.extend(other.0);
+        self.0.sort_by(|a, b| b.at.total_cmp(&a.at));
+        *self = Self::of(mem::take(&mut self.0));
     }
 
-    fn add(&mut self, version: Version) {
-        if self.0.iter().any(|known| known.text == version.text && known.at >= version.at) {
-            return;
+    /// Returns the first distinct versions, up to the limit.
+    pub(super) fn of(all: impl IntoIterator<Item = Version>) -> Self {
+        let mut distinct: Vec<Version> = Vec::new();
+        for version in all {
+            if distinct.len() < MAX_VERSIONS && distinct.iter().all(|it| it.text != version.text) {
+                distinct.push(version);
+            }
         }
-        self.0.retain(|known| known.text != version.text);
-        let place = self.0.partition_point(|known| known.at > version.at);
-        self.0.insert(place, version);
-        self.0.truncate(MOST_KEPT);
+        Self(distinct)
+    }
+
+    /// Concatenates lists, of which the first has the newest versions.
+    pub(super) fn join(lists: &[&Self]) -> Self {
+        Self::of(lists.iter().flat_map(|list| list.0.iter().cloned()))
+    }
+
+    /// Removes the oldest version.
+    pub(super) fn pop(&mut self) {
+        self.0.pop();
     }
 
     /// Parses the output of [`Self::to_json`]. Returns `None` if it is invalid.
     pub fn from_json(text: &str) -> Option<Self> {
-        let read: Vec<Version> = serde_json::from_str(text).ok()?;
-        let mut versions = Self::default();
-        versions.merge(Self(read));
-        Some(versions)
+        serde_json::from_str::<Vec<Version>>(text).ok().map(Self::of)
     }
 
     /// Serialises the list for browser storage.
@@ -102,12 +116,12 @@ mod tests {
         for nth in 0..15_u8 {
             versions.keep(&format!("text {nth}"), nth.into());
         }
-        assert_eq!(versions.all().len(), MOST_KEPT);
+        assert_eq!(versions.all().len(), MAX_VERSIONS);
         assert_eq!(texts(&versions)[0], "text 14");
         versions.keep("text 7", 20.0);
         versions.keep("  \n", 21.0);
         assert_eq!(texts(&versions)[..2], ["text 7", "text 14"]);
-        assert_eq!(versions.all().len(), MOST_KEPT);
+        assert_eq!(versions.all().len(), MAX_VERSIONS);
     }
 
     #[test]

@@ -41,13 +41,13 @@ pub fn Lab() -> Html {
     let url = use_hash_change(move |fragment| setter.set(view_of(&fragment)));
     let setter = view.setter();
     let on_copy = Callback::from(move |(language, link): (_, Rc<Link>)| {
-        // A reload must open the copy as it is by then, and not replace it again.
+        // A reload must open the saved copy, and not replace it with the recording again.
         url.push(&routes::program::url(Slot { task: None, language }));
         setter.set(View::Programs(Content::Copy(language, link)));
     });
     let views = use_mut_ref(|| 0_u32);
     let key = *use_memo((*view).clone(), |_| views.replace_with(|count| count.wrapping_add(1)));
-    // The control that switched the view has gone with it.
+    // The control that switched the view was removed with it, and so has lost the focus.
     use_effect_with(key, |key| {
         if *key > 0 && focus::is_lost() {
             let _ = focus::give_first(&format!("#{}", languages::ID)) || focus::give_first("main");

@@ -90,7 +90,7 @@ fn take(pool: &Rc<Pool>, worker: usize) {
         return;
     };
     pool.heard.emit(PoolNews::Taken(number));
-    // Weakly, or the pool would hold itself.
+    // A strong reference would form a cycle with the pool.
     let weak = Rc::downgrade(pool);
     let heard = Callback::from(move |answer: Answer| {
         let Some(pool) = weak.upgrade() else {

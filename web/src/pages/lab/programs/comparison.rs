@@ -7,7 +7,7 @@ use coordinator_core::{
     simulate::is_recorded,
 };
 
-use super::{jobs::Program, outcome::TaskReport};
+use super::{grading::TaskReport, requests::Program};
 use crate::routes;
 
 /// Returns the URL of the comparison, or `None` if a run is missing or cannot be recorded.

@@ -6,15 +6,11 @@ use coordinator_learn::{
     program_task::{ProgramTask, Sources},
     solution::Language,
 };
-use serde::de::DeserializeOwned;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use super::{Store, state::Action};
-use crate::{
-    platform::{files, page},
-    routes::program,
-};
+use crate::{pages::lab::hooks::fetch, routes::program};
 
 /// The code and instructions that the site provides for a saved program.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -50,13 +46,4 @@ pub(super) fn use_material(state: &Store) {
             dispatch.dispatch(Action::Loaded(material));
         });
     });
-}
-
-async fn fetch<T: DeserializeOwned>(url: &str, name: &str) -> Result<Rc<T>, String> {
-    let text = files::fetch(&(page::root() + url)).await;
-    let text =
-        text.ok_or_else(|| format!("Could not load {name}. Check the URL and your connection."))?;
-    serde_json::from_str(&text)
-        .map(Rc::new)
-        .map_err(|error| format!("Could not read {name}: {error}. Reload the page."))
 }

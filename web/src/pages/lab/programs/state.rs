@@ -6,7 +6,7 @@ use coordinator_core::{
     explore::SearchSettings,
     protocol::{ProgramSource, ProtocolFamily},
     report::CaseReport,
-    scenario::{Link, Scenario},
+    scenario::Scenario,
 };
 use coordinator_learn::{
     program_task::ProgramTask,
@@ -15,16 +15,19 @@ use coordinator_learn::{
 use coordinator_worker::messages::Checked;
 use yew::Reducible;
 
-use super::{Content, document::Document, material::Material, outcome::TaskReport, python::Python};
+use super::{Content, grading::TaskReport, material::Material, python::Python};
 use crate::{
-    pages::lab::state::{Part, first_settings, reset_for},
+    pages::lab::{
+        frame::Command,
+        saved::{Location, SavedDocument, Status, Storage},
+        state::{Part, first_settings, reset_for},
+    },
     platform::runner::{Error, Progress},
-    run::store::{Action as RunAction, State as RunState},
+    run::store::State as RunState,
 };
 pub(super) use played::{Played, parse};
 
 mod played;
-mod saved;
 #[cfg(test)]
 mod tests;
 
@@ -35,7 +38,7 @@ pub(super) const MAX_OUTPUT: usize = 500;
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct State {
     /// The user's program, or `None` if a recording is open.
-    pub(super) document: Option<Document>,
+    pub(super) document: Option<SavedDocument>,
     /// The task or example, or `None` while it loads.
     pub(super) material: Option<Result<Material, String>>,
     /// Whether the editor shows the model answer. The user's program is unaffected.
@@ -104,9 +107,6 @@ pub(super) enum Action {
     Type(String),
     /// Replaces the source, and backs up the previous one.
     Replace(Rc<str>),
-    DiscardUnreadable,
-    /// Reads the saved program again, because another tab may have changed it.
-    Refresh,
     ShowAnswer(bool),
     UseOwnBaseline(bool),
     Python(Python),
@@ -119,15 +119,19 @@ pub(super) enum Action {
     Stop,
     /// Plays a run that a check found in a source.
     Play(Of<String>),
-    Run(RunAction),
     Front(Part),
-    Say(Rc<str>),
-    Hush,
+    Frame(Command),
+}
+
+impl From<Command> for Action {
+    fn from(command: Command) -> Self {
+        Self::Frame(command)
+    }
 }
 
 impl State {
     /// Loads the saved program, and replaces it if the content is a copy.
-    pub(super) fn new(content: &Content) -> Self {
+    pub(super) fn new(storage: &'static dyn Storage, content: &Content) -> Self {
         let (slot, link) = match content {
             Content::Saved(slot) => (Some(*slot), None),
             Content::Recording(link) => (None, Some(link)),
@@ -136,11 +140,13 @@ impl State {
             }
         };
         let played = link.map(|link| Played::recorded(link));
-        let document = slot.map(Document::load);
+        let document = slot.map(|slot| SavedDocument::open(storage, Location::Program(slot)));
         let front = match &document {
             None => Part::Run,
             // A new task begins with its specification.
-            Some(it) if it.slot.task.is_some() && it.source.is_none() => Part::Check,
+            Some(it) if slot.is_some_and(|slot| slot.task.is_some()) && !it.has_text() => {
+                Part::Check
+            }
             Some(_) => Part::Editor,
         };
         let family = played.as_ref().map_or(ProtocolFamily::AtomicCommit, Played::family);
@@ -170,7 +176,8 @@ impl State {
     }
 
     pub(super) fn slot(&self) -> Option<Slot> {
-        self.document.as_ref().map(|document| document.slot)
+        let Location::Program(slot) = self.document.as_ref()?.location else { return None };
+        Some(slot)
     }
 
     pub(super) const fn task(&self) -> Option<&Rc<ProgramTask>> {
@@ -194,8 +201,10 @@ impl State {
     /// Returns the source in the editor.
     pub(super) fn source(&self) -> Option<Rc<str>> {
         match (&self.document, self.task().filter(|_| self.shows_answer)) {
-            (Some(document), Some(task)) => Some(task.answer.get(document.slot.language).into()),
-            (Some(document), None) => document.source.clone(),
+            (Some(_), Some(task)) => Some(task.answer.get(self.language()?).into()),
+            (Some(document), None) => {
+                Some(document.text().clone()).filter(|it| document.has_text() || !it.is_empty())
+            }
             (None, _) => {
                 self.recorded_source().and(self.played.as_ref()).map(|it| it.source.clone())
             }
@@ -241,16 +250,36 @@ impl State {
     }
 
     fn load(&mut self, material: Result<Material, String>) {
-        match (&material, &mut self.document) {
-            (Ok(material), Some(document)) if document.source.is_none() => {
-                document.source = Some(material.starter(document.slot.language).into());
+        match (&material, self.language(), &mut self.document) {
+            (Ok(material), Some(language), Some(document)) => {
+                document.starter = material.starter(language).into();
             }
-            (Err(why), Some(document)) if document.source.is_some() => {
+            (Err(why), _, Some(document)) if document.has_text() => {
                 self.notice = Some(why.as_str().into());
             }
             _ => {}
         }
         self.material = Some(material);
+    }
+
+    /// Replaces the source, and reports where the previous one is.
+    fn replace(&mut self, source: &str) {
+        let Some(document) = &mut self.document else { return };
+        if document.status == Status::TooLarge {
+            let words =
+                "Your code is too large to back up, so it was not replaced. Shorten it first.";
+            self.notice = Some(words.into());
+            return;
+        }
+        (self.shows_answer, self.front) = (false, Part::Editor);
+        self.notice = document.replace(&source.replace("\r\n", "\n"), document.now()).then(|| {
+            Rc::from(if document.status == Status::Saved {
+                "Your previous code is saved under Files, in “Earlier versions”."
+            } else {
+                "Your previous code could not be backed up in this browser. It is under Files, in \
+                 “Earlier versions”, until you leave this page."
+            })
+        });
     }
 
     fn finish(&mut self, source: Rc<str>, result: Result<Finished, Error>) {
@@ -279,12 +308,13 @@ impl State {
 
     fn judge(&mut self, judged: &Of<Rc<TaskReport>>) -> Result<(), Error> {
         let answer = self.task().zip(self.language()).map(|(task, it)| task.answer.get(it));
-        let own = self.document.as_ref().and_then(|document| document.source.as_ref());
+        let own = self.document.as_ref().map(SavedDocument::text);
         let is_answer = answer == Some(&*judged.source) && own != Some(&judged.source);
         if let Some(document) =
             self.document.as_mut().filter(|_| judged.value.passed() && !is_answer)
         {
-            document.pass();
+            document.metadata.passed = true;
+            document.save();
         }
         self.judged = Some(judged.clone());
         judged.value.run().map_or(Ok(()), |link| self.play(judged.source.clone(), link))
@@ -298,29 +328,6 @@ impl State {
             (self.checked, self.judged, self.wanted) = (None, None, None);
         }
     }
-
-    /// Returns the URL of the run and the sentence that confirms that it was copied.
-    ///
-    /// # Errors
-    /// If there is no run, or it is too long for a link.
-    pub(super) fn share(&self) -> Result<(String, &'static str), &'static str> {
-        let played = self.played.as_ref().ok_or("Run the program first. A link contains a run.")?;
-        let link: Link = played.state.link();
-        let url = crate::routes::lab::of(&link)
-            .ok_or("This run is too long for a link. Use Export to save it as a file.")?;
-        let confirmation = match (self.recorded_source(), self.is_current(&played.source)) {
-            (None, _) => {
-                "Copied a link to a recording of this run. It contains the program’s states, but not its source."
-            }
-            (Some(_), true) => {
-                "Copied a link to a recording of this run. The link contains the program’s source."
-            }
-            (Some(_), false) => {
-                "Copied a link to a recording of this run. The link contains the source that was run, which differs from the source in the editor."
-            }
-        };
-        Ok((url, confirmation))
-    }
 }
 
 impl Reducible for State {
@@ -331,12 +338,8 @@ impl Reducible for State {
         match action {
             Action::Loaded(material) => next.load(material),
             Action::Type(_) if next.is_read_only() => {}
-            Action::Type(text) => next.document.iter_mut().for_each(|it| it.edit(&text)),
+            Action::Type(text) => next.document.iter_mut().for_each(|it| it.edit(&text, it.now())),
             Action::Replace(source) => next.replace(&source),
-            Action::DiscardUnreadable => {
-                next.document.iter_mut().for_each(Document::discard_unreadable);
-            }
-            Action::Refresh => next.document.iter_mut().for_each(Document::refresh),
             Action::ShowAnswer(shown) => (next.shows_answer, next.front) = (shown, Part::Editor),
             Action::UseOwnBaseline(is_used) => next.uses_own_baseline = is_used,
             Action::Python(python) => {
@@ -361,12 +364,17 @@ impl Reducible for State {
                 next.front = Part::Run;
                 next.notice = next.play(source, &value).err().map(|error| error.message.into());
             }
-            Action::Run(action) => next.act(action),
             Action::Front(part) => next.front = part,
-            Action::Say(words) => next.notice = Some(words),
-            Action::Hush => next.notice = None,
+            Action::Frame(Command::Run(action)) => next.act(action),
+            Action::Frame(Command::Show(screen)) => next.front = Part::of(screen),
+            Action::Frame(Command::Say(words)) => next.notice = Some(words),
+            Action::Frame(Command::Hush) => next.notice = None,
+            Action::Frame(Command::Refresh) => {
+                next.document.iter_mut().for_each(SavedDocument::refresh);
+            }
         }
-        next.report_conflict();
+        let notice = next.document.as_mut().and_then(|it| it.notice.take());
+        next.notice = notice.map(Rc::from).or(next.notice);
         if next == *self { self } else { Rc::new(next) }
     }
 }

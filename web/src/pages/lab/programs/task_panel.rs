@@ -2,19 +2,19 @@
 
 use std::rc::Rc;
 
-use coordinator_learn::{blocks::Hint, program_task::ProgramTask, solution::Language};
+use coordinator_learn::{program_task::ProgramTask, solution::Language};
 use yew::prelude::*;
 
 use super::{
     Store,
     check::{on_submit, pending, start_button},
-    jobs::{Jobs, own_baseline, saved_solution},
+    grading::{own_baseline, saved_solution},
+    jobs::Jobs,
     on,
-    outcome::CheckOutcome,
     state::Action,
     task_result::{requirements, summary, with_code},
 };
-use crate::{platform::focus, routes, widgets::rich_text::rich};
+use crate::{pages::lab::hooks::use_hints, platform::focus, routes, widgets::rich_text::rich};
 
 /// The properties of the [`TaskPanel`].
 #[derive(Clone, PartialEq, Properties)]
@@ -24,27 +24,20 @@ pub(super) struct TaskPanelProps {
     pub(super) jobs: Jobs,
 }
 
-/// The failed check and its cause.
-type Topic = (String, Option<String>);
-
-fn topic(failure: &CheckOutcome) -> Topic {
-    (failure.name.clone(), failure.because.clone())
-}
-
 /// Renders the open task.
 #[component]
 pub(super) fn TaskPanel(props: &TaskPanelProps) -> Html {
     let TaskPanelProps { state, task, jobs } = props;
     let language = state.language().unwrap_or(Language::JavaScript);
-    let revealed = use_state_eq(|| (None::<Topic>, 0));
     let earlier = use_memo((), |()| {
         task.continues.zip(task.continues.and_then(|it| saved_solution(it, language)))
     });
     let elsewhere = use_memo((), |()| in_other_language(task, language));
     let has_baseline = *use_memo((), |()| own_baseline(state).is_some());
     let failure = state.judged.as_ref().and_then(|judged| judged.value.failure());
-    let hints: Vec<&str> = failure.iter().flat_map(|it| &it.hints).flat_map(Hint::rungs).collect();
-    let count = if revealed.0 == failure.map(topic) { revealed.1 } else { 0 };
+    let hints = failure.iter().flat_map(|it| &it.hints);
+    let hints: Vec<_> = hints.flat_map(|it| [&it.nudge, &it.point, &it.act]).flatten().collect();
+    let (count, reveal) = use_hints(failure.map(|it| (it.name.clone(), it.because.clone())));
     // The panel scrolls, and a result or hint may appear below its visible part.
     use_effect_with((state.judged.clone(), count), |(judged, count)| {
         if judged.is_some() {
@@ -55,29 +48,29 @@ pub(super) fn TaskPanel(props: &TaskPanelProps) -> Html {
             });
         }
     });
-    let reveal = {
-        let (revealed, topic) = (revealed.setter(), failure.map(topic));
-        Callback::from(move |_: MouseEvent| revealed.set((topic.clone(), count + 1)))
-    };
     let judge = {
         let task = task.clone();
         on_submit(state, jobs, move |jobs, state| jobs.judge(state, task.clone()))
     };
-    let solution = state.document.as_ref().map(|document| &*document.solution);
-    let is_new = solution.is_some_and(|it| it.source.is_empty());
+    let solution = state.document.as_ref();
+    let is_new = solution.is_some_and(|it| !it.has_text() || it.text().is_empty());
     html! {
         <>
             <header class="stage-head">
                 <h2>{ state.title() }</h2>
-                if solution.is_some_and(|it| it.passed) {
-                    <span class="task-passed" title="A version of your solution has passed every check">{ "✓ Solved" }</span>
+                if solution.is_some_and(|it| it.metadata.passed) {
+                    <span class="task-passed" title="A version of your solution has passed every check">
+                        { "✓ Solved" }
+                    </span>
                 }
                 <a href={routes::program::lesson(&task.page)}>{ "Lesson" }</a>
             </header>
             if let Some((number, source)) = (*earlier).clone().filter(|_| is_new) {
                 <p class="welcome">
                     { format!("This task builds on task {number}. ") }
-                    <button type="button" class="plain" onclick={on(state, Action::Replace(source))}>{ carry_label(number) }</button>
+                    <button type="button" class="plain" onclick={on(state, Action::Replace(source))}>
+                        { carry_label(number) }
+                    </button>
                 </p>
             } else if let Some(words) = (*elsewhere).clone().filter(|_| is_new) {
                 <p class="welcome">{ words }</p>
@@ -142,12 +135,15 @@ fn baseline_switch(state: &Store, task: u8) -> Html {
 
 /// Renders the controls that load other code. They take two clicks, to prevent accidental spoilers.
 fn sources(state: &Store, starter: &str, earlier: Option<(u8, Rc<str>)>) -> Html {
+    let reset = on(state, Action::Replace(starter.into()));
     html! {
         <details>
             <summary>{ "Start over, or see the model answer" }</summary>
-            <p class="about">{ "When you start over, your code is saved under Files. The model answer does not replace your code." }</p>
+            <p class="about">
+                { "When you start over, your code is saved under Files. The model answer does not replace your code." }
+            </p>
             <div class="actions">
-                <button type="button" onclick={on(state, Action::Replace(starter.into()))}>{ "Reset to the starter" }</button>
+                <button type="button" onclick={reset}>{ "Reset to the starter" }</button>
                 if let Some((number, source)) = earlier {
                     <button type="button" onclick={on(state, Action::Replace(source))}>{ carry_label(number) }</button>
                 }

@@ -1,33 +1,31 @@
 //! The results of a task's checks.
 
 use coordinator_learn::program_task::{ProgramTask, TaskCheck};
+use coordinator_program::CheckResult as Ruling;
 use yew::prelude::*;
 
 use super::{
     Store,
     check::runs,
-    outcome::{Ruling, TaskReport},
+    grading::TaskReport,
     state::{Of, Work},
 };
 use crate::{
+    pages::lab::verdict::answer,
     routes,
     run::model::labels,
     widgets::{
-        controls::icon::{Icon, icon},
+        controls::{
+            icon::{Icon, icon},
+            notices::quoting,
+        },
         verdict_table::run_link,
     },
 };
 
 /// Renders text in which backticks enclose code.
 pub(super) fn with_code(text: &str) -> Html {
-    let part = |(index, part): (usize, &str)| {
-        if index % 2 == 0 {
-            html! { part }
-        } else {
-            html! { <code>{ part }</code> }
-        }
-    };
-    html! { <span>{ for text.split('`').enumerate().map(part) }</span> }
+    html! { <span>{ quoting(text) }</span> }
 }
 
 /// Renders the task's checks. They show a result only while the source is unchanged.
@@ -100,7 +98,8 @@ pub(super) fn summary(state: &Store) -> Html {
             if let Some(failure) = report.failure() {
                 <p><strong>{ "Required: " }</strong>{ with_code(&failure.say) }</p>
                 if let Some(why) = &failure.why {
-                    <p>{ (!is_current).then_some("Last failure: ") }{ with_code(&labels::sentence(why)) }{ " " }{ play }</p>
+                    <p>{ (!is_current).then_some("Last failure: ") }
+                        { with_code(&labels::sentence(why)) }{ " " }{ play }</p>
                 }
             }
             if is_current && let Some(baseline) = &report.baseline {
@@ -132,5 +131,5 @@ fn headline(report: &TaskReport, is_answer: bool) -> Html {
         }
         _ => ("limit", Icon::Open, "A check was inconclusive."),
     };
-    html! { <p class={classes!("answer", class)}>{ icon(shape) }<strong>{ words }</strong></p> }
+    answer(class, shape, words, None)
 }

@@ -5,8 +5,8 @@ use std::rc::Rc;
 use coordinator_saga::{Assumption, AssumptionRow, Format, TaskRole};
 use yew::prelude::*;
 
-use super::{check::Check, emit, findings::prose, state::Action, toolbar::save};
-use crate::widgets::controls::field::SelectField;
+use super::{check::Check, emit, findings::prose, state::Action};
+use crate::{pages::lab::files_menu::download, widgets::controls::field::SelectField};
 
 const IDEMPOTENCE: [(Option<bool>, &str); 3] =
     [(None, "Unknown"), (Some(true), "Yes"), (Some(false), "No")];
@@ -28,7 +28,8 @@ pub(super) fn AssumptionTable(props: &AssumptionTableProps) -> Html {
     let rows = check.machine().map_or(&[][..], |it| &it.report.assumptions);
     let about = match (rows.is_empty(), check.format) {
         (false, _) => {
-            "The definition does not say which task undoes which, so this was inferred. Correct any row, and the saga is checked again."
+            "The definition does not say which task undoes which, so this was inferred. \
+             Correct any row, and the saga is checked again."
         }
         (true, Some(Format::Saga)) => {
             "A saga file declares the role of every step, so nothing is inferred."
@@ -37,27 +38,31 @@ pub(super) fn AssumptionTable(props: &AssumptionTableProps) -> Html {
     };
     let download = {
         let (check, file) = (check.clone(), file.clone());
-        dispatch
-            .reform(move |_: MouseEvent| save(&file, &check.all_assumptions().unwrap_or_default()))
+        dispatch.reform(move |_: MouseEvent| {
+            download(&file, &check.all_assumptions().unwrap_or_default()).into()
+        })
     };
     html! {
         <div class="saga-assumptions">
             <p>{ about }</p>
             if !rows.is_empty() {
                 <table aria-label="Assumptions">
-                    <thead><tr><th scope="col">{ "Task" }</th><th scope="col">{ "Role" }</th><th scope="col">{ "Idempotent" }</th></tr></thead>
+                    <thead><tr>for name in ["Task", "Role", "Idempotent"] { <th scope="col">{ name }</th> }</tr></thead>
                     for (index, row) in rows.iter().enumerate() {
                         { Editor { index, row, rows, dispatch }.view() }
                     }
                 </table>
-                <p class="about">{ "Keep " }<code>{ file }</code>{ " beside your definition, where the CLI reads it. To load it here, drop it on the page." }</p>
+                <p class="about">{ "Keep " }<code>{ file }</code>
+                    { " beside your definition, where the CLI reads it. To load it here, drop it on the page." }</p>
             }
             <div class="actions">
                 if !rows.is_empty() {
                     <button type="button" onclick={download}>{ "Save the assumptions" }</button>
                 }
                 if *has_saved {
-                    <button type="button" onclick={emit(dispatch, Action::ResetAssumptions)}>{ "Reset to inferred" }</button>
+                    <button type="button" onclick={emit(dispatch, Action::ResetAssumptions)}>
+                        { "Reset to inferred" }
+                    </button>
                 }
             </div>
         </div>
@@ -79,7 +84,9 @@ impl Editor<'_> {
         html! {
             <tbody key={task.clone()} class={(!is_inferred).then_some("is-changed")}>
                 <tr>
-                    <th scope="row"><button type="button" class="plain" title={format!("Go to line {line}")} {onclick}>{ breakable(task) }</button></th>
+                    <th scope="row"><button type="button" class="plain" title={format!("Go to line {line}")} {onclick}>
+                        { breakable(task) }
+                    </button></th>
                     <td>{ self.role() }</td>
                     <td>{ self.idempotence() }</td>
                 </tr>

@@ -4,12 +4,13 @@ use std::{cell::RefCell, rc::Rc};
 
 use gloo_events::{EventListener, EventListenerOptions, EventListenerPhase};
 use wasm_bindgen::JsCast as _;
-use web_sys::{ClipboardEvent, DataTransfer, Element, File, FileList};
+use web_sys::{ClipboardEvent, DataTransfer, Element, File};
 use yew::prelude::*;
 
-use super::{draft::Draft, state::Action};
+use super::state::Action;
 use crate::{
     hooks::use_pasted_link::follow,
+    pages::lab::{files_menu::files_of, frame::Command, saved::Draft},
     platform::{files, page},
     routes,
 };
@@ -20,8 +21,8 @@ const ASSUMPTIONS: &str = ".assumptions";
 /// The files that were dropped on another view of the Lab, until the saga view opens them.
 pub(in crate::pages::lab) type Dropped = Rc<RefCell<Vec<File>>>;
 
-pub(super) fn files_of(list: &FileList) -> Vec<File> {
-    (0..list.length()).filter_map(|index| list.get(index)).collect()
+fn say(dispatch: &Callback<Action>, words: &str) {
+    dispatch.emit(Command::Say(words.into()).into());
 }
 
 /// Opens a definition, its assumptions, or both.
@@ -29,8 +30,10 @@ pub(super) fn open_files(all: Vec<File>, dispatch: &Callback<Action>) {
     let (assumptions, definitions): (Vec<File>, Vec<File>) =
         all.into_iter().partition(|file| file.name().contains(ASSUMPTIONS));
     if definitions.len() > 1 || assumptions.len() > 1 {
-        let words = "Open one definition at a time, with or without its assumptions file.";
-        return dispatch.emit(Action::Say(words.into()));
+        return say(
+            dispatch,
+            "Open one definition at a time, with or without its assumptions file.",
+        );
     }
     let count = definitions.len() + assumptions.len();
     let read = Rc::new(RefCell::new(Vec::new()));
@@ -38,8 +41,10 @@ pub(super) fn open_files(all: Vec<File>, dispatch: &Callback<Action>) {
         let (name, read, dispatch) = (file.name(), read.clone(), dispatch.clone());
         let done = move |text: Result<String, String>| match text {
             Ok(text) if text.contains('\0') => {
-                let words = format!("{name} is not a text file. Open a YAML or JSON definition.");
-                dispatch.emit(Action::Say(words.into()));
+                say(
+                    &dispatch,
+                    &format!("{name} is not a text file. Open a YAML or JSON definition."),
+                );
             }
             Ok(text) => {
                 read.borrow_mut().push(Draft::new(&name, &text));
@@ -47,7 +52,7 @@ pub(super) fn open_files(all: Vec<File>, dispatch: &Callback<Action>) {
                     dispatch.emit(opened(&read.take()));
                 }
             }
-            Err(why) => dispatch.emit(Action::Say(format!("Could not open {name}. {why}").into())),
+            Err(why) => say(&dispatch, &format!("Could not open {name}. {why}")),
         };
         files::read(file, Callback::from(done));
     }
@@ -75,8 +80,7 @@ fn open_transfer(event: &Event, transfer: &DataTransfer, dispatch: &Callback<Act
         Some(start) => follow(text[start..].trim()),
         None if is_definition(&text) => dispatch.emit(Action::Replace(Draft::unnamed(&text))),
         None => {
-            let words = "Ignored a single line of text. To insert it, paste it in the editor.";
-            dispatch.emit(Action::Say(words.into()));
+            say(dispatch, "Ignored a single line of text. To insert it, paste it in the editor.");
         }
     }
     true
@@ -153,7 +157,9 @@ pub(super) fn DropZone(props: &DropZoneProps) -> Html {
     });
     html! {
         if *is_over {
-            <div class="saga-drop">{ "Drop a saga definition or its assumptions. The file stays in your browser." }</div>
+            <div class="saga-drop">
+                { "Drop a saga definition or its assumptions. The file stays in your browser." }
+            </div>
         }
     }
 }

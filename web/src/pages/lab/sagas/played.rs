@@ -11,9 +11,8 @@ use coordinator_saga::FindingReport;
 use serde::Deserialize;
 use yew::Reducible as _;
 
-use super::draft::MAX_FAILURES;
 use crate::{
-    pages::lab::state::shown_at,
+    pages::lab::{saved::MAX_FAILURES, state::shown_at},
     platform::media::reduced_motion,
     run::{
         model::{labels, markers::MarkerKind, run::Run as Simulated},

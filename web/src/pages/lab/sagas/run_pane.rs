@@ -1,9 +1,6 @@
 //! The step graph and the run.
 
-use std::rc::Rc;
-
 use coordinator_core::{analysis::workflow_progress::visited, workflow::StateId};
-use coordinator_worker::messages::CONVENTION;
 use yew::prelude::*;
 
 use super::{
@@ -13,15 +10,8 @@ use super::{
     state::{Action, State},
 };
 use crate::{
-    pages::lab::beside::diagram,
-    run::{
-        model::at_cursor::AtCursor,
-        store::{Action as RunAction, Dispatch},
-    },
-    widgets::{
-        counters::Counters,
-        scene::{Place, scene},
-    },
+    pages::lab::frame::{Player, run_pane, tabs},
+    run::model::at_cursor::AtCursor,
 };
 
 /// The number of services up to which the network view can share its row and still show their names.
@@ -45,32 +35,29 @@ pub(super) fn steps(state: &State, at: Option<&AtCursor>, on_select: Callback<St
 }
 
 /// Renders the network view, the counters and the sequence diagram.
-pub(super) fn run(state: &Store, at: Option<&Rc<AtCursor>>, on_run: &Callback<RunAction>) -> Html {
-    let (Some(played), Some(at)) = (&state.played, at) else {
-        let words = state.unplayable.as_deref().unwrap_or("A run of the saga plays here.");
-        return html! { <div class="saga-run"><p class="placeholder">{ words }</p></div> };
-    };
-    let dispatch = Dispatch::Pane(on_run.clone());
-    let is_crowded = at.run.scenario().votes.len() > FEW_SERVICES;
-    let tab = |name: &'static str, shows: bool| {
-        let pressed = (state.shows_messages == shows).to_string();
-        html! { <button type="button" aria-pressed={pressed} onclick={on(state, Action::ShowMessages(shows))}>{ name }</button> }
-    };
-    html! {
-        <div class={classes!("saga-run", is_crowded.then_some("is-crowded"))}>
-            <div class="saga-run-head">
-                if is_crowded {
-                    <div class="lab-drawings" role="group" aria-label="Diagram">{ tab("Network", false) }{ tab("Messages", true) }</div>
+pub(super) fn run(state: &Store, player: Option<&Player>) -> Html {
+    let is_crowded = player.is_some_and(|it| it.at.run.scenario().votes.len() > FEW_SERVICES);
+    let tab =
+        |name, shows| (name, state.shows_messages == shows, on(state, Action::ShowMessages(shows)));
+    let content = state.played.as_ref().zip(player).map(|(played, player)| {
+        html! {
+            <>
+                <div class="saga-run-head">
+                    if is_crowded {
+                        { tabs("Diagram", &[tab("Network", false), tab("Messages", true)]) }
+                    }
+                    <p title={played.caption().to_owned()}>{ played.caption() }</p>
+                    { player.counters() }
+                </div>
+                if !(is_crowded && state.shows_messages) {
+                    { player.network() }
                 }
-                <p title={played.caption().to_owned()}>{ played.caption() }</p>
-                <Counters at={at.clone()} convention={CONVENTION} />
-            </div>
-            if !(is_crowded && state.shows_messages) {
-                { scene(&played.state, at, &dispatch, Place::Page) }
-            }
-            if !is_crowded || state.shows_messages {
-                { diagram(&played.state, None, &dispatch) }
-            }
-        </div>
-    }
+                if !is_crowded || state.shows_messages {
+                    { player.messages() }
+                }
+            </>
+        }
+    });
+    let placeholder = state.unplayable.as_deref().unwrap_or("A run of the saga plays here.");
+    run_pane(classes!("saga-run", is_crowded.then_some("is-crowded")), content, placeholder)
 }

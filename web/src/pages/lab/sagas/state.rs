@@ -4,7 +4,7 @@ mod opening;
 #[cfg(test)]
 mod tests;
 
-use std::rc::Rc;
+use std::{mem, rc::Rc};
 
 use coordinator_core::{
     scenario::Link,
@@ -16,13 +16,16 @@ use yew::Reducible;
 
 use super::{
     check::{Check, FindingKey},
-    draft::{Draft, Drafts},
     played::{Path, Played},
 };
 use crate::{
-    platform::{page, worker::Answer},
-    routes::{self, lab::Opened, saga::Content},
-    run::{model::labels, store::Action as RunAction},
+    pages::lab::{
+        frame::Command,
+        saved::{Draft, Location, SavedDocument, Storage},
+    },
+    platform::worker::Answer,
+    routes::{self, Screen, saga::Content},
+    run::model::labels,
 };
 
 /// The number of runs that the run of a link is compared with.
@@ -90,15 +93,23 @@ pub(super) enum Action {
     ShowAssumptions(bool),
     ShowMessages(bool),
     Front(Pane),
-    Run(RunAction),
-    Say(Rc<str>),
-    Hush,
+    Frame(Command),
+}
+
+impl From<Command> for Action {
+    fn from(command: Command) -> Self {
+        Self::Frame(command)
+    }
 }
 
 /// The state of the view.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct State {
-    pub(super) drafts: Drafts,
+    pub(super) saved: SavedDocument,
+    /// The decoded text of `saved`.
+    pub(super) draft: Draft,
+    /// The number of drafts opened before this one.
+    pub(super) opened: u32,
     /// The link that is shown instead of the user's draft.
     pub(super) shared: Option<Rc<Link>>,
     pub(super) bounds: Bounds,
@@ -121,10 +132,14 @@ pub(super) struct State {
 }
 
 impl State {
-    fn new(drafts: Drafts) -> Self {
+    /// Restores the last visit.
+    pub(super) fn load(storage: &'static dyn Storage) -> Self {
+        let mut saved = SavedDocument::open(storage, Location::Saga);
         Self {
-            bounds: drafts.bounds,
-            drafts,
+            bounds: *saved.metadata.bounds.get_or_insert_default(),
+            draft: Draft::from_text(saved.text()),
+            opened: 0,
+            saved,
             shared: None,
             check: Rc::default(),
             played: None,
@@ -140,23 +155,14 @@ impl State {
         }
     }
 
-    /// Restores the last visit, then opens the page's URL.
-    pub(super) fn load() -> Self {
-        let mut state = Self::new(Drafts::load());
-        if let Opened::Saga(content) = routes::lab::parse(&page::fragment()) {
-            state.open(content);
-        }
-        state
-    }
-
     pub(super) fn title(&self) -> String {
         let program = self.shared.as_ref().and_then(|link| link.scenario.program.as_ref());
-        program.map_or(&*self.drafts.open.name, |it| it.name()).into()
+        program.map_or(&*self.draft.name, |it| it.name()).into()
     }
 
     /// Returns the saga to check.
     pub(super) fn input(&self) -> Input {
-        let Draft { source, assumptions, .. } = &self.drafts.open;
+        let Draft { source, assumptions, .. } = &self.draft;
         let file =
             || Input::File { source: source.to_string(), assumptions: assumptions.to_string() };
         self.shared.as_ref().map_or_else(file, |link| Input::Link(link.code()))
@@ -277,7 +283,8 @@ impl State {
     fn set_bounds(&mut self, bounds: Bounds) {
         self.bounds = bounds;
         if self.shared.is_none() {
-            self.drafts.set_bounds(bounds);
+            self.saved.metadata.bounds = Some(bounds);
+            self.saved.save();
         }
         self.revise(false);
     }
@@ -285,18 +292,15 @@ impl State {
     fn apply(&mut self, action: Action) {
         match action {
             Action::Open(content) => self.open(content),
-            Action::Replace(draft) => self.replace(draft),
+            Action::Replace(draft) => self.replace(&draft),
             Action::OpenFiles { definition, assumptions } => {
                 self.open_files(definition, assumptions);
             }
-            Action::Type(text) => {
-                self.drafts.edit(text.into());
-                self.revise(true);
-            }
+            Action::Type(text) => self.saved.edit(&text, self.saved.now()),
             Action::Assume(task, assumption) => {
                 if let Some(text) = Rc::make_mut(&mut self.check).assume(&task, assumption) {
-                    self.drafts.set_assumptions(text.into());
-                    self.revise(true);
+                    self.saved
+                        .set(Draft { assumptions: text.into(), ..self.draft.clone() }.to_text());
                 }
             }
             Action::ResetAssumptions => self.open_files(None, Some("".into())),
@@ -328,13 +332,33 @@ impl State {
             }
             Action::ShowMessages(shows) => self.shows_messages = shows,
             Action::Front(pane) => self.front = pane,
-            Action::Run(action) => {
-                if let Some(played) = &mut self.played {
-                    played.apply(action);
-                }
+            Action::Frame(command) => self.obey(command),
+        }
+    }
+
+    fn obey(&mut self, command: Command) {
+        match command {
+            Command::Run(action) => self.played.iter_mut().for_each(|it| it.apply(action.clone())),
+            Command::Show(Screen::Play) => self.front = Pane::Run,
+            Command::Show(_) => self.front = Pane::Findings,
+            Command::Say(words) => (self.notice, self.offer) = (Some(words), None),
+            Command::Hush => (self.notice, self.offer) = (None, None),
+            Command::Refresh => self.saved.refresh(),
+        }
+    }
+
+    /// Applies an action, and checks the saved text again if this or another tab has edited it.
+    fn update(&mut self, action: Action) {
+        let before = self.saved.text().clone();
+        self.apply(action);
+        if *self.saved.text() != before {
+            let draft = Draft::from_text(self.saved.text());
+            if mem::replace(&mut self.draft, draft) != self.draft && self.shared.is_none() {
+                self.revise(true);
             }
-            Action::Say(words) => (self.notice, self.offer) = (Some(words), None),
-            Action::Hush => (self.notice, self.offer) = (None, None),
+        }
+        if let Some(words) = self.saved.notice.take() {
+            self.obey(Command::Say(words.into()));
         }
     }
 }
@@ -344,7 +368,7 @@ impl Reducible for State {
 
     fn reduce(self: Rc<Self>, action: Action) -> Rc<Self> {
         let mut next = (*self).clone();
-        next.apply(action);
+        next.update(action);
         Rc::new(next)
     }
 }

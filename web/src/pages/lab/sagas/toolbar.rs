@@ -3,87 +3,63 @@
 use std::rc::Rc;
 
 use coordinator_saga::TEMPLATES;
-use wasm_bindgen::JsCast as _;
-use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::{
-    Store,
-    draft::Draft,
-    emit,
-    opening::{files_of, open_files},
+    Store, emit, on,
+    opening::open_files,
     state::{Action, Offer},
 };
 use crate::{
     pages::lab::{
-        controls::{TEXTS, item, when},
+        files_menu::{self, item},
         languages::{self, Entry},
-        versions::{Version, Versions},
+        saved::Draft,
+        versions::Versions,
     },
-    platform::files,
     routes,
     run::model::labels,
-    widgets::controls::icon::{Icon, icon},
 };
 
 /// Renders the toolbar.
 pub(super) fn text_bar(state: &Store, dispatch: &Callback<Action>) -> Html {
-    let is_shared = state.shared.is_some();
+    let (is_shared, opener) = (state.shared.is_some(), dispatch.clone());
+    let onchange = files_menu::on_files(move |all| open_files(all, &opener));
     html! {
         <div class="text-bar">
-            <button type="button" popovertarget={TEXTS}>{ "Files" }{ icon(Icon::Down) }</button>
+            { files_menu::button() }
             { languages::selector(Entry::Saga) }
             <label class="saga-open">
                 { "Open a file" }
-                <input type="file" class="visually-hidden" multiple=true onchange={on_files(dispatch)} />
+                <input type="file" class="visually-hidden" multiple=true {onchange} />
             </label>
             <strong>{ state.title() }</strong>
-            <Menu versions={state.drafts.versions.clone()} open={(!is_shared).then(|| state.drafts.open.clone())}
+            <Menu versions={state.saved.versions.clone()} open={(!is_shared).then(|| state.draft.clone())}
                 dispatch={dispatch.clone()} />
             if is_shared {
                 <p class="saga-privacy">
                     { "This link contains a model and a run, but not their source. " }
                     <a href={routes::saga::home()}>{ "Back to my saga" }</a>
                 </p>
-            } else if state.drafts.is_saved {
+            } else if let Some(failure) = files_menu::failure(&state.saved) {
+                <p class="saga-privacy error" role="alert">{ failure }</p>
+            } else {
                 <p class="saga-privacy">
                     <span>{ "Drop or paste a saga, Step Functions or Seata file. " }</span>
                     { "Your file stays in this browser." }
                 </p>
-            } else {
-                <p class="saga-privacy error" role="alert">{ "Autosave failed. Use Files to save a copy." }</p>
             }
         </div>
     }
 }
 
-/// Renders the notice about the last action, with its remedy if it has one.
-pub(super) fn notice(state: &Store, dispatch: &Callback<Action>) -> Html {
-    let Some(words) = state.notice.as_deref() else { return html! {} };
-    let offer = state.offer.clone().map(|offer| match offer {
+/// Renders the button for the remedy that the notice offers, if any.
+pub(super) fn remedy(state: &Store) -> Option<Html> {
+    let (name, action) = match state.offer.clone()? {
         Offer::Undo(draft) => ("Undo", Action::Replace(draft)),
         Offer::Reset => ("Reset them", Action::ResetAssumptions),
-    });
-    html! {
-        <div class="told lab-notice" role="alert">
-            <p>{ words }</p>
-            if let Some((name, action)) = offer {
-                <button type="button" onclick={emit(dispatch, action)}>{ name }</button>
-            }
-            <button type="button" onclick={emit(dispatch, Action::Hush)}>{ "Close" }</button>
-        </div>
-    }
-}
-
-fn on_files(dispatch: &Callback<Action>) -> Callback<Event> {
-    let dispatch = dispatch.clone();
-    Callback::from(move |event: Event| {
-        let input = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
-        let Some((list, input)) = input.and_then(|it| Some((it.files()?, it))) else { return };
-        open_files(files_of(&list), &dispatch);
-        // The same file can be picked again.
-        input.set_value("");
-    })
+    };
+    Some(html! { <button type="button" onclick={on(state, action)}>{ name }</button> })
 }
 
 #[derive(PartialEq, Properties)]
@@ -98,44 +74,33 @@ struct MenuProps {
 #[component]
 fn Menu(props: &MenuProps) -> Html {
     let MenuProps { versions, open, dispatch } = props;
-    let replace = |draft| emit(dispatch, Action::Replace(draft));
-    let version = |version: &Version| {
-        let draft = Draft::from_stored(&version.text);
-        let lines = labels::count(draft.source.lines().count(), "line", "lines");
-        item(format!("{}, {lines}", draft.name), when(version.at), replace(draft))
+    let name = |text: &str| {
+        let draft = Draft::from_text(text);
+        format!("{}, {}", draft.name, labels::count(draft.source.lines().count(), "line", "lines"))
     };
+    let on_open = dispatch.reform(|text: Rc<str>| Action::Replace(Draft::from_text(&text)));
     // Decoding ten files after every keystroke would slow down typing.
-    let earlier = use_memo(versions.clone(), |all| all.all().iter().map(version).collect::<Html>());
-    let download = |draft: &Draft| {
-        let Draft { name, source, .. } = draft.clone();
-        item(
-            format!("Save as {name}"),
-            String::new(),
-            dispatch.reform(move |_| save(&name, &source)),
-        )
-    };
-    html! {
-        <div id={TEXTS} class="popover" popover="auto">
+    let earlier = use_memo(versions.clone(), |all| files_menu::versions(all, name, &on_open));
+    let templates = TEMPLATES.iter().map(|it| {
+        item(it.name, it.file_name, emit(dispatch, Action::Replace(Draft::of_template(it))))
+    });
+    let save = open.clone().map(|Draft { name, source, .. }| {
+        let label = format!("Save as {name}");
+        item(&label, "", dispatch.reform(move |_| files_menu::download(&name, &source).into()))
+    });
+    files_menu::menu(html! {
+        <>
             <h2>{ "New from a template" }</h2>
-            <ul>{ for TEMPLATES.iter().map(|it| item(it.name.into(), it.file_name.into(), replace(Draft::of_template(it)))) }</ul>
-            if let Some(draft) = open {
+            <ul>{ for templates }</ul>
+            if let Some(save) = save {
                 <h2>{ "Your computer" }</h2>
-                <ul>{ download(draft) }</ul>
-                <p class="about">{ "To check the file in a terminal or in CI, run " }<code>{ "coordinator saga check" }</code>{ " on it." }</p>
+                <ul>{ save }</ul>
+                <p class="about">
+                    { "To check the file in a terminal or in CI, run " }
+                    <code>{ "coordinator saga check" }</code>{ " on it." }
+                </p>
             }
-            <h2>{ "Earlier versions" }</h2>
-            if versions.all().is_empty() {
-                <p class="about">{ "When you replace or delete a definition, a backup appears here. The ten most recent are saved." }</p>
-            }
-            <ul>{ (*earlier).clone() }</ul>
-        </div>
-    }
-}
-
-/// Downloads text, and returns the action that reports the result.
-pub(super) fn save(name: &str, text: &str) -> Action {
-    // With a text type, a browser may append `.txt` to the name.
-    let saved = files::download(name, "application/octet-stream", text);
-    let words = if saved { "Saved" } else { "The browser could not save" };
-    Action::Say(format!("{words} {name}.").into())
+            { (*earlier).clone() }
+        </>
+    })
 }

@@ -8,17 +8,14 @@ use yew::prelude::*;
 
 use super::{
     check::{Check, Machine, Problem},
-    draft::MAX_FAILURES,
     emit,
     findings::{FindingsProps, line_button, prose},
     state::Action,
 };
 use crate::{
+    pages::lab::{saved::MAX_FAILURES, verdict},
     run::model::labels,
-    widgets::controls::{
-        field::SelectField,
-        icon::{Icon, icon},
-    },
+    widgets::controls::{field::SelectField, icon::Icon},
 };
 
 /// Renders the selector of state machines, if the file has several.
@@ -59,6 +56,7 @@ pub(super) fn headline(props: &FindingsProps) -> Html {
     let button = |name: &'static str, action: Action| {
         html! { <button type="button" onclick={emit(dispatch, action)}>{ name }</button> }
     };
+    let answer = |class, shape, title: &str| verdict::answer(class, shape, title, None);
     let error = |title: &str, message: &str, action: Html| {
         html! { <>{ answer("found", Icon::Warning, title) }<p>{ prose(message) }</p>{ action }</> }
     };
@@ -110,7 +108,9 @@ fn scope(props: &FindingsProps) -> Html {
     html! {
         <>
             if props.is_run_outside {
-                <p class="saga-outside">{ "The run on screen violates a property, but is outside the bounds of this check." }</p>
+                <p class="saga-outside">
+                    { "The run on screen violates a property, but is outside the bounds of this check." }
+                </p>
             }
             <p>
                 { format!("This holds for at most {steps} and {attempts}: ") }
@@ -118,10 +118,6 @@ fn scope(props: &FindingsProps) -> Html {
             </p>
         </>
     }
-}
-
-fn answer(class: &'static str, shape: Icon, title: &str) -> Html {
-    html! { <p class={classes!("answer", class)}>{ icon(shape) }<strong>{ title }</strong></p> }
 }
 
 /// Renders the progress of a long search.
@@ -143,10 +139,11 @@ pub(super) fn bounds(bounds: Bounds, dispatch: &Callback<Action>) -> Html {
                  value: u8,
                  with: fn(Bounds, u8) -> Bounds| {
         let choices: Vec<AttrValue> = (0..=MAX_FAILURES).map(|it| it.to_string().into()).collect();
+        let chosen = usize::from(value);
         let onchange =
             dispatch.reform(move |index: usize| Action::SetBounds(with(bounds, bounded(index))));
         html! {
-            <div><label for={id}>{ name }</label><SelectField {id} {choices} chosen={usize::from(value)} {onchange} /></div>
+            <div><label for={id}>{ name }</label><SelectField {id} {choices} {chosen} {onchange} /></div>
         }
     };
     html! {

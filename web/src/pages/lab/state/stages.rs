@@ -1,42 +1,61 @@
 //! Opens a stage and moves on to the next one.
 
-use std::rc::Rc;
+use std::{mem, rc::Rc};
 
-use coordinator_core::lab::TEMPLATES;
 use coordinator_learn::stage::Stage;
 
-use super::{Document, OpenStage, Part, State};
+use super::{Document, Drawing, OpenStage, Part, State};
+use crate::pages::lab::saved::{Location, SavedDocument, Storage};
 
 impl State {
-    /// Starts the stage that is loading with `source` instead of its starter code.
-    pub(in crate::pages::lab) fn begin_with(&mut self, source: &str) {
-        if let Some(open) = &mut self.stage {
-            open.begins = false;
-            self.document = Document::new(Some(source), (*self.document.versions).clone());
-            self.front = Part::Check;
-        }
+    /// Restores the last visit, with its stage.
+    pub(in crate::pages::lab) fn load(storage: &'static dyn Storage) -> Self {
+        let saved = SavedDocument::open_last(storage);
+        let stage = match saved.location.clone() {
+            Location::Stage(name) => {
+                Some(OpenStage { name, stage: None, begins: false, before: None })
+            }
+            _ => None,
+        };
+        Self { stage, ..Self::new(Document::of(saved)) }
     }
 
-    /// Applies a loaded stage, saving the previous source as a version.
-    pub(super) fn begin(&mut self, name: &str, came: Result<Rc<Stage>, String>, now: f64) {
+    /// Applies a loaded stage. It opens the stage's saved solution, or else the source carried over from the previous
+    /// stage, or else the starter code.
+    pub(super) fn begin(&mut self, name: &str, loaded: Result<Rc<Stage>, String>, now: f64) {
         let Some(open) = self.stage.as_mut().filter(|open| *open.name == *name) else { return };
-        match came {
-            Ok(stage) => {
-                if core::mem::take(&mut open.begins) {
-                    let before = &self.document.text;
-                    let is_own = !TEMPLATES.iter().any(|template| *template.source == **before);
-                    open.before = (is_own && **before != *stage.start).then(|| before.clone());
-                    self.document.read(&stage.start);
-                    self.document.adopt(now);
-                    self.front = Part::Check;
-                }
-                open.stage = Some(stage);
-                self.replay();
-            }
+        let stage = match loaded {
+            Ok(stage) => stage,
             Err(why) => {
-                self.stage = None;
                 self.notice = Some(why.into());
+                return self.leave_stage();
             }
+        };
+        let (location, is_carried) = (Location::Stage(name.into()), !mem::take(&mut open.begins));
+        let saved = &self.document.saved;
+        if saved.location == location {
+            self.document.update(|saved| saved.starter = stage.start.as_str().into());
+        } else {
+            let text = saved.text();
+            let is_own = saved.location == Location::Lab && saved.is_work(text);
+            open.before = (is_own && **text != *stage.start).then(|| text.clone());
+            self.document.update(|saved| saved.move_to(location, &stage.start, is_carried, now));
+            self.front = Part::Check;
+        }
+        open.stage = Some(stage);
+        self.replay();
+    }
+
+    /// Closes the stage. Its source stays in the editor, unless another tab has saved a program outside the stages.
+    pub(super) fn leave_stage(&mut self) {
+        self.stage = None;
+        if matches!(self.drawing, Drawing::WithModel(_)) {
+            self.drawing = Drawing::Messages;
+        }
+        if self.document.saved.location != Location::Lab {
+            self.document.update(|saved| {
+                saved.move_to(Location::Lab, &Location::Lab.starter(), true, saved.now());
+            });
         }
     }
 

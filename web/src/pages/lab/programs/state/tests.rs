@@ -1,18 +1,17 @@
-use coordinator_core::scenario::Draft;
+use coordinator_core::scenario::{Draft, Link};
 
 use super::{played::not_repeated, *};
-use crate::{
-    pages::lab::programs::document::tests::{SLOT, solutions},
-    run::model::run::Run,
-};
+use crate::{pages::lab::saved::Memory, run::model::run::Run};
 
-fn after(actions: impl IntoIterator<Item = Action>) -> Rc<State> {
-    actions.into_iter().fold(Rc::new(State::new(&Content::Saved(SLOT))), Reducible::reduce)
+const CONTENT: Content = Content::Saved(Slot { task: None, language: Language::Python });
+
+fn after(storage: &'static Memory, actions: impl IntoIterator<Item = Action>) -> Rc<State> {
+    actions.into_iter().fold(Rc::new(State::new(storage, &CONTENT)), Reducible::reduce)
 }
 
 #[test]
 fn the_settings_are_reset_only_when_the_family_changes() {
-    let mut state = State::new(&Content::Saved(SLOT));
+    let mut state = State::new(Memory::new(), &CONTENT);
     state.set_family(ProtocolFamily::Saga);
     assert_eq!(state.settings.budget.work_failures, 1);
     state.settings.budget.work_failures = 2;
@@ -22,26 +21,32 @@ fn the_settings_are_reset_only_when_the_family_changes() {
 
 #[test]
 fn previous_code_is_called_saved_only_if_it_is() {
-    let notice = |source: &str| after([Action::Replace(source.into())]).notice.clone().unwrap();
-    after([Action::Type("a".into())]);
+    let storage = Memory::new();
+    let notice =
+        |source: &str| after(storage, [Action::Replace(source.into())]).notice.clone().unwrap();
+    after(storage, [Action::Type("a".into())]);
     assert!(notice("b").starts_with("Your previous code is saved"));
-    solutions::ROOM.set(1);
+    storage.quota.set(Some(0));
     assert!(notice("c").starts_with("Your previous code could not be backed up"));
 }
 
 #[test]
 fn a_conflict_is_reported_once() {
-    let stale = after([]);
-    after([Action::Type("other".into())]);
+    let storage = Memory::new();
+    let stale = after(storage, []);
+    after(storage, [Action::Type("other".into())]);
     let told = stale.reduce(Action::Type("mine".into()));
     assert!(told.notice.as_ref().unwrap().contains("another tab"));
-    assert_eq!(told.reduce(Action::Hush).notice, None);
+    assert_eq!(told.reduce(Command::Hush.into()).notice, None);
 }
 
 #[test]
 fn missing_python_is_looked_up_again() {
     let error = Error { needs_python: true, ..Error::new("Download Python.") };
-    let state = after([Action::Python(Python::Ready), Action::Finish("".into(), Err(error))]);
+    let state = after(
+        Memory::new(),
+        [Action::Python(Python::Ready), Action::Finish("".into(), Err(error))],
+    );
     assert_eq!(state.python, Python::Unknown);
     assert_eq!(state.reduce(Action::Python(Python::Ready)).error, None);
 }

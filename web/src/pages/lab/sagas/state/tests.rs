@@ -8,6 +8,7 @@ use coordinator_worker::{
 };
 
 use super::*;
+use crate::pages::lab::saved::Memory;
 
 /// A saga that is safe until two attempts at a compensation fail.
 const FRAGILE: &str = "version: 1
@@ -31,17 +32,17 @@ fn answer(state: &mut State, source: &str) {
         SagaAnswer::Read { format: Some(document.format), saved, machines }
     });
     let reply = Reply::Saga { json: serde_json::to_string(&answer).unwrap(), ended: true };
-    state.apply(Action::Heard(state.check.revision, Box::new(Ok(reply))));
+    state.update(Action::Heard(state.check.revision, Box::new(Ok(reply))));
 }
 
 fn type_in(state: &mut State, source: &str) {
-    state.apply(Action::Type(source.into()));
+    state.update(Action::Type(source.into()));
     answer(state, source);
 }
 
-fn with_defects() -> State {
-    let mut state = State::new(Drafts::load());
-    state.apply(Action::SetBounds(higher()));
+fn with_defects(storage: &'static Memory) -> State {
+    let mut state = State::load(storage);
+    state.update(Action::SetBounds(higher()));
     type_in(&mut state, FRAGILE);
     state
 }
@@ -51,21 +52,25 @@ fn verdict(state: &State) -> Verdict {
 }
 
 #[test]
-fn the_bounds_survive_a_reload() {
-    assert_eq!(verdict(&with_defects()), Verdict::Defects);
-    assert_eq!(State::new(Drafts::load()).bounds, higher());
+fn the_bounds_survive_a_reload_and_another_tab_checks_the_new_source() {
+    let storage = Memory::new();
+    let mut idle = State::load(storage);
+    assert_eq!(verdict(&with_defects(storage)), Verdict::Defects);
+    assert_eq!(State::load(storage).bounds, higher());
+    idle.update(Command::Refresh.into());
+    assert_eq!((&*idle.draft.source, idle.check.revision), (FRAGILE, 1));
 }
 
 #[test]
 fn a_link_is_checked_with_bounds_that_cover_its_run() {
-    let mut state = with_defects();
+    let mut state = with_defects(Memory::new());
     let link = Link::new(state.played.as_ref().unwrap().exported().scenario().clone());
-    state.apply(Action::SetBounds(Bounds::default()));
-    state.apply(Action::Open(Content::Run(link.into())));
+    state.update(Action::SetBounds(Bounds::default()));
+    state.update(Action::Open(Content::Run(link.into())));
     assert_eq!(state.bounds, higher());
 
     let mut lowered = state.clone();
-    lowered.apply(Action::SetBounds(Bounds::default()));
+    lowered.update(Action::SetBounds(Bounds::default()));
     answer(&mut lowered, FRAGILE);
     assert_eq!(verdict(&lowered), Verdict::Passed);
     assert!(lowered.played.unwrap().is_unreported_violation());
@@ -73,15 +78,15 @@ fn a_link_is_checked_with_bounds_that_cover_its_run() {
     answer(&mut state, FRAGILE);
     assert_eq!(state.check.finding, Some(0));
     assert!(!state.played.as_ref().unwrap().is_unreported_violation());
-    state.apply(Action::SetBounds(Bounds { steps: 3, ..higher() }));
-    state.apply(Action::Open(Content::Saved));
+    state.update(Action::SetBounds(Bounds { steps: 3, ..higher() }));
+    state.update(Action::Open(Content::Saved));
     assert_eq!(state.bounds, Bounds::default());
 }
 
 #[test]
 fn an_edit_keeps_the_selected_finding() {
-    let mut state = with_defects();
-    state.apply(Action::SelectFinding(Some(1)));
+    let mut state = with_defects(Memory::new());
+    state.update(Action::SelectFinding(Some(1)));
     let before = state.check.selected_finding().unwrap().clone();
     type_in(&mut state, "steps: [");
     // This changes the message, but not the state at fault.
@@ -97,7 +102,7 @@ fn an_edit_keeps_the_selected_finding() {
 
 #[test]
 fn an_exported_run_has_its_finding_as_the_title() {
-    let mut state = with_defects();
+    let mut state = with_defects(Memory::new());
     type_in(&mut state, &FRAGILE.replace("Re", &"Long".repeat(12)));
     let title = state.played.as_ref().unwrap().exported().title();
     assert_eq!(title.chars().count(), MAX_TITLE);
@@ -108,32 +113,29 @@ fn an_exported_run_has_its_finding_as_the_title() {
 
 #[test]
 fn replacing_a_definition_of_the_user_can_be_undone() {
-    let mut state = State::new(Drafts::load());
+    let mut state = State::load(Memory::new());
     let mine = Draft::new("mine.yaml", FRAGILE);
-    state.apply(Action::Replace(mine.clone()));
+    state.update(Action::Replace(mine.clone()));
     assert_eq!(state.notice, None);
-    state.apply(Action::Replace(Draft::unnamed("a\nb")));
+    state.update(Action::Replace(Draft::unnamed("a\nb")));
     assert!(state.notice.as_ref().unwrap().starts_with("Replaced mine.yaml."));
     assert_eq!(state.offer, Some(Offer::Undo(mine)));
-    state.apply(Action::Say("Saved.".into()));
+    state.update(Command::Say("Saved.".into()).into());
     assert_eq!(state.offer, None);
 }
 
 #[test]
 fn kept_assumptions_are_announced_and_can_be_reset() {
-    let mut state = State::new(Drafts::load());
+    let mut state = State::load(Memory::new());
     let open = |source, assumptions| Action::OpenFiles {
         definition: Some(Draft::new("a.json", source)),
         assumptions,
     };
-    state.apply(open("{}", Some("version: 1".into())));
+    state.update(open("{}", Some("version: 1".into())));
     assert_eq!(state.offer, None);
-    state.apply(open("{ }", None));
+    state.update(open("{ }", None));
     assert!(state.notice.as_ref().unwrap().ends_with("Kept your assumptions for this file name."));
-    assert_eq!(
-        (&*state.drafts.open.assumptions, &state.offer),
-        ("version: 1", &Some(Offer::Reset))
-    );
-    state.apply(Action::ResetAssumptions);
-    assert_eq!((&*state.drafts.open.assumptions, &state.notice), ("", &None));
+    assert_eq!((&*state.draft.assumptions, &state.offer), ("version: 1", &Some(Offer::Reset)));
+    state.update(Action::ResetAssumptions);
+    assert_eq!((&*state.draft.assumptions, &state.notice), ("", &None));
 }

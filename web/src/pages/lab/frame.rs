@@ -1,0 +1,200 @@
+//! The parts that every view of the Lab has: the header, tabs, notices, run pane and playback.
+
+use std::rc::Rc;
+
+use coordinator_worker::messages::CONVENTION;
+use yew::prelude::*;
+
+use super::{beside, header::top_bar};
+use crate::{
+    hooks::{
+        use_auto_dismiss::use_auto_dismiss, use_keys::use_keys, use_listener::use_listener,
+        use_playback::use_playback, use_theme::use_theme, use_worker::use_worker,
+    },
+    routes::Screen,
+    run::{
+        model::{at_cursor::AtCursor, run::Run},
+        store::{Action as RunAction, Dispatch, State as RunState},
+    },
+    widgets::{
+        controls::{help::Help, live_line::live_line, transport::transport},
+        counters::Counters,
+        menu::ActionMenu,
+        scene::{Place, scene},
+    },
+};
+
+/// The styles, bundled with this code to keep them out of the first load.
+const STYLE: &str = include_str!("lab.css");
+
+/// An action that every view supports.
+#[derive(Clone, Debug)]
+pub(super) enum Command {
+    Run(RunAction),
+    /// Shows the pane that corresponds to Play or Check.
+    Show(Screen),
+    /// Shows a notice.
+    Say(Rc<str>),
+    /// Dismisses the notice.
+    Hush,
+    /// Reads the saved document again, because another tab may have changed it.
+    Refresh,
+}
+
+/// Returns the callback that sends commands to a view, and the player of its run.
+#[hook]
+pub(super) fn use_frame<S>(
+    state: &UseReducerHandle<S>,
+    run: Option<&Rc<RunState>>,
+) -> (Callback<Command>, Option<Player>)
+where
+    S: Reducible + 'static,
+    S::Action: From<Command>,
+{
+    let send = use_callback(state.dispatcher(), |it: Command, state| state.dispatch(it.into()));
+    let on_run = use_callback(send.clone(), |action, send| send.emit(Command::Run(action)));
+    let at = use_memo(run.map(|it| (it.run.clone(), it.cursor)), |place| {
+        place.as_ref().map(|(run, cursor)| Rc::new(AtCursor::new(run, *cursor)))
+    });
+    let (run, dispatch) = (run.cloned().zip((*at).clone()), Dispatch::Pane(on_run));
+    (send, run.map(|(state, at)| Player { state, at, dispatch }))
+}
+
+#[derive(PartialEq, Properties)]
+pub(super) struct FrameProps {
+    /// The class of the view.
+    #[prop_or_default]
+    pub(super) view: &'static str,
+    /// The view's own styles.
+    pub(super) style: &'static str,
+    pub(super) title: String,
+    /// The classes that lay out the panes.
+    pub(super) layout: Classes,
+    /// The name of the pane that narrow screens show.
+    pub(super) front: &'static str,
+    pub(super) player: Option<Player>,
+    /// The run to export, if it is not the player's.
+    #[prop_or_default]
+    pub(super) exported: Option<Rc<Run>>,
+    /// Returns the URL to share and the sentence that confirms it, or the reason that there is none.
+    pub(super) link: Callback<(), Result<(String, &'static str), &'static str>>,
+    pub(super) send: Callback<Command>,
+    /// The panes.
+    pub(super) children: Html,
+}
+
+/// Renders a view's panes between the header and the playback bar.
+#[component]
+pub(super) fn Frame(props: &FrameProps) -> Html {
+    let (theme, on_theme) = use_theme();
+    let worker = use_worker();
+    use_effect_with(props.title.clone(), |title| {
+        if let Some(document) = web_sys::window().and_then(|window| window.document()) {
+            document.set_title(&format!("{title} · Lab · Coordinator"));
+        }
+    });
+    let refresh = use_callback(props.send.clone(), |_: Event, send| send.emit(Command::Refresh));
+    let window = || web_sys::window().map(Into::into);
+    use_listener(window, "storage", refresh.clone());
+    // A page in the back-forward cache misses `storage` events.
+    use_listener(window, "pageshow", refresh);
+    let front = format!("shows-{}", props.front.to_lowercase());
+    html! {
+        <div class={classes!("app", "lab", props.view)}>
+            <style>{ STYLE }{ props.style }</style>
+            { top_bar(props, theme, &on_theme, &worker) }
+            <main class={classes!(props.layout.clone(), front)} tabindex="-1">{ props.children.clone() }</main>
+            if let Some(player) = props.player.clone() {
+                <Playback ..player />
+            }
+            <Help />
+        </div>
+    }
+}
+
+/// The run on screen.
+#[derive(Clone, PartialEq, Properties)]
+pub(super) struct Player {
+    pub(super) state: Rc<RunState>,
+    pub(super) at: Rc<AtCursor>,
+    pub(super) dispatch: Dispatch,
+}
+
+impl Player {
+    pub(super) fn network(&self) -> Html {
+        scene(&self.state, &self.at, &self.dispatch, Place::Page)
+    }
+
+    pub(super) fn messages(&self) -> Html {
+        beside::diagram(&self.state, None, &self.dispatch)
+    }
+
+    pub(super) fn counters(&self) -> Html {
+        html! { <Counters at={self.at.clone()} convention={CONVENTION} /> }
+    }
+}
+
+/// Plays the run, and renders the playback bar and the fault menu.
+#[component]
+fn Playback(player: &Player) -> Html {
+    let Player { state, at, dispatch } = player;
+    use_playback(state, dispatch);
+    use_auto_dismiss(state.notice.as_ref(), dispatch);
+    use_keys(Screen::Play, dispatch);
+    html! {
+        <>
+            { transport(state, at, (0, state.run.end()), dispatch) }
+            { live_line(at, state.playing, state.notice.as_ref().map(|it| &*it.words)) }
+            if let Some(request) = state.menu {
+                <ActionMenu run={state.run.clone()} cursor={state.cursor} {request} past_of={state.past_of}
+                    dispatch={dispatch.clone()} />
+            }
+        </>
+    }
+}
+
+/// Renders the run pane with its `content`, or with a placeholder if there is no run.
+pub(super) fn run_pane(class: Classes, content: Option<Html>, placeholder: &str) -> Html {
+    let content = content.unwrap_or_else(|| html! { <p class="placeholder">{ placeholder }</p> });
+    html! { <div {class}>{ content }</div> }
+}
+
+/// A button of [`tabs`]: its name, whether it is selected, and its action.
+pub(super) type Tab<'a> = (&'a str, bool, Callback<MouseEvent>);
+
+/// Renders the tabs that select the visible pane on narrow screens.
+pub(super) fn pane_tabs(all: &[Tab<'_>]) -> Html {
+    group("lab-front", "Lab panels", all)
+}
+
+/// Renders tabs that select the content of a pane.
+pub(super) fn tabs(label: &'static str, all: &[Tab<'_>]) -> Html {
+    group("lab-drawings", label, all)
+}
+
+fn group(class: &'static str, label: &'static str, all: &[Tab<'_>]) -> Html {
+    html! {
+        <div {class} role="group" aria-label={label}>
+            for (name, is_selected, onclick) in all {
+                <button type="button" aria-pressed={is_selected.to_string()} {onclick}>{ *name }</button>
+            }
+        </div>
+    }
+}
+
+/// Renders the notice about the last action, with the button of its remedy if it has one.
+pub(super) fn notice(words: Option<&str>, remedy: Option<Html>, send: &Callback<Command>) -> Html {
+    let Some(words) = words else { return html! {} };
+    html! {
+        <div class="told lab-notice" role="alert">
+            <p>{ words }</p>
+            { remedy }
+            <button type="button" onclick={send.reform(|_| Command::Hush)}>{ "Close" }</button>
+        </div>
+    }
+}
+
+/// Renders a message above the editor, with its actions.
+pub(super) fn banner(words: &str, actions: Html) -> Html {
+    html! { <div class="told"><p>{ words }</p><div class="actions">{ actions }</div></div> }
+}

@@ -1,0 +1,190 @@
+//! Turns the runner's replies into the result of a model check or a task.
+
+use std::rc::Rc;
+
+use coordinator_core::{explore::SearchSettings, protocol::ProtocolFamily, report::CheckReport};
+use coordinator_learn::{
+    program_task::ProgramTask,
+    solution::{Language, Slot},
+};
+use coordinator_program::{CheckOutcome, CheckResult as Ruling};
+use coordinator_worker::messages::{Checked, Figures};
+
+use super::{
+    comparison::comparison,
+    requests::Program,
+    state::{CheckResult, State, parse},
+};
+use crate::{
+    pages::lab::state::reset_for,
+    platform::{runner::Error, solutions},
+};
+
+/// The result of checking a solution.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct TaskReport {
+    pub(super) checks: Vec<CheckOutcome>,
+    /// A sentence that names the program on which the baseline checks ran.
+    pub(super) baseline: Option<String>,
+    /// The URL that compares that program with the solution.
+    pub(super) comparison: Option<String>,
+}
+
+impl TaskReport {
+    pub(super) fn passed(&self) -> bool {
+        !self.checks.is_empty() && self.checks.iter().all(|check| check.result == Ruling::Passed)
+    }
+
+    /// Returns the first check that failed or was inconclusive.
+    pub(super) fn failure(&self) -> Option<&CheckOutcome> {
+        let is_failure =
+            |check: &&CheckOutcome| matches!(check.result, Ruling::Failed | Ruling::Inconclusive);
+        self.checks.iter().find(is_failure)
+    }
+
+    /// Returns the solution's failing run or, if it has passed, the last run that a check found.
+    pub(super) fn run(&self) -> Option<&String> {
+        match self.failure() {
+            Some(failure) => failure.link.as_ref().filter(|_| !failure.baseline),
+            None => {
+                self.checks.iter().rev().filter(|it| !it.baseline).find_map(|it| it.link.as_ref())
+            }
+        }
+    }
+}
+
+/// Searches every schedule, and returns the report and the program's family.
+pub(super) async fn search(
+    program: &Program,
+    settings: &SearchSettings,
+) -> Result<(CheckReport, ProtocolFamily), Error> {
+    let report = program.check(settings).await?;
+    let family = match family_of(&report) {
+        Some(family) => family,
+        None => parse(&program.run(None).await?)?.scenario.info().family,
+    };
+    Ok((report, family))
+}
+
+/// Returns the family whose properties a report lists. It lists none if the goal is not about properties.
+fn family_of(report: &CheckReport) -> Option<ProtocolFamily> {
+    let properties = |family: &ProtocolFamily| family.info().properties;
+    let is_listed = |id: &str| report.properties.iter().any(|listed| listed.id == id);
+    ProtocolFamily::ALL
+        .into_iter()
+        .filter(|family| properties(family).iter().all(|property| is_listed(property.id)))
+        .max_by_key(|family| properties(family).len())
+}
+
+/// Checks a program, and checks it again with reset settings if they were made for another family. Otherwise a saga
+/// could pass without any failed step.
+pub(super) async fn check(
+    mut settings: SearchSettings,
+    made_for: ProtocolFamily,
+    search: impl AsyncFn(&SearchSettings) -> Result<(CheckReport, ProtocolFamily), Error>,
+) -> Result<CheckResult, Error> {
+    let (mut report, family) = search(&settings).await?;
+    let asked = settings.clone();
+    if family != made_for {
+        reset_for(family, &mut settings);
+    }
+    if settings != asked {
+        report = search(&settings).await?.0;
+    }
+    let (cases, figures) = (report.smaller_cases.clone(), Figures::of_states(report.search.states));
+    Ok(CheckResult { settings, family, checked: Checked::new(report, figures, vec![]), cases })
+}
+
+/// Returns the user's saved solution of another task.
+pub(super) fn saved_solution(task: u8, language: Language) -> Option<Rc<str>> {
+    let solution = solutions::load(Slot { task: Some(task), language }).ok()??;
+    (!solution.source.trim().is_empty()).then(|| solution.source.into())
+}
+
+/// Returns the saved solution on which the task's baseline checks can run. Python is used only where it has loaded.
+pub(super) fn own_baseline(state: &State) -> Option<(Language, Rc<str>)> {
+    let task = state.task()?.baseline?;
+    let mut languages = [state.language()?, Language::JavaScript].into_iter();
+    languages.find_map(|language| Some((language, saved_solution(task, language)?)))
+}
+
+/// Checks a solution. The runner uses the built-in 2PC for the baseline checks, and `own` then repeats them.
+pub(super) async fn judge(
+    program: &Program,
+    task: &ProgramTask,
+    own: Option<(Language, Rc<str>)>,
+) -> Result<TaskReport, Error> {
+    let checks = program.task(task.number, false).await?;
+    let mut report = TaskReport { checks, baseline: None, comparison: None };
+    let Some(number) = task.baseline else { return Ok(report) };
+    if report.checks.iter().all(|check| !check.baseline || check.result == Ruling::Skipped) {
+        return Ok(report);
+    }
+    let own = own.map(|(language, source)| Program { language, source, ..program.clone() });
+    report.baseline = Some("The baseline checks ran on the built-in two-phase commit.".into());
+    if let Some(own) = &own {
+        let name = format!("your {} solution of task {number}", own.language.name());
+        // The error's line belongs to the other program.
+        let repeated = own.task(task.number, true).await.map_err(|error| {
+            Error::new(format!("The baseline checks could not run on {name}. {}", error.message))
+        })?;
+        for check in repeated.into_iter().filter(|check| check.baseline) {
+            if let Some(built_in) = report.checks.iter_mut().find(|it| it.name == check.name) {
+                *built_in = check;
+            }
+        }
+        report.baseline = Some(format!("The baseline checks ran on {name}."));
+    }
+    report.comparison = comparison(&report, program, own.as_ref()).await;
+    Ok(report)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::{
+        cell::RefCell,
+        pin::pin,
+        task::{Context, Poll, Waker},
+    };
+
+    use coordinator_core::{
+        explore::{Check, Exploration as _},
+        protocols::ProtocolId,
+        scenario::Draft,
+    };
+
+    use super::*;
+    use crate::pages::lab::state::first_settings;
+
+    fn report(protocol: ProtocolId, settings: &SearchSettings) -> CheckReport {
+        let scenario = Draft::new(protocol, 2).build().unwrap();
+        let mut check = Check::new(&settings.clone().of(scenario)).unwrap();
+        check.advance(1);
+        CheckReport::stopped(&check)
+    }
+
+    #[test]
+    fn a_program_is_checked_with_the_settings_of_its_family() {
+        let commit = ProtocolFamily::AtomicCommit;
+        for (family, expected) in [
+            (commit, &[0][..]),
+            (ProtocolFamily::Transactions, &[0]),
+            (ProtocolFamily::Saga, &[0, 1]),
+        ] {
+            let protocol = ProtocolId::all().find(|it| it.info().family == family).unwrap();
+            let failures = RefCell::new(vec![]);
+            let search = async |settings: &SearchSettings| {
+                failures.borrow_mut().push(settings.budget.work_failures);
+                let report = report(protocol, settings);
+                Ok((report.clone(), family_of(&report).unwrap()))
+            };
+            let checking = pin!(check(first_settings(commit), commit, search));
+            let Poll::Ready(Ok(result)) = checking.poll(&mut Context::from_waker(Waker::noop()))
+            else {
+                panic!("the check has no result");
+            };
+            assert_eq!((result.family, result.settings), (family, first_settings(family)));
+            assert_eq!(*failures.borrow(), expected);
+        }
+    }
+}

@@ -1,0 +1,66 @@
+//! Sends requests to the runner.
+//!
+//! The user's program runs in the same sandbox as the runner and can forge a reply, so never render one as HTML.
+
+use std::rc::Rc;
+
+use coordinator_core::{
+    explore::SearchSettings,
+    num::bounded,
+    report::CheckReport,
+    scenario::{Link, Scenario},
+};
+use coordinator_learn::solution::{Language, MAX_SOURCE};
+use coordinator_program::{CheckOutcome, Outcome, Request};
+
+use crate::{
+    pages::lab::state::PARTICIPANTS,
+    platform::runner::{self, Error, Monitor},
+};
+
+/// A source that the user has asked to run.
+#[derive(Clone)]
+pub(super) struct Program {
+    pub(super) language: Language,
+    pub(super) source: Rc<str>,
+    pub(super) monitor: Monitor,
+}
+
+impl Program {
+    /// Returns the link of a run with the votes and faults of `like`, or without faults.
+    pub(super) async fn run(&self, like: Option<&Scenario>) -> Result<String, Error> {
+        let link = like.map(|it| Link::new(it.clone()).to_string());
+        let participants = like.map_or(PARTICIPANTS, |it| bounded(it.votes.len()));
+        let reply = self.send(Request::Run { link, participants }).await?;
+        if let Outcome::Run { link } = reply { Ok(link) } else { Err(wrong_reply()) }
+    }
+
+    /// Searches every schedule.
+    pub(super) async fn check(&self, settings: &SearchSettings) -> Result<CheckReport, Error> {
+        let query = settings.query();
+        let reply = self.send(Request::Check { participants: PARTICIPANTS, query }).await?;
+        if let Outcome::Check(report) = reply { Ok(*report) } else { Err(wrong_reply()) }
+    }
+
+    /// Runs the checks of a task, or only its baseline checks.
+    pub(super) async fn task(
+        &self,
+        number: u8,
+        baseline: bool,
+    ) -> Result<Vec<CheckOutcome>, Error> {
+        let reply = self.send(Request::Task { number, baseline }).await?;
+        if let Outcome::Task(task) = reply { Ok(task.checks) } else { Err(wrong_reply()) }
+    }
+
+    async fn send(&self, request: Request) -> Result<Outcome, Error> {
+        if self.source.len() > MAX_SOURCE {
+            return Err(Error::new("The program is larger than 64 KiB. Shorten it to run it."));
+        }
+        let request = serde_json::to_string(&request).expect("a request serialises");
+        runner::execute(self.language, &self.source, &request, &self.monitor).await
+    }
+}
+
+fn wrong_reply() -> Error {
+    Error::new("The runner replied to a different request. Reload the page.")
+}

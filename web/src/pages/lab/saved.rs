@@ -1,0 +1,308 @@
+//! Saves the user's work in the browser, under the same rules in every view of the Lab.
+//!
+//! - **Backups.** A replacement or a large deletion backs up the previous text, and stored text is overwritten only
+//!   together with its backup. Older backups make room if storage is full.
+//! - **Other tabs.** A tab adopts the text that another tab saves, unless it has an unsaved edit. Only an edit
+//!   overwrites another tab's text, which becomes a backup.
+//! - **Failures.** Unreadable data is never overwritten. Unsaved work stays in memory when another document is opened,
+//!   and the browser asks before it leaves the page.
+
+mod deletions;
+mod draft;
+mod location;
+mod storage;
+#[cfg(test)]
+mod tests;
+
+use std::{cell::RefCell, rc::Rc};
+
+use super::versions::Versions;
+use deletions::Deletions;
+pub(super) use draft::{Draft, MAX_FAILURES};
+pub(super) use location::Location;
+use location::{Metadata, Record};
+#[cfg(test)]
+pub(super) use storage::Memory;
+pub(super) use storage::{Browser, Storage};
+
+const CONFLICT: &str = "This document was also changed in another tab. \
+                        That version is under Files, in “Earlier versions”.";
+const EVICTED: &str = "Browser storage is full, so the oldest backups were deleted to save your work. They stay under \
+                       Files, in “Earlier versions”, until you leave this page.";
+
+thread_local! {
+    /// The documents that storage does not hold in full, in order of use. There is at most one per location.
+    static UNSAVED: RefCell<Vec<SavedDocument>> = const { RefCell::new(Vec::new()) };
+}
+
+/// A text and its backups. Every change is saved at once, because the page may close before an effect runs.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct SavedDocument {
+    /// `None` for a document that exists only in memory.
+    storage: Option<&'static dyn Storage>,
+    pub(super) location: Location,
+    /// The text of a new document. It can always be restored, so it is never backed up.
+    pub(super) starter: Rc<str>,
+    text: Option<Rc<str>>,
+    /// The text that this tab last read or wrote. Any other stored text comes from another tab.
+    base: Option<Rc<str>>,
+    pub(super) metadata: Metadata,
+    /// The backups, including those that are not in storage.
+    pub(super) versions: Rc<Versions>,
+    /// The backups that must be stored with the next write.
+    pending: Versions,
+    /// Whether the last write left out backups for lack of room.
+    has_evicted: bool,
+    deletions: Deletions,
+    pub(super) status: Status,
+    /// A side effect of saving, which the view takes and shows.
+    pub(super) notice: Option<&'static str>,
+}
+
+/// The result of the last attempt to save.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Status {
+    Saved,
+    /// Storage is full or unavailable.
+    Refused,
+    TooLarge,
+    /// Storage holds this data, which must not be overwritten.
+    Unreadable(Rc<str>),
+}
+
+impl SavedDocument {
+    /// Creates a document in the Lab's language that is never stored.
+    pub(super) fn in_memory(text: Option<&str>, versions: Versions) -> Self {
+        let mut document = Self::load(None, Location::Lab);
+        document.show(text.map(Rc::from));
+        Self { versions: versions.into(), status: Status::Refused, ..document }
+    }
+
+    /// Opens a document. If this tab has failed to save it, it tries again.
+    pub(super) fn open(storage: &'static dyn Storage, location: Location) -> Self {
+        Self::load(Some(storage), location)
+    }
+
+    /// Opens the program or stage in the Lab's language that was open last.
+    pub(super) fn open_last(storage: &'static dyn Storage) -> Self {
+        let unsaved = UNSAVED.with_borrow(|all| {
+            let last = all.iter().rfind(|it| it.location.is_lab() && it.status != Status::Saved);
+            last.map(|it| it.location.clone())
+        });
+        let mut document =
+            Self::open(storage, unsaved.unwrap_or_else(|| Location::last_in_lab(storage)));
+        // The first releases saved only the open program, so the stage may not have its own copy yet.
+        if document.location != Location::Lab && document.has_text() {
+            document.save();
+        }
+        document
+    }
+
+    fn load(storage: Option<&'static dyn Storage>, location: Location) -> Self {
+        let is_same = |it: &&Self| storage.is_some() && it.location == location;
+        let unsaved = UNSAVED.with_borrow(|all| all.iter().find(is_same).cloned());
+        let mut document = unsaved.unwrap_or_else(|| Self {
+            storage,
+            starter: location.starter(),
+            location,
+            text: None,
+            base: None,
+            metadata: Metadata::default(),
+            versions: Rc::default(),
+            pending: Versions::default(),
+            has_evicted: false,
+            deletions: Deletions::new("".into()),
+            status: Status::Saved,
+            notice: None,
+        });
+        if document.status == Status::Refused {
+            document.save();
+        } else {
+            document.refresh();
+        }
+        document
+    }
+
+    /// Returns the user's text, or else the starter.
+    pub(super) fn text(&self) -> &Rc<str> {
+        self.text.as_ref().unwrap_or(&self.starter)
+    }
+
+    /// Returns `false` for a new document that has not been changed.
+    pub(super) const fn has_text(&self) -> bool {
+        self.text.is_some()
+    }
+
+    /// Returns the current time, in milliseconds since the Unix epoch.
+    pub(super) fn now(&self) -> f64 {
+        self.storage.map_or(0.0, Storage::now)
+    }
+
+    /// Saves an edit of the source. A large deletion is backed up, since undo does not survive a reload.
+    pub(super) fn edit(&mut self, source: &str, now: f64) {
+        let (text, source) = (self.text().clone(), source.into());
+        if let Some(lost) = self.deletions.edit(&self.location.source(&text), &source) {
+            self.back_up(&self.location.with_source(&text, lost), now);
+        }
+        self.set(self.location.with_source(&text, source));
+    }
+
+    /// Saves a change that deletes nothing worth a backup.
+    pub(super) fn set(&mut self, text: Rc<str>) {
+        self.text = Some(text);
+        self.save();
+    }
+
+    /// Backs up the text and replaces it. Returns whether there was anything to back up.
+    pub(super) fn replace(&mut self, text: &str, now: f64) -> bool {
+        let previous = self.text().clone();
+        let has_backup = *previous != *text && self.back_up(&previous, now);
+        self.show(Some(text.into()));
+        self.save();
+        has_backup
+    }
+
+    /// Switches to a location that shares this one's backups. If that holds no work, it starts with `starter`, or
+    /// with the current text if `is_carried` is set.
+    pub(super) fn move_to(
+        &mut self,
+        location: Location,
+        starter: &str,
+        is_carried: bool,
+        now: f64,
+    ) {
+        self.refresh();
+        let mut next = Self { starter: starter.into(), ..Self::load(self.storage, location) };
+        if is_carried && *next.text() == next.starter {
+            next.show(Some(self.text().clone()));
+        }
+        // A stage's saved solution has its own key. As a backup, it would evict the user's other programs.
+        if self.location == Location::Lab || self.status != Status::Saved {
+            self.back_up(&self.text().clone(), now);
+        }
+        if self.location == Location::Lab {
+            // It lives on as a backup.
+            UNSAVED.with_borrow_mut(|all| all.retain(|it| it.location != Location::Lab));
+        }
+        next.pending = Versions::join(&[&self.pending, &next.pending]);
+        next.versions = Versions::join(&[&self.versions, &next.versions]).into();
+        *self = next;
+        self.save();
+    }
+
+    /// Adds a backup to the next write. Returns `false` if the text holds no work of the user's.
+    pub(super) fn back_up(&mut self, text: &str, now: f64) -> bool {
+        // An oversized text cannot be stored, so the last one that was stored takes its place.
+        let base = self.base.clone().unwrap_or_default();
+        let text = if self.location.fits(text) { text } else { &base };
+        let is_work = self.is_work(text);
+        if is_work {
+            self.pending.keep(text, now);
+            Rc::make_mut(&mut self.versions).keep(text, now);
+        }
+        is_work
+    }
+
+    /// Adopts what other tabs have saved. It does not retry a refused write, which would wake them in turn.
+    pub(super) fn refresh(&mut self) {
+        let Some(storage) = self.storage else { return };
+        match self.read(storage).unreadable {
+            Some(data) => self.status = Status::Unreadable(data),
+            None if matches!(self.status, Status::Unreadable(_)) => return self.save(),
+            None => {}
+        }
+        self.remember(storage);
+    }
+
+    /// Deletes the stored data if it is unreadable. The next [`Self::refresh`] saves the document.
+    pub(super) fn delete_unreadable(&self) {
+        if let Some(storage) =
+            self.storage.filter(|it| self.location.read(*it).unreadable.is_some())
+        {
+            storage.write(&self.location.backups_key(), None);
+        }
+    }
+
+    /// Saves the document. Without an edit of its own, it first adopts the stored text.
+    pub(super) fn save(&mut self) {
+        let Some(storage) = self.storage else {
+            self.status = Status::Refused;
+            return;
+        };
+        let stored = self.read(storage);
+        self.status = self.write(storage, stored);
+        self.remember(storage);
+    }
+
+    /// Returns whether a text holds anything that the user has written.
+    pub(super) fn is_work(&self, text: &str) -> bool {
+        *text != *self.starter && !self.location.is_disposable(text)
+    }
+
+    fn show(&mut self, text: Option<Rc<str>>) {
+        self.text = text;
+        self.deletions = Deletions::new(self.location.source(self.text()));
+    }
+
+    /// Reads the stored record, and merges every part that does not conflict with an edit in this tab.
+    fn read(&mut self, storage: &dyn Storage) -> Record {
+        let stored = self.location.read(storage);
+        if self.text == self.base && stored.text.is_some() && stored.text != self.base {
+            self.base.clone_from(&stored.text);
+            self.show(stored.text.clone());
+        }
+        self.metadata = self.metadata.merged(stored.metadata);
+        self.versions = Versions::join(&[&self.pending, &stored.versions, &self.versions]).into();
+        stored
+    }
+
+    fn write(&mut self, storage: &dyn Storage, stored: Record) -> Status {
+        let (text, now) = (self.text().clone(), storage.now());
+        if let Some(data) = stored.unreadable {
+            return Status::Unreadable(data);
+        }
+        if !self.location.fits(&text) {
+            return Status::TooLarge;
+        }
+        if let Some(displaced) = stored.displaced.filter(|it| *it != text) {
+            self.back_up(&displaced, now);
+        }
+        if stored.text.as_ref() != Some(&text) {
+            self.metadata.edited = now;
+            if let Some(other) = stored.text.filter(|it| self.base.as_ref() != Some(it)) {
+                self.notice = self.back_up(&other, now).then_some(CONFLICT);
+                self.base = Some(other);
+            }
+        }
+        let mut versions = (*self.versions).clone();
+        while !storage.write_all(&self.location.entries(&text, &versions, self.metadata)) {
+            if versions.all().len() <= self.pending.all().len() {
+                return Status::Refused;
+            }
+            versions.pop();
+        }
+        let evicted = &self.versions.all()[versions.all().len()..];
+        self.has_evicted = !evicted.is_empty();
+        if evicted.iter().any(|it| stored.versions.all().contains(it)) {
+            self.notice = Some(EVICTED);
+        }
+        (self.text, self.base, self.pending) =
+            (Some(text.clone()), Some(text), Versions::default());
+        Status::Saved
+    }
+
+    /// Keeps the document in memory for as long as storage lacks some of it.
+    fn remember(&self, storage: &dyn Storage) {
+        let is_at_risk = |it: &Self| {
+            it.status != Status::Saved
+                && (!it.pending.all().is_empty() || (it.text != it.base && it.is_work(it.text())))
+        };
+        UNSAVED.with_borrow_mut(|all| {
+            all.retain(|it| it.location != self.location);
+            if self.status != Status::Saved || self.has_evicted {
+                all.push(Self { notice: None, ..self.clone() });
+            }
+            storage.set_unsaved(all.iter().any(is_at_risk));
+        });
+    }
+}

@@ -1,0 +1,241 @@
+//! Tests each rule in every format.
+
+use std::collections::BTreeMap;
+
+use coordinator_learn::solution::{Language, MAX_SOURCE, Slot};
+
+use super::*;
+
+const PROGRAM: Location = Location::Program(Slot { task: None, language: Language::Python });
+
+/// A location in an empty storage.
+struct Site(&'static Memory, Location);
+
+impl Site {
+    /// Opens the document in a new tab, which knows only what is stored.
+    fn tab(&self) -> SavedDocument {
+        let unsaved = UNSAVED.take();
+        let document = SavedDocument::open(self.0, self.1.clone());
+        UNSAVED.set(unsaved);
+        document
+    }
+
+    fn tab_with(&self, source: &str) -> SavedDocument {
+        let mut document = self.tab();
+        document.edit(source, 0.0);
+        document
+    }
+
+    fn stored(&self) -> Vec<String> {
+        sources(&self.tab())
+    }
+}
+
+fn in_every_format(test: impl Fn(&Site)) {
+    for location in [Location::Lab, Location::Stage("one".into()), PROGRAM, Location::Saga] {
+        println!("{location:?}");
+        UNSAVED.take();
+        test(&Site(Memory::new(), location));
+    }
+}
+
+/// Returns the source, followed by those of the backups.
+fn sources(document: &SavedDocument) -> Vec<String> {
+    let backups = document.versions.all().iter().map(|it| Rc::from(&*it.text));
+    let texts = [document.text().clone()].into_iter().chain(backups);
+    texts.map(|text| document.location.source(&text).to_string()).collect()
+}
+
+fn replace(document: &mut SavedDocument, source: &str) -> bool {
+    document.replace(&document.location.with_source(document.text(), source.into()), 0.0)
+}
+
+fn long(name: &str) -> String {
+    format!("{name} sends its vote\n").repeat(30)
+}
+
+#[test]
+fn replaced_and_deleted_work_is_backed_up() {
+    in_every_format(|site| {
+        let mut tab = site.tab();
+        assert!(!replace(&mut tab, "a"), "the starter is not work");
+        assert!(replace(&mut tab, &long("b")));
+        let edited = format!("new{}", &long("b")[40..]);
+        tab.edit(&edited, 0.0);
+        tab.edit(edited.trim_end(), 0.0);
+        assert_eq!(site.stored(), [edited.trim_end(), "a"], "small edits evict no backup");
+        tab.edit("", 0.0);
+        assert_eq!(site.stored(), ["", edited.trim_end(), "a"]);
+    });
+}
+
+#[test]
+fn a_new_backup_is_kept_even_if_ten_others_have_later_times() {
+    in_every_format(|site| {
+        let mut tab = site.tab_with("mine");
+        for number in 0..10 {
+            tab.back_up(&tab.location.with_source(tab.text(), number.to_string().into()), 1e12);
+        }
+        tab.save();
+        replace(&mut tab, "next");
+        assert_eq!(site.stored()[..3], ["next", "mine", "9"]);
+        assert_eq!(site.stored().len(), 11);
+    });
+}
+
+#[test]
+fn an_idle_tab_never_replaces_newer_work() {
+    in_every_format(|site| {
+        let mut idle = site.tab_with("old");
+        let mut watching = site.tab();
+        site.tab_with("new");
+        idle.metadata.passed = true;
+        idle.save();
+        watching.refresh();
+        assert_eq!([site.stored(), sources(&idle), sources(&watching)], [["new"]; 3]);
+        assert_eq!((idle.notice, site.tab().metadata.passed), (None, site.1 == PROGRAM));
+    });
+}
+
+#[test]
+fn a_conflict_keeps_the_work_and_backups_of_both_tabs() {
+    in_every_format(|site| {
+        let mut stale = site.tab_with("first");
+        replace(&mut site.tab_with("second"), "third");
+        replace(&mut stale, "fourth");
+        assert_eq!(stale.notice, Some(CONFLICT));
+        assert_eq!(site.stored(), ["fourth", "third", "first", "second"]);
+    });
+}
+
+#[test]
+fn refused_work_is_reopened_and_saved_once_there_is_room() {
+    in_every_format(|site| {
+        let mut tab = site.tab_with(&long("a"));
+        // There is room for the new text, but not for the backup as well.
+        site.0.quota.set(Some(site.0.used()));
+        replace(&mut tab, &long("b"));
+        assert_eq!((&tab.status, site.0.has_unsaved.get()), (&Status::Refused, true));
+        assert_eq!(site.stored(), [long("a")]);
+        site.0.quota.set(None);
+        assert_eq!(SavedDocument::open(site.0, site.1.clone()).status, Status::Saved);
+        assert_eq!((site.stored(), site.0.has_unsaved.get()), (vec![long("b"), long("a")], false));
+    });
+}
+
+#[test]
+fn old_backups_make_room_only_for_a_write_that_succeeds() {
+    in_every_format(|site| {
+        let mut tab = site.tab_with(&long("a"));
+        replace(&mut tab, "b");
+        site.0.quota.set(Some(site.0.used()));
+        tab.edit(&"x".repeat(9_000), 0.0);
+        assert_eq!((&tab.status, site.stored()), (&Status::Refused, vec!["b".into(), long("a")]));
+        let mut tab = site.tab();
+        replace(&mut tab, "c");
+        assert_eq!((tab.notice, site.stored()), (Some(EVICTED), vec!["c".into(), "b".into()]));
+        assert_eq!(sources(&SavedDocument::open(site.0, site.1.clone())), ["c", "b", &long("a")]);
+    });
+}
+
+#[test]
+fn unreadable_data_stays_until_the_user_deletes_it() {
+    in_every_format(|site| {
+        let key = site.1.backups_key();
+        site.0.write(&key, Some("{"));
+        let mut tab = site.tab_with("mine");
+        assert_eq!(tab.status, Status::Unreadable("{".into()));
+        assert_eq!((site.0.read(&key).as_deref(), site.0.has_unsaved.get()), (Some("{"), true));
+        tab.delete_unreadable();
+        tab.refresh();
+        assert_eq!((tab.status, site.stored()), (Status::Saved, vec!["mine".into()]));
+    });
+}
+
+/// Tries every sequence of four steps by two tabs, in which each change overwrites the whole source.
+#[test]
+fn work_is_always_in_storage_or_in_a_tab_that_reports_a_failure() {
+    const STEPS: u32 = 7;
+    let text = |step: u32| step.to_string().repeat(40);
+    in_every_format(|site| {
+        for sequence in 0..STEPS.pow(4) {
+            let site = Site(Memory::new(), site.1.clone());
+            let (mut tabs, mut written) = ([site.tab(), site.tab()], vec![]);
+            for step in 0..4 {
+                let choice = sequence / STEPS.pow(step) % STEPS;
+                let tab = &mut tabs[choice as usize % 2];
+                match choice / 2 {
+                    0 => tab.edit(&text(step), 0.0),
+                    1 => drop(replace(tab, &text(step))),
+                    2 => tab.refresh(),
+                    _ => site.0.quota.set(site.0.quota.get().xor(Some(site.0.used()))),
+                }
+                written.extend((choice < 4).then(|| text(step)));
+                let warned = tabs.iter().filter(|it| it.status != Status::Saved || it.has_evicted);
+                let kept: Vec<_> = warned.flat_map(sources).chain(site.stored()).collect();
+                assert!(written.iter().all(|it| kept.contains(it)), "{sequence}, step {step}");
+            }
+        }
+    });
+}
+
+#[test]
+fn an_oversized_program_does_not_cost_the_saved_one() {
+    let site = Site(Memory::new(), PROGRAM);
+    let mut tab = site.tab_with("saved");
+    tab.edit(&"x".repeat(MAX_SOURCE + 1), 0.0);
+    assert_eq!((&tab.status, site.stored()), (&Status::TooLarge, vec!["saved".into()]));
+    assert_eq!(SavedDocument::open(site.0, PROGRAM).text(), tab.text());
+    tab.edit("", 0.0);
+    assert_eq!(site.stored(), ["", "saved"]);
+}
+
+#[test]
+fn stages_and_the_program_outside_them_never_overwrite_each_other() {
+    let storage = Memory::new();
+    let [free, one, two] =
+        [Location::Lab, Location::Stage("1".into()), Location::Stage("2".into())]
+            .map(|it| Site(storage, it));
+    let mut tab = one.tab_with("solution");
+    let mut other = free.tab_with("mine");
+    tab.refresh();
+    tab.move_to(two.1.clone(), "starter", false, 0.0);
+    other.refresh();
+    assert_eq!([one.stored(), two.stored()], [["solution", "mine"], ["starter", "mine"]]);
+    assert_eq!(&**other.text(), "mine");
+    other.edit("newer", 0.0);
+    tab.move_to(Location::Lab, "", true, 0.0);
+    assert_eq!(free.stored(), ["newer", "mine"]);
+}
+
+#[test]
+fn released_data_is_read_whole_and_written_in_the_same_format() {
+    let saga = r#"{"name":"a.yaml","source":"a","assumptions":"b","bounds":[2,3]}"#;
+    let program =
+        r#"{"source":"a","passed":true,"edited":5,"backups":[{"source":"b","edited":9}]}"#;
+    let versions = r#"[{"text":"b","at":1.0}]"#;
+    let storage = Memory::new();
+    let mut values: BTreeMap<String, String> = [
+        ("coordinator-lab", "a"),
+        ("coordinator-lab-stage", "one"),
+        ("coordinator-lab-versions", versions),
+        ("coordinator-program-python", program),
+        ("coordinator-saga", saga),
+        ("coordinator-saga-versions", versions),
+    ]
+    .map(|(key, value)| (key.into(), value.into()))
+    .into();
+    storage.values.borrow_mut().clone_from(&values);
+    let [program, saga] = [PROGRAM, Location::Saga].map(|it| SavedDocument::open(storage, it));
+    for mut document in [SavedDocument::open_last(storage), program, saga] {
+        assert_eq!(sources(&document), ["a", "b"]);
+        document.save();
+    }
+    values.insert("coordinator-lab-solution-one".into(), "a".into());
+    assert_eq!(*storage.values.borrow(), values);
+
+    let (draft, bounds) =
+        Draft::decode(r#"{"name":"","source":"a\r\n","assumptions":"","bounds":[200,1]}"#);
+    assert_eq!((&*draft.source, bounds.unwrap().steps), ("a\n", MAX_FAILURES));
+    assert_eq!(&*Draft::from_text("{\"name\": 1").source, "{\"name\": 1");
+}
