@@ -226,8 +226,9 @@ fn released_data_is_read_whole_and_written_in_the_same_format() {
     .map(|(key, value)| (key.into(), value.into()))
     .into();
     storage.values.borrow_mut().clone_from(&values);
-    let [program, saga] = [PROGRAM, Location::Saga].map(|it| SavedDocument::open(storage, it));
-    for mut document in [SavedDocument::open_last(storage), program, saga] {
+    assert_eq!(sources(&SavedDocument::open_last(storage)), ["a", "b"]);
+    for location in [PROGRAM, Location::Saga] {
+        let mut document = SavedDocument::open(storage, location);
         assert_eq!(sources(&document), ["a", "b"]);
         document.save();
     }
