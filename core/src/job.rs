@@ -23,7 +23,7 @@
 mod grader;
 mod grades;
 
-use alloc::{format, string::ToString, vec::Vec};
+use alloc::{string::ToString, vec::Vec};
 use core::fmt::Display;
 
 use serde::Serialize;
@@ -37,7 +37,7 @@ use crate::{
     },
     protocol::Reached,
     report::{CaseReport, CheckReport},
-    scenario::{Scenario, query::escaped},
+    scenario::Scenario,
 };
 pub use grader::{Grader, Requirement};
 pub use grades::{Grade, Mark, hint_applies};
@@ -63,7 +63,7 @@ impl From<Query> for JobBuilder {
 impl JobBuilder {
     /// Changes one setting, named as in the URL of the Check page: a kind of fault such as `crashes`, or `timeouts`,
     /// `goal`, `votes`, `skip`, `memory` or one of the [`Options`]. The switches `async`, `step`, `symmetry`,
-    /// `unbounded`, `total-failure` and `partial-cuts` are turned on by the value `true`.
+    /// `unbounded`, `total-failure` and `partial-cuts` take `true` or `false`.
     ///
     /// # Errors
     /// If there is no such setting, or the value is invalid.
@@ -73,9 +73,7 @@ impl JobBuilder {
             Err(SettingsError { why: WrongSetting::Unknown, .. }) => {}
             result => return result.map(|()| self),
         }
-        let word =
-            if value == "true" { name.into() } else { format!("{name}={}", escaped(&value)) };
-        self.query = SearchSettings::changed(self.query, &word)?;
+        self.query = SearchSettings::changed(self.query, name, &value)?;
         Ok(self)
     }
 

@@ -59,6 +59,21 @@ fn a_value_is_never_read_as_a_second_setting() {
 }
 
 #[test]
+fn a_switch_can_be_turned_off_again() {
+    let settings = [("async", "true"), ("step", "true"), ("Async", "false"), ("step", "false")];
+    let job = job(two_phase(2), &settings).start().unwrap();
+    assert_eq!(job.query(), Job::check(two_phase(2)).start().unwrap().query());
+}
+
+#[test]
+fn a_malformed_goal_is_an_error_of_the_requirement_not_of_the_program() {
+    for goal in ["decided(commit) annd down(C)", "violated(XYZ)"] {
+        let requirement = Requirement::default().search(job(two_phase(2), &[("goal", goal)]), true);
+        assert!(Grader::new(vec![requirement]).is_err(), "{goal}");
+    }
+}
+
+#[test]
 fn the_state_limit_makes_a_check_inconclusive() {
     let report = report(&job(two_phase(2), &[("crashes", "1"), ("states", "10")]));
     assert_eq!(report.search.limit, Some(QueryLimit::States));
@@ -142,7 +157,12 @@ fn a_requirement_passes_only_if_every_case_is_conclusive_and_met() {
         (
             passing().search(job(two_phase(2), &[("goal", "state(p1) = REDDY")]), true),
             Mark::Failed,
-            "a name that the program does not declare: `REDDY`.",
+            "the state `REDDY`, which the program does not declare.",
+        ),
+        (
+            passing().search(job(two_phase(2), &[("goal", "down(p3)")]), false),
+            Mark::Failed,
+            "the process `p3`, which the program does not declare.",
         ),
     ] {
         let mut grader = Grader::new(vec![requirement]).unwrap();

@@ -180,15 +180,33 @@ impl SearchSettings {
         Ok(settings)
     }
 
-    /// Returns a query with one setting, such as `crashes=2`, applied to it.
-    pub(crate) fn changed(query: Query, word: &str) -> Result<Query, SettingsError> {
+    /// Returns a query with one setting changed.
+    pub(crate) fn changed(query: Query, name: &str, value: &str) -> Result<Query, SettingsError> {
         let Query { scenario, budget, timing, grain, goal, symmetry, skip, mut limits } = query;
         let mut settings = Self { budget, timing, grain, goal, symmetry, skip, memory: 0 };
-        settings.take(word).map_err(|why| SettingsError { word: word.to_owned(), why })?;
+        let word = format!("{name}={}", escaped(value));
+        let switched = value.parse().ok().and_then(|is_on| settings.switch(name, is_on).ok());
+        if switched.is_none() {
+            settings.take(&word).map_err(|why| SettingsError { word, why })?;
+        }
         if settings.memory > 0 {
             limits.bytes = u64::from(settings.memory) << 20;
         }
         Ok(Query { limits, ..settings.of(scenario) })
+    }
+
+    /// Turns a setting without a value on or off.
+    fn switch(&mut self, name: &str, is_on: bool) -> Result<(), WrongSetting> {
+        match name.to_ascii_lowercase().as_str() {
+            "total-failure" => self.budget.total_failure = is_on,
+            "partial-cuts" => self.budget.partial_cuts = is_on,
+            "unbounded" => self.budget.unbounded = is_on,
+            "async" => self.timing = if is_on { Timing::Asynchronous } else { Timing::Synchronous },
+            "step" => self.grain = if is_on { Grain::Step } else { Grain::Effect },
+            "symmetry" => self.symmetry = is_on,
+            _ => return Err(WrongSetting::Unknown),
+        }
+        Ok(())
     }
 
     /// Applies one setting, clamping a number that is out of range.
@@ -198,15 +216,10 @@ impl SearchSettings {
             None => (word, None),
         };
         match (name.to_ascii_lowercase().as_str(), value) {
-            ("total-failure", None) => self.budget.total_failure = true,
-            ("partial-cuts", None) => self.budget.partial_cuts = true,
-            ("unbounded", None) => self.budget.unbounded = true,
+            (name, None) if self.switch(name, true).is_ok() => {}
             ("votes", Some(votes)) if votes.eq_ignore_ascii_case("all") => {
                 self.budget.all_votes = true;
             }
-            ("async", None) => self.timing = Timing::Asynchronous,
-            ("step", None) => self.grain = Grain::Step,
-            ("symmetry", None) => self.symmetry = true,
             ("goal", Some(text)) => self.goal = Goal::of_text(&unescaped(text)),
             ("memory", Some(number)) => return within(number, Self::MEMORY, |it| self.memory = it),
             ("skip", Some(number)) => {

@@ -1,10 +1,10 @@
 //! Parses an [`Expression`].
 
-use alloc::{borrow::ToOwned, boxed::Box, format, string::String, vec, vec::Vec};
+use alloc::{borrow::ToOwned, boxed::Box, format, vec, vec::Vec};
 
 use super::{
     Atom, Comparison, Counter, Expression, Number, ParseError, Predicate,
-    scan::{Scanner, Token, short},
+    scan::{CONDITIONS, Scanner, Token, unknown},
 };
 use crate::{
     analysis::verdict::Monitor,
@@ -34,6 +34,12 @@ impl Expression {
             _ => Err(parser.scanner.expected("`and`, `or` or the end of the expression")),
         }
     }
+
+    /// Returns `state` or `process` with the name, if parsing fails on one that the scenario lacks.
+    pub(crate) fn undeclared<'a>(text: &'a str, scenario: &'a Scenario) -> Option<Name<'a>> {
+        let mut parser = Parser::bounded(text, scenario).ok()?;
+        parser.or(0).err().and(parser.undeclared)
+    }
 }
 
 impl Number {
@@ -51,6 +57,9 @@ impl Number {
     }
 }
 
+/// A kind of name, and a name of that kind.
+type Name<'a> = (&'static str, &'a str);
+
 struct Parser<'a> {
     scanner: Scanner<'a>,
     setup: Setup,
@@ -58,6 +67,7 @@ struct Parser<'a> {
     atoms: usize,
     /// The offset of the enclosing `ever`, if any.
     ever: Option<usize>,
+    undeclared: Option<Name<'a>>,
 }
 
 impl<'a> Parser<'a> {
@@ -71,7 +81,7 @@ impl<'a> Parser<'a> {
             );
             return Err(scanner.error_at(0, what));
         }
-        Ok(Self { scanner, setup: scenario.setup(), info, atoms: 0, ever: None })
+        Ok(Self { scanner, setup: scenario.setup(), info, atoms: 0, ever: None, undeclared: None })
     }
 
     fn or(&mut self, depth: usize) -> Result<Expression, ParseError> {
@@ -207,6 +217,7 @@ impl<'a> Parser<'a> {
         let states = &self.info.states;
         let state = self.info.state_meant_by(name).cloned().ok_or_else(|| {
             let near = nearest(&name.to_ascii_uppercase(), states.iter().map(AsRef::as_ref));
+            self.undeclared = Some(("state", name));
             self.scanner.error(unknown("state", name, near))
         })?;
         self.scanner.take();
@@ -331,6 +342,7 @@ impl<'a> Parser<'a> {
         let name = self.scanner.word("a process")?;
         let found = self.setup.meant_by(name).ok_or_else(|| {
             let everyone = self.setup.names(self.setup.ids().collect());
+            self.undeclared = Some(("process", name));
             self.scanner.error(format!("unknown process `{name}`; this run has {everyone}"))
         })?;
         self.scanner.take();
@@ -382,17 +394,5 @@ fn single_or(mut parts: Vec<Expression>, many: fn(Vec<Expression>) -> Expression
             parts.extend(last);
             many(parts)
         }
-    }
-}
-
-/// A hint that lists the conditions, for input that resembles none of them.
-const CONDITIONS: &str = "; examples are `decided(commit) by p1`, `blocked(p1)`, `in_doubt(p1)`, `down(C)`, \
-    `locks(p1)`, `violated`, `state(p1) = READY` and comparisons such as `faults <= 1`";
-
-fn unknown(kind: &str, word: &str, near: Option<&str>) -> String {
-    let word = short(word);
-    match near {
-        Some(near) => format!("unknown {kind} `{word}`. Did you mean `{near}`?"),
-        None => format!("unknown {kind} `{word}`"),
     }
 }

@@ -136,3 +136,16 @@ impl<'a> Scanner<'a> {
 pub(super) fn short(word: &str) -> String {
     word.chars().take(40).collect()
 }
+
+/// A hint that lists the conditions, for input that resembles none of them.
+pub(super) const CONDITIONS: &str = "; examples are `decided(commit) by p1`, `blocked(p1)`, `in_doubt(p1)`, `down(C)`, \
+    `locks(p1)`, `violated`, `state(p1) = READY` and comparisons such as `faults <= 1`";
+
+/// Returns the error for an unknown word, with the nearest known one.
+pub(super) fn unknown(kind: &str, word: &str, near: Option<&str>) -> String {
+    let word = short(word);
+    match near {
+        Some(near) => format!("unknown {kind} `{word}`. Did you mean `{near}`?"),
+        None => format!("unknown {kind} `{word}`"),
+    }
+}

@@ -72,7 +72,7 @@ impl Work {
         Ok(match case {
             Case::Search { job, must_find } => match job.start() {
                 Ok(job) => Self::Search { job: Box::new(job), must_find },
-                Err(error) => graded(Grade::of_undeclared_name(&job.query, &error).ok_or(error)?),
+                Err(error) => graded(Grade::of_undeclared_name(&job.query).ok_or(error)?),
             },
             Case::Costs { scenario, max_messages, max_forced_writes } => {
                 Self::Costs { scenario: Box::new(scenario), max_messages, max_forced_writes }

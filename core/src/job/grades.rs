@@ -10,10 +10,11 @@ use super::Job;
 use crate::{
     analysis::{costs::MeasuredCosts, verdict::Verdict},
     explore::{
-        Query, QueryError, QueryLimit, QueryResult, Target,
+        Goal, Query, QueryLimit, QueryResult, Target,
         writes::{Need, WriteSearch},
     },
     fault::Fault,
+    goal::Expression,
     protocol::{Convention, Decision, ProtocolFamily},
     scenario::{Link, Scenario},
     simulate::{recorded, simulate},
@@ -42,7 +43,7 @@ pub struct Grade {
     pub mark: Mark,
     /// The cause of a failure: the violated property if there is one, or else the goal, the unnecessary write, or `cost`.
     pub because: String,
-    /// An explanation of the failure, or of the run that was found or measured. It begins with the size of the case.
+    /// An explanation of the failure, or of the run that was found or measured.
     pub why: Option<String>,
     /// The run that `why` describes.
     pub run: Option<Link>,
@@ -123,16 +124,14 @@ impl Grade {
         Self { run: Some(Link::new(scenario)), ..grade }
     }
 
-    /// Fails a goal that names a state or process which the program does not declare. Returns `None` for other errors.
-    pub(super) fn of_undeclared_name(query: &Query, error: &QueryError) -> Option<Self> {
-        let QueryError::NoGoal { why: error, .. } = error else { return None };
+    /// Fails a goal that names a state or process which the program does not declare. Returns `None` for any other goal.
+    pub(super) fn of_undeclared_name(Query { goal, scenario, .. }: &Query) -> Option<Self> {
+        let Goal::Expression(text) = goal else { return None };
         // The parser's own message suggests a change to the goal, which the author of the program cannot make.
-        let goal = query.goal.to_string();
-        let line = goal.lines().nth(error.line.checked_sub(1)?)?;
-        let rest = line.chars().skip(error.column.checked_sub(1)?);
-        let name: String = rest.take_while(|it| it.is_alphanumeric() || *it == '_').collect();
-        let why = format!("The check needs a name that the program does not declare: `{name}`.");
-        (!name.is_empty()).then(|| Self::new(false, goal, &query.scenario, &why))
+        let (kind, name) = Expression::undeclared(text, scenario)?;
+        let why =
+            format!("The check needs the {kind} `{name}`, which the program does not declare.");
+        Some(Self::new(false, goal, scenario, &why))
     }
 
     /// Grades the costs of a run, which must commit.

@@ -2,7 +2,7 @@
 
 use alloc::string::String;
 
-use super::{Bound, Reason, Ruling, Termination, TransactionReason, Unfinished, Unrepaired};
+use super::{AtomicCommitReason, Bound, NonTriviality, Reason, Ruling};
 use crate::{
     protocol::{ProcessSet, Setup},
     trace::Trace,
@@ -32,16 +32,13 @@ impl Judgement {
     /// Creates the result for a later property. The reason types are frozen, so it gets a placeholder for a reason.
     #[cfg_attr(not(test), allow(dead_code, reason = "every property so far has a released reason"))]
     pub(super) const fn stated(ruling: Ruling, sentence: &'static str, who: ProcessSet) -> Self {
-        let unfinished = Unfinished::Undecided(who);
         let placeholder = match ruling {
-            Ruling::Holds => Termination::Ended,
-            Ruling::Violated => Termination::Never(unfinished),
-            Ruling::Pending => Termination::Pending(unfinished),
-            Ruling::NotApplicable => {
-                Termination::WaitsForRepair { fault: Unrepaired::Failing(who), unfinished }
-            }
+            Ruling::Holds => NonTriviality::Committed,
+            Ruling::Violated => NonTriviality::EndedUndecided,
+            Ruling::Pending => NonTriviality::Pending,
+            Ruling::NotApplicable => NonTriviality::VotedNo(who),
         };
-        let reason = Reason::Transactions(TransactionReason::Termination(placeholder));
+        let reason = Reason::AtomicCommit(AtomicCommitReason::NonTriviality(placeholder));
         Self { reason, statement: Some((sentence, who)) }
     }
 
@@ -92,7 +89,7 @@ mod tests {
         let trace = simulate(&FIRST.scenario());
         for ruling in [Ruling::Holds, Ruling::Violated, Ruling::Pending, Ruling::NotApplicable] {
             let judgement = Judgement::stated(ruling, "{} voted twice.", ProcessSet::from_bits(2));
-            assert_eq!(judgement.reason.ruling(), ruling);
+            assert_eq!((judgement.reason.ruling(), judgement.reason.termination()), (ruling, None));
             assert_eq!(judgement.sentence(&trace), "p1 voted twice.");
         }
     }
