@@ -3,7 +3,7 @@
 use std::{ffi::OsString, path::PathBuf};
 
 use clap::{Args as Arguments, Subcommand, ValueEnum, value_parser};
-use coordinator_core::fault::BUDGET_KINDS;
+use coordinator_core::{fault::BUDGET_KINDS, job::Options};
 use coordinator_program::Language;
 
 use super::{
@@ -71,7 +71,8 @@ pub(crate) struct Check {
 fn search_flags() -> impl Iterator<Item = &'static str> {
     let flags = "count votes partial-cuts timeouts total-failure timing grain symmetry memory unbounded \
                  no_reduction goal skip expect output script";
-    flags.split_whitespace().chain(BUDGET_KINDS.iter().map(|info| info.id))
+    let options = Options::ALL.iter().map(|option| option.id);
+    flags.split_whitespace().chain(BUDGET_KINDS.iter().map(|info| info.id)).chain(options)
 }
 
 #[derive(Debug, Arguments)]

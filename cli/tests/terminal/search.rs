@@ -27,6 +27,8 @@ fn a_named_option_has_a_flag() {
     let heard = say(&["check", "2pc-commit", "--states", "many"]);
     assert_eq!(heard.status, 2);
     assert!(heard.err.contains("'--states': expected a whole number"), "{}", heard.err);
+    let heard = say(&["program", "check", "--task", "1", "--states", "1", "--", "unused"]);
+    assert!(heard.err.contains("cannot be used with '--states"), "{}", heard.err);
 }
 
 #[test]
