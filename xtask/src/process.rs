@@ -44,11 +44,14 @@ pub(crate) fn run_quietly(command: &mut Command) -> Result<()> {
     Ok(())
 }
 
-/// Runs a tool that converts `input` to `output`, unless the same command last converted the same bytes.
+/// Runs a tool that converts `input` to `output`, unless the same command and version last converted the same bytes.
 pub(crate) fn run_if_changed(command: &mut Command, input: &Path, output: &Path) -> Result<()> {
     let bytes = fs::read(input).with_context(|| format!("cannot read {}", input.display()))?;
-    // The command's `Debug` form includes the PATH, which names the versions of the tools.
-    let key = hash(&(format!("{command:?}"), bytes));
+    let mut version = Command::new(command.get_program());
+    version
+        .arg("--version")
+        .envs(command.get_envs().filter_map(|(name, value)| Some((name, value?))));
+    let key = hash(&(format!("{command:?}"), output_of(&mut version), bytes));
     let stamp = output.with_added_extension("stamp");
     if output.exists() && fs::read_to_string(&stamp).is_ok_and(|last| last == key) {
         return Ok(());

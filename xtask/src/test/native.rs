@@ -26,8 +26,12 @@ pub(super) fn run(environment: &Environment, parts: &Parts) -> Result<Verdict> {
         // The output is captured so that concurrent targets do not interleave.
         let output =
             command(environment, part)?.stdout(Stdio::piped()).stderr(Stdio::piped()).output()?;
-        environment.say(&String::from_utf8_lossy(&[output.stderr, output.stdout].concat()))?;
+        let text = String::from_utf8_lossy(&[output.stderr, output.stdout].concat()).into_owned();
+        environment.say(&text)?;
         ensure!(output.status.success(), "the tests of `{part}` failed");
+        // A filter that names a renamed test would otherwise pass.
+        let has_run = !part.contains(' ') || text.lines().any(|line| line.ends_with("... ok"));
+        ensure!(has_run, "`{part}` selects no test: correct it in xtask/src/test/changed.txt");
         Ok(())
     })?;
     Ok(Verdict::Passed)
