@@ -45,7 +45,7 @@ pub fn App(props: &AppProps) -> Html {
     let state: UseReducerHandle<State> = use_reducer(|| (*props.first).clone());
     let (theme, on_theme) = use_theme();
     let worker = use_worker();
-    // Here, so that a search goes on and its answer stays while a run is played.
+    // These live at the top level, so that a search keeps running and keeps its result while the user plays a run.
     let check = use_search();
     let table = use_fault_matrix();
     let dispatch = Dispatch::from(state.dispatcher());

@@ -1,7 +1,7 @@
-// Runs before anything of the page is painted, and decides what is.
-// The page holds the run of a first visit, which is not what every address asks for.
+// Runs before the first paint. The HTML contains the prerendered default run, which must not be shown if the URL asks
+// for another one.
 const page = document.documentElement;
-// What opens any other run is got with the program, not after it. The build fills in its files.
+// Preload the chunk that opens other runs, in parallel with the application. The build fills in its file names.
 const { src, dataset } = document.currentScript;
 const opening = dataset.opening.split(' ');
 if (!['', '#', '#/'].includes(location.hash)) {
@@ -13,8 +13,8 @@ if (!['', '#', '#/'].includes(location.hash)) {
   }
 }
 try {
-  // As `use_theme.rs` keeps it.
+  // `use_theme.rs` saves the theme under this key.
   page.dataset.theme = localStorage.getItem('coordinator-theme') ?? 'system';
 } catch {
-  // The browser lets nothing be kept: the page is in the colours of the system.
+  // Storage is unavailable, so the page uses the system theme.
 }

@@ -39,7 +39,7 @@ pub fn Unseen(props: &UnseenProps) -> Html {
     let CheckProps { state, check, table, worker, .. } = &props.page;
     let dispatch = Dispatch::from(state.dispatcher());
     {
-        // Before the address is looked at, which may ask for another run by now.
+        // This effect must run before `use_address` reads the URL, which may name another run by now.
         let dispatch = dispatch.clone();
         use_effect_with((), move |()| dispatch.dispatch(Action::Enable(Acts::ALL)));
     }

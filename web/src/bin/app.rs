@@ -22,8 +22,8 @@ fn main() {
     pending_effects::flush_on_events();
     use_theme::apply_stored();
     match page::mounts().as_deref() {
-        // A part that does not come leaves the page as it is: it says that it loads, and what to do if it does not
-        // come, or is a text that can be read all the same.
+        // If a chunk fails to load, the static page remains. It is either readable on its own, or a loading message
+        // that says what to do.
         Some("compare") => spawn_local(async { drop(parts::compare().await) }),
         Some("lab") => spawn_local(async { drop(parts::lab().await) }),
         Some("learn") => spawn_local(async { drop(parts::learn().await) }),
@@ -43,12 +43,12 @@ fn playground() {
         match parts::opening().await.map(|open| open(&address, &received)) {
             Ok(Opening::Page(other)) => page::go_on_to(&other),
             Ok(Opening::Playground(state)) => {
-                // What comes later is waited for where there is nothing else to be seen.
+                // Wait for the remaining chunks only if the page would have nothing to show without them.
                 let is_there = state.screen == Screen::Play && state.problem.is_none();
                 let arrival = if is_there { Arrival::Coming } else { SOURCE.arrival().await };
                 mount(*state, address, arrival);
             }
-            // The page says what to do if it does not come.
+            // The loading message already says what to do if the chunk fails to load.
             Err(_) => {}
         }
     });

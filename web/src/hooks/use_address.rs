@@ -76,7 +76,7 @@ pub fn use_address(state: &UseReducerHandle<State>, opened: &str) {
         use_effect_with(shown, move |_| writer.write(&state));
     }
     use_effect_with((), move |()| {
-        // It may have changed before this came and listened.
+        // The URL may have changed before this chunk loaded and attached its listener.
         if writer.is_outrun() {
             hear.emit(());
         }
@@ -123,8 +123,8 @@ impl Writer {
     }
 
     fn write(self: &Rc<Self>, state: &UseReducerHandle<State>) {
-        // A broken address stays until its explanation is closed, so that it can be looked at; and what
-        // the browser goes back to must not be written over before it is opened.
+        // Leave an invalid URL in place until its error is dismissed, so that the user can inspect it. Also do not
+        // overwrite a URL that the browser has navigated to but that has not been opened yet.
         if state.problem.is_some() || self.is_outrun() {
             self.wanted.take();
             return;
@@ -157,7 +157,7 @@ fn write(state: &State, opened: bool) {
     let address = whole_address(state);
     let shown = received();
     let route = opening::route(&shown);
-    // An address that holds the run already is what it was opened by.
+    // If the URL already contains the run, the run was opened from it and needs no new history entry.
     let holds = |link: &str| {
         Link::parse_without_program(link).is_ok_and(|link| link.scenario == *state.run.scenario())
     };

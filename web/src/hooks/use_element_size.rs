@@ -34,7 +34,7 @@ fn watch(element: &Element, setter: UseStateSetter<Size>) -> Option<Watch> {
     let seen = element.clone();
     let measure = move || {
         let size = Size { width: seen.client_width(), height: seen.client_height() };
-        // A drawing that is not shown has no size, and keeps the one that it had.
+        // A hidden element reports a size of zero, so keep its previous size.
         if size.width > 0 {
             setter.set(size);
         }

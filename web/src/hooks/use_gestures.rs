@@ -58,7 +58,7 @@ pub fn use_gestures(dispatch: &Dispatch) -> Gestures {
             };
             event.prevent_default();
             press.borrow_mut().timer = None;
-            // The context-menu key has no place of its own.
+            // An event from the context-menu key has no coordinates.
             let request = match (event.client_x(), event.client_y()) {
                 (0, 0) => at_element(hit, &element),
                 (x, y) => MenuRequest { target: hit, x, y },

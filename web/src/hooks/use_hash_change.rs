@@ -26,7 +26,7 @@ pub fn use_hash_change(changed: impl Fn(String) + 'static) -> UrlWriter {
     use_listener(|| web_sys::window().map(EventTarget::from), "hashchange", heard);
     let writer = UrlWriter { seen: seen.clone(), navigations: seen.navigations.get() };
     use_effect_with((), move |()| {
-        // On a slow device it can change before the listener is attached.
+        // On a slow device, the fragment can change before the listener is attached.
         if !seen.is_current() {
             changed.emit(());
         }

@@ -33,7 +33,7 @@ impl LongJob {
         let home = Rc::downgrade(&self.0);
         let heard = Callback::from(move |answer: Answer| {
             answered.emit(answer);
-            // Later, since it is the worker's own message that is being heard.
+            // Deferred, because this runs inside the worker's own message handler.
             let home = home.clone();
             Timeout::new(0, move || hang_up(&home)).forget();
         });

@@ -23,7 +23,7 @@ pub fn use_keys(screen: Screen, dispatch: &Dispatch) {
             return;
         };
         let focus = Focus::of(event);
-        // Before an audience the keys mean something else.
+        // Presentation mode has its own key bindings.
         if !is_ours(event, focus) || *screen == Screen::Present {
             return;
         }
@@ -71,7 +71,7 @@ pub fn is_for_the_page(event: &KeyboardEvent) -> bool {
 fn is_ours(event: &KeyboardEvent, focus: Focus) -> bool {
     let taken = match focus {
         Focus::Typing => true,
-        // A letter looks for a choice there.
+        // In a list of choices, typing a letter selects a matching one.
         Focus::Choosing => event.key() != "Escape" && !is_command(event),
         Focus::Control | Focus::Arrows | Focus::Page => false,
     };

@@ -29,7 +29,7 @@ pub fn keep(runs: &RecentRuns) {
 /// kept. Nothing is saved while `line` is `None`.
 #[hook]
 pub fn use_recent_runs(run: &Rc<Run>, line: Option<(u32, u32)>) {
-    // The last run that was kept here, and its line.
+    // The series of edits and the link code of the last run that this hook saved.
     let last = use_mut_ref(|| None::<((u32, u32), String)>);
     use_effect_with((run.clone(), line.is_some()), move |(run, _)| {
         let Some(line) = line.filter(|_| run.entry.is_none()) else { return };

@@ -31,7 +31,7 @@ pub fn apply_stored() {
 pub fn apply(theme: Theme) {
     let document = web_sys::window().and_then(|window| window.document());
     if let Some(root) = document.and_then(|document| document.document_element()) {
-        // It cannot fail in a way that matters: the page is then as the system says.
+        // If this fails, the page uses the system theme.
         let _ = root.set_attribute("data-theme", theme.name());
     }
 }

@@ -66,7 +66,7 @@ pub fn Check(props: &CheckProps) -> Html {
     let is_table = state.screen == Screen::Table;
     let settings = supported(state.settings.clone().fitting(state.run.scenario().info()));
     let smaller = use_smaller_case(worker, &check.state);
-    // A button that asks for another search is gone once that begins.
+    // A button that starts another search disappears when that search begins.
     let result = use_node_ref();
     use_focus_rescued(&result, check.state.searched.clone());
     let code = use_memo(state.run.clone(), |run| code_of(run.scenario()));
@@ -128,7 +128,7 @@ fn kinds(state: &UseReducerHandle<State>) -> Html {
 /// Returns whether the last search matches the form, ignoring requests for another run.
 fn is_current(check: &SearchHandle, state: &State, now: &SearchSettings) -> bool {
     let (asked, run) = (check.state.asked.as_ref(), state.run.scenario());
-    // A counterexample stays valid, but a pass also vouches for the run that was checked.
+    // A counterexample stays valid, but a pass applies only to the run that was checked.
     let covers_run = matches!(&check.state.stage, Stage::Done(it) if it.report.link.is_none() && !it.properties.is_empty());
     asked.is_some_and(|(link, settings)| {
         let (link, options) = split_options(link);

@@ -50,7 +50,7 @@ pub fn Compare() -> Html {
         dispatch.dispatch(Action::All(action));
     });
     let in_all = Dispatch::Pane(in_all);
-    // Before an audience the keys mean something else.
+    // Presentation mode has its own key bindings.
     use_run_keys(!state.is_presented(), &in_all);
     use_playback(&state, &in_all);
     use_auto_dismiss(state.notice.as_ref(), &in_all);

@@ -42,7 +42,7 @@ pub(crate) struct EmbedPageProps {
 /// Renders the embed page.
 #[component]
 pub(crate) fn EmbedPage(props: &EmbedPageProps) -> Html {
-    // Another address is another page: nothing here is worth keeping.
+    // A new fragment replaces the whole page; no state carries over.
     let address = use_state_eq(page::fragment);
     let setter = address.setter();
     use_hash_change(move |fragment| setter.set(fragment));
@@ -121,10 +121,10 @@ fn RunInFrame(props: &RunInFrameProps) -> Html {
 fn tell_height(height: i32) {
     let message = Object::new();
     for (name, value) in [("type", HEIGHT_MESSAGE.into()), ("height", JsValue::from(height))] {
-        // A plain object takes every property.
+        // Setting a property of a plain object cannot fail.
         let _ = Reflect::set(&message, &name.into(), &value);
     }
     let around = web_sys::window().and_then(|window| window.parent().ok().flatten());
-    // It is no secret: any page may know. One that does not listen has its own height.
+    // The height is not secret, so any origin may receive it. A parent that does not listen keeps its own height.
     let _ = around.map(|around| around.post_message(&message, "*"));
 }

@@ -73,7 +73,7 @@ const NEAR: &str = "60% 0px";
 
 /// Mounts each block as it approaches the viewport.
 fn mount_near(blocks: &[Element], root: Element) {
-    // What waits for a live page, such as a test, looks for this.
+    // Tests wait for this attribute, which marks the page as interactive.
     let is_live = move || {
         let _ = root.set_attribute(LIVE, "");
     };
@@ -93,7 +93,7 @@ fn mount_near(blocks: &[Element], root: Element) {
     let options = IntersectionObserverInit::new();
     options.set_root_margin(NEAR);
     let observer = IntersectionObserver::new_with_options(seen.as_ref().unchecked_ref(), &options);
-    // Without one the blocks stay as they came.
+    // Without an observer, the blocks keep their static HTML.
     if let Ok(observer) = observer {
         for block in blocks {
             observer.observe(block);
@@ -116,7 +116,7 @@ fn blocks(root: &Element) -> Vec<Element> {
 fn mount_block(element: Element) -> Option<AppHandle<BlockView>> {
     let props = props_of(&element)?;
     if focus::active().is_some_and(|active| element.contains(Some(&active))) {
-        // What has the focus is about to go: the next stop is then the first in the block.
+        // The focused element is about to be removed. Focus the block, so that Tab moves to its first control.
         let _ = element.set_attribute("tabindex", "-1");
         focus::give(&element);
     }

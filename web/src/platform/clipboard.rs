@@ -6,7 +6,7 @@ use yew::Callback;
 
 /// Copies text to the clipboard, then calls `done` with whether it succeeded.
 pub fn copy(text: &str, done: Callback<bool>) {
-    // A page without a secure origin has no clipboard, and its property is undefined.
+    // `navigator.clipboard` is undefined on an insecure origin.
     let clipboard = web_sys::window().map(|window| window.navigator().clipboard());
     let Some(clipboard) = clipboard.filter(|clipboard| !JsValue::from(clipboard).is_undefined())
     else {

@@ -7,7 +7,7 @@ use web_sys::{Document, HtmlDialogElement, HtmlElement};
 pub fn open(id: &str) {
     let element = document().and_then(|document| document.get_element_by_id(id));
     if let Some(dialog) = element.and_then(|element| element.dyn_into::<HtmlDialogElement>().ok()) {
-        // A dialog that is open already stays open.
+        // An error for a dialog that is already open is harmless.
         let _ = dialog.show_modal();
     }
 }
@@ -16,7 +16,7 @@ pub fn open(id: &str) {
 pub fn close_popover(id: &str) {
     let element = document().and_then(|document| document.get_element_by_id(id));
     if let Some(popover) = element.and_then(|element| element.dyn_into::<HtmlElement>().ok()) {
-        // One that is closed already stays closed.
+        // An error for a popover that is already closed is harmless.
         let _ = popover.hide_popover();
     }
 }

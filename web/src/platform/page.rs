@@ -33,7 +33,7 @@ pub fn decoded_fragment() -> String {
 
 /// Redirects to a relative URL, replacing the current history entry.
 pub fn go_on_to(address: &str) {
-    // A browser that refuses stays where it is.
+    // If the browser refuses, the current page remains open.
     let _ = web_sys::window().map(|window| window.location().replace(address));
 }
 
@@ -46,14 +46,14 @@ pub fn navigate(url: &str) {
 /// Replaces the page's URL without adding a history entry.
 pub fn write_address(address: &str) {
     let history = web_sys::window().and_then(|window| window.history().ok());
-    // A browser that refuses keeps its old address; nothing else depends on it.
+    // If the browser refuses, the old URL remains; nothing else depends on it.
     let _ = history.map(|it| it.replace_state_with_url(&JsValue::NULL, "", Some(address)));
 }
 
 /// Adds a history entry for a URL without loading it.
 pub fn push_address(address: &str) {
     let history = web_sys::window().and_then(|window| window.history().ok());
-    // A browser that refuses keeps its old address; nothing else depends on it.
+    // If the browser refuses, the old URL remains; nothing else depends on it.
     let _ = history.map(|it| it.push_state_with_url(&JsValue::NULL, "", Some(address)));
 }
 

@@ -190,6 +190,6 @@ fn fail(requests: &Rc<RefCell<Requests>>, why: &str) {
 }
 
 fn post(worker: &Worker, message: &JsValue) {
-    // Plain objects can always be copied.
+    // Cloning a plain object cannot fail.
     let _ = worker.post_message(message);
 }

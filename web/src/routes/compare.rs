@@ -113,7 +113,7 @@ fn lineup(text: &str, source: usize) -> (Lineup, Vec<String>) {
     let place = if model.is_some() { place } else { 0 };
     match Lineup::new(runs, place) {
         Some(lineup) => (lineup, complaints),
-        // Nothing could be read: what is shown instead can be.
+        // No run could be parsed, so fall back to the default comparison.
         None => (lineup_of_first(), complaints),
     }
 }

@@ -58,7 +58,7 @@ struct WordsProps {
 #[component]
 fn Words(props: &WordsProps) -> Html {
     let WordsProps { of, dispatch } = props;
-    // Where there is room for one panel, the diagram may not be in front.
+    // A narrow window shows one panel at a time, so switch to the diagram.
     use_effect_with((of.process, dispatch.clone()), |(_, dispatch)| {
         if !window::is_wide() {
             dispatch.dispatch(Action::ShowPanel(Panel::Diagram.number()));

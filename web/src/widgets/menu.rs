@@ -80,7 +80,7 @@ pub fn ActionMenu(props: &ActionMenuProps) -> Html {
                 ("Escape" | "ArrowLeft", Page::More | Page::Sends(_) | Page::Partition(_)) => {
                     page.set(Page::Root);
                 }
-                // The browser makes a click of them.
+                // The browser turns these keys into a click.
                 ("Enter" | " ", _) => return event.stop_propagation(),
                 (key, _) if !walk(&menu, key, event.shift_key()) => return,
                 _ => {}
@@ -195,7 +195,7 @@ fn use_focus_kept(root: &NodeRef, page: Page, hit: Selection) {
     use_effect_with(hit, move |hit| {
         let hit = *hit;
         let before = focus::active();
-        // A page may have several runs, each with a process of that name.
+        // A page may show several runs with the same process names, so search only within this menu's run.
         let home = menu.cast::<Element>().and_then(|menu| home_of(&menu));
         move || {
             let again = before.filter(|it| it.is_connected()).filter(|it| it.tag_name() != "BODY");

@@ -25,7 +25,7 @@ pub fn of_stage(title: &str) -> Option<String> {
     const TITLE: i32 = 44;
     let window = web_sys::window()?;
     let scene = window.document()?.query_selector(".scene").ok().flatten()?;
-    // On a phone some panels take its room.
+    // On a phone, some panels hide the stage.
     let stage = scene.query_selector(".stage-slot").ok().flatten()?;
     if stage.client_height() == 0 {
         return None;
@@ -36,7 +36,7 @@ pub fn of_stage(title: &str) -> Option<String> {
         r#"<style>.scene{{grid-area:auto}} {NOT_DRAWN}{{display:none}}</style>
 <h2 style="padding:10px 12px;font-size:18px">{title}</h2><div style="display:grid;height:{height}px">{scene}</div>"#
     );
-    // As wide as the window: the styles ask how wide that is.
+    // Use the window's width, because the styles depend on it.
     let wide = round(window.inner_width().ok()?.as_f64()?);
     alone(&html, Size { width, height: height + TITLE }, wide, "")
 }
@@ -59,7 +59,7 @@ fn alone(html: &str, Size { width, height }: Size, wide: i32, about: &str) -> Op
     let root = web_sys::window()?.document()?.document_element()?;
     let theme = root.get_attribute("data-theme").unwrap_or_default();
     let style = escaped(&style()?);
-    // Unlike HTML, XML has to be told that a drawing is one, and knows no name for this blank.
+    // Unlike HTML, XML needs the SVG namespace and does not define `&nbsp;`.
     let html = html.replace("<svg ", "<svg xmlns=\"http://www.w3.org/2000/svg\" ");
     let html = html.replace("&nbsp;", "\u{a0}");
     let high = wide * height / width.max(1);
@@ -73,7 +73,7 @@ fn alone(html: &str, Size { width, height }: Size, wide: i32, about: &str) -> Op
 /// Converts a standalone SVG to a PNG, or returns `None` on failure. Very long images use a lower resolution.
 pub async fn png(svg: &str) -> Option<Blob> {
     let image = HtmlImageElement::new().ok()?;
-    // The page's policy lets in pictures of this kind, and the canvas may be read afterwards.
+    // The content security policy allows `data:` images, and they do not taint the canvas.
     image.set_src(&format!("data:image/svg+xml;charset=utf-8,{}", encode_uri_component(svg)));
     JsFuture::from(image.decode()).await.ok()?;
     let (width, height) = (f64::from(image.width()), f64::from(image.height()));
@@ -90,7 +90,7 @@ pub async fn png(svg: &str) -> Option<Blob> {
         .ok()?;
     let drawn = Promise::new(&mut |resolve, reject| {
         if let Err(why) = canvas.to_blob(&resolve) {
-            // Whoever waits hears of it: a promise takes any argument.
+            // Rejecting a promise cannot fail.
             let _ = reject.call1(&JsValue::NULL, &why);
         }
     });

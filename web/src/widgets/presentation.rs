@@ -94,7 +94,7 @@ pub fn Presentation(props: &PresentationProps) -> Html {
     use_listener(document, "keydown", onkey);
     let knows_taps = told.setter();
     let onclick = use_callback(tools, move |event: MouseEvent, (progress, dispatch)| {
-        // That of a screen reader has no place.
+        // A click from a screen reader has no coordinates.
         if event.detail() == 0 {
             return;
         }
@@ -109,7 +109,7 @@ pub fn Presentation(props: &PresentationProps) -> Html {
         event.stop_propagation();
         dispatch.dispatch(Action::Go(Screen::Play));
     });
-    // The browser keeps the Escape that ends a full screen for itself.
+    // The browser does not deliver the Escape key that exits full screen, so watch for the exit itself.
     let left = use_callback(dispatch.clone(), |_: Event, dispatch| {
         if !fullscreen::is_on() {
             dispatch.dispatch(Action::Go(Screen::Play));
@@ -154,9 +154,9 @@ fn action(key: &str, progress: &Progress) -> Option<Action> {
     Some(match key {
         "ArrowRight" | "ArrowDown" => Action::StepOn,
         "ArrowLeft" | "ArrowUp" => Action::StepBack,
-        // Who presses it while it plays does not want to wait.
+        // During playback, skip straight to the next note.
         "PageDown" if has_notes && playing => Action::NextNote,
-        // At the end nothing begins anew.
+        // Do not restart at the end of the run.
         "PageDown" if cursor == end => return None,
         "PageDown" if has_notes => Action::Play,
         "PageDown" => Action::NextMarker,

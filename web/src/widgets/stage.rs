@@ -96,7 +96,7 @@ pub fn Stage(props: &StageProps) -> Html {
             }
             let (x, y) = (event.client_x(), event.client_y());
             dispatch.dispatch(match target::of(&event) {
-                // A click that a key or a screen reader made has no place of its own.
+                // A click from the keyboard or a screen reader has no coordinates.
                 Some((hit, element)) if event.detail() == 0 => {
                     Action::OpenMenu(at_element(hit, &element))
                 }

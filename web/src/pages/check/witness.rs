@@ -95,7 +95,7 @@ fn FoundEvents(props: &FoundEventsProps) -> Html {
     });
     let cursor = use_state_eq(|| None::<u32>);
     {
-        // In another run the same number is another event.
+        // Reset the cursor, because the same step number is a different event in another run.
         let cursor = cursor.setter();
         use_effect_with(props.link.clone(), move |_| cursor.set(None));
     }

@@ -173,7 +173,7 @@ pub(super) fn presets() -> Html {
             "checkout-2pc-payment-down,checkout",
         ),
     ];
-    // The runs stand above, and the focus goes with them.
+    // The runs are above this list, so move the focus and scroll to them.
     let to_top = Callback::from(|_: MouseEvent| {
         focus::give_first(".comparison");
         focus::show_first(".in-front .pane-live");

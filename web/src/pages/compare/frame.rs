@@ -36,12 +36,12 @@ impl Reducible for Played {
 
     fn reduce(self: Rc<Self>, action: Action) -> Rc<Self> {
         let mut next = self.0.clone();
-        // What could not be read stays missing, and so it stays told.
+        // A run that could not be parsed stays missing, so its notice must survive other actions.
         let notice = next.notice.take();
         match action {
             Action::All(RunAction::Dismiss) => next.walk(&RunAction::Dismiss),
             Action::All(action) => next.play(&action),
-            // What can be done to a process is not on offer; which one it is can be seen.
+            // An embedded comparison has no fault menu, so a request for one only selects the target.
             Action::In(
                 place,
                 RunAction::OpenMenu(MenuRequest { target, .. }) | RunAction::Select(target),

@@ -44,7 +44,7 @@ pub(super) fn use_address(state: &UseReducerHandle<State>) {
     });
     use_pasted_link(follow);
     use_way_back(state, url.clone());
-    // What could not be read stays in the address bar until something else is done.
+    // Leave a URL that could not be parsed in the address bar until its notice is gone.
     let settled = !state.playing && state.notice.is_none();
     let address = settled.then(|| whole_address(state));
     use_effect_with(address, move |address| {
@@ -78,7 +78,7 @@ fn redirect_to_lab(fragment: &str) -> bool {
 #[hook]
 fn use_way_back(state: &UseReducerHandle<State>, url: UrlWriter) {
     let shown = state.clone();
-    // The first state came from an address, so it already has a history entry.
+    // The first state came from a URL, so it already has a history entry.
     let is_first = use_mut_ref(|| true);
     use_effect_with(state.is_presented(), move |is_presented| {
         let is_first = is_first.replace(false);

@@ -113,7 +113,7 @@ fn head(props: &PaneProps) -> Html {
     let variants: Vec<&'static Variant> =
         ProtocolId::all().flat_map(|protocol| protocol.info().variants).collect();
     let variant = scenario.info().variant_of(&scenario.options);
-    // A recording is no variant, and is listed last.
+    // A recording is not one of the variants, so it is listed after them.
     let chosen = variants.iter().position(|it| it.id == variant.id).unwrap_or(variants.len());
     let mut choices: Vec<AttrValue> = variants.iter().map(|it| it.name.into()).collect();
     choices.extend((chosen == variants.len()).then(|| name_of(&pane).into()));

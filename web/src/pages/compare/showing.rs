@@ -48,7 +48,7 @@ pub(super) fn Showing(props: &ShowingProps) -> Html {
     let [opened, closed] = [is_embedding.setter(), is_embedding.setter()];
     let embed = Callback::from(move |_: MouseEvent| opened.set(true));
     let onclose = Callback::from(move |_: Event| closed.set(false));
-    // What is drawn is there only until it is a picture.
+    // The sheet to export is rendered only until it has been converted to an image.
     let drawn = use_state(|| None::<Drawn>);
     let draw = |to: Drawn| {
         let drawn = drawn.setter();
@@ -112,7 +112,7 @@ fn Embedding(props: &EmbeddingProps) -> Html {
     let EmbeddingProps { state, dispatch, onclose } = props;
     let theme = use_state_eq(|| 0);
     use_effect_with((), |()| embed_dialog::open());
-    // The runs may play on: the preview would load anew at every row.
+    // Compute the URL once. Otherwise the preview would reload at every row while the runs are playing.
     let address = use_memo((), |()| state.address());
     let address = in_theme(&address, Theme::ALL[*theme]);
     let choose = {
@@ -145,7 +145,7 @@ fn Sheet(props: &SheetProps) -> Html {
         let (sheet, drawn, done) = (sheet.clone(), drawn.clone(), done.clone());
         let (title, address) = (title.clone(), address.clone());
         use_effect_with((), move |()| {
-            // The stages measure their room first, and are drawn once more.
+            // Wait until the stages have measured their size and rendered again.
             let timer = Timeout::new(0, move || {
                 let sheet = sheet.cast::<Element>();
                 let picture = sheet.and_then(|it| picture::of_element(&it, &title, &address));

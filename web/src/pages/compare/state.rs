@@ -285,7 +285,7 @@ impl State {
         }
         let (before, under) = (pane.state.clone(), pane.under.clone());
         let mut after = before.clone().reduce(action);
-        // It is told once, for all.
+        // Move the pane's notice to the comparison, which shows one notice for all panes.
         let notice = after.notice.clone();
         if notice.is_some() {
             Rc::make_mut(&mut after).notice = None;
@@ -330,7 +330,7 @@ impl Reducible for State {
             Action::All(action) => next.walk(&action),
             Action::Open(address) => {
                 let opened = Self::of(&address);
-                // The way back leads to what was compared before.
+                // Keep the history, so that Undo returns to the previous comparison.
                 let (past, before) = (core::mem::take(&mut next.past), next.lineup.clone());
                 next = opened;
                 next.past = past;

@@ -54,7 +54,7 @@ impl State {
                 self.stand(if self.row == self.end() { 0 } else { self.row });
             }
             RunAction::Tick(rows) if self.playing => {
-                // A note is there to be read: whoever has read it plays on.
+                // Pause at the next note, so that the user can read it.
                 let stop = self.next_note().unwrap_or_else(|| self.end());
                 self.stand((self.row + bounded::<usize>(*rows)).min(stop));
                 if self.row == stop {

@@ -37,7 +37,7 @@ impl ReadOnly {
             Action::Play | Action::TogglePlay if plays_again => {
                 vec![Action::Seek(first), Action::Play]
             }
-            // What can be done to a process is not on offer; which one it is can be seen.
+            // An embedded run has no fault menu, so a request for one only selects the target.
             Action::OpenMenu(request) => vec![Action::Select(request.target)],
             Action::Restart => vec![Action::Seek(first)],
             Action::Seek(_)

@@ -41,7 +41,7 @@ pub(crate) fn BlockView(props: &BlockViewProps) -> Html {
         Block::Prove(prove) => html! { <ProveIt prove={prove.clone()} {id} /> },
         Block::Hunt(hunt) => html! { <HuntDown hunt={hunt.clone()} {id} /> },
         Block::Compare(compare) => html! { <CompareRows compare={compare.clone()} /> },
-        // It is written elsewhere: the page says how it is judged.
+        // The learner writes the program in the Lab, so this page keeps the static description of its checks.
         Block::Write(_) => Html::from_html_unchecked(format!("<div>{as_it_came}</div>").into()),
     };
     html! {

@@ -49,7 +49,7 @@ pub(super) struct BreakItProps {
 pub(super) fn BreakIt(props: &BreakItProps) -> Html {
     let BreakItProps { task, id, answer, address } = props;
     let place = use_state_eq(|| None::<Place>);
-    // Hints that were asked for stay in sight.
+    // Hints that the learner has requested stay visible.
     let seen = use_state_eq(Vec::<String>::new);
     let hints_home = use_node_ref();
     use_focus_rescued(&hints_home, seen.len());

@@ -25,7 +25,7 @@ pub(super) fn CompareRows(props: &CompareRowsProps) -> Html {
             if checked { chosen.len() <= *CHOICES.start() } else { chosen.len() >= *CHOICES.end() };
         let onchange = {
             let (chosen, name) = (chosen.clone(), name.to_owned());
-            // In the order of the tables.
+            // Filtering this list keeps the selection in the order of the tables.
             let names: Vec<String> = compare.names().map(str::to_owned).collect();
             Callback::from(move |_: Event| {
                 let is_left = |it: &String| (*it == name) != chosen.contains(it);

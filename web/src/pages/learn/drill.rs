@@ -177,7 +177,7 @@ fn answered(
     let rate = |knew: bool| {
         let (stage, name) = (stage.clone(), question.name.clone());
         Callback::from(move |_: MouseEvent| {
-            // The record as it is now: another tab may have added to it.
+            // Reload the record, because another tab may have added to it.
             let Ok(mut record) = progress::load() else { return };
             record.answer(&name, knew, today());
             let is_kept = progress::keep(&record);

@@ -38,7 +38,7 @@ pub(super) fn HuntDown(props: &HuntDownProps) -> Html {
         Ok(scenario) => scenario,
         Err(error) => return broken(&error.to_string()),
     };
-    // What is still heard of the implementation before belongs to another run.
+    // Ignore a position that the player reported for the previously selected implementation.
     let here = place.as_ref().filter(|at| at.run.scenario().options == scenario.options);
     let judged = here.map(|Place { run, cursor }| judge::goal(&hunt.goal, &run.trace, *cursor));
     let judged = match judged.transpose() {

@@ -53,7 +53,7 @@ pub(super) fn ProgressBar(props: &ProgressBarProps) -> Html {
     let record = use_progress();
     let setter = said.setter();
     let act = Callback::from(move |now: Said| setter.set(now));
-    // A button that has done its work may be gone.
+    // The button that was pressed may have disappeared.
     use_focus_rescued(&line, (*said).clone());
     {
         let act = act.clone();
@@ -172,7 +172,7 @@ fn of_address() -> Option<String> {
     let fragment = window.location().hash().ok()?;
     let text = fragment.strip_prefix(PROGRESS)?;
     let path = window.location().pathname().ok()?;
-    // Otherwise it stays in the address, and adds nothing more.
+    // If this fails, the record stays in the URL. Importing it again changes nothing.
     let _ = window.history().ok()?.replace_state_with_url(&JsValue::NULL, "", Some(&path));
     let decoded = js_sys::decode_uri_component(text).map(String::from);
     Some(decoded.unwrap_or_else(|_| text.to_owned()))
@@ -188,7 +188,7 @@ fn import(input: &HtmlInputElement, act: &Callback<Said>) {
         });
     };
     files::read(file, Callback::from(done));
-    // The same file can be picked again.
+    // Clear the input, so that the same file can be selected again.
     input.set_value("");
 }
 
@@ -292,7 +292,7 @@ fn undo() -> Said {
             "Your earlier progress has been restored. Anything you solved since then still counts.",
         );
     };
-    // If the restored part has taken the change's room, it is removed again.
+    // If the partly restored record leaves no room to save the change, roll the restore back.
     let is_kept = progress::remember_change(Some(&change)) || {
         let _ = solutions::save_record(&now);
         progress::remember_change(Some(&change))

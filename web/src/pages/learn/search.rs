@@ -115,7 +115,7 @@ fn into_address(query: &str) {
         query => format!("{path}{QUERY}{}", String::from(js_sys::encode_uri_component(query))),
     };
     if let Ok(history) = window.history() {
-        // Without it the answers are there all the same.
+        // If the URL cannot be updated, the results are still shown.
         let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&address));
     }
 }

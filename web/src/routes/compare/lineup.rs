@@ -162,7 +162,7 @@ impl Lineup {
         }
         if let Some(run) = self.with_last_of(after, before) {
             let was = core::mem::replace(&mut self.runs[self.source], run);
-            // What was done must be there where it was done.
+            // Keep the edit in the source run only if translating it back reproduces the edited pane's run.
             if simulate(&self.under(place).scenario).digest() == simulate(after).digest() {
                 return vec![];
             }

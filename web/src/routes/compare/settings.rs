@@ -50,7 +50,7 @@ impl Settings {
             query.split('&').find_map(|pair| Some(pair.split_once('=').filter(|it| it.0 == key)?.1))
         };
         let number = |key: &str| value(key)?.parse::<u32>().ok();
-        // More than all is all.
+        // Clamp a rate to 100%.
         let rate = |key: &str| Some(u16::try_from(number(key)?).unwrap_or(ALL).min(ALL));
         let runs = value("runs")?.parse().unwrap_or(0);
         let usual = Self::of(run);

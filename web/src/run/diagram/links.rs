@@ -194,7 +194,7 @@ mod tests {
         assert_eq!(way.around(card(500, 100)), None);
         let above = way.around(card(200, 110)).expect("the card stands in the way");
         let below = way.around(card(200, 90)).expect("the card stands in the way");
-        // A curve comes half as far as its control point.
+        // A quadratic curve deviates half as far as its control point.
         assert!(above.y < 100 - 2 * 20 && below.y > 100 + 2 * 20, "{above:?}, {below:?}");
     }
 

@@ -128,7 +128,7 @@ pub fn marks(trace: &Trace, columns: &Columns, lanes: Lanes) -> Vec<Mark> {
 
 /// Labels each mark above or below its lane, where there is room. Decisions prefer the space below.
 fn label(marks: &mut [Mark], processes: usize, pitch: i32, right: i32) {
-    // Close lanes share the one line of text between them.
+    // Lanes that are close together share the single line of text between them.
     let lines_per_lane = if pitch < 27 + MARK_FONT { 1 } else { 2 };
     let mut ends = vec![i32::MIN; 2 * processes];
     for mark in marks {

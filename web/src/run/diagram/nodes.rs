@@ -295,7 +295,7 @@ mod tests {
     fn a_stage_that_has_to_be_whole_takes_smaller_cards() {
         let protocol = ProtocolId::named("paxos-commit").expect("it is in the registry");
         let setup = Draft::new(protocol, 3).setup();
-        // A third of a frame in a text.
+        // A third of the player that is embedded in a lesson.
         let room = Size { width: 400, height: 200 };
         let least = |whole| StageLayout::least_height_in(&setup, room, whole);
         assert_eq!(least(true), 200);
@@ -308,7 +308,7 @@ mod tests {
             let room = Size { width: 364, height };
             StageLayout::least_height_in(&setup(participants, 0), room, false)
         };
-        // A projector whose page is enlarged to 200 %.
+        // A projector with the page zoomed to 200%.
         let layout = StageLayout::new(&setup(3, 0), Size { width: 364, height: 200 });
         assert_eq!((least(3, 200), layout.density), (200, Density::Compact));
         assert_eq!([5, 8].map(|participants| least(participants, 200)), [200; 2]);

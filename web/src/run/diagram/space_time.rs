@@ -118,7 +118,7 @@ impl Picture {
     /// Returns the marks in a chunk.
     pub fn marks_of(&self, chunk: i32) -> impl Iterator<Item = &Mark> {
         let stretch = stretch(chunk);
-        // A decision stands a few pixels beside its step, so the order holds only nearly.
+        // A decision is drawn a few pixels from its step, so the marks are only approximately sorted.
         let first = self.marks.partition_point(|mark| mark.at.x < stretch.start - 20);
         self.marks[first..]
             .iter()

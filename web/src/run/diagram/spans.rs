@@ -104,7 +104,7 @@ pub struct CutBand {
 pub fn spans(trace: &Trace, columns: &Columns, lanes: Lanes) -> Vec<Span> {
     let mut spans: Vec<Span> = Vec::new();
     let mut state = vec![Lasting::default(); trace.setup.processes.len()];
-    // The places of the spans that have yet to end.
+    // The indices in `spans` of the spans that have not ended yet.
     let mut open = vec![[None; SpanKind::ALL.len()]; state.len()];
     let mut blocked = trace.blocked.iter().peekable();
     let mut now_blocked = ProcessSet::EMPTY;
@@ -123,7 +123,7 @@ pub fn spans(trace: &Trace, columns: &Columns, lanes: Lanes) -> Vec<Span> {
                 match (*slot, holds.contains(&Some(kind))) {
                     (None, true) => {
                         *slot = Some(spans.len());
-                        // What does not end within the run lasts until the edge.
+                        // A span extends to the right edge unless it ends during the run.
                         let (from, to) = (columns.x(cursor), columns.width());
                         spans.push(Span { process, kind, from, to, y: lanes.y(process) });
                     }

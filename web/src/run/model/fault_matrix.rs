@@ -104,7 +104,7 @@ impl Reducible for FaultMatrix {
             }
             News::Taken(place) => (next.cells[place], next.running) = (Filled::Searching(0), true),
             News::Heard(place, answer) => {
-                // What the browser kept may name a cell that there is not.
+                // Saved results may refer to a cell that does not exist.
                 let Some(cell) = next.cells.get_mut(place) else { return self };
                 *cell = match answer {
                     Ok(Reply::Progress(figures)) => Filled::Searching(figures.states),

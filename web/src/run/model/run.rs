@@ -184,7 +184,7 @@ impl Run {
     fn count(&self, cursor: u32, counts: impl Fn(&Event) -> bool) -> u16 {
         let events = self.trace.events_until(cursor);
         let found = events.iter().filter(|event| counts(event)).count();
-        // A trigger counts no further; nothing after that many events can be named.
+        // A trigger's count is a `u16`, so it cannot name any later event.
         u16::try_from(found).unwrap_or(u16::MAX)
     }
 }

@@ -144,7 +144,7 @@ impl Reducible for SearchState {
                 next.stage = Stage::Running(None);
                 next.searched = Some((link, settings));
                 (next.cases, next.most_states) = (vec![], 0);
-                // Whoever reads them compares with what was asked first.
+                // Merge successive changes to one setting, so that each is shown relative to the original query.
                 for change in changes {
                     let mut again = next.changes.iter().enumerate();
                     let again = again.find_map(|(at, known)| Some((at, change.after(known)?)));

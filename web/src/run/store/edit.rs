@@ -57,7 +57,7 @@ impl State {
         } else {
             self.remember();
             let cursor = link.cursor.unwrap_or(0);
-            // What is picked out means something else in another run.
+            // The selection would refer to something else in another run.
             self.selection = Selection::None;
             self.past_of = None;
             self.show(&link.scenario, cursor);
@@ -95,7 +95,7 @@ impl State {
         let by_hand = matches!(trigger, Trigger::Step(_));
         draft.interventions.push(Intervention { trigger, fault });
         let scenario = match draft.build() {
-            // Anchored to an event it means the same after other edits.
+            // Anchor the fault to an event, so that it keeps its meaning after other edits.
             Ok(scenario) => anchored_at(&scenario, place),
             Err(invalid) => return self.refuse(&format!("Cannot apply this change: {invalid}.")),
         };
@@ -129,7 +129,7 @@ impl State {
     fn note_by_hand(&mut self, done: Intervention) {
         let by_hand = Rc::make_mut(&mut self.by_hand);
         by_hand.retain(|other| *other != done);
-        // No run has more, and a branch that was left long ago need not be known.
+        // No run has more interventions than this, so forget the oldest entry.
         if by_hand.len() == MAX_INTERVENTIONS {
             by_hand.remove(0);
         }
@@ -155,7 +155,7 @@ impl State {
     }
 
     fn shrunk(&mut self, of: &Scenario, to: &Scenario, words: Rc<str>) {
-        // Asked twice, the second answer finds the run shrunk already.
+        // If the user asked twice, the second reply arrives when the run is already minimised.
         if [of, to].contains(&self.run.scenario()) {
             self.edit(to, &[]);
             self.notice = Some(Notice::that_stays(words));
@@ -260,7 +260,7 @@ impl State {
     }
 
     fn show_run(&mut self, run: Run, cursor: u32) {
-        // A message has another number in another run.
+        // Message ids differ between runs, and the selected process may no longer exist.
         if matches!(self.selection, Selection::Message(_))
             || run.trace.setup.processes.len() < self.run.trace.setup.processes.len()
         {

@@ -22,7 +22,7 @@ impl State {
     fn apply(&mut self, action: Action) {
         match action {
             Action::Go(screen) => {
-                // What was said of a run is not said of a search.
+                // A notice applies only to the screen on which it appeared.
                 if screen != self.screen {
                     self.notice = None;
                 }
@@ -46,7 +46,7 @@ impl State {
             | Action::Redo
             | Action::Switch(_)
             | Action::Resume(_) => self.make_run(action),
-            // At the beginning already there is nothing to come back from.
+            // Restarting from the first step adds nothing to the undo history.
             Action::Restart if self.cursor == 0 => self.go(0),
             Action::Restart => {
                 self.remember();

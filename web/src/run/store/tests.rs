@@ -99,7 +99,7 @@ fn what_changes_nothing_renders_nothing() {
 fn an_act_stands_just_after_itself_and_can_be_taken_back() {
     let state = after(open("2pc-commit"), [Action::Seek(10), Action::Intervene(Fault::Crash(P1))]);
     assert_eq!(state.run.scenario().interventions.len(), 1);
-    // Just after its own last event of the same tick.
+    // The crash comes just after the process's last event in the same tick.
     assert_eq!(state.run.step_of(0), Some(8));
     assert_eq!(state.cursor, 9);
     assert!(!state.run.trace.snapshot(state.cursor).processes[1].up);
@@ -370,7 +370,7 @@ fn a_message_is_followed_from_one_end_to_the_other() {
         assert_eq!((sent.cursor, sent.selection), (ended + 1, selected), "{message:?}");
         let back = after(sent, [Action::Follow]);
         assert_eq!(back.cursor, message.sent_in + 1);
-        // It may be seen from anywhere.
+        // A selected message can be followed from any step.
         let before = after(state.clone(), [Action::Select(selected), Action::Follow]);
         assert_eq!(before.cursor, message.sent_in + 1);
     }

@@ -64,7 +64,7 @@ impl State {
         if !self.playing {
             return;
         }
-        // A note is there to be read: whoever has read it plays on.
+        // Pause at the next note, so that the user can read it.
         let note = self.run.next_note(self.cursor).unwrap_or(u32::MAX);
         self.stand(self.cursor.saturating_add(steps).min(note));
         self.playing = self.cursor != note;

@@ -98,7 +98,7 @@ pub struct EmbeddedProps {
 pub fn Embedded(props: &EmbeddedProps) -> Html {
     let EmbeddedProps { title, address: fragment, .. } = props;
     let height = use_state_eq(|| USUAL_HEIGHT);
-    // What was to be copied, and whether it is on the clipboard.
+    // The text that the user last tried to copy, and whether copying succeeded.
     let copied = use_state_eq(|| None::<(String, bool)>);
     let told = {
         let height = height.setter();
@@ -141,7 +141,7 @@ pub fn Embedded(props: &EmbeddedProps) -> Html {
                 <button type="button" onclick={save}>{ "Save as HTML" }</button>
             </div>
             <h3>{ "Preview" }</h3>
-            // Another address is another page: a frame that only gets another fragment would add to the way back.
+            // The key recreates the frame for each URL. Changing only its fragment would add a history entry.
             <iframe key={address.clone()} src={address} title="Preview" height={height.to_string()} />
         </>
     }
@@ -195,7 +195,7 @@ fn choices(chosen: &UseReducerHandle<Chosen>, end: u32) -> Html {
     let step = |choice: fn(u32, u32) -> Choice| {
         let dispatcher = chosen.dispatcher();
         Callback::from(move |typed: Result<u32, String>| {
-            // What is no number of a step is put back by the field.
+            // The field itself reverts input that is not a valid step number.
             if let Ok(step) = typed {
                 dispatcher.dispatch(choice(step, end));
             }

@@ -48,7 +48,7 @@ pub struct SelectFieldProps {
 pub fn SelectField(props: &SelectFieldProps) -> Html {
     let select = use_node_ref();
     {
-        // What the reader picked and the store refused must not stay on the screen.
+        // Reset the element after each render, so that a choice that the store rejected does not stay selected.
         let select = select.clone();
         let chosen = props.chosen;
         use_effect(move || {
@@ -87,7 +87,7 @@ pub fn number_field(
         let number = typed.trim().parse().ok().filter(|it| (least..=greatest).contains(it));
         input.set_value(&number.unwrap_or(value).to_string());
         onchange.emit(number.ok_or_else(|| {
-            // A browser gives nothing for what is no number at all.
+            // The browser reports an empty value for input that is not a number.
             let not = if typed.is_empty() { String::new() } else { format!(", not {typed}") };
             format!("enter a whole number from {least} to {greatest}{not}")
         }));

@@ -65,6 +65,6 @@ fn open(input: &HtmlInputElement, dispatch: &Dispatch, worker: &WorkerHandle) {
     };
     dialog::close_popover(POPOVER);
     import::open_file(file, dispatch, worker);
-    // The same file can be picked again.
+    // Clear the input, so that the same file can be selected again.
     input.set_value("");
 }

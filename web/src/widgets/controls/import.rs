@@ -146,7 +146,7 @@ pub fn DropTarget(props: &DropTargetProps) -> Html {
         use_callback((), move |event: Event, ()| {
             let is_ours = !is_for_a_text(&event);
             if is_ours {
-                // Else the browser leaves the page for the file.
+                // Otherwise the browser would navigate to the dropped file.
                 event.prevent_default();
             }
             is_over.set(is_ours);
@@ -156,7 +156,7 @@ pub fn DropTarget(props: &DropTargetProps) -> Html {
     let left = {
         let is_over = is_over.setter();
         use_callback((), move |event: Event, ()| {
-            // Between two elements of the page something else is entered.
+            // `dragleave` also fires between elements of the page, but then it has a related target.
             let entered = event.dyn_ref::<DragEvent>().and_then(|event| event.related_target());
             is_over.set(entered.is_some());
         })

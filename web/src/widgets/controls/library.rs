@@ -56,11 +56,11 @@ pub fn Library(props: &LibraryProps) -> Html {
     let onkeydown = Callback::from(|event: KeyboardEvent| {
         let typing = event.target().is_some_and(|it| it.has_type::<HtmlInputElement>());
         if event.key() == "Enter" && typing {
-            // Else the button that has the focus then is pressed, too, and opens it again.
+            // Otherwise Enter would also press the button that gets the focus next, and reopen the library.
             event.prevent_default();
             first_found();
         } else if event.key() == "Escape" {
-            // Else the browser only empties the field.
+            // Otherwise the browser would only clear the search field.
             event.prevent_default();
             dialog::close_popover(POPOVER);
         } else if walk(&event.key()) {
@@ -134,7 +134,7 @@ pub fn Library(props: &LibraryProps) -> Html {
 #[component]
 fn YourRuns(props: &LibraryProps) -> Html {
     let runs = use_state_eq(use_recent_runs::stored);
-    // What was there before the last one was removed.
+    // The list before the last removal, so that it can be restored.
     let before = use_state_eq(|| None::<RecentRuns>);
     if runs.0.is_empty() && before.is_none() {
         return html! {};

@@ -89,7 +89,7 @@ pub fn invitation(dispatch: &Dispatch) -> Html {
     let act = |action: Action| {
         let dispatch = dispatch.clone();
         Callback::from(move |_: MouseEvent| {
-            // The invitation goes, and the focus with it.
+            // The invitation is about to be removed, so move the focus out of it.
             focus::give_first(".play-button");
             dispatch.dispatch(action.clone());
         })

@@ -30,7 +30,7 @@ pub struct PickerProps {
 #[component]
 pub fn Picker(props: &PickerProps) -> Html {
     let PickerProps { run, view, dispatch } = props;
-    // What was looked for last time is forgotten: the list is another one each time.
+    // The list is recreated each time the popover opens, which clears the previous search.
     let opened = use_popover_open(POPOVER);
     let (protocol, title) = (run.protocol(), run.title());
     html! {

@@ -26,7 +26,7 @@ pub fn QrDialog(props: &DialogProps) -> Html {
     let dispatch = Dispatch::from(state.dispatcher());
     use_effect_with((), |()| dialog::open(ID));
     let onclose = Callback::from(move |_: Event| dispatch.dispatch(Action::ShowDialog(None)));
-    // Without panel and check value it is as short as it can be.
+    // Omit the panel and the check value to keep the link as short as possible.
     let link = Link { cursor: Some(state.cursor), ..Link::new(state.run.scenario().clone()) };
     let address = use_address::of_link(&link.address());
     let length = address.chars().count();
@@ -40,7 +40,7 @@ pub fn QrDialog(props: &DialogProps) -> Html {
             if let Some((side, path)) = drawn {
                 <svg viewBox={format!("0 0 {side} {side}")} width="100%" role="img"
                     aria-label="QR code of the link" shape-rendering="crispEdges">
-                    // Readers want it dark on white, in the dark theme as well.
+                    // Scanners need dark on white, even in the dark theme.
                     <rect width="100%" height="100%" fill="#fff" />
                     <path d={path} fill="#000" />
                 </svg>
@@ -79,7 +79,7 @@ mod tests {
         let (side, path) = code("https://example.org/#/play/2pc-commit").expect("it is short");
         let is_dark = |x: i32, y: i32| path.contains(&format!("M{x} {y}h"));
         let (first, last) = (MARGIN, side - MARGIN - 1);
-        // Dark, white, dark, from the corner to the middle of three corners.
+        // Each of the three finder patterns is dark, light, then dark from its edge to its centre.
         for (x, y, inwards) in [(first, first, 1), (last, first, -1), (first, last, 1)] {
             let down = if y == first { 3 } else { -3 };
             let row: Vec<_> = (0..4).map(|by| is_dark(x + by * inwards, y + down)).collect();

@@ -98,7 +98,7 @@ fn Marks(props: &MarksProps) -> Html {
             marks.push(marker);
         }
     }
-    // Who recovers may learn the outcome at once: both are seen.
+    // A process may learn the outcome as soon as it recovers. Offset the recovery marker so that both are visible.
     let is_beside = |marker: &Marker| {
         matches!(marker.kind, MarkerKind::Recovered(_))
             && marks.iter().any(|other| other.kind != marker.kind && place(other) == place(marker))
@@ -129,8 +129,8 @@ fn mark(marker: Marker, thousandths: u32, is_beside: bool, dispatch: &Dispatch) 
     let dispatch = dispatch.clone();
     let onclick =
         Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Seek(marker.step + 1)));
-    // A note often stands at what it is about: below the slider it hides no other mark.
-    // There it leaves the slider and the buttons their room.
+    // A note often shares its step with another marker, so it is drawn below the slider. Its click area is smaller
+    // there, so that it does not cover the slider or the buttons.
     let (y, top, height) =
         if marker.kind == MarkerKind::Noted { ("33", "2", "9") } else { ("0", "-4", "20") };
     html! {

@@ -51,7 +51,7 @@ pub fn StepPreview(props: &StepPreviewProps) -> Html {
         None => "Before the first step".to_owned(),
         Some(step) => format!("Step {cursor}: {}", narrate::step(&props.run.trace, step)),
     };
-    // Held at the end that is nearer, so that it stays on the screen.
+    // Position the preview from the nearer end, so that it stays on the screen.
     let at = if percent < 50 {
         format!("left: {percent}%")
     } else {

@@ -43,8 +43,8 @@ pub struct EventListProps {
 pub fn EventList(props: &EventListProps) -> Html {
     let list = use_node_ref();
     let height = use_element_size(&list, || AT_FIRST).height;
-    // Where the list is scrolled to is remembered, not asked for: to ask the browser after every step
-    // makes it lay out the page twice.
+    // Track the scroll position here, because reading it from the DOM after every step would make the browser lay out
+    // the page twice.
     let top = use_mut_ref(|| 0);
     let scrolled = use_state_eq(|| 0);
     let moment = (props.run.clone(), props.cursor, height);
@@ -87,7 +87,7 @@ pub fn EventList(props: &EventListProps) -> Html {
     let (first, rows) = (*top.borrow() / ROW, height / ROW + 1);
     let from = (first - BEYOND).clamp(0, steps);
     let to = (first + rows + BEYOND).clamp(from, steps);
-    // A row that is out of view does not exist.
+    // Rows that are out of view are not rendered.
     let exists = |step: &u32| (from..to).contains(&bounded(*step));
     let current = props.cursor.checked_sub(1).filter(exists);
     html! {
@@ -102,7 +102,7 @@ pub fn EventList(props: &EventListProps) -> Html {
         >
             { spacer(from * ROW) }
             <div class="event-rows">
-                // A row that goes out of view is used for one that comes in: its key is its place.
+                // Rows are keyed by position, so that one that scrolls out of view is reused for one that scrolls in.
                 for step in from..to {
                     <EventRow
                         key={step - from}

@@ -158,7 +158,7 @@ fn volatile(run: &Run, view: &ProcessView, lost: &VecDeque<Planned>) -> Html {
     let setup = &run.trace.setup;
     let info = run.scenario().info();
     let plan = if view.up { &view.plan } else { lost };
-    // What waits for a record to be written is not to be seen before; until then the facts are old.
+    // Hide the facts while a log write is pending, because they may be out of date until it completes.
     let writes = plan.iter().any(|it| matches!(it, Planned::Write { .. }));
     let plan = labels::plan(setup, plan.iter());
     let works: Vec<String> = view.work.iter().map(|it| labels::work_in(setup, *it)).collect();

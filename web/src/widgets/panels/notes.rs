@@ -75,7 +75,7 @@ fn title(choices: &Choices) -> Html {
     let run = choices.run.clone();
     let typed = choices.wrong_at(ID).and_then(|wrong| wrong.typed.clone());
     let value = typed.unwrap_or_else(|| run.scenario().notes.title.clone().into());
-    // What it is called without a title of its own.
+    // The default title, which applies if the run has no title of its own.
     let usual = if value.is_empty() { run.title() } else { String::new() };
     let onchange = choices.onchange.reform(move |event: Event| {
         let input = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
@@ -107,7 +107,7 @@ fn note(choices: &Choices, at: &AtCursor) -> Html {
         change(&run, control.clone().into(), notes, &text)
     });
     html! {
-        // One a step: what is typed at one does not go along to the next.
+        // Keyed by step, so that text typed at one step does not carry over to the next.
         <section key={cursor}>
             <label for={ID}><h2>{ format!("Note at step {cursor}") }</h2></label>
             <p class="about">{ at.sentence() }</p>
@@ -137,7 +137,7 @@ fn row(
         Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Seek(at)))
     });
     let remove = choices.onchange.reform(move |_: MouseEvent| {
-        // The button goes with the note: the focus stays near.
+        // The button is removed with its note, so move the focus to the list.
         focus::give_first("#notes");
         let mut notes = run.scenario().notes.clone();
         notes.list.remove(place);

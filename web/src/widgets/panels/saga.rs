@@ -128,7 +128,7 @@ fn service(at: &AtCursor, id: ProcessId) -> Html {
     let Some(view) = at.snapshot.processes.get(id.index()) else {
         return html! {};
     };
-    // The words are those of commands, which the other columns show; an item's stays.
+    // Omit the facts about saga commands, which the other columns show, and keep the business data.
     let business = view.status.facts.iter().filter(|it| !it.name.starts_with("saga "));
     let value = |value: &FactValue| labels::fact(setup, value);
     html! {

@@ -129,7 +129,7 @@ pub fn options(props: &Choices) -> Html {
     let info = props.run.scenario().info();
     html! {
         <>
-            // A list of its own: what stands beside it keeps its place, and so the focus.
+            // A nested fragment keeps the following elements, and their focus, in place when the options change.
             <>{ for info.options.iter().enumerate().map(|(place, it)| option(props, place, it)) }</>
             { script(props) }
             <dl class="facts spec">
@@ -185,7 +185,7 @@ fn script(props: &Choices) -> Html {
         },
         typed: Some(text.into()),
     });
-    // What is wrong stays, so that it can be mended.
+    // Keep invalid input in the field, so that the user can fix it.
     let typed = props.wrong_at("script").and_then(|wrong| wrong.typed.clone());
     let text = typed.or_else(|| scenario.script_text().map(Into::into)).unwrap_or_default();
     let control = text_field("script", text, &onchange);

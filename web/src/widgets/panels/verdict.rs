@@ -62,7 +62,7 @@ fn rulings(at: &AtCursor, dispatch: &Dispatch) -> Html {
                 }
             </p>
             <ul class="rulings">
-                // What went wrong comes first.
+                // Violated properties come first.
                 { for violated.into_iter().map(|it| ruling(it, dispatch)) }
                 if verdict.blocked.is_empty() {
                     { for others.into_iter().map(|it| ruling(it, dispatch)) }
@@ -159,7 +159,7 @@ fn decisions(at: &AtCursor) -> Html {
     let AtCursor { run, snapshot, .. } = at;
     let setup = &run.trace.setup;
     let info = run.scenario().info();
-    // Who has no part in the outcome is not called undecided.
+    // Omit processes that never take part in the decision, rather than listing them as undecided.
     let decides = |(id, decision): &(ProcessId, &Option<Decision>)| {
         decision.is_some() || has_part(&run.trace, snapshot, *id)
     };

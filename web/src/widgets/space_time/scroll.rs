@@ -46,14 +46,14 @@ pub(super) fn use_window(
     }
     {
         let (scroller, left, scrolled) = (scroller.clone(), left.clone(), scrolled.setter());
-        // Scrolling does not bubble, so the listener stands on the element itself.
+        // Scroll events do not bubble, so the listener is attached to the element itself.
         use_effect_with((picture.clone(), room), move |(picture, room)| {
             let (picture, width) = (picture.clone(), room.width);
             let listening = scroller.cast::<Element>().map(|scroller| {
                 let watched = scroller.clone();
                 EventListener::new(&scroller, "scroll", move |_| {
                     let now = watched.scroll_left();
-                    // What was scrolled to from here is drawn already.
+                    // If this hook set the scroll position itself, those chunks are already rendered.
                     if left.replace(now) != now {
                         scrolled.set(picture.chunks(&(now..now + width)));
                     }

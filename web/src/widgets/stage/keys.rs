@@ -41,7 +41,7 @@ pub(super) fn use_keys(
     let held = use_mut_ref(|| None::<Selection>);
     let tab_stop = present(*last, at, pairs);
     {
-        // Read before the DOM changes: an element that goes away takes the focus with it.
+        // Read this before the DOM changes, because removing an element also removes its focus.
         let lost = held.borrow().filter(|held| *held != present(*held, at, pairs));
         let (root, held) = (root.clone(), held.clone());
         use_effect(move || {

@@ -85,7 +85,7 @@ fn severed(model: &LinkModel) -> Html {
     // Two short strokes across the line, on either side of the gap.
     let (dx, dy) = (f64::from(to.x - from.x), f64::from(to.y - from.y));
     let whole = f64::hypot(dx, dy).max(1.0);
-    // In whole thousandths, which need no code to write fractions.
+    // Integer thousandths avoid linking in the code that formats floats.
     let (u, v) = (round(dx / whole * 1_000.0), round(dy / whole * 1_000.0));
     let turned = format!("scale(.001) matrix({u} {v} {} {u} 0 0)", -v);
     html! {

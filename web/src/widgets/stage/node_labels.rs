@@ -68,7 +68,7 @@ impl NodeModel {
         if self.pending > 0 {
             notes.push(("plain", None, format!("{} pending", self.pending)));
         }
-        // Two stand beside each other where they are short.
+        // Show two notes side by side if they are short enough.
         let letters: usize = notes
             .iter()
             .take(2)

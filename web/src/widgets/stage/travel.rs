@@ -129,7 +129,7 @@ impl Dancer {
     fn follow(&mut self, beat: Beat) {
         let before = core::mem::replace(&mut self.follows, beat);
         if !beat.playing {
-            // To stop in the middle of a step is no reason to jump back to its beginning.
+            // Pausing in the middle of a step freezes the animation instead of rewinding it.
             if before.playing && before.now_ms == beat.now_ms {
                 if let Some(animation) = &self.animation {
                     let _ = animation.pause();

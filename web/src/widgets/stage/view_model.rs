@@ -251,7 +251,7 @@ impl StageInput<'_> {
     pub(super) fn link(&self, pair: Pair) -> LinkModel {
         let target = Selection::Link(pair.0, pair.1);
         let way = Way::between(self.layout.card(pair.0), self.layout.card(pair.1));
-        // Where there are many, curves would only add to the tangle.
+        // With many processes, curving links around the cards would only add clutter.
         let few = self.layout.density == Density::Full;
         let mut others =
             self.run.trace.setup.ids().filter(|id| few && *id != pair.0 && *id != pair.1);

@@ -25,7 +25,7 @@ impl Histograms {
         let known = || distributions.iter().copied().flatten();
         let least = known().map(|it| it.least.0).min()?;
         let greatest = known().map(|it| it.greatest.0).max()?;
-        // A bar never ends between values that are counted as one.
+        // A bar is at least as wide as a bucket of the distribution, so that it never splits one.
         let mut widths = (0..).flat_map(|power| [1, 2, 5].map(|it| it * 10_u32.pow(power)));
         let count = |width: u32| greatest / width - least / width + 1;
         let fits = |width: &u32| *width >= precision(greatest) && count(*width) <= MOST_BARS;

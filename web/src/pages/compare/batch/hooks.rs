@@ -36,7 +36,7 @@ impl BatchHandle {
         let dispatcher = self.counts.dispatcher();
         let protocols: Vec<_> =
             like.iter().map(|it| Counted::new(&settings, it.scenario.clone())).collect();
-        // Part by part, so that all protocols come equally far.
+        // Interleave the protocols in chunks of seeds, so that they all advance at the same rate.
         let parts = (0..settings.runs).step_by(PART as usize).flat_map(|from| {
             let seeds = (from, settings.runs.min(from + PART));
             let rates = settings.rates;

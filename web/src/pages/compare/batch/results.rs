@@ -60,7 +60,7 @@ fn shares(protocols: &[Counted]) -> Vec<Html> {
             </tr>
         }
     };
-    // A saga that has completed has come to the same as a transaction that has committed.
+    // If the protocols name their outcomes differently, use those of atomic commit: completed counts as committed.
     let terms: Vec<_> = protocols.iter().map(|it| it.like.info().ended()).collect();
     let alike = terms.iter().all(|it| it.abort == terms[0].abort);
     let ended = if alike { terms[0] } else { ProtocolFamily::AtomicCommit.info().ended };

@@ -86,7 +86,7 @@ fn is_like_the_lines(run: &Run) -> bool {
 #[hook]
 fn use_simulated(question: Question, curves: &Rc<Vec<Curve>>, numbers: &[u8]) -> Points {
     let all = use_state(|| (numbers.to_vec(), Points::new()));
-    // Those of other numbers are of no use any more.
+    // Discard points that were computed for other participant counts.
     let points = if all.0 == numbers { all.1.clone() } else { Points::new() };
     let curves = curves.clone();
     use_effect_with((numbers.to_vec(), points.clone()), move |(numbers, points)| {
@@ -171,7 +171,7 @@ fn chart(
 fn of_run(axes: Axes, number: u32, here: Option<(u32, u32)>, across: &str) -> Html {
     let x = axes.at((number, 0)).x;
     let letter = across.rsplit(' ').next().unwrap_or_default();
-    // At the right the names of the lines begin.
+    // In the right half, put the label left of the line, so that it does not overlap the names of the curves.
     let is_left = x < PLOT.x + PLOT.size.width / 2;
     let (beside, anchor) = if is_left { (x + 8, "start") } else { (x - 8, "end") };
     html! {

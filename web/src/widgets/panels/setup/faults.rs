@@ -108,7 +108,7 @@ fn fault(run: &Run, place: usize, dispatch: &Dispatch) -> Html {
         let dispatch = dispatch.clone();
         Callback::from(move |_| dispatch.dispatch(action.clone()))
     };
-    // The button goes with the fault: the focus stays near.
+    // The button is removed with its fault, so move the focus to the list.
     let remove = act(Action::Remove(place)).reform(|it| {
         focus::give_first("#faults");
         it
