@@ -46,7 +46,7 @@ impl Answer {
         Self { text, note: None, status: Status::Fine }
     }
 
-    /// The answer of a search that ended with nothing to report but the reason.
+    /// Creates the result of an inconclusive search, which reports only the reason.
     pub(crate) fn inconclusive(reason: impl Display) -> Self {
         let note = Some(reason.to_string());
         Self { text: String::new(), note, status: Status::Inconclusive }

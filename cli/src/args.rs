@@ -1,4 +1,4 @@
-//! What may be said on the command line; its help is the manual.
+//! The command-line arguments. Their help text is the manual.
 
 mod conflicts;
 pub(crate) mod lab;
@@ -25,16 +25,16 @@ use participants::Participants;
 const EXIT_STATUS: &str = "\
 Exit status: 0 on success, 1 if a property is violated, 2 for invalid input (explained on standard error).";
 
-/// The same for commands that search.
+/// The exit statuses of commands that search.
 const SEARCH_STATUS: &str = "\
 Exit status: 0 on success, 1 if a property is violated, 2 for invalid input (explained on standard error), 3 if a \
 search is inconclusive.";
 
-/// The same for commands that search but do not fail on a violation.
+/// The exit statuses of commands that search but do not fail on a violation.
 const SURVEY_STATUS: &str = "\
 Exit status: 0 on success, 2 for invalid input (explained on standard error), 3 if a search is inconclusive.";
 
-/// The same for commands that do not judge.
+/// The exit statuses of commands that do not check properties.
 const FINE_OR_BAD: &str =
     "Exit status: 0 on success, 2 for invalid input (explained on standard error).";
 
@@ -51,7 +51,7 @@ const PROTOCOL: &str = "
 
 --participants removes the last participants of a run, or adds participants that vote YES.";
 
-/// What `--assert` takes.
+/// The help text for the expressions of `--assert`.
 const ASSERT: &str = "\
 EXPR is a condition on the run. Examples: blocked(p1, p2) and not up(C), messages <= 4N, violated(AC1), \
 decided(commit) by p2, state(p1) = READY, in_doubt, locks, knows, at end, not ever down(C), forced_writes(C) = 1. \
@@ -375,7 +375,7 @@ fn convention() -> impl TypedValueParser<Value = Convention> {
         .try_map(|id| Convention::named(&id).ok_or("unknown counting convention"))
 }
 
-/// How many runs a batch may have of each scenario.
+/// The maximum number of runs per scenario in a batch.
 const MOST_SEEDS: u32 = 1_000_000;
 
 fn seeds(text: &str) -> Result<Range<u32>, String> {

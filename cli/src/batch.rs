@@ -83,7 +83,7 @@ struct Cost {
     greatest: u32,
 }
 
-/// Plays the runs and counts them.
+/// Simulates the runs and counts their outcomes.
 pub(crate) fn batch(args: &args::Batch, base: &BaseUrl) -> Result<Answer, Problem> {
     let count = args.runs.len();
     if count > MOST_RUNS {
@@ -298,7 +298,8 @@ impl Report {
         let row = |name: String, group: &dyn Fn(&Tally) -> Option<Group>| {
             (name, self.runs.iter().map(|it| it.percent(group(&it.tally))).collect())
         };
-        // A saga that has completed has come to the same as a transaction that has committed.
+        // If the protocols name their outcomes differently, use the terms of atomic commit: a completed saga counts as
+        // committed.
         let first = self.runs[0].ended;
         let alike = self.runs.iter().all(|it| it.ended.abort == first.abort);
         let ended = if alike { first } else { ProtocolFamily::AtomicCommit.info().ended };

@@ -3,8 +3,7 @@
 use coordinator_core::{
     compare::{MOST_RUNS, Under, as_variant},
     protocols::ProtocolId,
-    report::NOT_RECORDED,
-    report::{Comparison, Played},
+    report::{Comparison, NOT_RECORDED, Played},
     scenario::{Invalid, Scenario},
     simulate::{is_recorded, simulate},
 };
@@ -34,10 +33,7 @@ pub(crate) fn compare(args: &args::Compare, base: &BaseUrl) -> Result<Answer, Pr
     }
     let operands: Vec<Operand<'_>> =
         args.runs.iter().map(|it| operand(it)).collect::<Result<_, Problem>>()?;
-    let faults_of = match &args.faults_of {
-        Some(text) => Some(read(text)?),
-        None => None,
-    };
+    let faults_of = args.faults_of.as_deref().map(read).transpose()?;
     let first = operands.iter().find_map(|operand| match operand {
         Operand::Run(scenario) => Some(scenario),
         Operand::Variant(_) => None,

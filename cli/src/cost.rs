@@ -20,7 +20,7 @@ use crate::{
     base_url::BaseUrl,
 };
 
-/// Measures the run that a convention describes, and puts the formulas beside it.
+/// Measures the run that a convention describes, and prints the published formulas next to the measurements.
 pub(crate) fn cost(args: &Cost, base: &BaseUrl) -> Result<Answer, Problem> {
     let (protocol, variant) =
         ProtocolId::variant(&args.protocol).ok_or_else(|| unknown(&args.protocol))?;

@@ -1,6 +1,6 @@
 //! `coordinator export`: converts a run for use in other tools.
 
-use std::{fs, path::Path};
+use std::path::Path;
 
 use coordinator_core::{
     export::{Format, tla},
@@ -13,6 +13,7 @@ use crate::{
     args::{self, FileFormat},
     base_url::BaseUrl,
     input,
+    output::write,
 };
 
 /// Writes a run to a file or to standard output.
@@ -22,7 +23,7 @@ pub(crate) fn export(args: &args::Export, base: &BaseUrl) -> Result<Answer, Prob
     let scenario = played.trace.scenario.clone();
     let effective = played.effective();
     let (text, note) = match args.format {
-        // What is wrong with a run is mended in its file, so that one is written in any case.
+        // Write JSON even if the run has an error, so that the user can fix it in the file.
         FileFormat::Run(Format::Json) => {
             (scenario.to_json(), effective.err().map(|why| why.to_string()))
         }
@@ -52,9 +53,4 @@ fn module(scenario: &Scenario, path: &Path) -> Result<Answer, Problem> {
     write(path, &tla.module)?;
     write(&path.with_extension("cfg"), &tla.config)?;
     Ok(Answer::fine(String::new()))
-}
-
-fn write(path: &Path, text: &str) -> Result<(), Problem> {
-    fs::write(path, text)
-        .map_err(|why| Problem::new(format_args!("cannot write `{}`: {why}", path.display())))
 }

@@ -88,11 +88,11 @@ pub(crate) fn with_lines(scenario: &Scenario, lines: &[String]) -> Result<Scenar
         text.push('\n');
     }
     let changed = Scenario::from_text(&text).map_err(|why| match why {
-        // Its number is that of a line which no user has written.
+        // Omit the line number, which refers to generated text that the user has not seen.
         TextError::Line { why, .. } => Problem::new(why),
         why => Problem::new(why),
     })?;
-    // The text cannot hold the connection to a running program.
+    // The text form loses the connection to a running program, so restore it.
     match scenario.program.as_ref().filter(|it| it.is_external()) {
         Some(program) => Draft { program: Some(program.clone()), ..changed.draft() }
             .build()
@@ -155,7 +155,7 @@ fn text_of(name: &impl Display, file: impl Read) -> Result<String, Problem> {
     })?;
     // A file without any line feed may end its lines with carriage returns alone.
     let text = if text.contains('\n') { text } else { text.replace('\r', "\n") };
-    // Some editors put a mark before the text.
+    // Some editors start a UTF-8 file with a byte order mark.
     Ok(text.strip_prefix('\u{feff}').map(str::to_owned).unwrap_or(text))
 }
 

@@ -4,8 +4,7 @@ pub(crate) mod story;
 
 use std::{
     fmt::{Display, Write},
-    fs::{self, File},
-    io::Write as _,
+    path::Path,
 };
 
 use coordinator_core::{
@@ -26,7 +25,7 @@ use crate::{
     base_url::BaseUrl,
     check,
     input::{self, Origin},
-    run,
+    output, run,
 };
 use story::Story;
 
@@ -128,7 +127,7 @@ fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
 fn writes(args: &args::Writes, base: &BaseUrl) -> Result<Answer, Problem> {
     let program = read(&args.program)?;
     let mut query = args.schedules.query(&scenario(&program)?, Origin::Lab)?;
-    // Failed work alone never makes a process read its log.
+    // Work failures alone never make a process read its log, so add a crash and a recovery.
     let other_faults = Budget { work_failures: 0, ..query.budget };
     if !other_faults.can_fail() {
         query.budget = Budget { crashes: 1, recoveries: 1, ..query.budget };
@@ -168,11 +167,8 @@ impl Checked {
         if !self.warnings.is_empty() {
             text.push('\n');
         }
-        // Whoever has the file needs no link, which is as long as the program; JSON has it.
-        let lines = self.search.text();
-        let lines =
-            lines.split_inclusive('\n').filter(|line| !line.trim_start().starts_with("Run: "));
-        text.extend(lines);
+        // A link is as long as the program, and the user already has the file. Only the JSON output includes links.
+        text.push_str(&self.search.text_without_links());
         text.push_str(&self.story.text());
         match &self.unreached {
             None if self.coverage => {
@@ -213,8 +209,7 @@ fn fmt(args: &args::Fmt) -> Result<Answer, Problem> {
         return Ok(Answer::fine(formatted));
     }
     if differs {
-        fs::write(&args.file, formatted)
-            .map_err(|why| Problem::new(format_args!("cannot write `{}`: {why}", args.file)))?;
+        output::write(Path::new(&args.file), &formatted)?;
     }
     Ok(Answer::fine(String::new()))
 }
@@ -228,12 +223,5 @@ fn new(args: &args::New) -> Result<Answer, Problem> {
         let known: Vec<&str> = TEMPLATES.iter().map(|template| template.id).collect();
         Problem::new(format_args!("unknown template `{id}`; expected one of {}", known.join(", ")))
     })?;
-    let Some(path) = &args.output else {
-        return Ok(Answer::fine(template.source.into()));
-    };
-    let written =
-        File::create_new(path).and_then(|mut file| file.write_all(template.source.as_bytes()));
-    let failed = |why| Problem::new(format_args!("cannot write `{}`: {why}", path.display()));
-    written.map_err(failed)?;
-    Ok(Answer::fine(String::new()))
+    output::create_or_print(args.output.as_deref(), template.source)
 }

@@ -16,6 +16,7 @@ mod export;
 mod input;
 mod lab;
 mod list;
+mod output;
 mod program;
 mod progress;
 mod run;
@@ -66,7 +67,7 @@ fn execute(args: &Args) -> Result<Answer, Problem> {
 /// Prints the requested help or a usage error.
 fn explain(usage: &clap::Error) -> ExitCode {
     if !usage.use_stderr() {
-        // Nobody is left to be helped if standard output is closed.
+        // Printing fails if standard output is closed, in which case nobody is reading the help.
         let _ = usage.print();
         return ExitCode::SUCCESS;
     }
@@ -77,7 +78,7 @@ fn explain(usage: &clap::Error) -> ExitCode {
             format!("missing command; expected one of {}; see `--help`", names.join(", "));
         return answer::refuse(&Problem::new(missing).to_string());
     }
-    // What is wrong is its first paragraph; tips and usage follow, which `--help` has as well.
+    // Keep only the first paragraph, which states the error. The tips and usage that follow are also in `--help`.
     let text = usage.render().to_string();
     let wrong = text.strip_prefix("error: ").unwrap_or(&text);
     let wrong = wrong.lines().take_while(|line| !line.is_empty()).map(str::trim);

@@ -5,7 +5,7 @@ mod new;
 mod pipe;
 mod task;
 
-use std::{ffi::OsString, fs::File, io::Write, path::Path};
+use std::ffi::OsString;
 
 use coordinator_core::{
     report::SearchResult,
@@ -22,7 +22,7 @@ use crate::{
     check,
     input::{self, Origin},
     lab::story::Story,
-    run,
+    output, run,
 };
 use pipe::{Instance, Pipe};
 
@@ -117,9 +117,8 @@ fn check(
     args: &args::Check,
     base: &BaseUrl,
 ) -> Result<Answer, Problem> {
-    if let Some(path) = args.output.as_ref().filter(|path| path.exists()) {
-        let path = path.display();
-        return Err(Problem::new(format_args!("`{path}` already exists: choose another --output")));
+    if let Some(path) = &args.output {
+        output::ensure_absent(path)?;
     }
     if args.settings.schedules.symmetry {
         return Err(Problem::new(
@@ -141,7 +140,7 @@ fn check(
     }
     if let (Some(path), Some(witness)) = (&args.output, witness) {
         // The verdict is still printed if the run cannot be saved.
-        if let Err(problem) = create(path, &witness.scenario.to_json()) {
+        if let Err(problem) = output::create(path, &witness.scenario.to_json()) {
             tell(&problem.to_string());
             answer.status = Status::BadInput;
         }
@@ -151,11 +150,8 @@ fn check(
 
 impl Checked {
     fn text(&self, found: Option<&Scenario>) -> String {
-        // The links are long, so only that of the run shown is printed. JSON has them all.
-        let lines = self.search.text();
-        let lines =
-            lines.split_inclusive('\n').filter(|line| !line.trim_start().starts_with("Run: "));
-        let mut text: String = lines.collect();
+        // Links are long, so print only the one for the run shown. The JSON output includes all of them.
+        let mut text = self.search.text_without_links();
         text += &self.story.text();
         if let Some(scenario) = found {
             text += &invitation(scenario, self.search.job.check.search.link.as_deref());
@@ -180,10 +176,4 @@ fn play(connection: &Connection<'_>, args: &args::Run, base: &BaseUrl) -> Result
     let scenario = recorded(input::with_lines(&scenario, &args.with)?);
     connection.confirm()?;
     run::judge(Link::new(scenario), &args.judging, base)
-}
-
-/// Writes a file that must not exist yet.
-pub(crate) fn create(path: &Path, text: &str) -> Result<(), Problem> {
-    let written = File::create_new(path).and_then(|mut file| file.write_all(text.as_bytes()));
-    written.map_err(|why| Problem::new(format_args!("cannot write `{}`: {why}", path.display())))
 }

@@ -21,14 +21,14 @@ use crate::{
     input,
 };
 
-/// Plays a run and judges it.
+/// Runs the `run` command.
 pub(crate) fn run(args: &args::Run, base: &BaseUrl) -> Result<Answer, Problem> {
     let (mut link, _) = input::run_or_protocol(&args.scenario)?;
     let mut scenario = args.participants.for_run(&link.scenario)?;
     if !args.with.is_empty() {
         scenario = input::with_lines(&scenario, &args.with)?;
     }
-    // The step and the check value of a link apply only to its own run.
+    // A link's step and check value are valid only for the unmodified run.
     if scenario != link.scenario || !args.with.is_empty() {
         let convention = link.view.convention;
         link = Link::new(scenario);
@@ -37,7 +37,7 @@ pub(crate) fn run(args: &args::Run, base: &BaseUrl) -> Result<Answer, Problem> {
     judge(link, &args.judging, base)
 }
 
-/// Plays the run of a link and judges it.
+/// Simulates the run in a link and reports its verdict.
 pub(crate) fn judge(
     mut link: Link,
     args: &args::Judging,
@@ -191,7 +191,7 @@ impl Words<'_> {
     }
 
     fn verdict(&self) -> Vec<String> {
-        // Who is never asked for a decision is not called undecided either.
+        // Omit processes that never take part in the decision, rather than listing them as undecided.
         let trace = &self.0.trace;
         let snapshot = trace.snapshot(self.0.cursor);
         let made = trace.setup.ids().zip(&self.0.verdict.decisions).zip(self.0.decisions());

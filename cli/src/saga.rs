@@ -18,7 +18,7 @@ use crate::{
     answer::{Answer, Problem},
     args::saga as args,
     base_url::BaseUrl,
-    program::create,
+    output,
 };
 
 /// The number of names that an error message suggests.
@@ -42,11 +42,7 @@ fn new(args: &args::New) -> Result<Answer, Problem> {
     let template = TEMPLATES.iter().find(|it| it.id.eq_ignore_ascii_case(id));
     let template =
         template.ok_or_else(|| unknown("template", id, TEMPLATES.iter().map(|it| it.id)))?;
-    let Some(path) = &args.output else {
-        return Ok(Answer::fine(template.source.into()));
-    };
-    create(path, template.source)?;
-    Ok(Answer::fine(String::new()))
+    output::create_or_print(args.output.as_deref(), template.source)
 }
 
 impl From<&args::Bounds> for Bounds {

@@ -1,4 +1,4 @@
-//! `coordinator shrink`: the fewest interventions that lead to the same outcome.
+//! `coordinator shrink`: finds the fewest interventions that lead to the same outcome.
 
 use coordinator_core::{
     explore::shrink as shrunk,

@@ -8,14 +8,14 @@
 use std::time::Instant;
 
 use coordinator_core::{
-    checker::{DescribedPath, DynSearch, Limits, Progress, SearchOutcome},
+    checker::{DescribedPath, DynSearch, Progress, SearchOutcome},
     tla_models::{Instance, Specification, check},
 };
 use serde::Serialize;
 
 use crate::{
     answer::{Answer, Problem, Status, json},
-    args::Spec,
+    args::{Spec, search::limits},
 };
 
 /// The number of states to expand between checks for a result.
@@ -24,9 +24,8 @@ const SLICE: u32 = 1 << 16;
 /// Checks `TCConsistent` in every state.
 pub(crate) fn spec(args: &Spec) -> Result<Answer, Problem> {
     let instance = instance(args)?;
-    let limits = Limits { bytes: u64::from(args.memory) << 20, ..Limits::default() };
     let start = Instant::now();
-    let mut search = check(&instance, limits).map_err(Problem::new)?;
+    let mut search = check(&instance, limits(args.memory)).map_err(Problem::new)?;
     while search.advance(SLICE).outcome == SearchOutcome::Unfinished {}
     let progress = search.progress();
     if let SearchOutcome::Stopped(_) = progress.outcome {

@@ -1,4 +1,4 @@
-//! What may be said to the commands that take protocols of one's own.
+//! The arguments of `coordinator lab`.
 
 use std::path::PathBuf;
 

@@ -195,7 +195,7 @@ impl Schedules {
     }
 }
 
-/// The limits of a search that may take this much memory, in MiB.
+/// Returns the search limits for a memory limit in MiB.
 pub(crate) fn limits(memory: u32) -> Limits {
     Limits { bytes: u64::from(memory) << 20, ..Limits::default() }
 }

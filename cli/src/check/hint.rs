@@ -13,7 +13,7 @@ pub(super) fn after_limit(query: &Query, method: Method, report: &CheckReport) -
         let limit = if is_count { "--states" } else { "--memory" };
         return Some(format!("remove --no-reduction to search fewer states, or raise {limit}"));
     }
-    // The command would repeat a result that the report already has.
+    // Suggest a smaller case only if the report does not already include one.
     report.smaller_cases.is_empty().then(|| smaller_case(query)).flatten()
 }
 
@@ -26,7 +26,7 @@ fn smaller_case(query: &Query) -> Option<String> {
         Grain::Step => " --grain step",
         Grain::Effect => "",
     };
-    // A link has none of the defaults of a protocol name or a Lab source.
+    // Spell these flags out, because a link does not get the defaults that a protocol name or a Lab source does.
     let votes = if query.budget.all_votes { " --votes all" } else { "" };
     let work = match query.budget.work_failures {
         0 => String::new(),

@@ -18,6 +18,12 @@ impl Report {
         sections.map(|lines| lines.join("\n") + "\n").collect::<Vec<_>>().join("\n")
     }
 
+    /// Like [`Self::text`], but omits the links.
+    pub(crate) fn text_without_links(&self) -> String {
+        let text = self.text();
+        text.split_inclusive('\n').filter(|line| !line.trim_start().starts_with("Run: ")).collect()
+    }
+
     fn headline(&self) -> Vec<String> {
         let search = &self.job.check.search;
         let mut lines = vec![search.sentence.clone()];
@@ -36,7 +42,7 @@ impl Report {
         let result = if *result == PropertyResult::Violated { "VIOLATED" } else { result.name() };
         let why = why.as_ref().map(|why| format!(": {why}")).unwrap_or_default();
         let mut lines = vec![format!("  {result:11}  {name} ({id}){why}")];
-        // The run below the headline is not printed twice.
+        // Skip the run if the headline already shows it.
         if (link, faults) != (&self.job.check.search.link, &self.job.check.search.faults) {
             let run = faults.iter().cloned().chain(link.iter().map(|it| format!("Run: {it}")));
             lines.extend(run.map(|line| format!("{:17}{line}", "")));

@@ -1,4 +1,4 @@
-//! The steps of the run that a check of a program found, cut to the part that explains the result.
+//! The steps of a run found by checking a program, truncated to the part that explains the result.
 
 use std::{collections::BTreeSet, fmt::Write};
 

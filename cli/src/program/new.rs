@@ -4,10 +4,10 @@ use std::{fmt::Write, fs, path::Path};
 
 use coordinator_program::{Language, Task};
 
-use super::create;
 use crate::{
     answer::{Answer, Problem},
     args::program as args,
+    output::{create, ensure_absent},
 };
 
 pub(super) fn new(args: &args::New) -> Result<Answer, Problem> {
@@ -25,10 +25,7 @@ pub(super) fn new(args: &args::New) -> Result<Answer, Problem> {
     };
     let mut files = language.files(main);
     files.extend(task.map(|task| ("README.md".into(), specification(task))));
-    if let Some(path) = files.iter().map(|(name, _)| folder.join(name)).find(|it| it.exists()) {
-        let path = path.display();
-        return Err(Problem::new(format_args!("`{path}` already exists: choose another --output")));
-    }
+    files.iter().try_for_each(|(name, _)| ensure_absent(&folder.join(name)))?;
     fs::create_dir_all(folder)
         .map_err(|why| Problem::new(format_args!("cannot create `{}`: {why}", folder.display())))?;
     let mut text = String::new();

@@ -19,7 +19,7 @@ use crate::{
     answer::{Answer, Problem, Status, json, tell},
     args::saga as args,
     base_url::BaseUrl,
-    program::create,
+    output::create,
     progress,
 };
 

@@ -18,7 +18,7 @@ use crate::{
     args::saga as args,
     base_url::BaseUrl,
     lab::story::Story,
-    program::create,
+    output::create,
 };
 
 #[derive(Serialize)]
