@@ -84,42 +84,42 @@ impl JobQueue {
 
     /// Accepts a request at time `now`, in milliseconds. Short requests are answered immediately.
     pub fn hear(&mut self, ticket: Ticket, request: Request, now: f64) -> Option<(Ticket, Reply)> {
-        let begun = match request {
+        let answer =
+            |result: Result<Reply, String>| Some((ticket, result.unwrap_or_else(Reply::Failed)));
+        let work = match request {
             Request::Stop { ticket } => return self.stop(ticket),
+            Request::Goal { link, settings } => return answer(goal(&link, settings)),
+            Request::SmallerCase { link, settings } => {
+                return answer(smaller_case(&link, settings));
+            }
+            Request::Write { link, format } => return answer(write(&link, &format)),
+            Request::Read { text } => return answer(read(&text)),
+            Request::Shrink { link } => return answer(shrunk(&link)),
             Request::Check { link, settings } => {
-                let checking = Checking::new(&link, settings);
-                checking.map(|it| Work::Check(Box::new(it))).map_err(Reply::Failed)
+                Checking::new(&link, settings).map(|it| Work::Check(Box::new(it)))
             }
             Request::Cell { variant, class, memory } => {
-                cell(&variant, &class, memory, self.last_cell.as_ref()).map_err(Reply::Failed)
+                cell(&variant, &class, memory, self.last_cell.as_ref())
             }
             Request::Judge { text, checks, mistakes } => {
-                let judging = Judging::new(&text, &checks, mistakes);
-                judging.map(|it| Work::Judge(Box::new(it))).map_err(Reply::Failed)
+                Judging::new(&text, &checks, mistakes).map(|it| Work::Judge(Box::new(it)))
             }
             Request::Writes { link, settings } => {
-                let weighing = Weighing::new(&link, settings);
-                weighing.map(|it| Work::Writes(Box::new(it))).map_err(Reply::Failed)
+                Weighing::new(&link, settings).map(|it| Work::Writes(Box::new(it)))
             }
-            Request::Batch { link, rates, seeds } => {
-                batch(&link, rates, seeds.0..seeds.1).map_err(Reply::Failed)
-            }
-            Request::Saga { input, bounds } => SagaCheck::new(&input, bounds)
-                .map(|it| Work::Saga(Box::new(it)))
-                .map_err(|it| it.reply(true)),
-            Request::Goal { link, settings } => Err(goal(&link, settings)),
-            Request::SmallerCase { link, settings } => Err(smaller_case(&link, settings)),
-            Request::Write { link, format } => Err(write(&link, &format)),
-            Request::Read { text } => Err(read(&text)),
-            Request::Shrink { link } => Err(shrunk(&link)),
+            Request::Batch { link, rates, seeds } => batch(&link, rates, seeds.0..seeds.1),
+            Request::Saga { input, bounds } => match SagaCheck::new(&input, bounds) {
+                Ok(check) => Ok(Work::Saga(Box::new(check))),
+                Err(error) => return Some((ticket, error.reply(true))),
+            },
         };
-        match begun {
+        match work {
             Ok(work) => {
                 let figures = Figures::default();
                 self.jobs.push_back(Job { ticket, work, begun: now, told: now, figures });
                 None
             }
-            Err(reply) => Some((ticket, reply)),
+            Err(why) => Some((ticket, Reply::Failed(why))),
         }
     }
 
@@ -222,40 +222,34 @@ impl Job {
     }
 }
 
+/// Returns the scenario in a link, or the error message for the page.
+fn parse_scenario(link: &str) -> Result<Scenario, String> {
+    Link::parse(link).map(|link| link.scenario).map_err(|error| error.to_string())
+}
+
 fn limits(memory: u32) -> Limits {
     Limits { bytes: u64::from(memory) << 20, ..Limits::default() }
 }
 
 fn batch(link: &str, rates: FaultRates, seeds: Range<u32>) -> Result<Work, String> {
-    let link = Link::parse(link).map_err(|error| error.to_string())?;
-    let batch = Batch::new(&link.scenario, rates, CONVENTION);
+    let batch = Batch::new(&parse_scenario(link)?, rates, CONVENTION);
     let batch = Box::new(batch.map_err(|error| error.to_string())?);
     Ok(Work::Batch { batch, seeds, tally: Tally::default() })
 }
 
-fn goal(link: &str, settings: SearchSettings) -> Reply {
-    let link = match Link::parse(link) {
-        Ok(link) => link,
-        Err(error) => return Reply::Failed(error.to_string()),
-    };
-    match goal_in_words(&settings.of(link.scenario)) {
-        Ok(sentence) => Reply::Goal(sentence),
-        Err(error) => Reply::Failed(error.to_string()),
-    }
+fn goal(link: &str, settings: SearchSettings) -> Result<Reply, String> {
+    let query = settings.of(parse_scenario(link)?);
+    goal_in_words(&query).map(Reply::Goal).map_err(|error| error.to_string())
 }
 
-fn smaller_case(link: &str, settings: SearchSettings) -> Reply {
+fn smaller_case(link: &str, settings: SearchSettings) -> Result<Reply, String> {
     let (link, options) = split_options(link);
-    let link = match Link::parse(link) {
-        Ok(link) => link,
-        Err(error) => return Reply::Failed(error.to_string()),
-    };
-    let case = settings.of(link.scenario).smaller_case();
-    Reply::SmallerCase(case.map(|case| SmallerCase {
+    let case = settings.of(parse_scenario(link)?).smaller_case();
+    Ok(Reply::SmallerCase(case.map(|case| SmallerCase {
         link: with_options(&Link::new(case.scenario).code(), options),
         grain: case.grain,
         changes: case.changes,
-    }))
+    })))
 }
 
 fn cell(variant: &str, class: &str, memory: u32, last: Option<&CellWork>) -> Result<Work, String> {
@@ -272,29 +266,21 @@ fn cell(variant: &str, class: &str, memory: u32, last: Option<&CellWork>) -> Res
     Ok(Work::Cell(CellWork { row, class, memory, search }))
 }
 
-fn write(link: &str, format: &str) -> Reply {
-    let scenario = match Link::parse(link) {
-        Ok(link) => link.scenario,
-        Err(error) => return Reply::Failed(error.to_string()),
-    };
-    match Format::named(format) {
-        Some(format) => Reply::Written(format.write(&simulate(&scenario))),
-        None => Reply::Failed(format!("unknown export format `{format}`")),
-    }
+fn write(link: &str, format: &str) -> Result<Reply, String> {
+    let scenario = parse_scenario(link)?;
+    let format =
+        Format::named(format).ok_or_else(|| format!("unknown export format `{format}`"))?;
+    Ok(Reply::Written(format.write(&simulate(&scenario))))
 }
 
-fn read(text: &str) -> Reply {
-    match Scenario::from_json(text) {
-        Ok(scenario) => Reply::Read(Link::new(scenario).code()),
-        Err(error) => Reply::Failed(error.to_string()),
-    }
+fn read(text: &str) -> Result<Reply, String> {
+    let scenario = Scenario::from_json(text).map_err(|error| error.to_string())?;
+    Ok(Reply::Read(Link::new(scenario).code()))
 }
 
-fn shrunk(link: &str) -> Reply {
-    match Link::parse(link) {
-        Ok(link) => Reply::Shrunk(ShrinkReport::new(&link.scenario, &shrink(&link.scenario))),
-        Err(error) => Reply::Failed(error.to_string()),
-    }
+fn shrunk(link: &str) -> Result<Reply, String> {
+    let scenario = parse_scenario(link)?;
+    Ok(Reply::Shrunk(ShrinkReport::new(&scenario, &shrink(&scenario))))
 }
 
 #[cfg(test)]

@@ -220,13 +220,13 @@ pub struct Figures {
 impl Figures {
     /// Creates statistics with only a state count.
     pub fn of_states(states: u64) -> Self {
-        // Several searches together may find more states than a number of the page holds.
+        // The total over several searches may exceed `u32::MAX`.
         Self { states: u32::try_from(states).unwrap_or(u32::MAX), ..Self::default() }
     }
 
     /// Creates statistics for a search that has run for `passed_ms`, adding `before` states from earlier searches.
     pub fn new(progress: &Progress, before: u64, passed_ms: f64) -> Self {
-        // Several searches together may find more states than a number of the page holds.
+        // The total over several searches may exceed `u32::MAX`.
         let saturated = |number: u64| u32::try_from(number).unwrap_or(u32::MAX);
         let states = before + progress.states;
         #[expect(

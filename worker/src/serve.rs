@@ -18,7 +18,7 @@ use super::{
 pub fn serve() {
     let scope: DedicatedWorkerGlobalScope =
         js_sys::global().dyn_into().expect("this runs in a worker");
-    // Not a timeout, which browsers put off by some milliseconds when one follows another.
+    // Time slices are scheduled through a channel, because browsers delay nested timeouts by several milliseconds.
     let channel = MessageChannel::new().expect("what has workers has channels");
     let connection = Rc::new(Connection {
         page: scope.clone(),
@@ -50,8 +50,8 @@ impl Connection {
     fn hear(&self, message: &JsValue) {
         let mut queue = self.queue.borrow_mut();
         let was_idle = queue.is_idle();
-        // The page waits for this worker to say its version, so only a mistake of ours sends what
-        // cannot be read: it is answered all the same.
+        // The page checks this worker's version before sending, so a message that cannot be decoded is a bug. Report it
+        // rather than ignoring it.
         let answer = match decode(message) {
             Ok((ticket, request)) => queue.hear(ticket, request, js_sys::Date::now()),
             Err(unread) => Some((0, Reply::Failed(unread.to_string()))),
@@ -75,12 +75,12 @@ impl Connection {
     }
 
     fn ask_for_a_turn(&self) {
-        // Nothing can always be posted.
+        // Posting `null` cannot fail.
         let _ = self.turns.post_message(&JsValue::NULL);
     }
 }
 
 fn post_reply(page: &DedicatedWorkerGlobalScope, ticket: Ticket, reply: &Reply) {
-    // Plain objects can always be copied; a page that is gone hears nothing.
+    // Cloning a plain object cannot fail, and a message to a closed page is discarded.
     let _ = page.post_message(&encode(ticket, reply));
 }

@@ -5,13 +5,12 @@ use coordinator_core::{
     explore::SearchSettings,
     job::{Job, JobBuilder},
     report::SearchResult,
-    scenario::Link,
 };
 
 use super::{
     SLICE,
     minimise::{minimise, minimise_case},
-    programs,
+    parse_scenario, programs,
 };
 use crate::messages::{Checked, Figures, Reply, split_options};
 
@@ -25,15 +24,14 @@ pub(super) struct Checking {
 impl Checking {
     pub(super) fn new(link: &str, settings: SearchSettings) -> Result<Self, String> {
         let (link, options) = split_options(link);
-        let link = Link::parse(link).map_err(|error| error.to_string())?;
-        let job = JobBuilder::from(settings.of(link.scenario)).options(options).start();
+        let job = JobBuilder::from(settings.of(parse_scenario(link)?)).options(options).start();
         Ok(Self { job: job.map_err(|error| error.to_string())?, reported_cases: 0 })
     }
 
     pub(super) fn advance(&mut self) -> Progress {
         self.job.advance(SLICE);
         let progress = self.job.progress();
-        // A proof has no depth. Any that it reports belongs to one of its preliminary searches.
+        // A proof has no depth. Any depth that the job reports comes from one of its preliminary searches.
         if self.job.query().budget.unbounded { Progress { depth: 0, ..progress } } else { progress }
     }
 

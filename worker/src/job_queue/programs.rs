@@ -9,14 +9,13 @@ use coordinator_core::{
     num::bounded,
     protocol::{Program, Reached},
     report::WritesReport,
-    scenario::Link,
 };
 use coordinator_learn::{
     blocks::Check,
     stage::{KnownMistake, StageSearch},
 };
 
-use super::SLICE;
+use super::{SLICE, parse_scenario};
 use crate::messages::{Judged, Remark, Reply, Weighed};
 
 fn remark(Span { at, start, end }: Span, words: String) -> Remark {
@@ -78,8 +77,7 @@ pub(super) struct Weighing {
 
 impl Weighing {
     pub(super) fn new(link: &str, settings: SearchSettings) -> Result<Self, String> {
-        let link = Link::parse(link).map_err(|error| error.to_string())?;
-        let query = settings.of(link.scenario);
+        let query = settings.of(parse_scenario(link)?);
         let search =
             WriteSearch::new(std::slice::from_ref(&query)).map_err(|why| why.to_string())?;
         Ok(Self { query, search })

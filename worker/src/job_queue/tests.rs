@@ -141,7 +141,7 @@ fn a_search_tells_how_far_it_is_and_can_be_stopped() {
     };
     let told = std::iter::repeat_with(|| queue.work(now)).flatten().next();
     assert!(matches!(told, Some((1, Reply::Progress(it))) if it.states > 0), "{told:?}");
-    // What is short is answered while a search goes on.
+    // A short request is answered while a search is running.
     let written = queue.hear(2, Request::Write { link, format: "json".into() }, 0.0);
     assert!(matches!(written, Some((2, Reply::Written(_)))));
     let Some((1, Reply::Checked(stopped))) = queue.hear(4, Request::Stop { ticket: 1 }, 0.0) else {
