@@ -317,7 +317,7 @@ impl Block {
                 texts.push(&mut it.ask);
                 texts.extend(it.after.as_mut());
             }
-            // Its tables are HTML already.
+            // The tables of a comparison are already HTML.
             Self::Compare(_) => {}
             Self::Write(it) => {
                 texts.extend(it.checks.iter_mut().map(|check| &mut check.say));

@@ -53,7 +53,7 @@ impl Aspect<'_> {
 /// Strips the tags from HTML.
 fn plain(html: &str) -> String {
     let parts = html.split('<').enumerate();
-    // What comes before the first tag is all text.
+    // The first part precedes any tag, so all of it is text.
     parts
         .map(|(nth, part)| if nth == 0 { part } else { part.split_once('>').map_or("", |it| it.1) })
         .collect()

@@ -29,7 +29,7 @@ pub fn with_lines(scenario: &Scenario, set: &str) -> Result<Edited, TextError> {
         text += line;
         text.push('\n');
     }
-    // So that a mistake in `set` is an error, and not left out.
+    // Parse the lines of `set` on their own first, so that an invalid one is reported rather than dropped.
     let mut edited = Scenario::from_text_without_program(&text)?;
     let mut left_out = Vec::new();
     for (key, line) in lines(&old).filter(|(key, _)| *key != "protocol" && !sets(key)) {

@@ -44,7 +44,7 @@ fn main() -> Result<()> {
 
 /// Disables the run's controls, since no event handler is attached yet. Links to other pages keep working.
 fn inert(page: &str) -> Result<String> {
-    // Until the page is live, the loading message is its only `main` element.
+    // The loading message must be the only `main` element until the application starts.
     let page = exchanged(page, "<main ", r#"<section aria-label="Preview" "#)?;
     let page = exchanged(&page, "</main>", "</section>")?;
     let tags = [

@@ -135,7 +135,7 @@ impl<'a> Reader<'a> {
         self.name_headings(&mut events);
         self.keep_tables(&events);
         html::push_html(&mut text, events.into_iter());
-        // The corner of a table heads nothing.
+        // An empty header cell, such as the corner of a table, labels nothing, so make it a data cell.
         self.body.pieces.push(Piece::Html(text.replace("<th></th>", "<td></td>")));
     }
 
@@ -172,7 +172,7 @@ impl<'a> Reader<'a> {
 
     /// Collects the tables for comparison, titling each with the preceding heading.
     fn keep_tables(&mut self, events: &[Event<'a>]) {
-        // The last headings that these events have are known, and are gone through once more.
+        // `sections` already includes the headings in `events`, so start before them and count them again.
         let titles = events.iter().filter(|it| matches!(it, Event::End(TagEnd::Heading(_))));
         let mut heading = self.body.sections.len().saturating_sub(titles.count());
         let mut cell = 0;

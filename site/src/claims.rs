@@ -94,7 +94,7 @@ pub(crate) fn cell(text: &str) -> Result<(&'static str, &'static str), String> {
         Some(false) => format!("{safe} NB"),
     };
     let written = value.split_whitespace().collect::<Vec<_>>().join(" ");
-    // A text need not say all of it.
+    // A claim may state safety alone and omit blocking.
     if written == expected || written == safe {
         return Ok((row.variant, class.id()));
     }

@@ -29,7 +29,7 @@ type Found<'a> = (Entry, Vec<(Part, &'a str)>);
 
 fn of_page<'a>(page: &'a Page, body: &'a Body) -> Found<'a> {
     let front = &page.front;
-    // Who searches wants the answer, and not to be asked.
+    // A search result links straight to the answer of an interview question.
     let place = if page.kind == Kind::Interview { "#answer" } else { "" };
     let entry = Entry {
         kind: page.kind.noun().into(),

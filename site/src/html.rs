@@ -31,7 +31,11 @@ struct Frame<'a> {
     data: Option<String>,
 }
 
-const MARK: &str = r#"<svg class="brand-mark" viewBox="0 0 24 24" width="22" height="22" aria-hidden="true"><path d="M12 5v6M12 11l-6 6M12 11l6 6"/><circle cx="12" cy="5" r="2.6"/><circle cx="6" cy="18" r="2.6"/><circle cx="18" cy="18" r="2.6"/></svg>"#;
+const MARK: &str = concat!(
+    r#"<svg class="brand-mark" viewBox="0 0 24 24" width="22" height="22" aria-hidden="true">"#,
+    r#"<path d="M12 5v6M12 11l-6 6M12 11l6 6"/><circle cx="12" cy="5" r="2.6"/>"#,
+    r#"<circle cx="6" cy="18" r="2.6"/><circle cx="18" cy="18" r="2.6"/></svg>"#,
+);
 
 const DOWN: &str = r#"<svg class="glyph" viewBox="0 0 24 24" width="18" height="18" aria-hidden="true"><path d="M6 9l6 6 6-6"/></svg>"#;
 
@@ -101,7 +105,7 @@ pub(crate) fn page(
     };
     let _ = writeln!(main, "<h1>{}</h1>", escaped(&heading(page)));
     let summary = format!("<p class=\"summary\">{}</p>", escaped(&front.summary));
-    // The summary of a question is its answer, which is to be thought of first.
+    // An interview question's summary gives the answer away, so it is hidden along with the answer.
     let asks = page.kind == Kind::Interview;
     main += if asks { ANSWER_BEGINS } else { "" };
     // Tasks and card pages open with their content.
@@ -181,7 +185,7 @@ fn foot(page: &Page, references: &References<'_>) -> String {
     let named = |kind: Kind, names: &[String]| -> Vec<&Page> {
         names.iter().filter_map(|name| of_kind(kind).find(|it| it.is_called(name))).collect()
     };
-    // Where a concept is put to use.
+    // Returns the pages of one kind that use this concept.
     let users = |kind: Kind| -> Vec<&Page> {
         let uses = |it: &&Page| it.front.concepts.iter().any(|name| page.is_called(name));
         of_kind(kind).filter(|_| page.kind == Kind::Concept).filter(uses).collect()

@@ -210,7 +210,7 @@ pub(crate) fn read_all(docs: &Path) -> (Vec<Page>, Vec<Complaint>) {
             }
         }
     }
-    // Numbered pages first, in their order; the others by their titles.
+    // Within each kind, numbered pages come first, in order, followed by the others sorted by title.
     pages.sort_by_cached_key(|page| {
         let Page { kind, front, .. } = page;
         (*kind, front.number.unwrap_or(u32::MAX), front.title.to_lowercase())

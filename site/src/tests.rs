@@ -73,7 +73,7 @@ fn questions_find_their_answers_among_the_first() {
     assert!(missing.contains("“zebra”"), "{missing}");
 }
 
-/// What is wrong with a page of this text.
+/// Returns the errors in a page with this text.
 fn complaints(text: &str) -> Vec<String> {
     let head = "+++\ntitle = \"A\"\nsummary = \"B\"\nrun = \"2pc-commit\"\n+++\n";
     let page = page::parse(Kind::Task, "a", "tasks/a.md", &format!("{head}{text}"))

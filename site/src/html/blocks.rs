@@ -103,7 +103,8 @@ impl Writer<'_, '_> {
         let words = Self::details("Step-by-step description", &format!("<ol>{steps}</ol>"));
         let address = escaped(&play(self.references, run));
         format!(
-            r#"<figure><div class="picture" tabindex="0" role="group" aria-label="Sequence diagram">{picture}</div><figcaption>{caption} <a class="to-run" href="{address}">Open in Play</a></figcaption>{words}</figure>"#
+            "<figure><div class=\"picture\" tabindex=\"0\" role=\"group\" aria-label=\"Sequence diagram\">{picture}</div>\
+             <figcaption>{caption} <a class=\"to-run\" href=\"{address}\">Open in Play</a></figcaption>{words}</figure>"
         )
     }
 

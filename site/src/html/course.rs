@@ -63,7 +63,9 @@ fn resources(pages: &[(Page, Body)]) -> String {
 pub(super) fn rail(body: &Body) -> String {
     let links = items(section_links(body).chain([r#"<a href="index.html">All tasks</a>"#.into()]));
     format!(
-        r#"<nav class="task-rail" aria-label="Task progress"><button type="button" popovertarget="rail-contents">Contents{DOWN}</button><ul id="rail-contents" class="popover" popover="auto">{links}</ul><div data-live="rail"></div></nav>"#
+        "<nav class=\"task-rail\" aria-label=\"Task progress\">\
+         <button type=\"button\" popovertarget=\"rail-contents\">Contents{DOWN}</button>\
+         <ul id=\"rail-contents\" class=\"popover\" popover=\"auto\">{links}</ul><div data-live=\"rail\"></div></nav>"
     )
 }
 

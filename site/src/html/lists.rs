@@ -85,7 +85,7 @@ pub(super) fn items(kind: Kind, pages: &[(Page, Body)], folder: &str) -> String 
         {
             let fast =
                 if page.front.fast { r#" <span class="fast">fast track</span>"# } else { "" };
-            // The summary of a question is its answer.
+            // Omit an interview question's summary, which would give the answer away.
             let summary = match kind {
                 Kind::Interview => String::new(),
                 _ => format!("<p>{}</p>", escaped(&page.front.summary)),
@@ -164,7 +164,9 @@ pub(crate) fn search(pages: &[(Page, Body)], head_tags: &str) -> String {
 /// Renders a page whose content comes from its URL or from the visitor.
 pub(crate) fn shell(title: &str, summary: &str, part: &str, head_tags: &str) -> String {
     let main = format!(
-        r#"<nav class="crumbs" aria-label="You are here"><a href="index.html">Learn</a></nav><h1>{title}</h1><p class="summary">{summary}</p><section class="block" data-live="{part}"><p>Enable JavaScript to create or open <a href="task.html">a custom task</a>.</p></section>"#
+        "<nav class=\"crumbs\" aria-label=\"You are here\"><a href=\"index.html\">Learn</a></nav>\
+         <h1>{title}</h1><p class=\"summary\">{summary}</p><section class=\"block\" data-live=\"{part}\">\
+         <p>Enable JavaScript to create or open <a href=\"task.html\">a custom task</a>.</p></section>"
     );
     Frame { title, summary, to_learn: "", head_tags, data: None }.around(&main)
 }
