@@ -98,7 +98,7 @@ fn a_counterexample_is_a_path_of_the_model_and_not_of_representatives() {
     let mut search = search(Increment { threads: 4, symmetry: true, checked: true });
     assert_eq!(search.progress().outcome, SearchOutcome::Violated("no increment is lost"));
     let path = search.counterexample().expect("the invariant is violated");
-    // Both load before either stores: four steps, and each by the thread that its action names.
+    // Both threads load before either stores. Each of the four steps changes the thread that its action names.
     assert_eq!(path.steps.len(), 4);
     let mut before = path.initial;
     for (action, after) in path.steps {

@@ -122,7 +122,8 @@ impl Batch {
             random.below(THOUSAND) < self.rates.lost.into()
         };
         let mut trace = simulate_with_losses(&valid(draft), &is_lost);
-        // Without them the run may end earlier, and leave others without an effect.
+        // Remove the random faults that had no effect. The run may then end earlier and make others ineffective, so
+        // repeat until none is left.
         loop {
             let without_effect = |place: usize| {
                 let here = |it: &Refused| usize::from(it.intervention) == place;
@@ -152,7 +153,7 @@ impl Batch {
     fn crash(&self, draft: &mut Draft) {
         let mut random = Random::new(!draft.seed);
         for process in 0..self.scenario.setup().processes.len() {
-            // Both are drawn in any case, so that another rate leaves the ticks as they are.
+            // Both numbers are always drawn, so that changing the rate does not change the crash times.
             let (share, tick) = (random.below(THOUSAND), random.below(self.length + 1));
             if share >= self.rates.crashed.into() {
                 continue;

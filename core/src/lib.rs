@@ -23,7 +23,7 @@
 //!     simulate::simulate,
 //! };
 //!
-//! // Two-phase commit among three, and the coordinator crashes before its decision is written.
+//! // Two-phase commit with three participants. The coordinator crashes before it logs its decision.
 //! let coordinator = ProcessId(0);
 //! let protocol = ProtocolId::named("2pc").expect("it is in the registry");
 //! let scenario = Draft::new(protocol, 3)
@@ -38,7 +38,7 @@
 //! let measures = MeasuredCosts::of(&trace, trace.len(), Convention::RStar);
 //! assert!(measures.total.blocked_ticks > 0);
 //!
-//! // The same run, to be sent to another person.
+//! // A shareable link to the same run.
 //! let address = Link::new(scenario.clone()).address();
 //! assert_eq!(Link::parse(&address).map(|link| link.scenario), Ok(scenario));
 //! # Ok::<(), coordinator_core::scenario::Invalid>(())

@@ -1,7 +1,7 @@
 //! The registry of built-in protocols, used by menus, tables, links, the checker and tests. Each protocol has its own
 //! module.
 
-// Outside of the macro, where rustfmt finds them.
+// The modules are declared outside the macro so that rustfmt finds them.
 pub mod external;
 pub mod kv;
 pub mod paxos_commit;
@@ -60,7 +60,7 @@ macro_rules! protocols {
     };
 }
 
-// The order is that of the menu. A link names a protocol by `ProtocolInfo::id`, never by its place here.
+// This is the menu order. Links identify a protocol by `ProtocolInfo::id`, so the list can be reordered.
 protocols! {
     two_phase::TwoPhase,
     three_phase::ThreePhase,

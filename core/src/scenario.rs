@@ -294,7 +294,7 @@ impl Draft {
 
     /// Returns the setup of the run. The number of participants and all options must be in range.
     pub fn setup(&self) -> Setup {
-        // More are refused by `build`.
+        // `build` rejects larger numbers of participants.
         let participants = u8::try_from(self.votes.len()).unwrap_or(u8::MAX);
         let setup = self.protocol.setup(&self.options, participants, &self.script);
         self.with_program(setup)

@@ -252,7 +252,7 @@ impl ProcessView {
             Fault::Fail { times, .. } => self.failing = Some(*times),
             Fault::LoseLog(_) => self.log.clear(),
             Fault::SetBackLog { records, .. } => self.log.truncate(usize::from(*records)),
-            // What else there is has events of its own.
+            // The effects of other faults are reported by separate events.
             _ => {}
         }
     }

@@ -151,7 +151,7 @@ impl TextIndex {
             for part in Part::ALL {
                 let mut before = part.letter();
                 for (text, _) in texts.iter().filter(|(_, own)| **own == part) {
-                    // A string takes all that is written to it.
+                    // Writing to a string cannot fail.
                     let _ =
                         write!(lines, "{}{before}{text}", if before == ',' { "" } else { "\t" });
                     before = ',';
@@ -205,7 +205,7 @@ impl TextIndex {
         let most = ranks.values().map(|(_, had, _)| *had).max().unwrap_or(0);
         ranks.retain(|_, (named, had, _)| *named > 0 || *had * 2 > most);
         found.texts = ranks.keys().copied().collect();
-        // The sort is stable: equals stay in their order.
+        // The sort is stable, so texts of equal rank keep their order.
         found.texts.sort_by_key(|text| Reverse(ranks[text]));
         found
     }
@@ -296,7 +296,7 @@ fn stem(word: &str) -> &str {
         "ations", "ation", "ating", "ated", "ates", "ate", "ings", "ing", "ies", "ed", "es", "s",
         "e",
     ];
-    // As in “majority”, and not as in “delay”, of which the plural has it as well.
+    // Strip a final “y” only after a consonant: the plural of “majority” drops it, but the plural of “delay” keeps it.
     let singular = word.strip_suffix('y').filter(|stem| !stem.ends_with(['a', 'e', 'o', 'u']));
     let stems = ENDINGS.iter().filter_map(|ending| word.strip_suffix(ending)).chain(singular);
     stems.into_iter().find(|stem| stem.len() >= 4).unwrap_or(word)

@@ -229,7 +229,7 @@ impl Trace {
     /// Returns a hash of the run's events. Equal scenarios give equal digests on every platform.
     pub fn digest(&self) -> u32 {
         let mut hasher = Fnv::default();
-        // Published links carry the check value of the steps within the patience.
+        // Steps beyond `patience_ticks` are excluded, because the digests in published links do not cover them.
         for (step, info) in (0..self.prolonged_at.unwrap_or(u32::MAX)).zip(&self.steps) {
             hasher.number(info.at.0);
             self.events_of(step).iter().for_each(|event| hasher.event(event));
@@ -292,10 +292,10 @@ impl Trace {
             Event::Sent { message, from, to, name, phase, vote, again, local } => {
                 let (from, to) = (*from, *to);
                 debug_assert_eq!(message.index(), self.messages.len(), "ids count up");
-                // Who answers out of its log does not know whether its answer ever left.
+                // A process that replies from its log cannot know whether it sent the reply before, so check the trace.
                 let same = |it: &MessageView| (it.from, it.to, &it.name) == (from, to, &*name);
                 *again = *again && self.messages.iter().rev().any(same);
-                // Beyond 65,535 between two processes no message can be named any more, so all have that number.
+                // The count saturates: after 65,535 messages between two processes, all later ones share that number.
                 let nth = originals(&self.messages, from, to).saturating_add(1);
                 self.messages.push(MessageView {
                     from,

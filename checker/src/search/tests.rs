@@ -70,7 +70,7 @@ fn every_state_is_found_once() {
     let progress = end(COUNTERS, Limits::default(), 1_000).progress();
     assert_eq!((progress.outcome, progress.states), (SearchOutcome::Holds, 7_u64.pow(5)));
     assert_eq!((progress.depth, progress.complete_depth, progress.frontier), (31, 31, 0));
-    // Each of the five goes up from six of its seven heights, whatever the others are.
+    // Each of the five counters can increase from six of its seven values, whatever the other four hold.
     assert_eq!(progress.transitions, 5 * 6 * 7_u64.pow(4));
 }
 
@@ -153,7 +153,7 @@ fn a_limit_ends_the_search_and_the_complete_depth_is_true() {
         assert_eq!(search.counterexample(), None);
         assert_eq!(search.advance(100), progress, "it has ended");
     }
-    // Exactly enough is enough.
+    // A search that exactly reaches its limits still finishes.
     let limits = Limits { states: 7_u32.pow(5), bytes: all.bytes };
     assert_eq!(end(COUNTERS, limits, 100).progress(), all);
 }

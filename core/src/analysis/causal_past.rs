@@ -39,7 +39,7 @@ impl CausalPast {
         let cursor = cursor.min(trace.len());
         let mut until = vec![0; trace.setup.processes.len()];
         until[process.index()] = cursor;
-        // Backwards, so that all that a process is known to have received is found before what it sent.
+        // Scanning backwards finds each known delivery before the send that caused it.
         let mut heard = vec![false; trace.messages.len()];
         for step in (0..cursor).rev() {
             for event in trace.events_of(step).iter().rev() {
@@ -47,7 +47,7 @@ impl CausalPast {
                     Event::Received { message, process } if step < until[process.index()] => {
                         heard[message.index()] = true;
                     }
-                    // The network's copy says what the original did.
+                    // Receiving a duplicate conveys the same information as receiving the original.
                     Event::Duplicated { message, copy } if heard[copy.index()] => {
                         heard[message.index()] = true;
                     }

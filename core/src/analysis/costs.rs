@@ -140,7 +140,7 @@ impl<'a> Counting<'a> {
             }
             Event::Changed { process, status, .. } => {
                 self.stands(*process, Some(status), at);
-                // Who finds nothing in its log has no part, but it has not come to know anything.
+                // A process that restarts with an empty log is not involved, but has not learned the outcome.
                 let settled = match status.outcome_status {
                     OutcomeStatus::Decided(_) => true,
                     OutcomeStatus::NotInvolved => !self.woken.contains(*process),

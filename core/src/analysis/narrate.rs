@@ -143,10 +143,10 @@ fn environment_sentence(trace: &Trace, event: &Event) -> Option<String> {
             format!("{attempts} by {} to {work} will fail.", name(process))
         }
         Event::Fault { process: _, fault } => {
-            // What has its own events is told by them, so no fault at a message comes here.
+            // Message faults have their own events, so they never reach this arm.
             let fault = fault.try_map_message(|_| Err(())).ok()?;
             let phrase = self::fault(&trace.setup, trace.scenario.info(), &fault);
-            // A name keeps its letters.
+            // A process name is not capitalized, even at the start of a sentence.
             let begins = phrase.split(' ').next().and_then(|word| trace.setup.named(word));
             if begins.is_some() { phrase + "." } else { capitalized(&phrase) + "." }
         }

@@ -208,7 +208,7 @@ fn empty(trace: &Trace) -> Vec<SagaProgress> {
 fn see(views: &mut [SagaProgress], event: &Event) {
     match event {
         Event::Noted { note, .. } => hear(views, *note),
-        // A command of the leader: whose saga it is stands fast.
+        // The sender of a command identifies the saga, because each saga has its own leader.
         Event::Sent { from, to, phase, .. } => {
             if let Some(view) = views.iter_mut().find(|view| view.leader == *from) {
                 let row = view.rows.iter_mut().find(|row| row.service == *to);
@@ -219,7 +219,7 @@ fn see(views: &mut [SagaProgress], event: &Event) {
                 }
             }
         }
-        // Without a leader that commands, a step is asked for when its service begins.
+        // Without an orchestrator, a step counts as requested when its service starts working on it.
         Event::WorkBegan { work, .. } => {
             if let [view] = views {
                 match work {

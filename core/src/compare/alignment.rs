@@ -74,7 +74,7 @@ fn stretches(side: Side<'_>, lock: Lock) -> Vec<u32> {
 /// Returns the latest phase among the messages that a step sends, counted from 1.
 fn phase_of(trace: &Trace, step: u32) -> u32 {
     let place = |event: &Event| match event {
-        // A receipt belongs to whatever phase its message does.
+        // A receipt belongs to the phase of the message that it acknowledges.
         Event::Sent { phase: Phase::Receipt, .. } => None,
         Event::Sent { phase, .. } => Phase::ALL.iter().position(|it| it == phase),
         _ => None,

@@ -57,7 +57,7 @@ pub fn divergence(traces: &[&Trace]) -> Option<Vec<Parting>> {
     });
     let parted: Vec<(Tick, Subject, Vec<Option<Turned>>)> = parted.collect();
     let (at, _, first) = parted.iter().min_by_key(|(at, ..)| *at)?;
-    // The same often becomes of several: they are told together.
+    // Subjects that diverge in the same way are reported together.
     let kinds = |turns: &[Option<Turned>]| -> Vec<Option<Turn>> {
         turns.iter().map(|turn| turn.map(|(_, turn)| turn)).collect()
     };

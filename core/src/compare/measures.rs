@@ -82,7 +82,7 @@ pub(crate) fn measures_of(runs: &[Run<'_>]) -> Vec<Measure> {
     let outcome =
         row("outcome", "Outcome", &|run| words(run.outcome(run.trace.scenario.info().ended())));
     let mut rows = vec![
-        // A saga that has completed has come to the same as a transaction that has committed.
+        // A completed saga and a committed transaction count as the same outcome.
         Measure { differs: !alike(&common), ..outcome },
         row("blocked", "Blocked at the end", &|run| words(run.blocked())),
         row("verdict", "Violated", &|run| words(run.violated())),

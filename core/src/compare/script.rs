@@ -54,7 +54,7 @@ impl Under {
         let scenario = draft.build()?;
         let names = anchored.setup();
         let mut here = (0..).zip(interventions(&scenario));
-        // What is left out is told in the order of the faults.
+        // Omitted faults are listed at their original positions.
         let mut left_out = left_out.into_iter().peekable();
         let listed = anchored.interventions.iter().zip(interventions(&anchored));
         let faults = listed.filter_map(|(it, words)| {

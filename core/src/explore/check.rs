@@ -294,7 +294,7 @@ impl Exploration for Check {
             let smaller = if self.is_too_large() { self.smaller.advance(states) } else { None };
             return smaller.filter(|_| !self.is_finished()).unwrap_or(self.progress);
         };
-        // Small slices let the smaller cases begin, and the extra searches end, in time.
+        // Small slices ensure that the smaller cases start, and the extra searches stop, close to their thresholds.
         let states = states.min(10_000);
         if phase == Phase::Query
             && search.work() > LARGE
@@ -335,7 +335,8 @@ fn excess(trace: &Trace, mut budget: Budget) -> Vec<FaultKind> {
         let fault = trace.scenario.interventions[usize::from(place)].fault;
         let Some(left) = budget.count_mut(fault.kind()) else { continue };
         let count = match fault {
-            // Work that always fails counts once, and no budget is larger than 255: in doubt, the run fits.
+            // Permanently failing work counts as one fault. Counts saturate at the largest budget, 255, so a borderline
+            // run is treated as within the budget.
             Fault::Fail { times, .. } => u8::try_from(times.max(1)).unwrap_or(u8::MAX),
             _ => 1,
         };

@@ -227,7 +227,7 @@ pub const ROWS: &[Row] = &[
     row("3pc-no-view", [SN, U, U, U, U, U, U]),
     quorums("3pc-quorum", [SN, SB, SB, SN, SB, SN, SB]),
     quorums("e3pc", [SN, SB, SB, S, SB, SN, SB]),
-    // As long as F + 1 acceptors and a leader are up, and together: F crashes leave them, a split may not.
+    // Progress needs a leader connected to F + 1 running acceptors. F crashes allow that; a partition may not.
     ballots("paxos-commit", [SN, SN, S, S, SB, S, S]),
     row("saga-orchestrated", [SN; 7]),
     row("saga-choreographed", [SN; 7]),

@@ -160,7 +160,7 @@ impl Exploration for Proof {
         if self.answer == QueryResult::Unfinished {
             self.answer = search.advance(states);
         }
-        // The order of this search has no levels.
+        // This search is not breadth-first, so it has no depth to report.
         Progress { depth: 0, ..together(&self.calm_progress, search.progress()) }
     }
 

@@ -230,7 +230,7 @@ impl<P: Protocol> ReferenceModel<P> {
                 .into_iter()
                 .map(|process| Fault::Fail { process, times: 1 })
                 .collect(),
-            // No search has a budget of these: they order events.
+            // These kinds only reorder events, so they have no budget.
             FaultKind::Deliver
             | FaultKind::Delay
             | FaultKind::Fire
@@ -306,7 +306,7 @@ impl<P: Protocol> ReferenceModel<P> {
         for flight in world.network().flights() {
             let (from, to, message) = (flight.from, flight.to, flight.message.clone());
             let envelope = Envelope { from, to, message };
-            // What is sent again while its like is in flight changes nothing: duplicates have a budget.
+            // Resending a message that is still in flight adds no copy, because duplicates have their own budget.
             let is_new = flight.id.index() >= state.flights.len();
             if is_copy || !is_new || !after.flights.contains(&envelope) {
                 after.flights.push(envelope);

@@ -186,7 +186,7 @@ mod tests {
         let goal = Goal::of_text("blocked(p3)");
         let asked = Query { goal, ..query("2pc", &[WorkOutcome::Done; 3]) };
         assert_eq!(smaller(&asked), None, "p3 stays, and so do the states between two effects");
-        // Without crashes it does not matter where they may fall.
+        // Without crashes, the grain is irrelevant and is not reduced.
         let asked = Query { budget: Budget::default(), ..query("2pc", &[WorkOutcome::Done; 2]) };
         assert_eq!(smaller(&asked).unwrap().1, ["participants reduced from 2 to 1"]);
     }

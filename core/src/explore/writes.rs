@@ -197,7 +197,7 @@ impl WriteSearch {
                 self.batch = Queries::new(&queries)?;
                 Ok(())
             }
-            // The text would be too long: that write stays unknown.
+            // The modified source would be too long, so this write is left undetermined.
             None => self.try_next(place + 1),
         }
     }

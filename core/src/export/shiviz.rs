@@ -45,7 +45,7 @@ struct Entry {
 fn log(trace: &Trace) -> Vec<Entry> {
     let network = trace.setup.processes.len();
     let mut clocks: Vec<Clock> = vec![vec![0; network + 1]; network + 1];
-    // What each message carries, by its place.
+    // The vector clock attached to each message, indexed by message id.
     let mut carried: Vec<Clock> = vec![vec![]; trace.messages.len()];
     let mut log = Vec::new();
     for step in 0..trace.len() {
@@ -125,7 +125,7 @@ mod tests {
             }
             let network = trace.setup.processes.len();
             let log: Vec<Entry> = log(&trace).into_iter().filter(|it| it.host != network).collect();
-            // The beginning happens to all at once, and a machine stops as a whole.
+            // Skip steps that involve several processes: the start of the run, and the crash of a shared machine.
             let alone = |entry: &&Entry| log.iter().filter(|it| it.step == entry.step).count() == 1;
             let entries: Vec<&Entry> = log.iter().filter(alone).collect();
             assert!(entries.len() > 20, "{id}");

@@ -252,7 +252,7 @@ impl<'a> Drawing<'a> {
         if !matches!(message.fate, Fate::Lost(..)) {
             return [(x1, y1), (x2, y2)];
         }
-        // If it ended halfway, a lost message could seem to reach another process.
+        // The arrow stops just short of its receiver. If it ended halfway, it could seem to reach another process.
         let y = if y1 < y2 { y2 - SHORT } else { y2 + SHORT };
         let distance = y.abs_diff(y1);
         [(x1, y1), (x1 + (x2 - x1) * (100 * distance / y2.abs_diff(y1).max(distance)) / 100, y)]

@@ -94,7 +94,7 @@ impl FaultInfo {
     pub fn at_disk(&self, process: ProcessId, records: usize) -> Vec<DiskFault> {
         match self.target {
             Target::Log { make, numbered: true } => {
-                // A fault counts no further: of a longer log it keeps at most 65,534 records.
+                // A fault stores its record count as a `u16`, so it keeps at most 65,534 records of a longer log.
                 let records = u16::try_from(records).unwrap_or(u16::MAX);
                 (0..records).map(|number| make(process, number)).collect()
             }

@@ -82,7 +82,7 @@ impl protocol::Machine for External {
         let mut node = Node { state: None, halt: None, line: None };
         match cx.exchange(&request, 0) {
             reply if !log.is_empty() => node.apply(reply, out),
-            // A failure is reported when the transaction starts, because nothing may happen before.
+            // Nothing may happen before the transaction starts, so the failure is reported then.
             Err(halt) => node.halt = Some(halt),
             Ok(reply) if reply.effects.is_empty() => node.state = Some(Arc::new(reply.state)),
             Ok(reply) => {

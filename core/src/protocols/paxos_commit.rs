@@ -113,7 +113,7 @@ impl Protocol for PaxosCommit {
     /// Returns the leader, the participants, the acceptors and the standby leader.
     fn processes(config: &Config, participants: u8) -> Vec<Process> {
         let Config { faults, machines, .. } = *config;
-        // A machine has the number of the first process on it.
+        // A machine is identified by the id of its first process.
         let acceptor_host = |place: u8| match machines {
             Machines::Shared if place == 1 => LEADER.0,
             Machines::Colocated if place <= faults + 1 => place,

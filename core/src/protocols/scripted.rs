@@ -56,7 +56,7 @@ pub type Message = Described<lab::Message, (Phase, Option<WorkOutcome>)>;
 /// The log records of the protocol.
 pub type Record = Described<lab::Record, Purpose>;
 
-// How a value is seen follows from the value, and the line makes no difference to any process.
+// Only the value is compared: it determines the name and kind, and the source line does not affect any process.
 impl<T: PartialEq, K> PartialEq for Described<T, K> {
     fn eq(&self, other: &Self) -> bool {
         self.value == other.value
@@ -113,7 +113,7 @@ impl protocol::Machine for Scripted {
     fn boot(cx: Cx<'_>, log: &[Record], out: &mut Out) -> lab::Node {
         let mut effects = lab::Outbox::new();
         let node = cx.program().checked().boot(&cx.cast(), &log_to(log), &mut effects);
-        // Who finds nothing in its log has nothing to do yet: that is the contract.
+        // `Machine::boot` requires that a process with an empty log has no effects.
         if !log.is_empty() {
             cx.emit(effects, out);
             tell_failure(&node, out);
@@ -193,8 +193,8 @@ impl Protocol for Scripted {
         setup.program.as_ref().is_some_and(|program| program.checked().interchangeable())
     }
 
-    // The names by which messages and records are seen stay what they were: no process knows them, and a search plays
-    // what it finds anew.
+    // The display names of messages and records are not updated. No process reads them, and a search replays each run
+    // that it reports.
     fn rename_message(message: &mut Message, names: &Names) {
         message.value.rename(&|process| names.of(ProcessId(process)).0);
     }

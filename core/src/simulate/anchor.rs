@@ -65,10 +65,10 @@ fn carried(scenario: &Scenario, mut draft: Draft) -> Edited {
     let participants = draft.votes.len();
     let slow = &mut draft.environment.slow;
     *slow = slow.filter(|it| usize::from(it.participant) <= participants);
-    // What other choices have to say for themselves is about them.
+    // Notes that the edit itself supplied already refer to the new scenario, so only unchanged notes are converted.
     let notes = (draft.notes == scenario.notes).then(|| core::mem::take(&mut draft.notes));
     let Ok(calm) = (Draft { interventions: vec![], ..draft.clone() }).build() else {
-        // Why the choices make no run is said when they are to become one.
+        // The draft is invalid. The caller gets the error when it builds the draft.
         let interventions = scenario.interventions.clone();
         let notes = notes.unwrap_or(draft.notes);
         return Edited { draft: Draft { interventions, notes, ..draft }, left_out: vec![] };
@@ -87,7 +87,7 @@ fn carried(scenario: &Scenario, mut draft: Draft) -> Edited {
                 left_out.push((place, LeftOut { intervention, why }));
             }
         }
-        // What is sent later hangs on this fault: a vote that is lost makes the decision ABORT.
+        // Simulate again, because this fault changes later messages: a lost vote turns the decision into ABORT.
         let interventions = carried.iter().flatten().cloned().collect();
         let so_far = Draft { interventions, ..calm.draft() }.build();
         if let (Ok(so_far), Some(fewer)) = (so_far, left.checked_sub(after.len().into())) {
@@ -120,7 +120,7 @@ fn moved(
         counterpart(before, after, *original, carried, named).unwrap_or(carried)
     };
     let there = scenario.carry(intervention, calm, &name).or_else(|why| {
-        // The fault may have a place where only the process of its trigger has none.
+        // The fault may still apply if only the process named by its trigger is missing.
         let alone = Intervention { trigger: Trigger::Step(0), fault: intervention.fault };
         let there = scenario.carry(&alone, calm, &name).map_err(|_| why.clone())?;
         let process = there.fault.process().copied();
@@ -137,7 +137,7 @@ fn carried_trigger(trigger: &Trigger, calm: &Draft, (before, after): (&Trace, &T
     let name = |original: &_, carried, named| {
         counterpart(before, after, *original, carried, named).unwrap_or(carried)
     };
-    // The fault that names nobody stands for none.
+    // `Heal` is a placeholder: it names no process or message, so it always converts.
     let alone = Intervention { trigger: trigger.clone(), fault: Fault::Heal };
     match before.scenario.carry(&alone, calm, &name) {
         Ok(carried) => carried.trigger,
@@ -227,7 +227,7 @@ fn labelled(trace: &Trace, fault: &Fault) -> Fault {
 /// Returns the event that a fault is about: the sending of the message that is dropped, the write that fails.
 pub(super) fn own_event(trace: &Trace, step: u32, fault: &Fault) -> Option<Trigger> {
     match fault {
-        // A trigger names no copy.
+        // A trigger cannot refer to a duplicate of a message.
         Fault::Drop(message) | Fault::Duplicate(message) | Fault::Delay { message, .. } => {
             (message.copy == 0).then_some(Trigger::Sent(*message))
         }
@@ -259,7 +259,8 @@ fn candidates(trace: &Trace, step: u32, fault: &Fault) -> impl Iterator<Item = T
     let at = trace.at(step + 1);
     let earlier = trace.steps[..step as usize].iter().rev().take_while(|it| it.at == at);
     let at_this_tick: u32 = bounded(earlier.clone().count());
-    // What waits for an event that comes before interventions at its tick happens after them.
+    // Ignore events that precede other interventions at this tick: a fault triggered by such an event would be applied
+    // after those interventions.
     let injected = earlier.take_while(|it| it.intervention.is_some()).count();
     let latest = at_this_tick.min(bounded::<u32>(injected).saturating_add(1));
     let first_of = |steps: u32| trace.events_until(step - steps).len();

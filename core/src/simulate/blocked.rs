@@ -313,7 +313,7 @@ impl Replay<'_> {
                 continue;
             };
             for timer in running.timers.clone() {
-                // It may have been stopped by one that fired before it.
+                // An earlier timeout in this loop may have disarmed the timer.
                 let _ = self.apply(&Action::Fire(id, timer.kind));
             }
         }

@@ -43,7 +43,7 @@ pub(super) fn trigger_instead(
     };
     let found = match write(&there.trigger) {
         None if is_its_own || after.cursor_of(&there.trigger).is_some() => return None,
-        // What fails is a write.
+        // The fault makes a write fail, so its trigger must remain a write.
         Some(_) if is_its_own => return same_write().filter(|it| *it != there.trigger),
         Some(_) if !is_other => same_write().or_else(votes),
         _ => votes().or_else(same_write),
@@ -89,7 +89,7 @@ fn same_write(
 ) -> Option<Trigger> {
     let (here, nth) = write(&before.scenario.interventions[place].trigger)?;
     let (process, _) = write(there)?;
-    // The intervention may keep the write from happening: the run is played without it.
+    // The intervention may prevent the write, so the run is simulated without it.
     *left = left.checked_sub(before.len().into())?;
     let mut without = before.scenario.draft();
     without.interventions.remove(place);

@@ -69,7 +69,7 @@ fn with_repair(trace: &Trace, cursor: u32, fault: Fault) -> Option<Trace> {
         happened.contains(&(place - 1))
     });
     draft.interventions.push(Intervention { trigger: Trigger::Step(cursor), fault });
-    // With as many interventions as a run may have there is no room for one more.
+    // Building fails if the scenario already has the maximum number of interventions.
     Some(simulate(&draft.build().ok()?))
 }
 

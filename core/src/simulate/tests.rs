@@ -76,7 +76,7 @@ fn erased_and_typed_worlds_do_the_same() {
         let mut simulation = Simulation::new(&scenario);
         simulation.play();
         let typed = scenario.protocol.with(Typed(&simulation.setup, &simulation.actions));
-        // A trace knows which messages were really sent before, and a world does not.
+        // Only a trace can tell whether a message was really sent before, so `again` is not compared.
         let settled = |event: &Event| match event.clone() {
             Event::Sent { message, from, to, name, phase, vote, local, .. } => {
                 Event::Sent { message, from, to, name, phase, vote, again: false, local }
@@ -118,7 +118,7 @@ fn what_a_slow_participant_does_takes_longer() {
         vote.map(|vote| trace.steps[vote.sent_in as usize].at)
     };
     let usual = calm.environment;
-    // The request arrives, the work is done, the vote is forced.
+    // The vote is sent after the request's delay, the work and the forced write.
     let ticks = 10 + u32::from(usual.work_ticks + usual.force_ticks);
     assert_eq!([voted("p1"), voted("p2")], [Some(Tick(ticks)), Some(Tick(3 * ticks))]);
     assert!(slower(4, 3).is_err() && slower(0, 3).is_err() && slower(1, 1).is_err());
@@ -145,7 +145,7 @@ fn what_happened_can_be_steered_to_happen_again() {
         let actions: Vec<Action> =
             simulation.actions.iter().map(|(_, action)| action.clone()).collect();
         let steered = steer(&scenario, &actions).expect("it is no longer than the run");
-        // What happens by itself is left to happen by itself.
+        // An undisturbed run needs no interventions.
         assert!(!scenario.is_undisturbed() || steered.is_undisturbed());
         let again = simulate(&steered);
         assert!(again.refused.is_empty(), "{:?}", again.refused);

@@ -17,7 +17,7 @@ use crate::{
 /// # Errors
 /// If the actions need more interventions than a scenario allows.
 pub fn steer(scenario: &Scenario, actions: &[Action]) -> Result<Scenario, Invalid> {
-    // What was said of the run is not said of another one.
+    // The notes describe the original run, so they are dropped.
     let alone = Draft { interventions: Vec::new(), notes: Notes::default(), ..scenario.draft() };
     let calm = alone.build()?;
     let interventions = Simulation::new(&calm).steered(actions);

@@ -144,7 +144,7 @@ impl PaxosCommit {
         Ok(model)
     }
 
-    // Where things lie.
+    // The bit layout of a state.
 
     const fn ballots(&self) -> u32 {
         self.max_ballot + 1
@@ -188,7 +188,7 @@ impl PaxosCommit {
         self.phase2b_bit(acceptor, self.max_ballot) + ballot
     }
 
-    // What a row says.
+    // Accessors for the fields of a row.
 
     const fn proposed(&self, row: u64, ballot: u32) -> Option<Value> {
         Value::from_bits(row >> self.phase2a_bits(ballot))

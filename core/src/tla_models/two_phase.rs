@@ -302,7 +302,7 @@ mod tests {
             assert_eq!(search.progress().outcome, SearchOutcome::Violated("TCConsistent"));
             let path = search.counterexample().unwrap();
             let actions: Vec<String> = path.steps.iter().map(|it| it.0.to_string()).collect();
-            // One prepares, is heard, and learns of the decision; another aborts at some time.
+            // One RM prepares and commits, which takes four actions. The other aborts at any point.
             assert_eq!(actions.len(), 5, "{actions:?}");
             for name in
                 ["RMPrepare", "TMRcvPrepared", "TMCommit", "RMRcvCommitMsg", "RMChooseToAbort"]

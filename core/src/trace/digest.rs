@@ -135,7 +135,7 @@ impl Fnv {
             Event::RivalWaits { process } => self.at(18, *process),
             Event::RivalWrote { process } => self.at(19, *process),
             Event::Fault { process, fault } => self.fault(*process, fault),
-            // They stand for what the records before them say, and links are older than they are.
+            // These notes follow from the preceding records, and hashing them would change the digests of older links.
             Event::Noted {
                 note:
                     Note::Marked { .. } | Note::Unmarked { .. } | Note::Keeps | Note::Forgot { .. },
@@ -180,7 +180,7 @@ impl Fnv {
             Note::Settled { saga, step } => [3, saga, step],
             Note::Parked { saga } => [4, saga, 0],
             Note::Read { transaction, key, of } => {
-                // No transaction has this number: 255 says that it read the initial value.
+                // 255 is not a valid transaction id, so it can represent the initial value.
                 self.byte(of.unwrap_or(u8::MAX));
                 [5, transaction, key]
             }

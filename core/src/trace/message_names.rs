@@ -41,9 +41,9 @@ impl Trace {
             (other.from, other.to, other.copy, &other.name) == (it.from, it.to, 0, &it.name)
         };
         let before = self.messages[..message.index()].iter().filter(same);
-        // A copy has the number of its original, which stands before it.
+        // A duplicate shares the number of its original, which is earlier in the list and already counted.
         let nth = before.filter(|other| other.nth <= it.nth).count() + usize::from(it.copy == 0);
-        // The longest runs have more equal messages than a name can count; the last of them share one.
+        // The count saturates, so in very long runs the last messages share a name.
         let nth = u16::try_from(nth).unwrap_or(u16::MAX);
         MessageRef { nth, label: Some(label), ..it.named() }
     }

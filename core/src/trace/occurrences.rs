@@ -99,7 +99,7 @@ pub(crate) fn after(trace: &Trace, place: usize) -> Option<Trigger> {
                 match (it.vote, it.copy) {
                     (Some(_), _) => Trigger::AfterVote { process: *process, nth },
                     (None, 0) => Trigger::Received(trace.labelled(*message)),
-                    // A trigger names no copy.
+                    // A trigger cannot refer to a duplicate of a message.
                     (None, _) => return None,
                 }
             }

@@ -92,7 +92,7 @@ impl<P: Machine> World<P> {
                 out.see(wrote(process, &record, true));
                 let node = &mut self.nodes[process.index()];
                 node.log.force(record);
-                // What the record brings about is so from now on, whatever its writer believes.
+                // The record is durable, so the notes that follow it take effect even though the writer sees an error.
                 let after = node.running.iter().flat_map(|running| running.queue.iter().skip(1));
                 for effect in after {
                     let Effect::Note(seen) = effect else { break };

@@ -84,7 +84,7 @@ impl<M: Clone> Network<M> {
         !self.cuts.iter().any(|(left, right)| left.contains(from) && right.contains(to))
     }
 
-    // Identities count up and the list keeps their order.
+    // Ids increase and flights stay in sending order, so the list is sorted.
     fn place(&self, id: MessageId) -> Option<usize> {
         self.flights.binary_search_by_key(&id, |flight| flight.id).ok()
     }

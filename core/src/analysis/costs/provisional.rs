@@ -28,7 +28,7 @@ struct Effect {
 impl Provisional {
     pub(super) fn hear(&mut self, process: ProcessId, note: Note, at: Tick) {
         match note {
-            // What comes after the end is not provisional any more, only wrong.
+            // An effect applied after the saga has ended is an error, not a provisional effect.
             Note::Applied { saga, step } if !self.ended.contains(&saga) => {
                 // The effect uses up a reservation.
                 self.begin(process, (saga, step), at).marked = false;
@@ -107,8 +107,8 @@ mod tests {
 
     #[test]
     fn an_orchestrated_saga_that_completes() {
-        // A step: 4 for the saga log, 10 there, 2 of work, 4 for the effect, 10 back. So T1 at 20, T2
-        // at 50, T3 at 80; O hears of that at 90 and has written the end at 94.
+        // A step takes 4 ticks for the saga log, 10 for the request, 2 of work, 4 for the effect and 10 for the reply.
+        // So T1 takes effect at 20, T2 at 50 and T3 at 80. O gets the last reply at 90 and logs the end at 94.
         assert_eq!(spans(draft("saga-orchestrated")), [94 - 20, 94 - 50, 94 - 80]);
     }
 
@@ -122,8 +122,8 @@ mod tests {
 
     #[test]
     fn a_choreographed_saga() {
-        // An event takes 10, its step 6: T1 at 6, T2 at 22, T3 at 38; the bus has it at 48 and has
-        // written the end at 52.
+        // An event takes 10 ticks and a step 6, so T1 takes effect at 6, T2 at 22 and T3 at 38. The bus gets the last
+        // event at 48 and logs the end at 52.
         assert_eq!(spans(draft("saga-choreographed")), [52 - 6, 52 - 22, 52 - 38]);
         // T3 is refused at 38, C2 is written at 54, C1 at 70.
         assert_eq!(spans(refused_at(draft("saga-choreographed"), 3)), [70 - 6, 54 - 22, 0]);
@@ -131,22 +131,22 @@ mod tests {
 
     #[test]
     fn a_semantic_lock_lasts_until_it_is_released() {
-        // The end is written at 94; the release is there at 104 and written at 108.
+        // The end is logged at 94; the release arrives at 104 and is logged at 108.
         assert_eq!(spans(draft("checkout")), [108 - 20, 94 - 50, 94 - 80]);
         let without = draft("checkout-no-lock").with_option("sagas", 1);
         assert_eq!(spans(without), [94 - 20, 94 - 50, 94 - 80]);
-        // Declined at once, at 48; the compensation takes the lock away with the effect.
+        // The payment is declined at 48; the compensation removes both the effect and the lock.
         assert_eq!(spans(draft("checkout").with_option("declined", 1)), [78 - 20, 0, 0]);
     }
 
     #[test]
     fn nobody_ends_it_while_the_orchestrator_is_gone() {
         let gone = ProcessId(0);
-        // It crashes at 34, when it has written that it is going to ask for T2, and comes back.
+        // The orchestrator crashes at 34, after logging that it will request T2, and restarts at 134.
         let crashed = draft("saga-orchestrated")
             .with(Trigger::AfterWrite { process: gone, nth: 2 }, Fault::Crash(gone));
         let back = crashed.clone().with(Trigger::Tick(134), Fault::Recover(gone));
-        // All that comes after T1 is a hundred ticks later.
+        // Everything after T1 is delayed by 100 ticks.
         assert_eq!(spans(back), [194 - 20, 194 - 150, 194 - 180]);
         let trace = simulate(&crashed.build().expect("it is valid"));
         for cursor in 0..=trace.len() {

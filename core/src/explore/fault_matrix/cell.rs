@@ -113,7 +113,8 @@ impl CellSearch {
                 self.proof = Some(progress.states);
             }
             QueryResult::None => {}
-            // The run of a failed proof may need faults of another class, so only the remaining queries can find one.
+            // A failed proof's counterexample may need faults of another class, so the remaining queries must find the
+            // run.
             QueryResult::Found(_) if query.budget.unbounded => self.cell.limited = true,
             QueryResult::Limit(_) => self.cell.limited = true,
             QueryResult::Found(run) => {

@@ -97,7 +97,7 @@ impl MonotonicSearch {
         if space.cover.len() > limits.states.min(u32::MAX / 2) as usize {
             return self.stop(Limit::States);
         }
-        // The largest list may be about to double.
+        // Leave room for the largest vector to double its capacity.
         if space.bytes() > limits.bytes / 3 * 2 {
             return self.stop(Limit::Memory);
         }
@@ -110,7 +110,7 @@ impl MonotonicSearch {
         };
         let Some(holds) = holds else { return QueryResult::Unfinished };
         self.outcome = SearchOutcome::Holds;
-        // A state without a known way out is a suspected violation too.
+        // A state with no known path to termination is also a suspected violation.
         if holds { QueryResult::None } else { QueryResult::Limit(QueryLimit::Replay) }
     }
 

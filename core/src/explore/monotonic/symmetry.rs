@@ -124,7 +124,7 @@ fn verified(
     if renamed(&messages, Some).len() < messages.len() {
         return None;
     }
-    // An exchange is its own inverse.
+    // Swapping two processes is its own inverse.
     let sources: Vec<usize> = builder.setup.ids().map(|id| names.of(id).index()).collect();
     let states = sources.iter().enumerate().map(|(to, from)| matching(graph, *from, to, &messages));
     Some(Permutation { states: states.collect::<Option<_>>()?, sources, messages })
@@ -207,7 +207,7 @@ mod tests {
         assert_eq!(permutations(refusing.clone()), 6);
         refusing.votes[0] = WorkOutcome::Refused;
         assert_eq!(permutations(refusing), 2);
-        // Elections go round in a fixed order.
+        // Elections rotate through the participants in a fixed order.
         assert_eq!(permutations(draft("3pc")), 1);
     }
 }

@@ -184,7 +184,7 @@ impl EnvironmentTable {
 
     /// Returns the approximate memory use in bytes.
     pub(super) fn bytes(&self) -> u64 {
-        // What a monitor's memory points to is taken to be as much again.
+        // A monitor's heap allocations are estimated to be as large as the monitor itself.
         2 * self.known.bytes() + self.turns.bytes() + self.memo.bytes()
     }
 }
@@ -221,7 +221,7 @@ impl EnvironmentState {
                 if let Err(place) = self.lost.binary_search(&(from, to)) {
                     self.lost.insert(place, (from, to));
                 }
-                // Which message it was is nothing to a monitor.
+                // Monitors ignore the id of a lost message, so any id will do.
                 self.monitor.see(setup, &Event::Lost { message: MessageId(0), why });
             }
             EnvironmentStep::Arrive(from, to) => self.lost.retain(|pair| *pair != (from, to)),

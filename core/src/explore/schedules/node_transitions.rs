@@ -145,7 +145,7 @@ impl NodeTransitions {
 
     /// Returns the approximate memory use in bytes.
     pub(super) fn bytes(&self) -> u64 {
-        // What these two point to is taken to be as much again.
+        // The heap allocations of nodes and changes are estimated to double their size.
         let nodes = self.nodes.len() * size_of::<NodeView>();
         let changes = self.changes.capacity() * size_of::<Change>();
         self.processes.borrow().bytes()

@@ -114,7 +114,7 @@ impl Schedules {
         before: &Row,
         after: &Row,
     ) -> Obligations {
-        // With unlimited copies, only a way out that needs no guess about their number is sure to exist.
+        // With unlimited copies, an inexact move assumes a number of copies that a real run may not have.
         if step.fault().is_some() || (self.copies.is_unlimited && !is_exact) {
             return Obligations(u64::MAX);
         }

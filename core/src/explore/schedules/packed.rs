@@ -152,7 +152,7 @@ impl<const W: usize> Model for Packed<W> {
     }
 
     fn invariants(&self) -> Vec<Invariant<Self>> {
-        // Who is blocked is known only once every state is.
+        // Blocking can be determined only after every state has been explored.
         if self.0.target.is_about_blocking() {
             return Vec::new();
         }
@@ -168,7 +168,7 @@ impl<const W: usize> Model for Packed<W> {
 
     fn bytes(&self) -> u64 {
         let Schedules { networks, transitions, deliveries, environments, symmetry, .. } = &self.0;
-        // What networks point to is a few numbers each.
+        // Each network also owns a few message ids, which are estimated to double its size.
         2 * networks.bytes()
             + transitions.bytes()
             + deliveries.bytes()

@@ -279,7 +279,7 @@ impl<P: Protocol> Processes for ProcessesOf<P> {
     }
 
     fn bytes(&self) -> u64 {
-        // The states' own allocations are estimated at the same size again.
+        // The heap allocations of states are estimated to double their size.
         2 * (self.nodes.bytes() + self.log_bytes) + self.envelopes.bytes()
     }
 }

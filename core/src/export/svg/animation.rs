@@ -125,7 +125,7 @@ mod tests {
         };
         assert_eq!(run(&still), run(&moving));
         assert!(!moving.contains("<script") && !moving.contains("<animate"));
-        // Whoever wants no motion sees nothing of it.
+        // The animation is hidden from viewers who prefer reduced motion.
         let (before, _) =
             moving.split_once("@media(prefers-reduced-motion:no-preference)").expect("it asks");
         assert!(before.ends_with("font-weight:600}") && before.contains(".moving{display:none}"));

@@ -63,7 +63,7 @@ impl RoleMachine<PaxosCommit> for Leader {
                 out.arm(Wait::Votes);
             }
             (Leading::Standby, Input::Start) => self.ask(cx, cx.participants(), out),
-            // GL06 4.2: an answer is missing, so it turns to all acceptors, in a ballot of its own.
+            // GL06 4.2: an answer is missing, so the leader starts its own ballot with all acceptors.
             (Leading::Initial | Leading::Voting, Input::Timeout(_)) => self.phase_1a(cx, out),
             (Leading::Phase1, Input::Timeout(timer)) => {
                 out.repeat(self.silent(cx), &Message::Phase1a { ballot: self.ballot });
@@ -83,7 +83,7 @@ impl RoleMachine<PaxosCommit> for Leader {
         let (state, outcome_status) = match self.state {
             Leading::Standby => ("STANDBY", OutcomeStatus::NotInvolved),
             Leading::Initial => ("INITIAL", OutcomeStatus::Undecided),
-            // The outcome does not come to it.
+            // The acceptors report directly to the participants, so the leader does not learn the outcome.
             Leading::Voting if cx.config.tells_participants() => {
                 ("VOTING", OutcomeStatus::NotInvolved)
             }
@@ -116,11 +116,11 @@ impl Leader {
                 out.send(from, Message::announcing(decision));
             }
             (Leading::Decided(_), _) => {}
-            // GL06 4.2: the initiator has prepared, and the others are asked to.
+            // GL06 4.2: the initiator has prepared, so the leader asks the other participants to prepare.
             (Leading::Initial, Message::BeginCommit) => {
                 self.ask(cx, cx.participants().without(ProcessSet::one(INITIATOR)), out);
             }
-            // `Decide`, in ballot 0 and in a ballot of its own.
+            // `Decide`, in ballot 0 and in the leader's own ballot.
             (Leading::Initial | Leading::Voting, Message::Phase2b(it)) if it.ballot == 0 => {
                 self.answers.insert(from, it);
                 if let Some(outcome) = chosen(cx, &self.answers).outcome(cx.participants()) {
@@ -139,7 +139,7 @@ impl Leader {
                     self.decide(cx, outcome, ProcessSet::EMPTY, out);
                 }
             }
-            // Another leader has begun a higher ballot: two that go on superseding each other decide nothing.
+            // Yield to a higher ballot: two leaders that keep superseding each other never decide.
             (Leading::Phase1 | Leading::Phase2(_), Message::Rejected { mbal })
                 if mbal > self.ballot =>
             {

@@ -104,7 +104,7 @@ impl Participant {
             // `RMRcvCommitMsg`, `RMRcvAbortMsg`.
             (_, Message::Commit) => self.decide(Decision::Commit, out),
             (_, Message::Abort) => self.decide(Decision::Abort, out),
-            // GL06 5, Faster Paxos Commit: it learns the outcome from the acceptors itself.
+            // GL06 5, Faster Paxos Commit: the participant learns the outcome directly from the acceptors.
             (_, Message::Phase2b(it)) if it.ballot == 0 => {
                 self.said.insert(from, it);
                 if let Some(outcome) = chosen(cx, &self.said).outcome(cx.participants()) {

@@ -33,7 +33,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     script: None,
     participants: (1, 64),
     check: |_, _| Ok(()),
-    // Every convention that counts these runs at all counts a separate coordinator.
+    // Every cost convention that covers this protocol assumes a separate coordinator, so no option needs to change.
     describe: |_, _| {},
     costs,
 };

@@ -79,7 +79,7 @@ impl Site {
         let Some(lean) = poll.verdict(cx) else {
             return;
         };
-        // Q3PC: the sites that lean so already count, and only those in W can be brought to it.
+        // Q3PC: sites that already lean this way count towards the quorum, and only sites in W can join them.
         let (mut with, to) = match (cx.config.is_e3pc(), lean) {
             (true, _) => (ProcessSet::EMPTY, poll.heard()),
             (false, Lean::Commit) => (poll.pc, poll.w),

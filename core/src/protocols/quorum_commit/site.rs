@@ -100,7 +100,7 @@ impl RoleMachine<QuorumCommit> for Site {
             State::Decided(Decision::Commit) => {
                 ("COMMITTED", OutcomeStatus::Decided(Decision::Commit))
             }
-            // Without a record it has not voted YES, and has aborted.
+            // A site without a log record cannot have voted YES, so it counts as aborted.
             State::Unknown | State::Decided(Decision::Abort) => {
                 ("ABORTED", OutcomeStatus::Decided(Decision::Abort))
             }
@@ -166,7 +166,7 @@ impl Site {
         let next = next_election(cx, self.election);
         self.election = next.unwrap_or(self.election);
         if owner(cx, self.election) == cx.me {
-            // Of the last election, only after a crash in which it forgot that it was elected.
+            // If no election is left, this happens only after a crash made the site forget that it was elected.
             self.lead(cx, stand, out);
         } else if next.is_some() {
             out.arm(Wait::Decision);

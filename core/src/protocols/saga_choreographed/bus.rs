@@ -93,7 +93,7 @@ impl Bus {
 
     fn end(&mut self, decision: Decision, out: &mut Out) {
         self.ended = Some(decision);
-        // On disk before a receipt leaves: an event with a receipt is not sent again.
+        // The record must be durable before the receipt is sent, because an acknowledged event is never resent.
         out.force(Record::Ended(decision));
         out.note(Note::Ended { transaction: 0, decision });
     }

@@ -127,7 +127,7 @@ impl Service {
     /// Ri18 4.2.1 and 3.3.6: handles an event once. A duplicate only gets another receipt.
     fn take(&mut self, cx: Cx<'_>, event: Event, out: &mut Out) {
         if self.now.is_some() {
-            // It will come again.
+            // The service is busy. Without a receipt, the event will be resent.
             return;
         }
         match (event.what, self.row) {

@@ -9,7 +9,7 @@ use crate::protocol::{Case, Configuration, Costs, Formula};
 pub(super) fn costs(case: &Case) -> Costs {
     let config = Config::of(&case.options);
     let checkout = config.business == Business::Checkout;
-    // Without its lock a checkout alone costs what any saga does.
+    // Without its semantic lock, a single checkout costs the same as any other saga.
     let lock = config.has_lock();
     if !matches!(config.mistake, None | Some(Mistake::NoSemanticLock)) {
         return Costs::without(

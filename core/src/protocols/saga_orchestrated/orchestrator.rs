@@ -59,7 +59,7 @@ impl RoleMachine<SagaOrchestrated> for Orchestrator {
         match (self.at, input) {
             (At::Idle, Input::Start) => self.go_to(cx, 0, out),
             (_, Input::Timeout(timer)) => self.lose_patience(cx, timer, out),
-            // Replies to anything else are old.
+            // Replies to any call but the current one are stale.
             (_, Input::Message { message: Message { call, body }, .. })
                 if self.asked(cx).is_some_and(|(asked, _)| asked == call) =>
             {
@@ -111,7 +111,7 @@ impl Orchestrator {
                 out.disarm(Wait::Released);
                 out.append(Record::End);
             }
-            // What failed is tried again when the timer fires.
+            // A failed call is retried when the timer fires.
             _ => {}
         }
     }

@@ -126,7 +126,7 @@ impl Service {
             (Direction::Forward, Row::Refused | Row::Undone | Row::Tombstone) => {
                 reply_again(call, Body::Refused, out);
             }
-            // Without a direction in the key, the reply to the step is found.
+            // Without a direction in the idempotency key, the compensation is mistaken for a retry of the step.
             (Direction::Backward, Row::Executed) if cx.config.makes(Mistake::NoDirectionInKey) => {
                 out.note(Note::Settled { saga: call.saga, step: call.step });
                 reply_again(call, Body::Done, out);

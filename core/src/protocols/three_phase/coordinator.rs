@@ -51,9 +51,10 @@ impl RoleMachine<ThreePhase> for Coordinator {
         match (log.last(), outcome) {
             (None, _) => {}
             (Some(Record::End), Some(decision)) => this.state = State::End(decision),
-            // A participant that does not know it will ask.
+            // A participant that missed the decision will ask for it.
             (Some(_), Some(decision)) => this.state = State::Decided(decision),
-            // Simple timeouts: a participant may have committed on its PRE-COMMIT, so that it was the decision.
+            // With simple timeouts a participant may already have committed on PRE-COMMIT, which is why the next arm
+            // commits. The rule that aborts on a timeout is the exception.
             (Some(_), None) if cx.config.on_timeout() == Rule::CourseAbort => {
                 this.decide(cx, Decision::Abort, out);
             }
@@ -71,8 +72,8 @@ impl RoleMachine<ThreePhase> for Coordinator {
                 self.state = State::Initial;
                 out.arm(Wait::Votes);
             }
-            // BHG 7.5, timeout actions: without a vote it aborts; without an ACK it commits, since a silent
-            // participant has failed, and will ask when it is back.
+            // BHG 7.5, timeout actions: abort if a vote is missing. Commit if an ACK is missing, because a silent
+            // participant has failed and will ask for the decision when it restarts.
             (State::Initial | State::Wait, Input::Timeout(_)) => {
                 self.decide(cx, Decision::Abort, out);
             }
@@ -141,7 +142,7 @@ impl Coordinator {
                 self.acknowledge(cx, from, out);
             }
             (State::Initial | State::Wait | State::PreCommit, told) => {
-                // It leads, and so has to tell the others even what it was told itself.
+                // As the leader, the coordinator must broadcast even a decision that it learned from another process.
                 if let Some(decision) = decision_of(told) {
                     self.decide(cx, decision, out);
                 }
@@ -187,8 +188,8 @@ impl Coordinator {
         }
         self.state = State::PreCommit;
         self.silent = cx.setup.with_role(Role::Participant);
-        // The last in the line of succession comes first. The order is left open by the book, and this one has a
-        // crash in between leave the next coordinator uncertain, and another participant not.
+        // BHG leaves the order open. Sending in reverse order of succession lets a crash during the broadcast leave the
+        // next coordinator uncertain while another participant is committable.
         let mut line: Vec<ProcessId> = self.silent.into_iter().collect();
         line.reverse();
         for to in line {

@@ -80,7 +80,7 @@ fn gray_lamport(case: &Case, config: Config) -> Costs {
     } else {
         Formula::new("5N−1", format!("5·{n}−1"), 5 * n - 1)
     };
-    // With one participant no other is left to be asked: the request and its answer fall away.
+    // If the initiator is the only participant, no vote request or reply is needed.
     let delays = match (n, config.colocated) {
         (1, true) => 0,
         (1, false) => 4,

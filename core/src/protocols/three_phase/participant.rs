@@ -71,7 +71,7 @@ impl RoleMachine<ThreePhase> for Participant {
     fn step(&mut self, cx: Cx<'_>, input: Input<Message, Wait>, out: &mut Out) {
         match (self.state, input) {
             (State::Unknown, Input::Start) => self.start(cx, out),
-            // BHG 7.5, timeout actions: before the vote it aborts, after it it runs the termination protocol.
+            // BHG 7.5, timeout actions: abort before voting; after voting, run the termination protocol.
             (State::Initial, Input::Timeout(_)) => self.decide(Decision::Abort, out),
             (State::Preparing, Input::Finished { outcome, .. }) => self.vote(outcome, out),
             (State::Ready | State::PreCommitted, Input::Timeout(timer)) => {
@@ -91,7 +91,7 @@ impl RoleMachine<ThreePhase> for Participant {
             State::Decided(Decision::Commit) => {
                 ("COMMITTED", OutcomeStatus::Decided(Decision::Commit))
             }
-            // Without a record it has not voted YES, and has aborted.
+            // A participant without a log record cannot have voted YES, so it counts as aborted.
             State::Unknown | State::Decided(Decision::Abort) => {
                 ("ABORTED", OutcomeStatus::Decided(Decision::Abort))
             }

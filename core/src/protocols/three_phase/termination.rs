@@ -58,7 +58,7 @@ impl Participant {
         let Part::Leads(lead) = &mut self.part else {
             return;
         };
-        // TR4, second half: the participants that were uncertain are so no more, or have failed.
+        // TR4, second half: every uncertain participant has become committable or has failed.
         let Stage::Asking { uncertain, committable } = lead.stage else {
             return self.announce(cx, Decision::Commit, out);
         };

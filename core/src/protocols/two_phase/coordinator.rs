@@ -71,13 +71,13 @@ impl Coordinator {
             (State::Decided(decision), Input::Message { from, message: Ack }) => {
                 self.acknowledge(cx, from, decision, out);
             }
-            // R* 2.2: a participant that has not acknowledged is told again.
+            // R* 2.2: resend the decision to the participants that have not acknowledged it.
             (State::Decided(decision), Input::Timeout(timer)) => {
                 out.repeat(self.silent, &Message::telling(decision));
                 out.arm(timer.again());
             }
-            // R* 2.2, inquiries: the decision, or the presumption once it is forgotten. While votes are missing there
-            // is no answer yet.
+            // R* 2.2, inquiries: reply with the decision, or with the presumption if the transaction is forgotten.
+            // There is no reply while votes are missing.
             (State::Decided(decision), Input::Message { from, message: Inquiry }) => {
                 out.send(from, Message::telling(decision));
             }
@@ -112,7 +112,7 @@ impl Coordinator {
             (None, _) => {}
             (Some(Record::End), outcome) => this.state = State::End(outcome.map(|(it, _)| it)),
             (Some(_), Some((decision, to))) => this.resume(cx, decision, to, out),
-            // It asked for votes and did not decide, so no participant has committed.
+            // The coordinator requested votes but did not decide, so no participant has committed.
             (Some(_), None) => {
                 this.asked = cx.setup.with_role(Role::Participant);
                 this.abort(cx, out);

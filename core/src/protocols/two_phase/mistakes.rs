@@ -145,7 +145,7 @@ impl Coordinator {
                 out.disarm(Wait::Acks);
                 self.forget(cx, Decision::Commit, out);
             }
-            // It would abort, although most have voted YES.
+            // The correct rules have just aborted, although a majority voted YES.
             Mistake::MajorityCommits
                 if before == State::Wait
                     && (now(State::Decided(Decision::Abort))
@@ -194,9 +194,9 @@ impl Participant {
         let effects = out.effects_mut();
         let prepares = effects.iter().position(|it| *it == Effect::Force(Record::Prepared));
         match (mistake, prepares) {
-            // YES comes next.
+            // The effect after the forced write is the YES vote.
             (Mistake::YesBeforeForce, Some(place)) => effects.swap(place, place + 1),
-            // It waits for the decision even if it would ask nobody.
+            // This mistake needs a timeout, which is not otherwise armed when there is no termination protocol.
             (Mistake::AbortsInDoubt, Some(_)) if cx.config.termination == Termination::Nobody => {
                 out.arm(Wait::Decision);
             }

@@ -64,7 +64,8 @@ impl Participant {
                 self.abort(cx, out);
                 self.acknowledge(cx, from, Decision::Abort, out);
             }
-            // R* 2.2: told again, because the ACK was lost; after a crash an abort may have left no record.
+            // R* 2.2: the decision was resent because the ACK was lost. After a crash, an abort may have left no
+            // record.
             (State::Decided(Decision::Commit), Input::Message { from, message: Commit }) => {
                 self.acknowledge(cx, from, Decision::Commit, out);
             }
@@ -72,18 +73,18 @@ impl Participant {
                 State::Unknown | State::Decided(Decision::Abort) | State::Done,
                 Input::Message { from, message: Abort },
             ) => self.acknowledge(cx, from, Decision::Abort, out),
-            // BHG 7.4, timeout actions: before the vote it aborts; after a YES it asks for the decision, and
-            // `Termination` says whom.
+            // BHG 7.4, timeout actions: abort before voting. After voting YES, ask for the decision; `Termination`
+            // determines whom to ask.
             (State::Initial, Input::Timeout(_)) => self.abort(cx, out),
             (State::Ready, Input::Timeout(timer)) => Self::inquire(cx, timer, out),
             // BHG 7.4, cooperative termination.
             (_, Input::Message { from, message: Inquiry }) => self.help(cx, from, out),
-            // R* 2.2, restart: it has read in its log that it is in doubt.
+            // R* 2.2, restart: the participant has read its log and found that it is in doubt.
             (State::Restarting, Input::Timeout(_)) => {
                 self.state = State::Ready;
                 Self::inquire(cx, Wait::Decision.into(), out);
             }
-            // XA: a decision about a transaction that is not known yet is answered with an error, which is no ACK.
+            // XA: a decision for a transaction that has not been recovered yet gets an error, which is not an ACK.
             (State::Restarting, Input::Message { from: COORDINATOR, message: Commit | Abort }) => {
                 out.send(COORDINATOR, Unknown);
             }
@@ -117,7 +118,7 @@ impl Participant {
         if !cx.config.initiates(cx.me) {
             out.arm(Wait::Request);
         } else if cx.config.presumption == Presumption::Commit {
-            // A vote now would be one before the coordinator's list of participants is on disk.
+            // The initiator must not vote until the coordinator's list of participants is durable.
             out.send(COORDINATOR, Begin);
             out.arm(Wait::Request);
         } else {
@@ -299,7 +300,7 @@ impl RoleMachine<TwoPhase> for Participant {
             State::Decided(Decision::Commit) => {
                 ("COMMITTED", OutcomeStatus::Decided(Decision::Commit))
             }
-            // Without a record it has not voted YES, and has aborted.
+            // A participant without a log record cannot have voted YES, so it counts as aborted.
             State::Unknown | State::Decided(Decision::Abort) => {
                 ("ABORTED", OutcomeStatus::Decided(Decision::Abort))
             }

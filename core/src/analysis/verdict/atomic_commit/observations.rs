@@ -112,7 +112,8 @@ impl Observations {
             Event::Changed { process, ref status, .. } => self.change(setup, process, status, step),
             Event::Crashed { process, .. } => self.keeping.set(process, false),
             Event::Recovered { process } => self.booting.set(process, true),
-            // A state of the protocol's own may look like the placeholder of a restart.
+            // The protocol's own state may be indistinguishable from the placeholder shown during a restart, so arming
+            // a timer also ends the restart.
             Event::Armed { process, .. } => self.booting.set(process, false),
             Event::RivalWrote { process }
                 if self.in_doubt().without(self.booting).contains(process) =>

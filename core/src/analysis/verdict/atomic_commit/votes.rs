@@ -32,7 +32,7 @@ impl Votes {
             Event::Sent { from, vote: Some(_), .. } => return self.roll_back(from),
             Event::WorkEnded { process, work, outcome } => match (work, outcome) {
                 (_, WorkOutcome::Refused | WorkOutcome::Failed) => (&mut self.refused, process),
-                // No vote of a scenario refuses a compensation, so its success proves nothing.
+                // A scenario's votes never make a compensation fail, so its success says nothing about the vote.
                 (Work::Compensate(_), _) => return,
                 (_, WorkOutcome::ReadOnly) => (&mut self.only_read, process),
                 (_, WorkOutcome::Done) => {

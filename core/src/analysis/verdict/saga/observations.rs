@@ -119,7 +119,7 @@ impl Observations {
                 self.locking.set(process, status.locks);
                 if let OutcomeStatus::Decided(decision) = status.outcome_status {
                     self.decisions[process.index()].get_or_insert(decision);
-                    // No note announces the first state of a Lab source, in which an empty log restarts it.
+                    // A Lab program that restarts with an empty log enters its first state without emitting a note.
                     if let Some(saga) = led_by(process).filter(|_| setup.program.is_some()) {
                         self.end(setup, saga, decision, at);
                     }
