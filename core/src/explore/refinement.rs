@@ -122,6 +122,11 @@ impl<const W: usize> Refinement<W> {
         QueryResult::Unfinished
     }
 
+    /// Starts a pass in which the messages that exceeded the cap may arrive any number of times.
+    fn lift_limit(&mut self) -> QueryResult {
+        self.restart(|model| model.0.copies.lift_limit())
+    }
+
     /// Continues with a more exact model, if there is one.
     fn refine(&mut self) -> QueryResult {
         if self.trusts_awaits() {
@@ -140,33 +145,35 @@ impl<const W: usize> Refinement<W> {
 
     fn search_slice(&mut self, states: u32) -> QueryResult {
         let progress = self.search.advance(states.min(POSTPONE_AFTER));
-        let is_unlimited = self.copies().is_unlimited;
+        let Copies { is_unlimited, grew, .. } = *self.copies();
         if !is_unlimited {
             self.capped_states = progress.states;
         }
-        let may_postpone =
-            self.postponed == Postponed::Never && !is_unlimited && !self.trusts_awaits();
         let outcome = match progress.outcome {
             SearchOutcome::Holds if self.search.model().0.is_truncated => {
                 SearchOutcome::Stopped(Limit::States)
             }
             outcome => outcome,
         };
+        // Another message has exceeded the cap, so the unlimited pass must start again to cover it.
+        if grew
+            && is_unlimited
+            && matches!(outcome, SearchOutcome::Unfinished | SearchOutcome::Holds)
+        {
+            return self.lift_limit();
+        }
+        let may_postpone =
+            self.postponed == Postponed::Never && !is_unlimited && !self.trusts_awaits();
+        let is_long =
+            outcome == SearchOutcome::Unfinished && progress.states > POSTPONE_AFTER.into();
+        if grew && may_postpone && is_long {
+            self.postponed = Postponed::Now;
+            return self.lift_limit();
+        }
+        if progress.states > self.capped_states * MAX_GROWTH {
+            return self.refine();
+        }
         match outcome {
-            SearchOutcome::Unfinished | SearchOutcome::Holds
-                if self.copies().grew && is_unlimited =>
-            {
-                self.restart(|model| model.0.copies.lift_limit())
-            }
-            SearchOutcome::Unfinished
-                if self.copies().grew
-                    && may_postpone
-                    && progress.states > POSTPONE_AFTER.into() =>
-            {
-                self.postponed = Postponed::Now;
-                self.restart(|model| model.0.copies.lift_limit())
-            }
-            _ if progress.states > self.capped_states * MAX_GROWTH => self.refine(),
             SearchOutcome::Unfinished => QueryResult::Unfinished,
             SearchOutcome::Stopped(_) if is_unlimited => self.refine(),
             SearchOutcome::Stopped(limit) => match self.plain_violation() {
@@ -174,21 +181,24 @@ impl<const W: usize> Refinement<W> {
                 None => QueryResult::Limit(limit.into()),
             },
             SearchOutcome::Violated(_) => self.confirm(&[self.search.found() - 1]),
-            SearchOutcome::Holds => {
-                if let Some(query) = self.later.take() {
-                    let model = Packed(Schedules::new(&query, self.target.clone(), &self.recipe));
-                    self.postponed = Postponed::Never;
-                    (self.search, self.query) = (Search::new(model, query.limits), query);
-                    return QueryResult::Unfinished;
-                }
-                if self.search.model().0.has_obligations()
-                    && !self.sweep.advance(&mut self.search, states)
-                {
-                    return QueryResult::Unfinished;
-                }
-                self.conclude()
-            }
+            SearchOutcome::Holds => self.finish_pass(states),
         }
+    }
+
+    /// Continues after a pass has explored every state: starts the deferred query if there is one, or else checks
+    /// liveness and concludes.
+    fn finish_pass(&mut self, states: u32) -> QueryResult {
+        if let Some(query) = self.later.take() {
+            let model = Packed(Schedules::new(&query, self.target.clone(), &self.recipe));
+            self.postponed = Postponed::Never;
+            (self.search, self.query) = (Search::new(model, query.limits), query);
+            return QueryResult::Unfinished;
+        }
+        if self.search.model().0.has_obligations() && !self.sweep.advance(&mut self.search, states)
+        {
+            return QueryResult::Unfinished;
+        }
+        self.conclude()
     }
 
     /// Determines the result of a pass in which no individual state satisfied the goal.
@@ -209,9 +219,7 @@ impl<const W: usize> Refinement<W> {
         match (all.starves_timer(), self.copies().is_unlimited) {
             (true, true) => return self.refine(),
             (true, false) => return QueryResult::Limit(QueryLimit::Timing),
-            (false, false) if self.copies().grew => {
-                return self.restart(|model| model.0.copies.lift_limit());
-            }
+            (false, false) if self.copies().grew => return self.lift_limit(),
             (false, _) => {}
         }
         if let Some(run) = self.plain_violation() {
