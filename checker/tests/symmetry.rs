@@ -15,7 +15,7 @@ struct Increment {
     checked: bool,
 }
 
-/// Where a thread stands.
+/// The progress of a thread.
 const BEFORE_LOAD: u32 = 1;
 const BEFORE_STORE: u32 = 2;
 const DONE: u32 = 3;

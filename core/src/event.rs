@@ -5,7 +5,7 @@ use alloc::{borrow::Cow, vec::Vec};
 use crate::{
     fault::Fault,
     protocol::{
-        Note, OutcomeStatus, Phase, ProcessId, ProcessSet, Purpose, Status, Timer, Work,
+        Decision, Note, OutcomeStatus, Phase, ProcessId, ProcessSet, Purpose, Status, Timer, Work,
         WorkOutcome,
     },
 };
@@ -212,6 +212,15 @@ impl Event {
             | Self::Delayed { .. }
             | Self::Cut { .. }
             | Self::Healed => None,
+        }
+    }
+
+    /// Returns the decision that a process reaches in this event, if its outcome changes to one.
+    pub(crate) fn new_decision(&self) -> Option<Decision> {
+        let Self::Changed { status, was, .. } = self else { return None };
+        match status.outcome_status {
+            now @ OutcomeStatus::Decided(decision) if now != *was => Some(decision),
+            _ => None,
         }
     }
 

@@ -26,7 +26,7 @@ use core::{fmt::Debug, hash::Hash};
 
 pub(crate) use compaction::{compacted, recover};
 pub use config::{Configuration, Configured, Initiator, OptionValue};
-pub(crate) use config::{choices, mistakes, options};
+pub(crate) use config::{choices, mistakes, no_options, options};
 pub use cost::{Case, Convention, Costs, Described, Formula};
 pub(crate) use declarations::AttemptHorizons;
 pub use erased::{AnyMessage, AnyNode, AnyRecord, Code, Erased};

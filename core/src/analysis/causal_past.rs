@@ -10,7 +10,7 @@ use alloc::{
 
 use crate::{
     event::Event,
-    protocol::{Decision, OutcomeStatus, ProcessId, ProcessSet, Work, WorkOutcome},
+    protocol::{Decision, ProcessId, ProcessSet, Work, WorkOutcome},
     trace::{Fate, MessageView, Trace},
 };
 
@@ -117,12 +117,7 @@ enum Fact {
 impl Fact {
     fn of(event: &Event) -> Option<Self> {
         Some(match event {
-            Event::Changed { status, was, .. } if status.outcome_status != *was => {
-                match status.outcome_status {
-                    OutcomeStatus::Decided(decision) => Self::Decided(decision),
-                    _ => return None,
-                }
-            }
+            Event::Changed { .. } => Self::Decided(event.new_decision()?),
             Event::Crashed { .. } => Self::Crashed,
             Event::Sent { vote: Some(vote), .. } => Self::Voted(*vote),
             Event::WorkEnded { work: Work::Step(_), outcome: WorkOutcome::Done, .. } => {

@@ -197,8 +197,8 @@ fn message_sentence(trace: &Trace, event: &Event) -> Option<String> {
             format!("{} sends {word} to {}{again}.", name(from), name(to))
         }
         Event::Received { message, process } => {
-            let from = trace.messages[message.index()].from;
-            format!("{} receives {} from {}.", name(process), word(trace, *message), name(&from))
+            let view = &trace.messages[message.index()];
+            format!("{} receives {} from {}.", name(process), view.name, name(&view.from))
         }
         Event::Lost { message, why } => {
             let reason = match why {
@@ -232,10 +232,6 @@ fn outcome_changed(trace: &Trace, name: &str, now: OutcomeStatus) -> Option<Stri
 /// Describes a timeout as a predicate, such as `times out waiting for votes`.
 pub fn timeout(info: &ProtocolInfo, timer: u8) -> String {
     format!("{} {}", phrases::timer_verb(info, timer), awaited(info, timer))
-}
-
-fn word(trace: &Trace, message: MessageId) -> String {
-    trace.messages[message.index()].name.to_string()
 }
 
 fn the_message(trace: &Trace, message: MessageId) -> String {

@@ -30,6 +30,7 @@ pub(crate) use rule::{PropertyKind, PropertySet};
 pub use saga::{HalfDone, Place, SagaReason, StepCounts};
 pub(crate) use summary::{Conflicts, Summary};
 pub use termination::{Termination, Unfinished};
+pub(super) use transactions::key;
 pub use transactions::{Conflict, TransactionReason};
 
 use serde::Serialize;

@@ -4,17 +4,11 @@ use alloc::vec::Vec;
 
 use coordinator_workflow::{StateId, TaskId};
 
-use crate::{
-    event::Event,
-    protocol::{ProcessId, Program},
-    trace::Trace,
-};
+use crate::{event::Event, protocol::ProcessId, trace::Trace};
 
 /// Returns the states whose tasks were called in the first `cursor` steps, in order. Empty unless a workflow runs.
 pub fn visited(trace: &Trace, cursor: u32) -> Vec<StateId> {
-    let Some(workflow) = trace.setup.program.as_ref().and_then(Program::workflow) else {
-        return Vec::new();
-    };
+    let Some(workflow) = trace.setup.workflow() else { return Vec::new() };
     trace
         .events_until(cursor)
         .iter()
@@ -26,6 +20,6 @@ pub fn visited(trace: &Trace, cursor: u32) -> Vec<StateId> {
 /// Returns the task that an event requests, if any.
 pub(super) fn called(trace: &Trace, event: &Event) -> Option<TaskId> {
     let Event::Sent { from: ProcessId(0), name, .. } = event else { return None };
-    let workflow = trace.setup.program.as_ref()?.workflow()?;
+    let workflow = trace.setup.workflow()?;
     workflow.task_ids().find(|task| workflow.task(*task).name == *name)
 }

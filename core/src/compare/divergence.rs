@@ -6,7 +6,7 @@ use crate::{
     event::Event,
     fault::Nature,
     num::bounded,
-    protocol::{Decision, Note, OutcomeStatus, ProcessId, ProcessSet},
+    protocol::{Decision, Note, ProcessId, ProcessSet},
     trace::{Tick, Trace},
 };
 
@@ -126,12 +126,7 @@ fn turn(event: &Event, process: ProcessId) -> Option<Turn> {
         return None;
     }
     match event {
-        Event::Changed { status, was, .. } if status.outcome_status != *was => {
-            match status.outcome_status {
-                OutcomeStatus::Decided(decision) => Some(Turn::Decided(decision)),
-                _ => None,
-            }
-        }
+        Event::Changed { .. } => event.new_decision().map(Turn::Decided),
         Event::Noted { note: Note::Applied { .. }, .. } => Some(Turn::Applied),
         Event::Noted { note: Note::Compensated { .. }, .. } => Some(Turn::Compensated),
         _ => None,

@@ -10,7 +10,7 @@ use super::{
 use crate::{
     analysis::narrate,
     event::Event,
-    protocol::{Decision, OutcomeStatus, Phase, ProcessId, ProcessSet, Purpose, Work, WorkOutcome},
+    protocol::{Decision, Phase, ProcessId, ProcessSet, Purpose, Work, WorkOutcome},
     trace::{Tick, Trace},
 };
 
@@ -163,15 +163,8 @@ impl Strand<'_> {
 
 fn effect(event: &Event, towards: Option<ProcessId>) -> Option<Effect<'_>> {
     match event {
-        Event::Changed { status, was, .. }
-            if towards.is_none() && status.outcome_status != *was =>
-        {
-            match status.outcome_status {
-                OutcomeStatus::Decided(decision) => {
-                    Some(Effect::Decide(decision, ProcessSet::EMPTY))
-                }
-                _ => None,
-            }
+        Event::Changed { .. } if towards.is_none() => {
+            Some(Effect::Decide(event.new_decision()?, ProcessSet::EMPTY))
         }
         Event::Sent { to, phase, vote, name, .. } if towards == Some(*to) => {
             let name = if *phase == Phase::Decision { name } else { "" };

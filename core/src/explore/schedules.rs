@@ -166,10 +166,8 @@ impl<L> ScheduleStep<L> {
             Self::Finish(id, work) => ScheduleStep::Finish(*id, *work),
             Self::Fire(id, kind) => ScheduleStep::Fire(*id, *kind),
             Self::Fault(fault) => {
-                match fault.try_map_message(|it| Ok::<_, Infallible>(message(it))) {
-                    Ok(fault) => ScheduleStep::Fault(fault),
-                    Err(never) => match never {},
-                }
+                let Ok(fault) = fault.try_map_message(|it| Ok::<_, Infallible>(message(it)));
+                ScheduleStep::Fault(fault)
             }
             Self::FlushAndCrash(id) => ScheduleStep::FlushAndCrash(*id),
         }

@@ -5,7 +5,6 @@ use alloc::{format, string::String, vec::Vec};
 use crate::{
     analysis::{consequences, narrate},
     event::{Event, Loss},
-    protocol::OutcomeStatus,
     trace::{Fate, MessageView, Trace},
 };
 
@@ -94,13 +93,10 @@ fn line<'a>(trace: &'a Trace, event: &Event) -> Option<Line<'a>> {
         Event::Recovered { .. } => "recovers".into(),
         Event::Fault { fault, .. } => fault.kind().info().mark?.into(),
         Event::TimedOut { timer, .. } => narrate::timeout(trace.scenario.info(), timer.kind),
-        Event::Changed { status, was, .. } => match status.outcome_status {
-            OutcomeStatus::Decided(decision) if status.outcome_status != *was => {
-                let info = trace.scenario.info();
-                format!("{} {}", info.family.info().unit, info.past_tense(decision))
-            }
-            _ => return None,
-        },
+        Event::Changed { .. } => {
+            let info = trace.scenario.info();
+            format!("{} {}", info.family.info().unit, info.past_tense(event.new_decision()?))
+        }
         Event::RivalWaits { .. } => "another transaction waits for the locks".into(),
         Event::RivalWrote { .. } => "another transaction writes".into(),
         Event::Began

@@ -20,7 +20,7 @@ use crate::{
         narrate,
     },
     event::Event,
-    protocol::{Decision, OutcomeStatus, ProcessId},
+    protocol::{Decision, ProcessId},
     trace::{Fate, MessageView, Trace},
 };
 
@@ -296,8 +296,8 @@ impl<'a> Drawing<'a> {
                             self.label_lane(*process, step, Side::Above, "", mark);
                         }
                     }
-                    Event::Changed { process, status, was } if status.outcome_status != *was => {
-                        if let OutcomeStatus::Decided(decision) = status.outcome_status {
+                    Event::Changed { process, .. } => {
+                        if let Some(decision) = event.new_decision() {
                             let mark = match decision {
                                 Decision::Commit => '✓',
                                 Decision::Abort => '✗',

@@ -168,9 +168,7 @@ macro_rules! mistakes {
                     breaks: $breaks,
                     scenario: $scenario,
                 }),*];
-        }
 
-        impl Mistake {
             /// Returns the option value that enables this mistake.
             pub(super) const fn choice(self) -> u8 {
                 self as u8 + 1
@@ -226,6 +224,21 @@ macro_rules! options {
     };
 }
 
+/// Implements [`Configuration`] for the unit struct of a protocol that has no options.
+macro_rules! no_options {
+    ($name:ident) => {
+        impl $crate::protocol::Configuration for $name {
+            fn of(_options: &$crate::protocol::Options) -> Self {
+                Self
+            }
+
+            fn options(&self) -> $crate::protocol::Options {
+                $crate::protocol::Options::default()
+            }
+        }
+    };
+}
+
 choices! {
     /// The process that initiates the commit. Different cost conventions assume different initiators.
     pub enum Initiator {
@@ -246,4 +259,4 @@ impl Initiator {
     }
 }
 
-pub(crate) use {choices, mistakes, options};
+pub(crate) use {choices, mistakes, no_options, options};

@@ -103,11 +103,7 @@ impl ProtocolInfo {
 
     /// Returns the default options.
     pub fn defaults(&self) -> Options {
-        let mut options = Options::default();
-        for (place, option) in self.options.iter().enumerate() {
-            options.set(place, option.default);
-        }
-        options
+        self.options.iter().map(|option| option.default).collect()
     }
 
     /// Returns the default options with a variant's settings applied.

@@ -8,8 +8,8 @@ use alloc::{string::String, sync::Arc, vec::Vec};
 use core::hash::{Hash, Hasher};
 
 use crate::protocol::{
-    self, Configuration, Effect, Fact, FactValue, Input, Note, Options, OutcomeStatus, Phase,
-    Process, ProcessSet, Protocol, ProtocolInfo, Purpose, Status, WorkOutcome,
+    self, Effect, Fact, FactValue, Input, Note, OutcomeStatus, Phase, Process, ProcessSet,
+    Protocol, ProtocolInfo, Purpose, Status, WorkOutcome,
     wire::{self, ANY_EXTERNAL, Body, Failure, Reply, State},
 };
 
@@ -26,15 +26,7 @@ type Record = Body<Purpose>;
 #[derive(Clone, Copy, Debug)]
 pub struct Config;
 
-impl Configuration for Config {
-    fn of(_options: &Options) -> Self {
-        Self
-    }
-
-    fn options(&self) -> Options {
-        Options::default()
-    }
-}
+protocol::no_options!(Config);
 
 /// The volatile state of a process.
 #[derive(Clone, Debug)]

@@ -15,9 +15,9 @@ use core::hash::{Hash, Hasher};
 use coordinator_lab::{self as lab, Position};
 
 use crate::protocol::{
-    self, ANY_PROGRAM, Configuration, Decision, Fact, FactValue, Input, MessageInfo, Names, Note,
-    Options, OutcomeStatus, Phase, Process, ProcessId, ProcessSet, Program, Protocol, ProtocolInfo,
-    Purpose, Reached, RecordInfo, Setup, Status, Timer, Work, WorkOutcome,
+    self, ANY_PROGRAM, Decision, Fact, FactValue, Input, MessageInfo, Names, Note, OutcomeStatus,
+    Phase, Process, ProcessId, ProcessSet, Program, Protocol, ProtocolInfo, Purpose, Reached,
+    RecordInfo, Setup, Status, Timer, Work, WorkOutcome,
 };
 
 /// The protocol that runs any Lab program.
@@ -31,15 +31,7 @@ type Out = protocol::Outbox<Scripted>;
 #[derive(Clone, Copy, Debug)]
 pub struct NoOptions;
 
-impl Configuration for NoOptions {
-    fn of(_options: &Options) -> Self {
-        Self
-    }
-
-    fn options(&self) -> Options {
-        Options::default()
-    }
-}
+protocol::no_options!(NoOptions);
 
 /// A message or log record, with its name, kind and source line.
 #[derive(Clone, Debug)]
@@ -113,7 +105,7 @@ impl protocol::Machine for Scripted {
     fn boot(cx: Cx<'_>, log: &[Record], out: &mut Out) -> lab::Node {
         let mut effects = lab::Outbox::new();
         let node = cx.program().checked().boot(&cx.cast(), &log_to(log), &mut effects);
-        // `Machine::boot` requires that a process with an empty log has no effects.
+        // A process that boots with an empty log must have no effects until the transaction starts.
         if !log.is_empty() {
             cx.emit(effects, out);
             tell_failure(&node, out);

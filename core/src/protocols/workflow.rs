@@ -14,8 +14,8 @@ use orchestrator::Orchestrator;
 use service::Service;
 
 use crate::protocol::{
-    self, ANY_WORKFLOW, Configuration, Input, MessageInfo, Options, Phase, Plan, Process,
-    ProcessId, ProcessSet, Protocol, ProtocolInfo, Purpose, RecordInfo, Status,
+    self, ANY_WORKFLOW, Input, MessageInfo, Phase, Plan, Process, ProcessId, ProcessSet, Protocol,
+    ProtocolInfo, Purpose, RecordInfo, Status,
 };
 
 /// The protocol that runs any workflow.
@@ -31,15 +31,7 @@ const ORCHESTRATOR: ProcessId = ProcessId(0);
 #[derive(Clone, Copy, Debug)]
 pub struct Config;
 
-impl Configuration for Config {
-    fn of(_options: &Options) -> Self {
-        Self
-    }
-
-    fn options(&self) -> Options {
-        Options::default()
-    }
-}
+protocol::no_options!(Config);
 
 /// An attempt at a task.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -218,10 +218,8 @@ fn labelled(trace: &Trace, fault: &Fault) -> Fault {
         Some(id) => Ok::<_, core::convert::Infallible>(trace.labelled(id)),
         None => Ok(*message),
     };
-    match fault.try_map_message(named) {
-        Ok(fault) => fault,
-        Err(never) => match never {},
-    }
+    let Ok(fault) = fault.try_map_message(named);
+    fault
 }
 
 /// Returns the event that a fault is about: the sending of the message that is dropped, the write that fails.
@@ -259,8 +257,8 @@ fn candidates(trace: &Trace, step: u32, fault: &Fault) -> impl Iterator<Item = T
     let at = trace.at(step + 1);
     let earlier = trace.steps[..step as usize].iter().rev().take_while(|it| it.at == at);
     let at_this_tick: u32 = bounded(earlier.clone().count());
-    // Ignore events that precede other interventions at this tick: a fault triggered by such an event would be applied
-    // after those interventions.
+    // A fault whose event precedes other interventions at the same tick is applied after them, so the latest event may
+    // be in the step before those interventions.
     let injected = earlier.take_while(|it| it.intervention.is_some()).count();
     let latest = at_this_tick.min(bounded::<u32>(injected).saturating_add(1));
     let first_of = |steps: u32| trace.events_until(step - steps).len();

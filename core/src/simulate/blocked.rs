@@ -99,14 +99,10 @@ fn stretches(trace: &Trace) -> Vec<Stretch> {
         for event in trace.events_of(cursor) {
             promises.observe(event);
             match event {
-                Event::Changed { process, status, .. }
-                    if status.outcome_status == OutcomeStatus::InDoubt =>
-                {
-                    in_doubt.insert(*process);
+                Event::Changed { process, status, .. } => {
+                    in_doubt.set(*process, status.outcome_status == OutcomeStatus::InDoubt);
                 }
-                Event::Changed { process, .. } | Event::Crashed { process, .. } => {
-                    in_doubt.remove(*process);
-                }
+                Event::Crashed { process, .. } => in_doubt.set(*process, false),
                 _ => {}
             }
         }

@@ -1,4 +1,4 @@
-//! What a driver has to keep.
+//! Tests the guarantees that the simulator must provide.
 
 use alloc::{collections::VecDeque, vec::Vec};
 
@@ -56,7 +56,7 @@ fn assert_same(world: &World<Erased>, snapshot: &Snapshot) {
     assert_eq!(seen.collect::<Vec<_>>(), expected);
 }
 
-/// What is played without the types of its protocol is what happens with them.
+/// A type-erased protocol produces the same events as the typed one.
 #[test]
 fn erased_and_typed_worlds_do_the_same() {
     struct Typed<'a>(&'a Setup, &'a [(u32, Action)]);

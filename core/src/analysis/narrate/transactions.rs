@@ -3,6 +3,7 @@
 use alloc::{format, string::String};
 
 use crate::{
+    analysis::verdict,
     protocol::{Decision, Note, ProcessId},
     trace::Trace,
 };
@@ -10,10 +11,7 @@ use crate::{
 /// Describes a note, or returns `None` if it is not worth reporting.
 pub(super) fn noted(trace: &Trace, process: ProcessId, note: Note) -> Option<String> {
     let name = |id: u8| trace.setup.name(ProcessId(id));
-    let key = |key: u8| {
-        let objects = trace.scenario.info().script.map_or(&[][..], |script| script.objects);
-        objects.get(usize::from(key)).copied().unwrap_or("?")
-    };
+    let key = |key: u8| verdict::key(trace, key);
     let here = trace.setup.name(process);
     Some(match note {
         Note::Read { transaction, key: at, of: None } => {

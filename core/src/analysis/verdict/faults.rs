@@ -15,12 +15,8 @@ pub(super) struct Faults {
 impl Faults {
     pub(super) fn observe(&mut self, event: &Event) {
         match event {
-            Event::Crashed { process, .. } => {
-                self.down.insert(*process);
-            }
-            Event::Recovered { process } => {
-                self.down.remove(*process);
-            }
+            Event::Crashed { process, .. } => self.down.set(*process, true),
+            Event::Recovered { process } => self.down.set(*process, false),
             Event::Cut { .. } => self.cut = true,
             Event::Healed => self.cut = false,
             _ => {}

@@ -38,13 +38,9 @@ enum Memory {
 impl Monitor {
     /// Creates a monitor that has seen no event.
     pub fn new(info: &ProtocolInfo, setup: &Setup) -> Self {
-        if setup.workflow().is_some() {
-            return Self {
-                memory: Memory::Workflow(workflow::Observations::default()),
-                program: None,
-            };
-        }
+        let is_workflow = setup.workflow().is_some();
         let memory = match info.family {
+            _ if is_workflow => Memory::Workflow(workflow::Observations::default()),
             ProtocolFamily::AtomicCommit => {
                 Memory::AtomicCommit(atomic_commit::Observations::new(info, setup))
             }
@@ -53,7 +49,8 @@ impl Monitor {
             }
             ProtocolFamily::Saga => Memory::Saga(saga::Observations::new(info, setup)),
         };
-        Self { memory, program: setup.program.as_ref().map(|_| ProgramReason::Runs) }
+        let has_code = setup.program.is_some() && !is_workflow;
+        Self { memory, program: has_code.then_some(ProgramReason::Runs) }
     }
 
     /// Updates the monitor with the next event. Step numbers are not recorded, so monitors from runs of different

@@ -7,7 +7,7 @@
 use alloc::vec::Vec;
 
 use super::{
-    NETWORK, REST, Row, ScheduleStep, Schedules, environment::EnvironmentStep, successors::Found,
+    NETWORK, Row, ScheduleStep, Schedules, environment::EnvironmentStep, successors::Found,
 };
 use crate::{explore::replay::Planned, fault::Fault};
 
@@ -29,8 +29,7 @@ impl Schedules {
                 && let (from, to) = self.transitions.ends(envelope)
                 && !self.setup.share_host(from, to)
             {
-                let remember = EnvironmentStep::Remember(envelope);
-                after[REST] = self.environments.after(&self.setup, after[REST], remember, (0, &[]));
+                after = self.turned(after, EnvironmentStep::Remember(envelope), None);
             }
             found(step, after);
         }

@@ -100,8 +100,7 @@ pub(super) struct EnvironmentTable {
 
 impl EnvironmentTable {
     pub(super) fn new(rule: TimerRule) -> Self {
-        let mut turns = Interner::new();
-        turns.number(EnvironmentStep::None);
+        let turns = Interner::starting_with(EnvironmentStep::None);
         let keeps_losses = rule == TimerRule::Awaited;
         Self { known: Interner::new(), facts: Vec::new(), turns, memo: Memo::new(), keeps_losses }
     }

@@ -38,14 +38,12 @@ pub(super) struct NodeTransitions {
 
 impl NodeTransitions {
     pub(super) fn new(processes: SharedProcesses) -> Self {
-        let mut happenings = Interner::new();
-        happenings.number(Vec::new());
         Self {
             processes,
             reached: Reached::new(),
             nodes: Vec::new(),
             ends: Vec::new(),
-            happenings,
+            happenings: Interner::starting_with(Vec::new()),
             memo: Memo::new(),
             changes: Vec::new(),
         }

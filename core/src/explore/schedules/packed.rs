@@ -79,15 +79,6 @@ impl<const W: usize> Packed<W> {
     ) -> bool {
         self.0.is_stuck_at_goal(&unpacked(state), stuck)
     }
-
-    /// See [`Schedules::reaches_goal_with`].
-    pub(in crate::explore) fn reaches_goal_with(
-        &self,
-        state: &[u32; W],
-        blocked: ProcessSet,
-    ) -> bool {
-        self.0.reaches_goal_with(&unpacked(state), blocked)
-    }
 }
 
 fn packed<const W: usize>(row: &Row) -> [u32; W] {
@@ -158,7 +149,7 @@ impl<const W: usize> Model for Packed<W> {
         }
         alloc::vec![Invariant {
             name: "goal",
-            holds: |model, state| !model.reaches_goal_with(&state, ProcessSet::EMPTY),
+            holds: |model, state| !model.0.reaches_goal_with(&unpacked(&state), ProcessSet::EMPTY),
         }]
     }
 

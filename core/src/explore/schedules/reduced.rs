@@ -10,7 +10,7 @@
 use alloc::{rc::Rc, vec::Vec};
 
 use super::{
-    FIRST, NETWORK, REST, Row, Schedules, environment::EnvironmentStep, node, timing::TimerRule,
+    FIRST, NETWORK, Row, Schedules, environment::EnvironmentStep, node, timing::TimerRule,
 };
 use crate::{
     explore::reduction::{Future, Tables},
@@ -45,8 +45,7 @@ impl Schedules {
         let (gone, restarting) = (self.gone(&state), self.restarting(&state));
         let rest = self.rest(&state);
         if !rest.lost.is_empty() || !rest.crashed.is_empty() {
-            let forget = EnvironmentStep::Forget(gone);
-            state[REST] = self.environments.after(&self.setup, state[REST], forget, (0, &[]));
+            state = self.turned(state, EnvironmentStep::Forget(gone), None);
         }
         let flights = self.networks.value(state[NETWORK]);
         let mut keeps_one = self.tracks_overdue_timers();

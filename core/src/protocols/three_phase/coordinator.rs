@@ -53,8 +53,7 @@ impl RoleMachine<ThreePhase> for Coordinator {
             (Some(Record::End), Some(decision)) => this.state = State::End(decision),
             // A participant that missed the decision will ask for it.
             (Some(_), Some(decision)) => this.state = State::Decided(decision),
-            // With simple timeouts a participant may already have committed on PRE-COMMIT, which is why the next arm
-            // commits. The rule that aborts on a timeout is the exception.
+            // Simple timeouts: a participant may already have committed on PRE-COMMIT, so only `CourseAbort` aborts.
             (Some(_), None) if cx.config.on_timeout() == Rule::CourseAbort => {
                 this.decide(cx, Decision::Abort, out);
             }

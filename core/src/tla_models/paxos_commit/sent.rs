@@ -107,7 +107,7 @@ mod tests {
         tla_models::{Instance, Specification, paxos_commit::Action},
     };
 
-    /// What an action does, by the module's text.
+    /// The effect of an action, according to the TLA+ module.
     fn done(model: &PaxosCommit, state: u64, action: Action) -> Option<u64> {
         let row = |rm: u32| state >> (rm * model.row());
         let sent = |rm, said| model.with_sent(state, Sent::Of(rm, said));

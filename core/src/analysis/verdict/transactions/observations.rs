@@ -58,16 +58,11 @@ impl Observations {
                 if let (true, OutcomeStatus::Decided(decision)) = (client, status.outcome_status) {
                     self.end(*process, decision, (step, *process));
                 }
-                if status.locks || status.outcome_status == OutcomeStatus::InDoubt {
-                    self.unfinished.insert(*process);
-                } else {
-                    self.unfinished.remove(*process);
-                }
+                let is_in_doubt = status.outcome_status == OutcomeStatus::InDoubt;
+                self.unfinished.set(*process, status.locks || is_in_doubt);
             }
             Event::Noted { process, note } => self.noted(*process, *note, step),
-            Event::Crashed { process, .. } => {
-                self.unfinished.remove(*process);
-            }
+            Event::Crashed { process, .. } => self.unfinished.set(*process, false),
             _ => {}
         }
     }
