@@ -10,7 +10,7 @@ use alloc::{
 
 use crate::{
     event::Event,
-    protocol::{Decision, OutcomeStatus, ProcessId, ProcessSet, Work, WorkOutcome},
+    protocol::{Decision, ProcessId, ProcessSet, Work, WorkOutcome},
     trace::{Fate, MessageView, Trace},
 };
 
@@ -39,7 +39,7 @@ impl CausalPast {
         let cursor = cursor.min(trace.len());
         let mut until = vec![0; trace.setup.processes.len()];
         until[process.index()] = cursor;
-        // Backwards, so that all that a process is known to have received is found before what it sent.
+        // Scanning backwards finds each known delivery before the send that caused it.
         let mut heard = vec![false; trace.messages.len()];
         for step in (0..cursor).rev() {
             for event in trace.events_of(step).iter().rev() {
@@ -47,7 +47,7 @@ impl CausalPast {
                     Event::Received { message, process } if step < until[process.index()] => {
                         heard[message.index()] = true;
                     }
-                    // The network's copy says what the original did.
+                    // Receiving a duplicate conveys the same information as receiving the original.
                     Event::Duplicated { message, copy } if heard[copy.index()] => {
                         heard[message.index()] = true;
                     }
@@ -117,12 +117,7 @@ enum Fact {
 impl Fact {
     fn of(event: &Event) -> Option<Self> {
         Some(match event {
-            Event::Changed { status, was, .. } if status.outcome_status != *was => {
-                match status.outcome_status {
-                    OutcomeStatus::Decided(decision) => Self::Decided(decision),
-                    _ => return None,
-                }
-            }
+            Event::Changed { .. } => Self::Decided(event.new_decision()?),
             Event::Crashed { .. } => Self::Crashed,
             Event::Sent { vote: Some(vote), .. } => Self::Voted(*vote),
             Event::WorkEnded { work: Work::Step(_), outcome: WorkOutcome::Done, .. } => {

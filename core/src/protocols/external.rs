@@ -8,8 +8,8 @@ use alloc::{string::String, sync::Arc, vec::Vec};
 use core::hash::{Hash, Hasher};
 
 use crate::protocol::{
-    self, Configuration, Effect, Fact, FactValue, Input, Note, Options, OutcomeStatus, Phase,
-    Process, ProcessSet, Protocol, ProtocolInfo, Purpose, Status, WorkOutcome,
+    self, Effect, Fact, FactValue, Input, Note, OutcomeStatus, Phase, Process, ProcessSet,
+    Protocol, ProtocolInfo, Purpose, Status, WorkOutcome,
     wire::{self, ANY_EXTERNAL, Body, Failure, Reply, State},
 };
 
@@ -26,15 +26,7 @@ type Record = Body<Purpose>;
 #[derive(Clone, Copy, Debug)]
 pub struct Config;
 
-impl Configuration for Config {
-    fn of(_options: &Options) -> Self {
-        Self
-    }
-
-    fn options(&self) -> Options {
-        Options::default()
-    }
-}
+protocol::no_options!(Config);
 
 /// The volatile state of a process.
 #[derive(Clone, Debug)]
@@ -82,7 +74,7 @@ impl protocol::Machine for External {
         let mut node = Node { state: None, halt: None, line: None };
         match cx.exchange(&request, 0) {
             reply if !log.is_empty() => node.apply(reply, out),
-            // A failure is reported when the transaction starts, because nothing may happen before.
+            // Nothing may happen before the transaction starts, so the failure is reported then.
             Err(halt) => node.halt = Some(halt),
             Ok(reply) if reply.effects.is_empty() => node.state = Some(Arc::new(reply.state)),
             Ok(reply) => {

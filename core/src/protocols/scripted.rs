@@ -15,9 +15,9 @@ use core::hash::{Hash, Hasher};
 use coordinator_lab::{self as lab, Position};
 
 use crate::protocol::{
-    self, ANY_PROGRAM, Configuration, Decision, Fact, FactValue, Input, MessageInfo, Names, Note,
-    Options, OutcomeStatus, Phase, Process, ProcessId, ProcessSet, Program, Protocol, ProtocolInfo,
-    Purpose, Reached, RecordInfo, Setup, Status, Timer, Work, WorkOutcome,
+    self, ANY_PROGRAM, Decision, Fact, FactValue, Input, MessageInfo, Names, Note, OutcomeStatus,
+    Phase, Process, ProcessId, ProcessSet, Program, Protocol, ProtocolInfo, Purpose, Reached,
+    RecordInfo, Setup, Status, Timer, Work, WorkOutcome,
 };
 
 /// The protocol that runs any Lab program.
@@ -31,15 +31,7 @@ type Out = protocol::Outbox<Scripted>;
 #[derive(Clone, Copy, Debug)]
 pub struct NoOptions;
 
-impl Configuration for NoOptions {
-    fn of(_options: &Options) -> Self {
-        Self
-    }
-
-    fn options(&self) -> Options {
-        Options::default()
-    }
-}
+protocol::no_options!(NoOptions);
 
 /// A message or log record, with its name, kind and source line.
 #[derive(Clone, Debug)]
@@ -56,7 +48,7 @@ pub type Message = Described<lab::Message, (Phase, Option<WorkOutcome>)>;
 /// The log records of the protocol.
 pub type Record = Described<lab::Record, Purpose>;
 
-// How a value is seen follows from the value, and the line makes no difference to any process.
+// Only the value is compared: it determines the name and kind, and the source line does not affect any process.
 impl<T: PartialEq, K> PartialEq for Described<T, K> {
     fn eq(&self, other: &Self) -> bool {
         self.value == other.value
@@ -113,7 +105,7 @@ impl protocol::Machine for Scripted {
     fn boot(cx: Cx<'_>, log: &[Record], out: &mut Out) -> lab::Node {
         let mut effects = lab::Outbox::new();
         let node = cx.program().checked().boot(&cx.cast(), &log_to(log), &mut effects);
-        // Who finds nothing in its log has nothing to do yet: that is the contract.
+        // A process that boots with an empty log must have no effects until the transaction starts.
         if !log.is_empty() {
             cx.emit(effects, out);
             tell_failure(&node, out);
@@ -193,8 +185,8 @@ impl Protocol for Scripted {
         setup.program.as_ref().is_some_and(|program| program.checked().interchangeable())
     }
 
-    // The names by which messages and records are seen stay what they were: no process knows them, and a search plays
-    // what it finds anew.
+    // The display names of messages and records are not updated. No process reads them, and a search replays each run
+    // that it reports.
     fn rename_message(message: &mut Message, names: &Names) {
         message.value.rename(&|process| names.of(ProcessId(process)).0);
     }

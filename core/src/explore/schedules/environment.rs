@@ -100,8 +100,7 @@ pub(super) struct EnvironmentTable {
 
 impl EnvironmentTable {
     pub(super) fn new(rule: TimerRule) -> Self {
-        let mut turns = Interner::new();
-        turns.number(EnvironmentStep::None);
+        let turns = Interner::starting_with(EnvironmentStep::None);
         let keeps_losses = rule == TimerRule::Awaited;
         Self { known: Interner::new(), facts: Vec::new(), turns, memo: Memo::new(), keeps_losses }
     }
@@ -184,7 +183,7 @@ impl EnvironmentTable {
 
     /// Returns the approximate memory use in bytes.
     pub(super) fn bytes(&self) -> u64 {
-        // What a monitor's memory points to is taken to be as much again.
+        // A monitor's heap allocations are estimated to be as large as the monitor itself.
         2 * self.known.bytes() + self.turns.bytes() + self.memo.bytes()
     }
 }
@@ -221,7 +220,7 @@ impl EnvironmentState {
                 if let Err(place) = self.lost.binary_search(&(from, to)) {
                     self.lost.insert(place, (from, to));
                 }
-                // Which message it was is nothing to a monitor.
+                // Monitors ignore the id of a lost message, so any id will do.
                 self.monitor.see(setup, &Event::Lost { message: MessageId(0), why });
             }
             EnvironmentStep::Arrive(from, to) => self.lost.retain(|pair| *pair != (from, to)),

@@ -38,14 +38,12 @@ pub(super) struct NodeTransitions {
 
 impl NodeTransitions {
     pub(super) fn new(processes: SharedProcesses) -> Self {
-        let mut happenings = Interner::new();
-        happenings.number(Vec::new());
         Self {
             processes,
             reached: Reached::new(),
             nodes: Vec::new(),
             ends: Vec::new(),
-            happenings,
+            happenings: Interner::starting_with(Vec::new()),
             memo: Memo::new(),
             changes: Vec::new(),
         }
@@ -145,7 +143,7 @@ impl NodeTransitions {
 
     /// Returns the approximate memory use in bytes.
     pub(super) fn bytes(&self) -> u64 {
-        // What these two point to is taken to be as much again.
+        // The heap allocations of nodes and changes are estimated to double their size.
         let nodes = self.nodes.len() * size_of::<NodeView>();
         let changes = self.changes.capacity() * size_of::<Change>();
         self.processes.borrow().bytes()

@@ -79,15 +79,6 @@ impl<const W: usize> Packed<W> {
     ) -> bool {
         self.0.is_stuck_at_goal(&unpacked(state), stuck)
     }
-
-    /// See [`Schedules::reaches_goal_with`].
-    pub(in crate::explore) fn reaches_goal_with(
-        &self,
-        state: &[u32; W],
-        blocked: ProcessSet,
-    ) -> bool {
-        self.0.reaches_goal_with(&unpacked(state), blocked)
-    }
 }
 
 fn packed<const W: usize>(row: &Row) -> [u32; W] {
@@ -152,13 +143,13 @@ impl<const W: usize> Model for Packed<W> {
     }
 
     fn invariants(&self) -> Vec<Invariant<Self>> {
-        // Who is blocked is known only once every state is.
+        // Blocking can be determined only after every state has been explored.
         if self.0.target.is_about_blocking() {
             return Vec::new();
         }
         alloc::vec![Invariant {
             name: "goal",
-            holds: |model, state| !model.reaches_goal_with(&state, ProcessSet::EMPTY),
+            holds: |model, state| !model.0.reaches_goal_with(&unpacked(&state), ProcessSet::EMPTY),
         }]
     }
 
@@ -168,7 +159,7 @@ impl<const W: usize> Model for Packed<W> {
 
     fn bytes(&self) -> u64 {
         let Schedules { networks, transitions, deliveries, environments, symmetry, .. } = &self.0;
-        // What networks point to is a few numbers each.
+        // Each network also owns a few message ids, which are estimated to double its size.
         2 * networks.bytes()
             + transitions.bytes()
             + deliveries.bytes()
