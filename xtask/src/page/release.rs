@@ -99,8 +99,8 @@ fn write_modules(environment: &Environment, site: &Path) -> Result<Chunks> {
         (runner::WASM, &runner, &["-O1"]),
         ("embed_bg.wasm", site, FOR_SIZE),
     ];
-    // Repeating the passes takes seconds, which is worthwhile only for the first load.
-    let for_first_load = [FOR_SIZE, &["--converge"]].concat();
+    // Rebuilding the control flow and repeating the passes take seconds, which is worthwhile only for the first load.
+    let for_first_load = [&["--flatten", "--rereloop", "-Oz"], FOR_SIZE, &["--converge"]].concat();
     modules.push(("app_bg.wasm", &assets, &for_first_load));
     modules.extend(chunks.all().map(|name| (name, &*assets, FOR_SIZE)));
     in_parallel(thread::available_parallelism()?.get(), &modules, |(name, folder, flags)| {
