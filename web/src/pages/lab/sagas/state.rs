@@ -299,8 +299,9 @@ impl State {
             Action::Type(text) => self.saved.edit(&text, self.saved.now()),
             Action::Assume(task, assumption) => {
                 if let Some(text) = Rc::make_mut(&mut self.check).assume(&task, assumption) {
-                    self.saved
-                        .set(Draft { assumptions: text.into(), ..self.draft.clone() }.to_text());
+                    self.draft.assumptions = text.into();
+                    self.saved.set(self.draft.to_text());
+                    self.revise(true);
                 }
             }
             Action::ResetAssumptions => self.open_files(None, Some("".into())),
@@ -352,8 +353,12 @@ impl State {
         let before = self.saved.text().clone();
         self.apply(action);
         if *self.saved.text() != before {
-            let draft = Draft::from_text(self.saved.text());
-            if mem::replace(&mut self.draft, draft) != self.draft && self.shared.is_none() {
+            let old = mem::replace(&mut self.draft, Draft::from_text(self.saved.text()));
+            if old != self.draft && self.shared.is_none() {
+                // The results hold the parsed assumptions, which the next change would write over another tab's.
+                if old.name != self.draft.name || old.assumptions != self.draft.assumptions {
+                    self.restart();
+                }
                 self.revise(true);
             }
         }

@@ -73,7 +73,7 @@ impl State {
     }
 
     /// Discards the results, because another saga has been opened.
-    fn restart(&mut self) {
+    pub(super) fn restart(&mut self) {
         (self.check, self.bounds) =
             (self.check.next().into(), self.saved.metadata.bounds.unwrap_or_default());
         (self.shared, self.played, self.unplayable, self.followed) = (None, None, None, None);

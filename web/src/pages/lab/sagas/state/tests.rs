@@ -62,6 +62,20 @@ fn the_bounds_survive_a_reload_and_another_tab_checks_the_new_source() {
 }
 
 #[test]
+fn results_are_discarded_when_another_tab_changes_the_file_or_its_assumptions() {
+    for (name, assumptions) in [(Some("other.yaml"), ""), (None, "version: 1")] {
+        let storage = Memory::new();
+        let mut idle = with_defects(storage);
+        let draft = Draft::new(name.unwrap_or(&idle.draft.name), FRAGILE);
+        let draft = Draft { assumptions: assumptions.into(), ..draft };
+        State::load(storage).update(Action::Replace(draft.clone()));
+        idle.update(Command::Refresh.into());
+        assert!(idle.check.machine().is_none() && idle.played.is_none());
+        assert_eq!(idle.draft, draft);
+    }
+}
+
+#[test]
 fn a_link_is_checked_with_bounds_that_cover_its_run() {
     let mut state = with_defects(Memory::new());
     let link = Link::new(state.played.as_ref().unwrap().exported().scenario().clone());
