@@ -29,13 +29,14 @@ suite('the Lab in two tabs', (test) => {
     await page.reload();
     await button(page, 'Leave this stage').waitFor();
     assert.equal(await source(page), 'second answer');
-    assert.match(await stored(page, 'coordinator-lab-versions'), /my own protocol/);
 
-    // A tab that only leaves its stage must not replace newer work.
+    // Leaving the stage restores the user's own program, and the other tab keeps its newer solution.
     await write(other, 'third answer', 'collect-votes');
     await button(page, 'Leave this stage').click();
     await button(page, 'Leave this stage').waitFor({ state: 'detached' });
-    assert.equal(await stored(page, 'coordinator-lab'), 'third answer');
+    assert.equal(await source(page), 'my own protocol');
+    assert.equal(await source(other), 'third answer');
+    assert.equal(await stored(page, 'coordinator-lab-solution-collect-votes'), 'third answer');
   });
 
   for (const [name, address, key] of [

@@ -9,6 +9,7 @@ import { suite } from './harness/suite.mjs';
 
 const STILL = { reducedMotion: 'reduce' };
 const STAGES = ['collect-votes', 'survive-a-participant'];
+const THREE_PHASE = new URL('../../lab/templates/3pc.lab', import.meta.url);
 const hasSource = (page, pattern) => eventually(async () => assert.match(await source(page), pattern));
 const paste = (target, text) =>
   target.evaluate((element, text) => {
@@ -47,6 +48,16 @@ suite('work in the Lab', (test) => {
     await hasSource(page, /solution 2$/);
   }, STILL);
 
+  test('a template chosen in a stage backs up the program outside the stages', async ({ page, open }) => {
+    await open('lab.html');
+    await setSource(page, 'my work');
+    await openStage(page, open, 1);
+    await button(page, 'Files').click();
+    await button(page, 'Three-phase commit').click();
+    await eventually(async () => assert.equal(await source(page), await readFile(THREE_PHASE, 'utf8')));
+    assert.match(await page.evaluate(() => localStorage.getItem('coordinator-lab-versions')), /"my work"/);
+  }, STILL);
+
   test('the source and stage saved by an earlier release become a solution', async ({ page, open }) => {
     await page.addInitScript(() => {
       if (localStorage.length === 0) Object.assign(localStorage, { 'coordinator-lab': 'old work', 'coordinator-lab-stage': 'collect-votes' });
@@ -56,11 +67,11 @@ suite('work in the Lab', (test) => {
     await hasSource(page, /^old work$/);
   }, STILL);
 
-  test('a program is not overwritten while its backup cannot be saved', async ({ page, open }) => {
+  test('the program of an earlier release is not overwritten while it cannot be copied', async ({ page, open }) => {
     await page.addInitScript(() => {
       localStorage.setItem('coordinator-lab', 'my work');
       Storage.prototype.setItem = function (key, value) {
-        if (key.endsWith('versions')) throw new DOMException('full', 'QuotaExceededError');
+        if (key.endsWith('program')) throw new DOMException('full', 'QuotaExceededError');
         this[key] = value;
       };
     });

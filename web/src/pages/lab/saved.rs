@@ -1,7 +1,7 @@
 //! Saves the user's work in the browser, under the same rules in every view of the Lab.
 //!
 //! - **Backups.** A replacement or a large deletion backs up the previous text, and stored text is overwritten only
-//!   together with its backup. Older backups make room if storage is full.
+//!   together with its backup. If storage is full, all but the newest backup make room.
 //! - **Other tabs.** A tab adopts the text that another tab saves, unless it has an unsaved edit. Only an edit
 //!   overwrites another tab's text, which becomes a backup.
 //! - **Failures.** Unreadable data is never overwritten. Unsaved work stays in memory when another document is opened,
@@ -20,7 +20,7 @@ use super::versions::Versions;
 use deletions::Deletions;
 pub(super) use draft::{Draft, MAX_FAILURES};
 pub(super) use location::Location;
-use location::{Metadata, Record};
+use location::{Backups, Metadata, Record};
 #[cfg(test)]
 pub(super) use storage::Memory;
 pub(super) use storage::{Browser, Storage};
@@ -49,10 +49,14 @@ pub(super) struct SavedDocument {
     pub(super) metadata: Metadata,
     /// The backups, including those that are not in storage.
     pub(super) versions: Rc<Versions>,
+    /// The backups that this tab last read, so that an edit does not parse them again.
+    cache: Backups,
     /// The backups that must be stored with the next write.
     pending: Versions,
     /// Whether the last write left out backups for lack of room.
     has_evicted: bool,
+    /// Whether this tab has moved to another document, which has taken over the unsaved work as backups.
+    is_left: bool,
     deletions: Deletions,
     pub(super) status: Status,
     /// A side effect of saving, which the view takes and shows.
@@ -86,16 +90,12 @@ impl SavedDocument {
     /// Opens the program or stage in the Lab's language that was open last.
     pub(super) fn open_last(storage: &'static dyn Storage) -> Self {
         let unsaved = UNSAVED.with_borrow(|all| {
-            let last = all.iter().rfind(|it| it.location.is_lab() && it.status != Status::Saved);
+            let last = all
+                .iter()
+                .rfind(|it| it.location.is_lab() && it.status != Status::Saved && !it.is_left);
             last.map(|it| it.location.clone())
         });
-        let mut document =
-            Self::open(storage, unsaved.unwrap_or_else(|| Location::last_in_lab(storage)));
-        // The first releases saved only the open program, so the stage may not have its own copy yet.
-        if document.location != Location::Lab && document.has_text() {
-            document.save();
-        }
-        document
+        Self::open(storage, unsaved.unwrap_or_else(|| Location::last_in_lab(storage)))
     }
 
     fn load(storage: Option<&'static dyn Storage>, location: Location) -> Self {
@@ -109,12 +109,15 @@ impl SavedDocument {
             base: None,
             metadata: Metadata::default(),
             versions: Rc::default(),
+            cache: Backups::default(),
             pending: Versions::default(),
             has_evicted: false,
+            is_left: false,
             deletions: Deletions::new("".into()),
             status: Status::Saved,
             notice: None,
         });
+        document.is_left = false;
         if document.status == Status::Refused {
             document.save();
         } else {
@@ -131,6 +134,11 @@ impl SavedDocument {
     /// Returns `false` for a new document that has not been changed.
     pub(super) const fn has_text(&self) -> bool {
         self.text.is_some()
+    }
+
+    /// Returns whether the text is too large to be saved or backed up.
+    pub(super) fn is_too_large(&self) -> bool {
+        !self.location.fits(self.text())
     }
 
     /// Returns the current time, in milliseconds since the Unix epoch.
@@ -162,8 +170,8 @@ impl SavedDocument {
         has_backup
     }
 
-    /// Switches to a location that shares this one's backups. If that holds no work, it starts with `starter`, or
-    /// with the current text if `is_carried` is set.
+    /// Opens `location`, which must share this document's backups. If it has no saved text other than `starter`, it
+    /// starts with the current text if `is_carried` is set, and with `starter` otherwise.
     pub(super) fn move_to(
         &mut self,
         location: Location,
@@ -176,18 +184,21 @@ impl SavedDocument {
         if is_carried && *next.text() == next.starter {
             next.show(Some(self.text().clone()));
         }
-        // A stage's saved solution has its own key. As a backup, it would evict the user's other programs.
-        if self.location == Location::Lab || self.status != Status::Saved {
+        // A saved text has its own key, so a backup of it would only evict another.
+        if self.status != Status::Saved {
             self.back_up(&self.text().clone(), now);
         }
-        if self.location == Location::Lab {
-            // It lives on as a backup.
-            UNSAVED.with_borrow_mut(|all| all.retain(|it| it.location != Location::Lab));
-        }
+        self.is_left = true;
+        self.remember();
         next.pending = Versions::join(&[&self.pending, &next.pending]);
         next.versions = Versions::join(&[&self.versions, &next.versions]).into();
+        // Leaving a stage is not an edit, so the document that another tab has saved since is still the one to reopen.
+        let is_superseded = next.location == Location::Lab
+            && self.status == Status::Saved
+            && self.storage.is_some_and(|it| Location::last_in_lab(it) != self.location);
+        next.has_evicted |= self.has_evicted;
         *self = next;
-        self.save();
+        if is_superseded { self.remember() } else { self.save() }
     }
 
     /// Adds a backup to the next write. Returns `false` if the text holds no work of the user's.
@@ -211,13 +222,13 @@ impl SavedDocument {
             None if matches!(self.status, Status::Unreadable(_)) => return self.save(),
             None => {}
         }
-        self.remember(storage);
+        self.remember();
     }
 
     /// Deletes the stored data if it is unreadable. The next [`Self::refresh`] saves the document.
     pub(super) fn delete_unreadable(&self) {
         if let Some(storage) =
-            self.storage.filter(|it| self.location.read(*it).unreadable.is_some())
+            self.storage.filter(|it| self.location.read(*it, &self.cache).unreadable.is_some())
         {
             storage.write(&self.location.backups_key(), None);
         }
@@ -231,7 +242,7 @@ impl SavedDocument {
         };
         let stored = self.read(storage);
         self.status = self.write(storage, stored);
-        self.remember(storage);
+        self.remember();
     }
 
     /// Returns whether a text holds anything that the user has written.
@@ -246,13 +257,19 @@ impl SavedDocument {
 
     /// Reads the stored record, and merges every part that does not conflict with an edit in this tab.
     fn read(&mut self, storage: &dyn Storage) -> Record {
-        let stored = self.location.read(storage);
+        let stored = self.location.read(storage, &self.cache);
         if self.text == self.base && stored.text.is_some() && stored.text != self.base {
             self.base.clone_from(&stored.text);
             self.show(stored.text.clone());
         }
         self.metadata = self.metadata.merged(stored.metadata);
-        self.versions = Versions::join(&[&self.pending, &stored.versions, &self.versions]).into();
+        self.cache = stored.backups.clone();
+        // While there is nothing to add, the list is shared with the cache, and a write leaves it alone.
+        let versions = &stored.backups.versions;
+        if !Rc::ptr_eq(versions, &self.versions) {
+            let joined = Versions::join(&[&self.pending, versions, &self.versions]);
+            self.versions = if joined == **versions { versions.clone() } else { joined.into() };
+        }
         stored
     }
 
@@ -261,7 +278,7 @@ impl SavedDocument {
         if let Some(data) = stored.unreadable {
             return Status::Unreadable(data);
         }
-        if !self.location.fits(&text) {
+        if self.is_too_large() {
             return Status::TooLarge;
         }
         if let Some(displaced) = stored.displaced.filter(|it| *it != text) {
@@ -274,16 +291,17 @@ impl SavedDocument {
                 self.base = Some(other);
             }
         }
-        let mut versions = (*self.versions).clone();
-        while !storage.write_all(&self.location.entries(&text, &versions, self.metadata)) {
-            if versions.all().len() <= self.pending.all().len() {
+        let mut versions = self.versions.clone();
+        while !self.location.write(storage, &text, &versions, self.metadata, &self.cache) {
+            // The newest backup may be the only copy of the work that was just replaced.
+            if versions.all().len() <= self.pending.all().len().max(1) {
                 return Status::Refused;
             }
-            versions.pop();
+            Rc::make_mut(&mut versions).pop();
         }
         let evicted = &self.versions.all()[versions.all().len()..];
         self.has_evicted = !evicted.is_empty();
-        if evicted.iter().any(|it| stored.versions.all().contains(it)) {
+        if evicted.iter().any(|it| stored.backups.versions.all().contains(it)) {
             self.notice = Some(EVICTED);
         }
         (self.text, self.base, self.pending) =
@@ -292,10 +310,12 @@ impl SavedDocument {
     }
 
     /// Keeps the document in memory for as long as storage lacks some of it.
-    fn remember(&self, storage: &dyn Storage) {
+    fn remember(&self) {
+        let Some(storage) = self.storage else { return };
         let is_at_risk = |it: &Self| {
-            it.status != Status::Saved
-                && (!it.pending.all().is_empty() || (it.text != it.base && it.is_work(it.text())))
+            let is_unsaved = it.status != Status::Saved
+                && (!it.pending.all().is_empty() || (it.text != it.base && it.is_work(it.text())));
+            !it.is_left && (is_unsaved || it.has_evicted)
         };
         UNSAVED.with_borrow_mut(|all| {
             all.retain(|it| it.location != self.location);

@@ -119,7 +119,7 @@ fn resume(state: &Store, text: &str) -> Html {
     let onclick = dispatching(state, |_| Action::Resume(js_sys::Date::now()));
     html! {
         <p class="welcome">
-            { format!("Your previous program ({}) is saved in the Files menu. ", summary(text)) }
+            { format!("Your previous program ({}) returns when you leave the stage. ", summary(text)) }
             <button type="button" class="plain" {onclick}>{ "Use it for this stage" }</button>
         </p>
     }

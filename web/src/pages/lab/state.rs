@@ -120,7 +120,7 @@ pub enum Action {
     Resume(f64),
     /// Opens the next stage.
     GoOn,
-    /// Closes the stage, keeping the source.
+    /// Closes the stage and opens the program outside the stages.
     LeaveStage,
     /// Adopts what other tabs have saved, then simulates the program if it has no errors.
     Replay,

@@ -265,7 +265,7 @@ impl State {
     /// Replaces the source, and reports where the previous one is.
     fn replace(&mut self, source: &str) {
         let Some(document) = &mut self.document else { return };
-        if document.status == Status::TooLarge {
+        if document.is_too_large() {
             let words =
                 "Your code is too large to back up, so it was not replaced. Shorten it first.";
             self.notice = Some(words.into());

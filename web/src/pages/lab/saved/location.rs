@@ -5,29 +5,23 @@ use std::rc::Rc;
 use coordinator_core::{lab, workflow::Bounds};
 use coordinator_learn::solution::{Backup, MAX_SOURCE, Slot, Solution};
 
-use super::{
-    Draft,
-    storage::{Entry, Storage},
-};
+use super::{Draft, storage::Storage};
 use crate::{
     pages::lab::versions::{Version, Versions},
     platform::solutions,
 };
 
-/// The source in the Lab's language that was open last.
+/// The source in the Lab's language that was saved last. Earlier releases may have no other copy of it.
 const LAB_SOURCE: &str = "coordinator-lab";
 /// The stage that this source belongs to. The value is empty if there is none.
 const LAB_STAGE: &str = "coordinator-lab-stage";
+const LAB_PROGRAM: &str = "coordinator-lab-program";
 const SAGA: &str = "coordinator-saga";
-
-fn solution_key(stage: &str) -> String {
-    format!("coordinator-lab-solution-{stage}")
-}
 
 /// Identifies a saved document.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(in crate::pages::lab) enum Location {
-    /// The program in the Lab's language that belongs to no stage. Opening a stage turns it into a backup.
+    /// The program in the Lab's language that belongs to no stage.
     Lab,
     /// The solution of the named stage. It shares the backups of [`Self::Lab`].
     Stage(Rc<str>),
@@ -57,13 +51,21 @@ impl Metadata {
     }
 }
 
+/// The stored backups of a location.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(super) struct Backups {
+    /// The value that `versions` was parsed from, if they have a key to themselves.
+    data: Option<Rc<str>>,
+    pub(super) versions: Rc<Versions>,
+}
+
 /// The stored state of a location.
 #[derive(Default)]
 pub(super) struct Record {
     pub(super) text: Option<Rc<str>>,
-    pub(super) versions: Versions,
+    pub(super) backups: Backups,
     pub(super) metadata: Metadata,
-    /// Another text whose only copy a write would overwrite.
+    /// A text that a write would overwrite, because [`LAB_SOURCE`] disagrees with its document's own key.
     pub(super) displaced: Option<Rc<str>>,
     /// The value of [`Location::backups_key`], if it is invalid.
     pub(super) unreadable: Option<Rc<str>>,
@@ -125,27 +127,39 @@ impl Location {
         }
     }
 
-    pub(super) fn read(&self, storage: &dyn Storage) -> Record {
+    /// Returns the key of the text.
+    fn key(&self) -> String {
+        match self {
+            Self::Lab => LAB_PROGRAM.into(),
+            Self::Stage(name) => format!("{LAB_SOURCE}-solution-{name}"),
+            Self::Program(_) => self.backups_key(),
+            Self::Saga => SAGA.into(),
+        }
+    }
+
+    /// Reads the stored record. It reuses the backups in `cache` if they are still current.
+    pub(super) fn read(&self, storage: &dyn Storage, cache: &Backups) -> Record {
         let parse = |data: String| {
-            let record = if let Self::Program(_) = self {
-                solutions::parse(&data).map(Record::from)
-            } else {
-                Versions::from_json(&data).map(|versions| Record { versions, ..Record::default() })
+            let with = |backups| Record { backups, ..Record::default() };
+            let record = match self {
+                Self::Program(_) => solutions::parse(&data).map(Record::from),
+                _ if cache.data.as_deref() == Some(&data) => Some(with(cache.clone())),
+                _ => Versions::from_json(&data).map(|it| {
+                    with(Backups { data: Some(data.as_str().into()), versions: it.into() })
+                }),
             };
             record.unwrap_or_else(|| Record { unreadable: Some(data.into()), ..Record::default() })
         };
         let mut record = storage.read(&self.backups_key()).map(parse).unwrap_or_default();
         if self.is_lab() {
             let last = Self::last_in_lab(storage);
-            let source = storage.read(LAB_SOURCE).map(Rc::from);
-            let copy = last.solution(storage);
+            let [source, copy, own] =
+                [LAB_SOURCE, &last.key(), &self.key()].map(|key| storage.read(key).map(Rc::from));
+            let differ = source.is_some() && copy.is_some() && source != copy;
             (record.text, record.displaced) = if last == *self {
-                (
-                    source.clone().or_else(|| copy.clone()),
-                    copy.filter(|it| Some(it) != source.as_ref()),
-                )
+                (source.or(own), copy.filter(|_| differ))
             } else {
-                (self.solution(storage), source.filter(|it| Some(it) != copy.as_ref()))
+                (own, source.filter(|_| differ))
             };
         } else if *self == Self::Saga
             && let Some((draft, bounds)) = storage.read(SAGA).as_deref().map(Draft::decode)
@@ -155,35 +169,45 @@ impl Location {
         record
     }
 
-    fn solution(&self, storage: &dyn Storage) -> Option<Rc<str>> {
-        let Self::Stage(name) = self else { return None };
-        storage.read(&solution_key(name)).map(Rc::from)
-    }
-
-    /// Returns the entries that save a document. Backups come first, and the order of the others ensures that no tab
-    /// mistakes a stage's solution for the program outside the stages.
-    pub(super) fn entries(
+    /// Saves a document, or changes nothing and returns `false`. `stored` must be the result of the latest read.
+    pub(super) fn write(
         &self,
+        storage: &dyn Storage,
         text: &str,
-        versions: &Versions,
+        versions: &Rc<Versions>,
         metadata: Metadata,
-    ) -> Vec<Entry> {
+        stored: &Backups,
+    ) -> bool {
         let entry = |key: &str, value: &str| (key.to_owned(), Some(value.to_owned()));
-        let backups = || (self.backups_key(), versions.all().first().map(|_| versions.to_json()));
-        match self {
-            Self::Lab => vec![backups(), entry(LAB_SOURCE, text), entry(LAB_STAGE, "")],
-            Self::Stage(name) => {
-                let solution = entry(&solution_key(name), text);
-                vec![backups(), solution, entry(LAB_STAGE, name), entry(LAB_SOURCE, text)]
-            }
-            Self::Saga => {
-                vec![backups(), entry(SAGA, &Draft::from_text(text).encode(metadata.bounds))]
-            }
-            Self::Program(_) => {
-                let solution = serde_json::to_string(&solution(text, versions, metadata));
-                vec![entry(&self.backups_key(), &solution.expect("a solution serialises"))]
-            }
+        if let Self::Program(_) = self {
+            let solution = serde_json::to_string(&solution(text, versions, metadata));
+            return storage
+                .write_all(&[entry(&self.key(), &solution.expect("a solution serialises"))]);
         }
+        let mut entries = vec![];
+        if !Rc::ptr_eq(versions, &stored.versions) {
+            entries.push((self.backups_key(), versions.all().first().map(|_| versions.to_json())));
+        }
+        if *self == Self::Saga {
+            entries.push(entry(SAGA, &Draft::from_text(text).encode(metadata.bounds)));
+            return storage.write_all(&entries);
+        }
+        let last = Self::last_in_lab(storage);
+        if last != *self {
+            // An earlier release may not have given that document its own copy.
+            if storage.read(&last.key()).is_none() {
+                entries.push((last.key(), storage.read(LAB_SOURCE)));
+            }
+            // Other tabs can read between two entries, and must never see a source with the wrong stage.
+            entries.push((LAB_SOURCE.into(), None));
+        }
+        let stage = if let Self::Stage(name) = self { &**name } else { "" };
+        entries.extend([
+            entry(&self.key(), text),
+            entry(LAB_STAGE, stage),
+            entry(LAB_SOURCE, text),
+        ]);
+        storage.write_all(&entries)
     }
 }
 
@@ -191,9 +215,10 @@ impl Location {
 impl From<Solution> for Record {
     fn from(Solution { source, passed, edited, backups }: Solution) -> Self {
         let version = |it: Backup| Version { text: it.source, at: it.edited as f64 };
+        let versions = Versions::of(backups.into_iter().map(version)).into();
         Self {
             text: Some(source.into()),
-            versions: Versions::of(backups.into_iter().map(version)),
+            backups: Backups { data: None, versions },
             metadata: Metadata { passed, bounds: None, edited: edited as f64 },
             ..Self::default()
         }

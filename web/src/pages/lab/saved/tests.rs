@@ -133,6 +133,7 @@ fn old_backups_make_room_only_for_a_write_that_succeeds() {
         assert_eq!((&tab.status, site.stored()), (&Status::Refused, vec!["b".into(), long("a")]));
         let mut tab = site.tab();
         replace(&mut tab, "c");
+        assert!(site.0.has_unsaved.get(), "the evicted backup is only in memory");
         assert_eq!((tab.notice, site.stored()), (Some(EVICTED), vec!["c".into(), "b".into()]));
         assert_eq!(sources(&SavedDocument::open(site.0, site.1.clone())), ["c", "b", &long("a")]);
     });
@@ -191,21 +192,141 @@ fn an_oversized_program_does_not_cost_the_saved_one() {
 }
 
 #[test]
-fn stages_and_the_program_outside_them_never_overwrite_each_other() {
+fn the_newest_backup_is_never_evicted() {
+    in_every_format(|site| {
+        let mut tab = site.tab_with(&long("a"));
+        replace(&mut tab, "b");
+        site.0.quota.set(Some(site.0.used()));
+        tab.edit("bb", 0.0);
+        assert_eq!((&tab.status, site.0.has_unsaved.get()), (&Status::Refused, true));
+        assert_eq!(site.stored(), ["b", &long("a")]);
+    });
+}
+
+#[test]
+fn a_deletion_whose_backup_does_not_fit_is_reported_and_loses_nothing() {
+    in_every_format(|site| {
+        let mut tab = site.tab_with(&(long("a") + &long("b")));
+        site.0.quota.set(Some(site.0.used()));
+        let rest = long("a") + &long("b")[300..];
+        tab.edit(&rest, 0.0);
+        assert_eq!((&tab.status, site.0.has_unsaved.get()), (&Status::Refused, true));
+        assert_eq!(site.stored(), [long("a") + &long("b")]);
+        site.0.quota.set(None);
+        tab.save();
+        assert_eq!(site.stored(), [rest, long("a") + &long("b")]);
+    });
+}
+
+#[test]
+fn typing_neither_copies_nor_rewrites_the_backups() {
+    let (site, data) = (Site(Memory::new(), Location::Saga), r#"[ {"text": "old", "at": 1} ]"#);
+    site.0.write(&site.1.backups_key(), Some(data));
+    let mut tab = site.tab_with("a");
+    let versions = tab.versions.clone();
+    tab.edit("ab", 0.0);
+    assert!(Rc::ptr_eq(&versions, &tab.versions));
+    assert_eq!(site.0.read(&site.1.backups_key()).unwrap(), data);
+}
+
+/// Returns the program outside the stages and two stages, in one storage.
+fn lab() -> [Site; 3] {
     let storage = Memory::new();
-    let [free, one, two] =
-        [Location::Lab, Location::Stage("1".into()), Location::Stage("2".into())]
-            .map(|it| Site(storage, it));
+    [Location::Lab, Location::Stage("1".into()), Location::Stage("2".into())]
+        .map(|it| Site(storage, it))
+}
+
+fn leave_stage(tab: &mut SavedDocument) {
+    tab.move_to(Location::Lab, &Location::Lab.starter(), true, 0.0);
+}
+
+#[test]
+fn stages_and_the_program_outside_them_never_overwrite_each_other() {
+    let [free, one, two] = lab();
     let mut tab = one.tab_with("solution");
     let mut other = free.tab_with("mine");
-    tab.refresh();
     tab.move_to(two.1.clone(), "starter", false, 0.0);
     other.refresh();
-    assert_eq!([one.stored(), two.stored()], [["solution", "mine"], ["starter", "mine"]]);
-    assert_eq!(&**other.text(), "mine");
+    assert_eq!(
+        [one.stored(), two.stored(), sources(&other)],
+        [["solution"], ["starter"], ["mine"]]
+    );
     other.edit("newer", 0.0);
-    tab.move_to(Location::Lab, "", true, 0.0);
-    assert_eq!(free.stored(), ["newer", "mine"]);
+    leave_stage(&mut tab);
+    assert_eq!([free.stored(), sources(&tab)], [["newer"]; 2]);
+}
+
+#[test]
+fn the_program_of_an_earlier_release_outlasts_a_stage_in_another_tab() {
+    let [free, one, _] = lab();
+    free.0.write("coordinator-lab", Some("mine"));
+    let (mut idle, mut tab) = (free.tab(), one.tab());
+    for number in 0..12 {
+        replace(&mut tab, &number.to_string());
+    }
+    leave_stage(&mut tab);
+    idle.refresh();
+    let texts = [idle, tab, SavedDocument::open_last(free.0)].map(|it| it.text().to_string());
+    assert_eq!(texts, ["mine"; 3]);
+}
+
+#[test]
+fn leaving_a_stage_neither_backs_it_up_nor_changes_what_another_tab_reopens() {
+    let [free, one, two] = lab();
+    let mut tab = one.tab_with("first");
+    let mut other = two.tab_with("second");
+    leave_stage(&mut tab);
+    assert_eq!(sources(&tab), ["first"]);
+    assert_eq!(SavedDocument::open_last(free.0).location, two.1);
+    tab.move_to(two.1.clone(), "starter", false, 0.0);
+    assert_eq!(two.stored(), ["second"]);
+    leave_stage(&mut other);
+    assert_eq!(SavedDocument::open_last(free.0).location, free.1);
+}
+
+#[test]
+fn an_unsaved_stage_that_was_left_is_reopened_only_on_request() {
+    let [free, one, _] = lab();
+    free.0.quota.set(Some(0));
+    let mut tab = one.tab_with("solution");
+    leave_stage(&mut tab);
+    assert!(free.0.has_unsaved.get());
+    free.0.quota.set(None);
+    tab.edit("mine", 0.0);
+    assert!(!free.0.has_unsaved.get());
+    let last = SavedDocument::open_last(free.0);
+    assert_eq!((&last.location, sources(&last)), (&free.1, vec!["mine".into(), "solution".into()]));
+    tab.move_to(one.1.clone(), "starter", false, 0.0);
+    assert_eq!(one.stored()[0], "solution");
+}
+
+#[test]
+fn a_tab_that_reads_during_a_write_never_sees_another_document() {
+    /// Checks the documents of [`lab`] after each write.
+    #[derive(Debug)]
+    struct Watched(&'static Memory);
+    impl Storage for Watched {
+        fn read(&self, key: &str) -> Option<String> {
+            self.0.read(key)
+        }
+        fn write(&self, key: &str, value: Option<&str>) -> bool {
+            let is_written = self.0.write(key, value);
+            for Site(_, location) in lab() {
+                let tab = Site(self.0, location).tab();
+                assert!(!tab.has_text() || **tab.text() == format!("{:?}", tab.location), "{key}");
+            }
+            is_written
+        }
+        fn now(&self) -> f64 {
+            0.0
+        }
+        fn set_unsaved(&self, _: bool) {}
+    }
+    let (storage, sites) = (&*Box::leak(Box::new(Watched(Memory::new()))), lab());
+    for index in [1, 0, 1, 2, 1, 0, 2] {
+        let location = &sites[index].1;
+        SavedDocument::open(storage, location.clone()).set(format!("{location:?}").into());
+    }
 }
 
 #[test]
@@ -215,7 +336,7 @@ fn released_data_is_read_whole_and_written_in_the_same_format() {
         r#"{"source":"a","passed":true,"edited":5,"backups":[{"source":"b","edited":9}]}"#;
     let versions = r#"[{"text":"b","at":1.0}]"#;
     let storage = Memory::new();
-    let mut values: BTreeMap<String, String> = [
+    let values: BTreeMap<String, String> = [
         ("coordinator-lab", "a"),
         ("coordinator-lab-stage", "one"),
         ("coordinator-lab-versions", versions),
@@ -232,8 +353,9 @@ fn released_data_is_read_whole_and_written_in_the_same_format() {
         assert_eq!(sources(&document), ["a", "b"]);
         document.save();
     }
-    values.insert("coordinator-lab-solution-one".into(), "a".into());
     assert_eq!(*storage.values.borrow(), values);
+    Site(storage, Location::Lab).tab_with("mine");
+    assert_eq!(Site(storage, Location::Stage("one".into())).stored(), ["a", "b"]);
 
     let (draft, bounds) =
         Draft::decode(r#"{"name":"","source":"a\r\n","assumptions":"","bounds":[200,1]}"#);

@@ -46,7 +46,7 @@ impl State {
         self.replay();
     }
 
-    /// Closes the stage. Its source stays in the editor, unless another tab has saved a program outside the stages.
+    /// Closes the stage and opens the program outside the stages. If there is none, it starts as a copy of the solution.
     pub(super) fn leave_stage(&mut self) {
         self.stage = None;
         if matches!(self.drawing, Drawing::WithModel(_)) {

@@ -1,4 +1,5 @@
 use coordinator_core::scenario::{Draft, Link};
+use coordinator_learn::solution::MAX_SOURCE;
 
 use super::{played::not_repeated, *};
 use crate::{pages::lab::saved::Memory, run::model::run::Run};
@@ -28,6 +29,15 @@ fn previous_code_is_called_saved_only_if_it_is() {
     assert!(notice("b").starts_with("Your previous code is saved"));
     storage.quota.set(Some(0));
     assert!(notice("c").starts_with("Your previous code could not be backed up"));
+}
+
+#[test]
+fn oversized_code_is_not_replaced_even_if_the_stored_data_is_unreadable() {
+    let (storage, code) = (Memory::new(), "x".repeat(MAX_SOURCE + 1));
+    storage.write("coordinator-program-python", Some("{"));
+    let state = after(storage, [Action::Type(code.clone()), Action::Replace("starter".into())]);
+    assert!(state.is_current(&code));
+    assert!(state.notice.as_ref().unwrap().starts_with("Your code is too large"));
 }
 
 #[test]
