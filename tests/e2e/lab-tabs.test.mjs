@@ -1,6 +1,6 @@
 // Tabs share the Lab's storage. A reload must restore a text together with its own stage.
 import assert from 'node:assert/strict';
-import { setSource, source } from './harness/editor.mjs';
+import { editor, setSource, source } from './harness/editor.mjs';
 import { eventually } from './harness/patience.mjs';
 import { button } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
@@ -51,9 +51,11 @@ suite('the Lab in two tabs', (test) => {
       await setSource(other, 'other tab');
       await eventually(async () => assert.equal(await source(page), 'other tab'));
 
-      // A tab gets no event for its own write.
-      await page.evaluate((key) => localStorage.setItem(key, 'missed'), key);
-      await setSource(page, 'this tab');
+      // A tab gets no event for its own write. The edit follows at once, because the Lab also reads storage after a pause.
+      await editor(page).evaluate(({ editorView }, key) => {
+        localStorage.setItem(key, 'missed');
+        editorView.dispatch({ changes: { from: 0, to: editorView.state.doc.length, insert: 'this tab' } });
+      }, key);
       await page.getByText(/^This document was also changed in another tab/).waitFor();
       assert.match(await stored(page, `${key}-versions`), /missed/);
     });

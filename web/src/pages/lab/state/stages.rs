@@ -46,7 +46,7 @@ impl State {
         self.replay();
     }
 
-    /// Closes the stage and opens the program outside the stages. If there is none, it starts as a copy of the solution.
+    /// Closes the stage and opens the program outside the stages, or a copy of the solution if there is none.
     pub(super) fn leave_stage(&mut self) {
         self.stage = None;
         if matches!(self.drawing, Drawing::WithModel(_)) {
