@@ -1,6 +1,6 @@
 // Tabs share the Lab's storage. A reload must restore a text together with its own stage.
 import assert from 'node:assert/strict';
-import { setSource, source } from './harness/editor.mjs';
+import { editor, setSource, source } from './harness/editor.mjs';
 import { eventually } from './harness/patience.mjs';
 import { button } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
@@ -29,13 +29,14 @@ suite('the Lab in two tabs', (test) => {
     await page.reload();
     await button(page, 'Leave this stage').waitFor();
     assert.equal(await source(page), 'second answer');
-    assert.match(await stored(page, 'coordinator-lab-versions'), /my own protocol/);
 
-    // A tab that only leaves its stage must not replace newer work.
+    // Leaving the stage restores the user's own program, and the other tab keeps its newer solution.
     await write(other, 'third answer', 'collect-votes');
     await button(page, 'Leave this stage').click();
     await button(page, 'Leave this stage').waitFor({ state: 'detached' });
-    assert.equal(await stored(page, 'coordinator-lab'), 'third answer');
+    assert.equal(await source(page), 'my own protocol');
+    assert.equal(await source(other), 'third answer');
+    assert.equal(await stored(page, 'coordinator-lab-solution-collect-votes'), 'third answer');
   });
 
   for (const [name, address, key] of [
@@ -50,9 +51,11 @@ suite('the Lab in two tabs', (test) => {
       await setSource(other, 'other tab');
       await eventually(async () => assert.equal(await source(page), 'other tab'));
 
-      // A tab gets no event for its own write.
-      await page.evaluate((key) => localStorage.setItem(key, 'missed'), key);
-      await setSource(page, 'this tab');
+      // A tab gets no event for its own write. The edit follows at once, because the Lab also reads storage after a pause.
+      await editor(page).evaluate(({ editorView }, key) => {
+        localStorage.setItem(key, 'missed');
+        editorView.dispatch({ changes: { from: 0, to: editorView.state.doc.length, insert: 'this tab' } });
+      }, key);
       await page.getByText(/^This document was also changed in another tab/).waitFor();
       assert.match(await stored(page, `${key}-versions`), /missed/);
     });
