@@ -19,9 +19,13 @@ use crate::platform::files;
 pub(super) fn text_bar(state: &Store, send: &Callback<Command>) -> Html {
     let document = &state.document;
     let (text, say) = (document.text.clone(), send.reform(Command::Say));
+    let is_valid = document.program.is_some();
     let on_format = Callback::from(move |_: MouseEvent| match format(&text) {
         Ok(formatted) if formatted != *text => write_whole(&text, &formatted),
         Ok(_) => say.emit("The source is already formatted.".into()),
+        Err(errors) if is_valid => {
+            say.emit(errors.into_iter().map(|it| it.message).collect::<String>().into())
+        }
         Err(_) => say.emit("Fix the errors before formatting the source.".into()),
     });
     html! {
