@@ -24,7 +24,7 @@ pub(super) fn text_bar(state: &Store, send: &Callback<Command>) -> Html {
         Ok(formatted) if formatted != *text => write_whole(&text, &formatted),
         Ok(_) => say.emit("The source is already formatted.".into()),
         Err(errors) if is_valid => {
-            say.emit(errors.into_iter().map(|it| it.message).collect::<String>().into())
+            say.emit(errors.into_iter().map(|it| it.message).collect::<String>().into());
         }
         Err(_) => say.emit("Fix the errors before formatting the source.".into()),
     });
