@@ -85,6 +85,7 @@ pub mod export;
 pub mod goal;
 pub mod job;
 pub mod report;
+pub mod story;
 
 mod compat;
 #[doc(hidden)]

@@ -16,6 +16,7 @@ mod regressions;
 mod schedule;
 #[path = "../second_opinion/lib.rs"]
 mod second_opinion;
+mod story;
 mod templates;
 mod verdict_table;
 mod writes;

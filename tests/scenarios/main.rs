@@ -11,6 +11,7 @@ use coordinator_core::{
     export::Format,
     scenario::{LIBRARY, Scenario, entry},
     simulate::simulate,
+    story::Explanation,
 };
 use coordinator_tests::{
     golden::{LINE, golden, head_of},
@@ -32,7 +33,8 @@ fn main() -> ExitCode {
         let name = format!("exports/{id}.{}", format.info().extension);
         Trial::test(name.clone(), move || exported(id, format, &folder().join(name)))
     });
-    libtest_mimic::run(&Arguments::from_args(), runs.chain(exports).collect()).exit_code()
+    let trials = runs.chain(exports).chain([Trial::test("explanations", explanations)]);
+    libtest_mimic::run(&Arguments::from_args(), trials.collect()).exit_code()
 }
 
 fn folder() -> PathBuf {
@@ -65,7 +67,15 @@ fn exported(id: &str, format: Format, path: &Path) -> Result<(), Failed> {
     compared(path, &found, &format.write(&simulate(&library(id))))
 }
 
-/// Holds a file against what it should be, or makes it so.
+/// Compares the explanations of all library runs with their golden text.
+fn explanations() -> Result<(), Failed> {
+    let path = folder().join("exports/explanations.txt");
+    let explain = |id| format!("## {id}\n{}", Explanation::of(&simulate(&library(id))));
+    let all: Vec<String> = LIBRARY.iter().map(|entry| explain(entry.id)).collect();
+    compared(&path, &fs::read_to_string(&path).unwrap_or_default(), &all.join("\n"))
+}
+
+/// Compares a file with its expected text, or updates it.
 fn compared(path: &Path, found: &str, expected: &str) -> Result<(), Failed> {
     if found == expected {
         return Ok(());

@@ -1,0 +1,181 @@
+//! Classifies how a run ends, and states it in one sentence.
+
+use alloc::{format, string::String, vec::Vec};
+
+use serde::Serialize;
+
+use super::words::{agree, group, subject};
+use crate::{
+    analysis::{
+        consequences,
+        verdict::{Blocking, Property, Ruling, Verdict, has_part},
+    },
+    event::Event,
+    protocol::{Decision, Note, ProcessSet, ProtocolFamily, WorkOutcome},
+    trace::{End, Trace},
+};
+
+/// The kind of outcome of a run. If several apply, it is the first of them in this list.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum Ending {
+    /// A property is violated.
+    Violated,
+    /// A running process is in doubt and cannot decide without a repair.
+    Blocked,
+    /// The run was cut off or could not be analysed to its end, or a recording lacks a reply.
+    Unknown,
+    /// A saga was handed to an operator.
+    Parked,
+    /// Every participant is read-only, so no process has to decide.
+    #[serde(rename = "read-only")]
+    ReadOnly,
+    /// A transaction or saga has no outcome.
+    Undecided,
+    /// Every transaction committed, or every saga completed.
+    Committed,
+    /// Every transaction aborted, or every saga was compensated.
+    Aborted,
+    /// Some transactions or sagas committed, and the others aborted.
+    Mixed,
+}
+
+impl Ending {
+    /// Returns the name used in JSON, such as `committed`.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Violated => "violated",
+            Self::Blocked => "blocked",
+            Self::Unknown => "unknown",
+            Self::Parked => "parked",
+            Self::ReadOnly => "read-only",
+            Self::Undecided => "undecided",
+            Self::Committed => "committed",
+            Self::Aborted => "aborted",
+            Self::Mixed => "mixed",
+        }
+    }
+
+    pub(super) fn of(trace: &Trace, verdict: &Verdict) -> Self {
+        let is_parked =
+            |event: &Event| matches!(event, Event::Noted { note: Note::Parked { .. }, .. });
+        let decisions = decisions(trace, verdict);
+        let has = |decision| decisions.contains(&decision);
+        match (has(Some(Decision::Commit)), has(Some(Decision::Abort))) {
+            _ if verdict.violated().is_some() => Self::Violated,
+            _ if !verdict.blocked.is_empty() => Self::Blocked,
+            _ if trace.end == End::StepLimit || verdict.blocking == Blocking::Unknown => {
+                Self::Unknown
+            }
+            _ if trace.events.iter().any(is_parked) => Self::Parked,
+            (true, true) if !has(None) => Self::Mixed,
+            (true, false) if !has(None) => Self::Committed,
+            (false, true) if !has(None) => Self::Aborted,
+            _ if needs_no_decision(trace) => Self::ReadOnly,
+            _ => Self::Undecided,
+        }
+    }
+}
+
+fn needs_no_decision(trace: &Trace) -> bool {
+    let last = trace.snapshot(trace.len());
+    trace.scenario.votes.iter().all(|vote| *vote == WorkOutcome::ReadOnly)
+        && !trace.setup.ids().any(|id| has_part(trace, &last, id))
+}
+
+/// Returns the violated property that an explanation is about.
+pub(super) fn violation(verdict: &Verdict) -> Option<&Property> {
+    // Most saga violations also break S1, which says the least about the cause.
+    let violated = verdict.properties.iter().filter(|it| it.ruling == Ruling::Violated);
+    violated.min_by_key(|it| (it.reason.termination().is_some(), it.id == "S1"))
+}
+
+/// Returns the outcome of each transaction or saga.
+pub(super) fn decisions(trace: &Trace, verdict: &Verdict) -> Vec<Option<Decision>> {
+    if trace.scenario.info().family == ProtocolFamily::AtomicCommit {
+        return [verdict.decisions.iter().find_map(|it| *it)].into();
+    }
+    trace.setup.leaders().into_iter().map(|id| verdict.decisions[id.index()]).collect()
+}
+
+/// Returns the outcome as a sentence.
+pub(super) fn sentence(trace: &Trace, verdict: &Verdict) -> String {
+    let (setup, last) = (&trace.setup, trace.snapshot(trace.len()));
+    match Ending::of(trace, verdict) {
+        Ending::Blocked => {
+            let who = verdict.blocked;
+            let has_locks = who.into_iter().all(|id| last.processes[id.index()].status.locks);
+            let locks = if has_locks {
+                agree(who, ", and keeps its locks", ", and keep their locks")
+            } else {
+                ""
+            };
+            format!("{} {} blocked{locks}.", subject(setup, who), agree(who, "is", "are"))
+        }
+        Ending::Violated => {
+            let harm: Vec<_> = consequences::at(trace, trace.len(), verdict)
+                .iter()
+                .map(|it| it.label(setup))
+                .collect();
+            let harm =
+                if harm.is_empty() { String::new() } else { format!(" — {}", harm.join("; ")) };
+            format!("The {}{harm}.", clause(trace, verdict))
+        }
+        Ending::Committed | Ending::Aborted => {
+            let is_unaware =
+                |id: &_| has_part(trace, &last, *id) && verdict.decisions[id.index()].is_none();
+            let who: ProcessSet = setup.ids().filter(is_unaware).collect();
+            if who.is_empty() {
+                let is_held =
+                    verdict.property("RELEASE").is_some_and(|it| it.ruling != Ruling::Holds);
+                let held = if is_held { ", but locks or reservations are still held" } else { "" };
+                return format!("The {}{held}.", clause(trace, verdict));
+            }
+            let has = agree(who, "has", "have");
+            format!(
+                "The {}, but {} {has} not learned the outcome.",
+                clause(trace, verdict),
+                group(setup, who)
+            )
+        }
+        _ => format!("The {}.", clause(trace, verdict)),
+    }
+}
+
+/// Returns the outcome as a clause that follows "the".
+pub(super) fn clause(trace: &Trace, verdict: &Verdict) -> String {
+    let (info, decisions) = (trace.scenario.info(), decisions(trace, verdict));
+    let unit = info.family.info().unit;
+    let state = |decision: Option<Decision>| {
+        decision.map_or_else(|| "has no outcome".into(), |it| format!("is {}", info.past_tense(it)))
+    };
+    match (violation(verdict), Ending::of(trace, verdict), &decisions[..]) {
+        (Some(property), ..) => format!("run violates {}", info.family.property_label(property.id)),
+        (_, Ending::Blocked, _) => {
+            format!("run leaves {} blocked", group(&trace.setup, verdict.blocked))
+        }
+        (_, Ending::Unknown, _) => {
+            "run could not be followed to its end, so its outcome is unknown".into()
+        }
+        (_, Ending::Parked, [_]) => "saga is handed to an operator".into(),
+        (_, Ending::Parked, _) => "run hands a saga to an operator".into(),
+        (_, Ending::ReadOnly, _) => {
+            "transaction is read-only, so there is nothing to decide".into()
+        }
+        (.., [only]) => format!("{unit} {}", state(*only)),
+        (.., [Some(first), ..]) if decisions.iter().all(|it| *it == Some(*first)) => {
+            format!("{unit}s are {}", info.past_tense(*first))
+        }
+        _ => {
+            let of = if info.family == ProtocolFamily::Saga { " of" } else { "" };
+            let part = |(id, decision)| {
+                format!("{unit}{of} {} {}", trace.setup.display_name(id), state(decision))
+            };
+            let parts: Vec<_> =
+                trace.setup.leaders().into_iter().zip(decisions).map(part).collect();
+            parts.join(", and the ")
+        }
+    }
+}

@@ -1,0 +1,63 @@
+//! Builds the noun phrases and lists of an explanation.
+
+use alloc::{
+    format,
+    string::{String, ToString},
+    vec::Vec,
+};
+
+use crate::protocol::{ProcessSet, Role, Setup};
+
+/// The largest group whose members are named.
+const MAX_NAMES: u32 = 3;
+
+/// Names a group of processes, such as `p1 and p2` or `all three participants`.
+pub(super) fn group(setup: &Setup, set: ProcessSet) -> String {
+    counted(setup, set, ["both", "all"]).unwrap_or_else(|| setup.display_names(set))
+}
+
+/// Names a group at the start of a sentence. A process keeps the case of its name.
+pub(super) fn subject(setup: &Setup, set: ProcessSet) -> String {
+    counted(setup, set, ["Both", "All"]).unwrap_or_else(|| setup.display_names(set))
+}
+
+/// Describes a group by its size, if that reads better than its names.
+fn counted(setup: &Setup, set: ProcessSet, [both, all]: [&str; 2]) -> Option<String> {
+    let role = setup.processes[set.into_iter().next()?.index()].role;
+    let peers = setup.with_role(role);
+    // The participants of a key-value store are known as shards.
+    let is_whole_role = set == peers
+        && setup.script.transactions.is_empty()
+        && matches!(role, Role::Participant | Role::Acceptor);
+    let noun = role.name();
+    Some(match set.len() {
+        2 if is_whole_role => format!("{both} {noun}s"),
+        3 if is_whole_role => format!("{all} three {noun}s"),
+        0..=MAX_NAMES => return None,
+        count if set == peers => format!("{all} {count} {noun}s"),
+        count if set.without(peers).is_empty() => format!("{count} {noun}s"),
+        count => format!("{count} processes"),
+    })
+}
+
+/// Returns `one` for a single process and `many` for several.
+pub(super) const fn agree<'a>(set: ProcessSet, one: &'a str, many: &'a str) -> &'a str {
+    if set.len() == 1 { one } else { many }
+}
+
+/// Joins items as in `a, b and c`.
+pub(super) fn list(items: &[impl AsRef<str>]) -> String {
+    let items: Vec<&str> = items.iter().map(AsRef::as_ref).collect();
+    match items.split_last() {
+        Some((last, [])) => (*last).to_string(),
+        Some((last, others)) => format!("{} and {last}", others.join(", ")),
+        None => String::new(),
+    }
+}
+
+/// Appends an item unless the list already has it.
+pub(super) fn push_new<T: PartialEq>(items: &mut Vec<T>, item: T) {
+    if !items.contains(&item) {
+        items.push(item);
+    }
+}
