@@ -1,6 +1,7 @@
 //! The command-line arguments. Their help text is the manual.
 
 mod conflicts;
+pub(crate) mod explain;
 pub(crate) mod lab;
 mod options;
 mod participants;
@@ -151,6 +152,10 @@ pub(crate) enum Command {
     List(List),
     /// Simulates a run and prints its steps, verdict and costs.
     Run(Run),
+    /// Explains a run: its outcome, the cause, and its steps in a few sentences.
+    Explain(explain::Explain),
+    /// Shows the outcome of crashing a process after each step of a run.
+    CrashMap(explain::CrashMap),
     /// Compares the outcomes and costs of two to four runs, and shows where they diverge.
     Compare(Compare),
     /// Repeats a run with many random seeds and reports how often it commits, blocks or violates a property.

@@ -12,6 +12,7 @@ mod check;
 mod compare;
 mod completions;
 mod cost;
+mod explain;
 mod export;
 mod input;
 mod lab;
@@ -40,7 +41,7 @@ use base_url::BaseUrl;
 fn main() -> ExitCode {
     match Args::try_parse() {
         Ok(args) => answer::give(execute(&args)),
-        Err(usage) => explain(&usage),
+        Err(usage) => help_or_error(&usage),
     }
 }
 
@@ -49,6 +50,8 @@ fn execute(args: &Args) -> Result<Answer, Problem> {
     match &args.command {
         Command::List(args) => Ok(list::list(args)),
         Command::Run(args) => run::run(args, base),
+        Command::Explain(args) => explain::explain(args),
+        Command::CrashMap(args) => explain::crash_map(args),
         Command::Compare(args) => compare::compare(args, base),
         Command::Batch(args) => batch::batch(args, base),
         Command::Cost(args) => cost::cost(args, base),
@@ -65,7 +68,7 @@ fn execute(args: &Args) -> Result<Answer, Problem> {
 }
 
 /// Prints the requested help or a usage error.
-fn explain(usage: &clap::Error) -> ExitCode {
+fn help_or_error(usage: &clap::Error) -> ExitCode {
     if !usage.use_stderr() {
         // Printing fails if standard output is closed, in which case nobody is reading the help.
         let _ = usage.print();

@@ -1,0 +1,54 @@
+//! `coordinator explain` and `crash-map`.
+
+use crate::heard::say;
+
+#[test]
+fn an_explanation_has_beats_an_outcome_and_a_cause() {
+    let heard = say(&["explain", "m2-commit-before-force", "--json"]);
+    let json = heard.json();
+    assert_eq!((heard.status, json["result"].as_str()), (1, Some("violated")));
+    assert_eq!(json["outcome"], "The run violates agreement (AC1).");
+    let crash = "C crashes after sending COMMIT to p1 but before logging “commit”.";
+    assert_eq!(json["cause"][0], serde_json::json!({"sentence": crash, "step": 17}));
+    assert_eq!(
+        (&json["beats"][0]["first_step"], &json["beats"][0]["title"]),
+        (&1.into(), &"Prepare".into())
+    );
+    let text = say(&["explain", "2pc-commit@5"]);
+    assert!(
+        text.status == 0 && text.out.starts_with("The transaction is committed.\n"),
+        "{}",
+        text.out
+    );
+}
+
+#[test]
+fn a_crash_map_lists_the_result_after_each_step() {
+    let result = |more: &[&str]| {
+        let json =
+            say(&[&["crash-map", "2pc-commit", "--process", "C", "--json"], more].concat()).json();
+        assert_eq!(json["moments"][9]["step"], 10);
+        json["moments"][9]["result"].clone()
+    };
+    assert_eq!((result(&[]), result(&["--restart"])), ("blocked".into(), "aborted".into()));
+    let wrong = say(&["crash-map", "2pc-commit", "--process", "p9"]);
+    assert_eq!(wrong.status, 2);
+    assert!(
+        wrong.err.contains("unknown process `p9`; this run has C, p1, p2 and p3"),
+        "{}",
+        wrong.err
+    );
+}
+
+#[test]
+fn a_crash_that_a_recording_does_not_cover_has_an_unknown_result() {
+    let runs = std::fs::read_to_string("../tests/compatibility/fe747e2b/runs.jsonl").unwrap();
+    let run = runs.lines().find(|line| line.contains("python.run.json")).unwrap();
+    let run: serde_json::Value = serde_json::from_str(run).unwrap();
+    let recording = run["link"].as_str().unwrap();
+    let json = say(&["crash-map", recording, "--process", "p1", "--restart", "--json"]).json();
+    let moments = json["moments"].as_array().unwrap();
+    assert!(moments.iter().any(|it| it["result"] == "unknown"), "{json}");
+    let cause = say(&["explain", recording, "--json"]).json()["cause"].clone();
+    assert!(cause.as_array().unwrap().iter().any(|it| it["line"].is_u64()), "{cause}");
+}
