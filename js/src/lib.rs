@@ -6,6 +6,7 @@
 mod limits;
 mod participants;
 mod scenario;
+mod story;
 mod types;
 
 use coordinator_core::{
@@ -16,6 +17,8 @@ use js_sys::{Date, JSON};
 use serde::Serialize;
 use tsify::Tsify;
 use wasm_bindgen::prelude::*;
+
+pub use story::{crash_map, explain};
 
 /// The number of states to search between checks for a result.
 const SLICE: u32 = 100_000;

@@ -1,0 +1,53 @@
+//! Explanations of a run, and its crash map.
+
+use coordinator_core::{
+    report::Played,
+    story::{CrashMap, Explanation},
+    trace::Trace,
+};
+use serde::Deserialize;
+use tsify::Tsify;
+use wasm_bindgen::prelude::*;
+
+use crate::{limits::settings, object, scenario};
+
+/// The crash to try after each step.
+#[derive(Default, Deserialize, Tsify)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct CrashOptions {
+    /// The process to crash, such as `"C"` or `"p1"`.
+    process: String,
+    /// Whether the process restarts right after the crash.
+    #[serde(default)]
+    restart: bool,
+}
+
+/// Explains a whole run: its outcome, the cause, and its beats.
+///
+/// Throws an `Error` if `scenario` is invalid or one of its interventions has no effect.
+#[wasm_bindgen(unchecked_return_type = "Explanation")]
+pub fn explain(
+    #[wasm_bindgen(unchecked_param_type = "Scenario")] scenario: &JsValue,
+) -> Result<JsValue, JsError> {
+    object(&Explanation::of(&play(scenario)?))
+}
+
+/// Replays a run with a crash of one process after each of its steps.
+///
+/// Throws an `Error` if `scenario` or `options` is invalid.
+#[wasm_bindgen(unchecked_return_type = "CrashMap")]
+pub fn crash_map(
+    #[wasm_bindgen(unchecked_param_type = "Scenario")] scenario: &JsValue,
+    #[wasm_bindgen(unchecked_param_type = "CrashOptions")] options: &JsValue,
+) -> Result<JsValue, JsError> {
+    let options = settings(options).filter(|_| options.is_object());
+    let options = options
+        .ok_or_else(|| JsError::new("the options must be an object, such as { process: 'C' }"))?;
+    let CrashOptions { process, restart } =
+        options.map_err(|why| JsError::new(&format!("invalid options: {why}")))?;
+    object(&CrashMap::of(&play(scenario)?, &process, restart)?)
+}
+
+fn play(scenario: &JsValue) -> Result<Trace, JsError> {
+    Ok(Played::whole(scenario::read(scenario)?)?.effective()?.trace)
+}
