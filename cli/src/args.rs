@@ -152,10 +152,6 @@ pub(crate) enum Command {
     List(List),
     /// Simulates a run and prints its steps, verdict and costs.
     Run(Run),
-    /// Explains a run: its outcome, the cause, and its steps in a few sentences.
-    Explain(explain::Explain),
-    /// Shows the outcome of crashing a process after each step of a run.
-    CrashMap(explain::CrashMap),
     /// Compares the outcomes and costs of two to four runs, and shows where they diverge.
     Compare(Compare),
     /// Repeats a run with many random seeds and reports how often it commits, blocks or violates a property.
@@ -164,6 +160,10 @@ pub(crate) enum Command {
     Cost(Cost),
     /// Exports a run for use in other tools.
     Export(Export),
+    /// Explains a run: its outcome, the cause, and its steps in a few sentences.
+    Explain(explain::Explain),
+    /// Shows the outcome of crashing a process after each step of a run.
+    CrashMap(explain::CrashMap),
     /// Searches every schedule of a protocol or a run, within a fault budget.
     Check(search::Check),
     /// Minimises a run to the fewest faults that produce the same outcome.
