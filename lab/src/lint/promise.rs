@@ -67,9 +67,11 @@ impl Lints<'_, '_> {
             (None, Phase::Acknowledgement) => (Purpose::Decision, "what it acknowledged"),
             _ => return None,
         };
-        // Who is in such a state has written the record before.
+        // A process in such a state has already written the record. One that has committed was prepared before.
         let knows = |standing| match purpose {
-            Purpose::Prepare => standing == Standing::InDoubt,
+            Purpose::Prepare => {
+                matches!(standing, Standing::InDoubt | Standing::Decided(Decision::Commit))
+            }
             _ => matches!(standing, Standing::Decided(_) | Standing::NotInvolved),
         };
         if self.states_in(way.handler.states).all(|(_, state)| knows(state.standing))

@@ -42,6 +42,23 @@ fn a_vote_on_a_record_that_may_be_lost() {
 }
 
 #[test]
+fn a_vote_may_be_repeated_after_a_commit_but_not_after_an_abort() {
+    let repeats = "on VOTE-REQ in READY {";
+    warns(&[(repeats, "on VOTE-REQ in READY, COMMITTED {")], &[]);
+    let ack = "on COMMIT in COMMITTED {";
+    warns(
+        &[(ack, &format!("on VOTE-REQ in COMMITTED {{ send YES to coordinator }}\n  {ack}"))],
+        &[],
+    );
+    warns(
+        &[("on VOTE-REQ in ABORTED { repeat NO", "on VOTE-REQ in ABORTED { repeat YES")],
+        &[
+            "148:28: `YES` is sent before any record is forced, so a crash makes the process forget its vote.",
+        ],
+    );
+}
+
+#[test]
 fn a_decision_before_its_record() {
     let (record, decision) = ("      force commit\n", "      send COMMIT to silent\n");
     warns(
