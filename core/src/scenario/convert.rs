@@ -5,7 +5,7 @@ use alloc::string::String;
 use super::{Draft, Fault, Intervention, MessageRef};
 use crate::{
     num::bounded,
-    protocol::{OptionKind, ProcessId, ProcessSet, Setup},
+    protocol::{OptionKind, ProcessId, ProcessSet, Program, Setup},
     protocols::ProtocolId,
 };
 
@@ -26,7 +26,7 @@ pub struct LeftOut {
 pub enum NoPlace {
     /// The intervention names a process that no longer exists.
     Process(ProcessId),
-    /// The intervention fires a timer, and timers are specific to a protocol.
+    /// The intervention fires a timer of another protocol, or one that was removed from the program.
     Timer,
     /// The intervention is impossible in the new scenario. The string gives the reason.
     Senseless(String),
@@ -76,14 +76,33 @@ impl Draft {
         message: &impl Fn(&MessageRef, MessageRef, Named) -> MessageRef,
     ) -> Result<Intervention, NoPlace> {
         let (from, to) = (self.setup(), other.setup());
-        let is_other = self.protocol != other.protocol;
-        if is_other && matches!(intervention.fault, Fault::Fire { .. }) {
-            Err(NoPlace::Timer)
+        let mut intervention = intervention.clone();
+        if let Fault::Fire { timer, .. } = &mut intervention.fault {
+            *timer = self.carry_timer(*timer, other).ok_or(NoPlace::Timer)?;
+        }
+        let moved = moved(&intervention, &from, &to, message).map_err(NoPlace::Process)?;
+        moved.check(&to, other.info()).map_err(NoPlace::Senseless)?;
+        Ok(moved)
+    }
+
+    /// Returns the index that a timer has in another scenario. The timers of Lab programs are matched by name, because
+    /// adding or removing one changes the indices of the others.
+    fn carry_timer(&self, timer: u8, other: &Self) -> Option<u8> {
+        let is_lab = |it: &Self| it.program.as_ref().is_some_and(Program::is_lab);
+        if !is_lab(self) || !is_lab(other) {
+            return (self.protocol == other.protocol).then_some(timer);
+        }
+        let (from, to, index) = (&self.info().timers, &other.info().timers, usize::from(timer));
+        let name = &from.get(index)?.awaits;
+        let keeps_index = to.get(index).is_some_and(|new| {
+            let is_renamed =
+                from.len() == to.len() && from.iter().all(|it| it.awaits != new.awaits);
+            new.awaits == *name || (is_renamed && to.iter().all(|it| it.awaits != *name))
+        });
+        if keeps_index {
+            Some(timer)
         } else {
-            moved(intervention, &from, &to, message).map_err(NoPlace::Process).and_then(|moved| {
-                let checked = moved.check(&to, other.info());
-                checked.map(|()| moved).map_err(NoPlace::Senseless)
-            })
+            to.iter().position(|it| it.awaits == *name).map(bounded)
         }
     }
 
@@ -138,6 +157,27 @@ mod tests {
 
     const C: ProcessId = ProcessId(0);
     const P2: ProcessId = ProcessId(2);
+
+    #[test]
+    fn the_timers_of_a_lab_program_are_matched_by_name() {
+        let source = coordinator_lab::TEMPLATES[0].source;
+        let draft = |text: &str| Draft::of_program(&Program::parse(text).expect("it is valid"), 2);
+        let index = |draft: &Draft, name: &str| -> u8 {
+            let position = draft.info().timers.iter().position(|it| it.awaits == name);
+            bounded(position.expect("the program has the timer"))
+        };
+        let line = "  timer request awaits coordinator\n";
+        let with = |name: &str| {
+            draft(
+                &source.replace(line, &alloc::format!("  timer {name} awaits coordinator\n{line}")),
+            )
+        };
+        let (plain, longer) = (draft(source), with("spare"));
+        let (request, spare) = (index(&longer, "request"), index(&longer, "spare"));
+        assert_eq!(longer.carry_timer(request, &plain), Some(index(&plain, "request")));
+        assert_eq!(longer.carry_timer(spare, &plain), None);
+        assert_eq!(longer.carry_timer(spare, &with("renamed")), Some(spare));
+    }
 
     #[test]
     fn votes_and_times_come_along() {
