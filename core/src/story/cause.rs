@@ -199,6 +199,9 @@ impl Selection<'_> {
         // If nothing is wrong, the comparison is the point of the account. Otherwise the mistake is.
         let (early, late) = if is_wrong { (None, comparison) } else { (comparison, None) };
         decisive.iter().take(1).for_each(|it| self.add(*it, true));
+        if let Some(last) = decisive.first().filter(|_| is_wrong) {
+            self.add_all(&self.run.reversal(*last), true);
+        }
         self.closing.extend(early.filter(|_| self.has_room()));
         self.add_unblocking();
         self.add_all(restarts, true);

@@ -88,6 +88,30 @@ impl Run<'_> {
         Suspects { decisive, restarts: of_past(&|it| it.is_restart()), near, far }
     }
 
+    /// Explains a reaction in which a program's process reverses a decision that it discarded without a crash. Returns
+    /// the first decision, the reaction that discarded it, and the next one that changed the state.
+    pub(super) fn reversal(self, last: usize) -> Vec<usize> {
+        let Reaction { process, decision, .. } = self.reactions[last];
+        let own = (0..last).filter(|it| self.reactions[*it].process == process);
+        let first = own.clone().rfind(|it| self.reactions[*it].decision.is_some());
+        let Some(first) = first.filter(|_| decision.is_some() && self.trace.setup.has_source())
+        else {
+            return Vec::new();
+        };
+        let changes = own.filter(|it| {
+            let (before, after) = self.reactions[*it].states;
+            *it > first && before != after
+        });
+        let steps: Vec<usize> = [first].into_iter().chain(changes.take(2)).collect();
+        let discards = |event: &Event| {
+            matches!(event, Event::Changed { was: OutcomeStatus::Decided(_), status, .. }
+                if !matches!(status.outcome_status, OutcomeStatus::Decided(_)))
+        };
+        let is_reversal = steps.get(1).is_some_and(|it| self.reactions[*it].has(discards))
+            && steps.iter().all(|it| !self.reactions[*it].is_restart());
+        if is_reversal { steps } else { Vec::new() }
+    }
+
     /// Returns the processes that are blocked, or that never meet an obligation.
     pub(super) fn waiting(self) -> ProcessSet {
         let setup = &self.trace.setup;
