@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { eventually } from './harness/patience.mjs';
-import { fragment, link } from './harness/play.mjs';
+import { button, fragment, link } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const OVERVIEW = 'compare.html#/compare';
@@ -20,9 +20,9 @@ suite('the overview of Compare', (test) => {
     await heading(page, TITLE).waitFor();
     await eventually(async () => {
       assert.deepEqual(await page.locator('.map-row').allTextContents(), [
-        'Two-phase commit Blocks at 24 of 39 moments9 messages + 3 final replies',
-        'Three-phase commit Blocks at none of 54 moments15 messages + 3 final replies',
-        'Paxos Commit Blocks at none of 43 moments13 messages no final replies',
+        'Two-phase commit Blocks at 24 of 39 moments12 messages 9 + 3 final replies',
+        'Three-phase commit Blocks at none of 54 moments18 messages 15 + 3 final replies',
+        'Paxos Commit Blocks at none of 43 moments12 messages no final replies',
       ]);
     });
     await assertAccessible(page);
@@ -37,7 +37,7 @@ suite('the overview of Compare', (test) => {
     assert.deepEqual(await cells(page).allTextContents(), [
       'Safe, but can block', 'Safe', 'Safe, but can block', 'Safe',
       'Safe', 'Can disagree', 'Can disagree', 'Can disagree',
-      'Safe', 'Safe; blocking not checked', 'Safe, but can block', 'Safe',
+      'Safe', 'Safe', 'Safe, but can block', 'Safe',
       'Can stall half done', 'Safe, without isolation', 'Can stall half done', 'Safe, without isolation',
     ]);
     const runs = new Set();
@@ -55,7 +55,7 @@ suite('the overview of Compare', (test) => {
     await eventually(async () => assert.equal(await fragment(page), '#/compare?cell=2pc.F1'));
     await link(page, 'Watch it happen').click();
     await page.waitForURL(/#\/play\/2pc-coordinator-crash/);
-    await page.getByRole('button', { name: /^Process C, / }).first().waitFor();
+    await button(page, 'Play').waitFor();
     await page.goBack();
     await heading(page, 'Is two-phase commit safe if one process crashes? Yes, but it can block.').waitFor();
     await page.getByText('What was searched').click();
@@ -64,15 +64,26 @@ suite('the overview of Compare', (test) => {
     await page.getByRole('region', { name: 'Selected cell' }).getByRole('heading', { name: /^2PC under crash-stop/ }).waitFor();
   }, STILL);
 
+  test('plays the run of a cell at once, and leaves the request out of the URL', async ({ page, open }) => {
+    await open(OVERVIEW);
+    await link(page, 'Watch it happen').click();
+    await button(page, 'Pause').waitFor();
+    await eventually(async () => assert.match(await fragment(page), /^#\/play\/3pc-split-brain(@\d+)?$/));
+  });
+
   test('fits a phone, and leads to the side-by-side view and back', async ({ page, open }) => {
     await open('compare.html');
     await map(page, 'Paxos Commit').waitFor();
     assert.ok(await page.getByRole('main').evaluate((main) => main.scrollWidth <= main.clientWidth));
-    await cells(page).first().tap();
-    await eventually(async () => {
-      const box = await link(page, 'Watch it happen').boundingBox();
-      assert.ok(box.y + box.height <= PHONE.viewport.height, 'the explanation is scrolled into view');
-    });
+    for (const cell of [cells(page).first(), cells(page).last()]) {
+      await cell.tap();
+      await cell.and(page.locator('[aria-pressed=true]')).waitFor();
+      await eventually(async () => {
+        const [tapped, watch] = [await cell.boundingBox(), await link(page, 'Watch it happen').boundingBox()];
+        assert.ok(tapped.y > 0 && tapped.y < watch.y, 'the cell stays in view');
+        assert.ok(watch.y + watch.height <= PHONE.viewport.height, 'the explanation is scrolled into view');
+      });
+    }
     await assertAccessible(page);
     await link(page, 'Run them side by side').tap();
     await heading(page, 'The coordinator crashes after the votes').waitFor();

@@ -228,7 +228,7 @@ pub const ROWS: &[Row] = &[
     quorums("3pc-quorum", [SN, SB, SB, SN, SB, SN, SB]),
     quorums("e3pc", [SN, SB, SB, S, SB, SN, SB]),
     // Progress needs a leader connected to F + 1 running acceptors. F crashes allow that; a partition may not.
-    ballots("paxos-commit", [SN, SN, S, S, SB, S, S]),
+    ballots("paxos-commit", [SN, SN, S, SN, SB, S, S]),
     row("saga-orchestrated", [SN; 7]),
     row("saga-choreographed", [SN; 7]),
 ];

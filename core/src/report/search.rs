@@ -19,7 +19,7 @@ use crate::{
         Condition, Goal, Query, QueryError, QueryLimit, QueryResult, Symptom, Target, Witness,
         fault_matrix::{Cell, FaultClass, Row},
     },
-    protocol::{Program, WorkOutcome},
+    protocol::{Program, ProtocolFamily, WorkOutcome},
     scenario::{Link, Scenario},
     simulate::simulate,
 };
@@ -111,7 +111,7 @@ impl SearchReport {
             bytes: progress.bytes,
             goal: query.goal.clone(),
             limit,
-            sentence: sentence(query, result, limit),
+            sentence: sentence(query, result, witness, limit),
             covered: covered(query, result, progress),
             property: witness.and_then(|it| it.property).map(String::from),
             why: witness.map(|it| it.why.clone()),
@@ -149,7 +149,12 @@ pub fn goal_in_words(query: &Query) -> Result<String, QueryError> {
     })
 }
 
-fn sentence(query: &Query, result: SearchResult, limit: Option<QueryLimit>) -> String {
+fn sentence(
+    query: &Query,
+    result: SearchResult,
+    witness: Option<&Witness>,
+    limit: Option<QueryLimit>,
+) -> String {
     let is_found = match result {
         SearchResult::Found => true,
         SearchResult::None if query.skip > 0 => {
@@ -170,6 +175,14 @@ fn sentence(query: &Query, result: SearchResult, limit: Option<QueryLimit>) -> S
         Target::Safety => format!("{a} safety property can be violated"),
         Target::Properties(ids) => {
             format!("The {} property {can} be violated", property_labels(query, &ids))
+        }
+        // This goal also finds a run that never ends, such as one in which an acknowledgement never comes.
+        Target::Blocked
+            if query.scenario.info().family == ProtocolFamily::AtomicCommit
+                && witness.is_some_and(|it| it.who.is_empty()) =>
+        {
+            let scope = scope(query, is_found);
+            return format!("A run can fail to finish{scope}, although it has no blocked process.");
         }
         Target::Blocked => format!("{a} process can be blocked"),
         Target::Undecided => format!("{a} process can stay undecided forever"),

@@ -71,8 +71,14 @@ const MINORITY_CRASH: Exception = blocking(
     "Blocking is checked with one crash, because Paxos Commit with three acceptors tolerates only one.",
     &[crashes(2, 1, 0), crashes(REALISTIC, 1, 0)],
 );
-const COMPETING_BALLOTS: Exception =
-    blocking("Blocking is not checked, because competing ballots produce too many states.", &[]);
+const SINGLE_LOSS: Exception = blocking(
+    "Blocking is checked with one lost message instead of two, to limit the number of states.",
+    &[(2, Budget { losses: 1, ..Budget::NONE }, Timing::Synchronous)],
+);
+const COMPETING_BALLOTS: Exception = blocking(
+    "Blocking is not checked, because a restart leads to competing ballots, which produce too many states even with two participants.",
+    &[],
+);
 const ELECTED_RECOVERY: Exception = Exception {
     why: "The search uses only two participants. With three, one crash and recovery produce too many states, and two \
         crashes can cause a running process to be mistaken for a crashed one, as in the crash-stop case.",
@@ -89,8 +95,8 @@ const FALSE_SUSPICION: Exception = Exception {
     blocked: None,
 };
 const UNACKNOWLEDGED: Exception = Exception {
-    why: "After a disagreement, the coordinator waits forever for an acknowledgement. No process is in doubt, so this \
-        does not count as blocking.",
+    why: "After a disagreement, the coordinator can wait forever for an acknowledgement. It has already decided, so \
+        it is not blocked: only a process that is in doubt can be.",
     safety: None,
     blocking: None,
     blocked: Some("blocked and in_doubt"),
@@ -102,9 +108,8 @@ pub(super) fn exception(row: &Row, class: FaultClass) -> Option<&'static Excepti
         (SearchBounds::Quorums, _, CrashRecovery) => &QUORUM_RECOVERY,
         (SearchBounds::Quorums, _, AsynchronyAndCrash) => &QUORUM_ASYNCHRONY,
         (SearchBounds::Ballots, _, CrashStop) => &MINORITY_CRASH,
-        (SearchBounds::Ballots, _, CrashRecovery | Omission | AsynchronyAndCrash) => {
-            &COMPETING_BALLOTS
-        }
+        (SearchBounds::Ballots, _, Omission) => &SINGLE_LOSS,
+        (SearchBounds::Ballots, _, CrashRecovery | AsynchronyAndCrash) => &COMPETING_BALLOTS,
         (_, "3pc", CrashRecovery) => &ELECTED_RECOVERY,
         (_, "3pc" | "3pc-recovered-vote", CrashStop) => &FALSE_SUSPICION,
         (_, "2pc-unilateral", _) if class > CrashStop => &UNACKNOWLEDGED,
