@@ -21,12 +21,26 @@ suite('the lesson on production systems', (test) => {
     await page.goto(`${url}${PAGE}`);
     await page.getByRole('link', { name: 'Percolator, with a bug' }).click();
     await button(page, 'Edit a copy').click();
+    assert.equal(await page.getByLabel('Lost messages').inputValue(), '1');
+    assert.equal(await page.getByLabel('Crashes').inputValue(), '0');
     await button(check(page), 'Check').click();
     await check(page).getByText(/^A property can be violated/).waitFor();
+    await check(page).getByText(/^Inventory decided commit in step \d+, but Inventory decided abort/).waitFor();
+    await page.getByText(/^Inventory received CHECK-STATUS from \w+ in state IDLE, aborted/).first().waitFor();
+    await page.getByText(/^Inventory received PREWRITE from Checkout in state IDLE/).first().waitFor();
 
     const lines = (await source(page)).split('\n');
     await setSource(page, lines.filter((line) => !line.includes('cleanup')).join('\n'));
+    await page.getByText(/Inventory times out waiting for cleanup \(the program no longer has that timer\)/).waitFor();
     await button(check(page), 'Check').click();
     await check(page).getByText(/^No property can be violated/).waitFor();
+  }, STILL);
+
+  test('finds the bug in parallel commits with the preset faults', async ({ page, url }) => {
+    await page.goto(`${url}${PAGE}`);
+    await page.getByRole('link', { name: 'Parallel commits, with a bug' }).click();
+    await button(check(page), 'Check').click();
+    await check(page).getByText(/^Inventory decided commit in step \d+, but Checkout decided abort/).waitFor();
+    await page.getByText(/^The network lost WRITTEN/).first().waitFor();
   }, STILL);
 });

@@ -15,6 +15,7 @@ mod header;
 mod hooks;
 mod languages;
 pub mod model_run;
+mod names;
 mod problems;
 mod programs;
 pub mod requests;

@@ -110,8 +110,7 @@ fn write_whole(text: &str, with: &str) {
 
 /// Renders the banner and actions for a program opened from a link.
 pub(super) fn from_link(state: &Store) -> Html {
-    let words = "This shared program is read-only, but you can run and check it. To change it, choose “Edit a copy”. \
-                 Your previous program will be saved in the Files menu.";
+    let words = "You can run and check this program. If you edit a copy, your previous program is saved in the Files menu.";
     let adopt = dispatching(state, |_| Action::Adopt(js_sys::Date::now()));
     let actions = html! {
         <>

@@ -18,7 +18,7 @@ use super::{
     controls::replace,
     dispatching,
     hooks::use_hints,
-    on,
+    names, on,
     state::{Action, OpenStage, State},
     verdict::answer,
     versions::summary,
@@ -169,7 +169,7 @@ fn result(state: &Store, stage: &Stage, judged: &Judged) -> Html {
     html! {
         <>
             { answer("found", Icon::Warning, "A check failed.", show(state, failure.run.as_ref())) }
-            <p>{ &failure.why }</p>
+            <p>{ names::in_text(&failure.why, &state.run.run.trace.setup) }</p>
             if let Some(mistake) = mistake {
                 <p><strong>{ "Why: " }</strong>{ rich(&mistake.why) }</p>
             }
@@ -218,7 +218,9 @@ fn still_violated(state: &State) -> Option<String> {
     Some(format!(
         "Your run still violates “{}” ({}): {} This stage does not detect the violation because it checks \
          different properties, different faults or a different number of participants.",
-        property.name, property.id, property.why
+        property.name,
+        property.id,
+        names::in_text(&property.why, &trace.setup)
     ))
 }
 

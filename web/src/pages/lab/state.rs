@@ -171,7 +171,7 @@ impl State {
             .or_else(|| versions.find_map(|version| Program::parse(&version.text).ok()))
             .unwrap_or_else(first_program);
         let run = Rc::new(RunState::new(&Link::new(first_run(&program))));
-        let settings = first_settings(program.info().family);
+        let settings = planted_bug::settings_for(&program);
         Self {
             document,
             run,
@@ -230,6 +230,7 @@ impl State {
         let at_end = before.cursor == before.run.end();
         run.cursor = if at_end { run.run.end() } else { before.cursor.min(run.run.end()) };
         run.furthest = run.cursor;
+        let lost = lost.map(|it| super::names::in_text(&it, &before.run.trace.setup));
         self.run = Rc::new(run);
         self.notice = lost.map(Into::into).or_else(|| self.notice.take());
     }
@@ -380,6 +381,7 @@ impl Reducible for State {
         if family != self.run.run.scenario().info().family {
             reset_for(family, &mut next.settings);
         }
+        planted_bug::update_settings(&self, &mut next);
         next.keep_beside();
         next.notice = next.document.saved.notice.take().map(Rc::from).or(next.notice);
         if next == *self { self } else { Rc::new(next) }
@@ -387,6 +389,7 @@ impl Reducible for State {
 }
 
 mod beside;
+mod planted_bug;
 mod stages;
 #[cfg(test)]
 mod tests;

@@ -9,6 +9,7 @@ use yew::prelude::*;
 use super::{
     Store,
     check::{show, unanswered},
+    names,
     requests::Requests,
     state::{Action, Part},
 };
@@ -35,9 +36,12 @@ pub(super) const ABOUT: &str = "The checker tries every order of events and ever
 pub(super) fn verdict(state: &Store, requests: &Requests, job: &JobHandle) -> Html {
     let request = requests.checked.as_ref();
     let checked = match job.job.answer(request) {
-        Some(Reply::Checked(checked)) => Some(checked),
+        Some(Reply::Checked(checked)) => {
+            Some(names::in_result(checked, &state.run.run.trace.setup))
+        }
         _ => None,
     };
+    let checked = checked.as_ref();
     let is_same_run = requests.checked == requests.check;
     let runs = Counterexamples { url: lab::of_play_link, play: play(state) };
     html! {

@@ -1,0 +1,45 @@
+//! Gives the processes in a result the names that the run on screen shows.
+//!
+//! The checker reports short names such as `p1`, because its results are also printed by the CLI.
+
+use coordinator_core::protocol::Setup;
+use coordinator_worker::messages::Checked;
+
+/// Replaces each word of `text` that is the short name of a process with its display name.
+pub(super) fn in_text(text: &str, setup: &Setup) -> String {
+    let ends_word = |it: char| !it.is_alphanumeric() && it != '-' && it != '_';
+    let mut renamed = String::new();
+    for piece in text.split_inclusive(ends_word) {
+        let (word, rest) = piece.split_at(piece.trim_end_matches(ends_word).len());
+        let process = setup.ids().find(|id| setup.name(*id) == word);
+        renamed.extend([process.map_or(word, |id| setup.display_name(id)), rest]);
+    }
+    renamed
+}
+
+/// Returns the result of a check with display names in its explanations and notes.
+pub(super) fn in_result(checked: &Checked, setup: &Setup) -> Checked {
+    let mut checked = checked.clone();
+    let reasons = checked.properties.iter_mut().filter_map(|it| it.why.as_mut());
+    let notes = checked.notes.iter_mut().map(|it| &mut it.sentence);
+    for text in reasons.chain(notes).chain(&mut checked.report.why) {
+        *text = in_text(text, setup);
+    }
+    checked
+}
+
+#[cfg(test)]
+mod tests {
+    use coordinator_core::{scenario::first_run, simulate::simulate};
+
+    use super::*;
+
+    #[test]
+    fn only_whole_words_are_renamed() {
+        let trace = simulate(&first_run()).with_shop_names();
+        assert_eq!(
+            in_text("C's COMMIT reached p1, but not “p2” or p12 in PRE-C (AC1).", &trace.setup),
+            "Checkout's COMMIT reached Inventory, but not “Payment” or p12 in PRE-C (AC1)."
+        );
+    }
+}
