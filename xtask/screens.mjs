@@ -6,6 +6,7 @@ import { mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { launch } from '../tests/e2e/harness/browser.mjs';
+import { startSearch } from '../tests/e2e/harness/check.mjs';
 import { finishAnimations } from '../tests/e2e/harness/patience.mjs';
 import { button, crashMap, showPanel } from '../tests/e2e/harness/play.mjs';
 import { serve } from '../tests/e2e/harness/server.mjs';
@@ -38,16 +39,16 @@ const playTo = (step) => async (page) => {
   while (Number(await slider.inputValue()) < step) await page.waitForTimeout(5);
 };
 
-const startSearch = async (page) => {
-  await page.getByRole('button', { name: 'Start' }).click();
+const searchUnderWay = async (page) => {
+  await startSearch(page);
   await page.getByText(/[1-9][\d,]* states in the current search/).waitFor();
 };
 const search = async (page) => {
-  await page.getByRole('button', { name: 'Start' }).click();
+  await startSearch(page);
   await page.getByRole('region', { name: 'Result' }).locator('.covered').first().waitFor();
 };
 const stopAfterSmallerCase = async (page) => {
-  await page.getByRole('button', { name: 'Start' }).click();
+  await startSearch(page);
   await page.getByRole('group', { name: 'Smaller cases' }).waitFor({ timeout: 120_000 });
   await page.getByRole('button', { name: 'Stop' }).click();
   await page.getByRole('heading', { name: /^Inconclusive/ }).waitFor();
@@ -122,7 +123,7 @@ const SCENES = [
   ['check', '#/check/2pc-commit'],
   ['check-found', '#/check/2pc-commit', search],
   ['check-nothing', '#/check/2pc-commit?goal=violated', search],
-  ['check-running', '#/check/2pc-commit?crashes=4&recoveries=4&losses=6&async&goal=violated', startSearch],
+  ['check-running', '#/check/2pc-commit?crashes=4&recoveries=4&losses=6&async&goal=violated', searchUnderWay],
   ['check-smaller-cases', '#/check/paxos-commit-happy?recoveries=1&goal=safety', stopAfterSmallerCase],
   ['check-unbounded', '#/check/2pc-commit?goal=safety&unbounded', search],
   ['fault-matrix', '#/table/2pc-commit'],

@@ -1,6 +1,7 @@
 // Everybody can use the page: light or dark, on a desktop or a phone, with or without motion.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
+import { startButton, startSearch } from './harness/check.mjs';
 import { DEVICES, SIZES, cardFlaws, clipped, overlapping } from './harness/layout.mjs';
 import { live } from './harness/learn.mjs';
 import { eventually, settled } from './harness/patience.mjs';
@@ -65,9 +66,9 @@ suite('the page in every appearance', (test) => {
 
     test(`on a ${device} a query, its result and the fault matrix have none, and nothing is cut off`, async ({ page, open }) => {
       await open('#/check/2pc-commit');
-      await button(page, 'Start').waitFor();
+      await startButton(page);
       await assertAccessible(page);
-      await button(page, 'Start').click();
+      await startSearch(page);
       await button(page, 'Open in Play').waitFor();
       await assertAccessible(page);
       await link(page, 'Fault matrix').click();
@@ -178,7 +179,7 @@ suite('labels', (test) => {
       assert.deepEqual(await clipped(headline), []);
       // Check has no headline, so its picker must show the title.
       await open('#/check/2pc-cooperative');
-      await button(page, 'Start').waitFor();
+      await page.getByText('Advanced', { exact: true }).waitFor();
       await page.getByRole('button', { name: /^Run:.*unblocks the rest/ }).waitFor();
       await settled(page);
       assert.deepEqual(await clipped(page.locator('.picker-run > *')), []);

@@ -1,5 +1,6 @@
 // Every schedule is searched on the page: a query is answered, and a run is minimised.
 import assert from 'node:assert/strict';
+import { startButton, startSearch } from './harness/check.mjs';
 import { openCheck } from './harness/header.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import { button, choose, endsAs, fragment, library, link, menu, problem, process, said, showPanel, stage, step } from './harness/play.mjs';
@@ -16,20 +17,20 @@ const LONG = '#/check/2pc-commit?crashes=4&recoveries=4&losses=6&duplicates=4&as
 suite('every schedule', (test) => {
   test('a named option limits the search, and is part of the URL', async ({ page, open }) => {
     await open('#/check/2pc-commit?goal=violated&states=10');
-    await button(page, 'Start').click();
+    await startSearch(page);
     await answer(page).getByRole('heading', { name: /^Inconclusive: too many states/ }).waitFor();
     await page.getByText('More search options (changed)').click();
     await field(page, 'State limit').fill('1000000');
     await field(page, 'State limit').press('Tab');
     await eventually(async () => assert.match(await fragment(page), /goal=violated&states=1000000$/));
     await answer(page).getByText(/^The form has changed/).waitFor();
-    await button(page, 'Start').click();
+    await startSearch(page);
     await answer(page).getByRole('heading', { name: /^No property can be violated/ }).waitFor();
   });
 
   test('a defect outside the bounds of a search is never shown as a pass', async ({ page, open }) => {
     await open('#/check/m7?recoveries=1&goal=safety');
-    await button(page, 'Start').click();
+    await startSearch(page);
     await answer(page).getByText(/^The current run violates “Isolation \(ISO\)”/).waitFor();
     assert.equal(await answer(page).getByRole('heading', { name: /^No safety property/ }).getAttribute('class'), 'answer limit');
   });
@@ -37,7 +38,7 @@ suite('every schedule', (test) => {
   test('a crash that blocks two-phase commit is found, and opens in Play', async ({ page, open }) => {
     await open('#/play/2pc-commit');
     await openCheck(page);
-    await button(page, 'Start').click();
+    await startSearch(page);
     await answer(page).getByRole('heading', { name: /^A process can be blocked/ }).waitFor();
     await eventually(async () => assert.equal(await faults(page).count(), 1));
     await answer(page).getByText(/with N = 3, every combination of votes, at most 1 crash, synchronous timing/).waitFor();
@@ -56,6 +57,7 @@ suite('every schedule', (test) => {
   test('another counterexample has its crash elsewhere', async ({ page, open }) => {
     await open('#/check/2pc-commit');
     const seen = [];
+    await startButton(page);
     for (const name of ['Start', 'Find another', 'Find another']) {
       await button(page, name).click();
       await eventually(async () => {
@@ -69,7 +71,7 @@ suite('every schedule', (test) => {
 
   test('the run that was found is read event by event, and opens at the one that is chosen', async ({ page, open }) => {
     await open('#/check/2pc-commit');
-    await button(page, 'Start').click();
+    await startSearch(page);
     const events = answer(page).getByRole('listbox', { name: 'Events of the run' });
     // It begins where the last fault happens.
     const crash = events.getByRole('option', { selected: true });
@@ -100,7 +102,7 @@ suite('every schedule', (test) => {
     await open('#/check/2pc-commit');
     await unfold(page);
     await field(page, 'Goal').selectOption('a violated property');
-    await button(page, 'Start').click();
+    await startSearch(page);
     await answer(page).getByRole('heading', { name: /^No property can be violated/ }).waitFor();
     const covered = await answer(page).getByText(/all [\d,]+ states explored/).textContent();
     const states = await answer(page).locator('.figures dd').first().textContent();
@@ -117,7 +119,7 @@ suite('every schedule', (test) => {
     await open('#/check/3pc-commit');
     await unfold(page);
     await field(page, 'Goal').selectOption('a process in state PRECOMMITTED');
-    await button(page, 'Start').click();
+    await startSearch(page);
     await answer(page).getByRole('heading', { name: 'Reachable: a process in state PRECOMMITTED.' }).waitFor();
     await answer(page).getByText(/^In state PRECOMMITTED: /).waitFor();
     await eventually(async () => assert.match(await fragment(page), /goal=state:PRECOMMITTED$/));
@@ -128,7 +130,7 @@ suite('every schedule', (test) => {
     // What another protocol has not is not asked of it.
     await open('#/check/2pc-commit?goal=state:PRECOMMITTED');
     await problem(page).getByText(/does not apply to Two-phase commit/).waitFor();
-    await button(page, 'Start').click();
+    await startSearch(page);
     await answer(page).getByRole('heading', { name: /^A process can be blocked/ }).waitFor();
   });
 
@@ -144,7 +146,7 @@ suite('every schedule', (test) => {
     await field(page, 'Expression').press('Tab');
     await page.getByText('Looks for a state in which p1 is blocked, and p2 is up.').waitFor();
     assert.equal(await page.getByRole('alert').count(), 0);
-    await button(page, 'Start').click();
+    await startSearch(page);
     await answer(page).getByRole('heading', { name: 'Reachable: p1 is blocked, and p2 is up.' }).waitFor();
     await eventually(async () => assert.match(await fragment(page), /goal=blocked\(p1\)\+and\+up\(p2\)$/));
     await page.reload();
@@ -159,7 +161,7 @@ suite('every schedule', (test) => {
 
   test('a search that runs out of memory is inconclusive', async ({ page, open }) => {
     await open(`${LONG}&memory=16`);
-    await button(page, 'Start').click();
+    await startSearch(page);
     await answer(page).getByRole('heading', { name: 'Inconclusive: out of memory.' }).waitFor();
     await answer(page).getByText(/participants reduced from 3 to 2\.$/).waitFor();
     await button(page, 'Search a smaller case').click();
@@ -168,7 +170,7 @@ suite('every schedule', (test) => {
 
   test('a search shows how far it is, goes on while a run is played, and stops when it is told to', async ({ page, open }) => {
     await open(LONG);
-    await button(page, 'Start').click();
+    await startSearch(page);
     await page.getByText(/^[1-9][\d,]* states in the current search$/).waitFor();
     await eventually(async () => assert.match(await said(page), /Searched more than [\d,]+ states|Now checking the next size up/));
     await link(page, 'Play').click();
@@ -180,15 +182,15 @@ suite('every schedule', (test) => {
     await openCheck(page);
     const states = Number((await answer(page).locator('.figures dd').first().textContent()).replaceAll(',', ''));
     assert.ok(states > 0, `${states} states`);
-    await button(page, 'Start').waitFor();
+    await startButton(page);
   });
 
   test('a question that contradicts itself is explained beside the form', async ({ page, open }) => {
     await open('#/check/2pc-commit?symmetry');
-    await button(page, 'Start').click();
+    await startSearch(page);
     await answer(page).getByRole('alert').getByText(/cannot be combined with a search for blocked processes/).waitFor();
     await page.getByLabel('Symmetry reduction').uncheck();
-    await button(page, 'Start').click();
+    await startSearch(page);
     await answer(page).getByRole('heading', { name: /^A process can be blocked/ }).waitFor();
   });
 
@@ -202,7 +204,7 @@ suite('every schedule', (test) => {
     await field(page, 'Participants').press('Tab');
     await eventually(async () => assert.match(await fragment(page), /^#\/check\/1.*\?losses=2&goal=abort$/));
     await page.reload();
-    await button(page, 'Start').click();
+    await startSearch(page);
     await answer(page).getByText(/with N = 2, at most 1 crash, at most 2 lost messages/).waitFor();
     await answer(page).getByRole('heading', { name: /^A process can decide abort/ }).waitFor();
   });
@@ -210,12 +212,12 @@ suite('every schedule', (test) => {
   test('an address that cannot be opened is explained here too', async ({ page, open }) => {
     await open('#/check/2pc-comit');
     await problem(page).getByText(/the nearest name is 2pc-commit/).waitFor();
-    await button(page, 'Start').waitFor();
+    await startButton(page);
   });
 
   test('keys of the run do nothing where it is not in sight, and all can be reached by keyboard', async ({ page, open }) => {
     await open('#/check/2pc-commit');
-    await button(page, 'Start').focus();
+    await (await startButton(page)).focus();
     await page.keyboard.press('ArrowRight');
     await page.keyboard.press('Enter');
     await button(page, 'Open in Play').focus();
@@ -248,7 +250,7 @@ suite('a run with faults', (test) => {
     await open('#/check/m9-aborts-without-acks');
     await unfold(page);
     await page.getByLabel('Goal').selectOption('a violated property');
-    await button(page, 'Start').click();
+    await startSearch(page);
     await button(page, 'Open in Play').waitFor();
     const order = page.locator('summary', { hasText: /^Order of events \(\d+\)$/ });
     assert.deepEqual([await faults(page).count(), await order.count()], [1, 1]);
@@ -265,7 +267,7 @@ suite('a run with faults', (test) => {
     await open('#/play/2pc-partition');
     await showPanel(page, 'Setup');
     await button(page, 'Check every schedule').click();
-    await button(page, 'Start').waitFor();
+    await startButton(page);
     await eventually(async () => assert.match(await fragment(page), /^#\/check\/./));
     await settled(page);
     assert.equal(await menu(page).count(), 0);

@@ -1,6 +1,7 @@
 // Checks with any number of faults, and the smaller cases of a large check.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
+import { startSearch } from './harness/check.mjs';
 import { eventually } from './harness/patience.mjs';
 import { button, endsAs, fragment, process, said } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
@@ -27,7 +28,7 @@ suite('a check with any number of faults', (test) => {
     await page.reload();
     assert.ok(await field(page, UNBOUNDED).isChecked());
     for (const name of ['Crashes', 'Timing', 'Symmetry reduction']) assert.equal(await field(page, name).count(), 0, name);
-    await button(page, 'Start').click();
+    await startSearch(page);
     await answer(page).getByRole('heading', { name: PROVED }).waitFor();
     assert.equal(await answer(page).getByText(/^The form has changed/).count(), 0);
     assert.equal(await answer(page).getByText('Depth', { exact: true }).count(), 0);
@@ -38,7 +39,7 @@ suite('a check with any number of faults', (test) => {
 
   test('finds one counterexample, and does not offer another', async ({ page, open }) => {
     await open('#/check/m1-yes-before-force?unbounded');
-    await button(page, 'Start').click();
+    await startSearch(page);
     await answer(page).getByRole('list', { name: 'Faults' }).waitFor();
     assert.equal(await button(page, 'Find another').count(), 0);
   });
@@ -57,7 +58,7 @@ suite('a check with any number of faults', (test) => {
 suite('the smaller cases of a large check', (test) => {
   test('appear while it runs, stay when it is stopped, and never look like a pass', async ({ page, open }) => {
     await open('#/check/paxos-commit-happy?recoveries=1&goal=safety');
-    await button(page, 'Start').click();
+    await startSearch(page);
     const first = cases(page).getByText(/^2 participants, ballots per leader: 1\. No safety property can be violated/);
     await first.waitFor();
     await cases(page).getByText(/^Now checking the next size up/).waitFor();
@@ -85,7 +86,7 @@ suite('the smaller cases of a large check', (test) => {
   test('link to the run that they found', async ({ page, open }) => {
     await open('#/check/3pc-commit?crashes=0&cuts=1&goal=safety');
     await setParticipants(page, 7);
-    await button(page, 'Start').click();
+    await startSearch(page);
     await cases(page).getByRole('link', { name: 'Play the run with 2 participants' }).click();
     await page.getByRole('button', { name: 'Play', exact: true }).waitFor();
     await page.keyboard.press('End');

@@ -2,9 +2,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { launch } from './harness/browser.mjs';
+import { startSearch } from './harness/check.mjs';
 import { live } from './harness/learn.mjs';
 import { PATIENCE_MS } from './harness/patience.mjs';
-import { button, process } from './harness/play.mjs';
+import { process } from './harness/play.mjs';
 import { EXAMPLES, RUN, downloadInPage, executeInPage } from './harness/runner.mjs';
 import { serve } from './harness/server.mjs';
 import { DIST } from './harness/suite.mjs';
@@ -26,7 +27,7 @@ test('every page works offline after one visit to a host that redirects', async 
   await page.reload();
   await process(page, 'C').waitFor();
   await page.goto(`${server.url}#/check/2pc-coordinator-crash`);
-  await button(page, 'Start').click();
+  await startSearch(page);
   await page.getByRole('region', { name: 'Result' }).getByText(/states/).first().waitFor();
   await page.goto(`${server.url}learn/tasks/two-phase-commit`);
   await live(page);

@@ -52,7 +52,7 @@ suite('the panels', (test) => {
   test('the verdict says what keeps processes blocked, and does what frees them', async ({ page, open }) => {
     await open('#/play/2pc-coordinator-crash@999');
     await showPanel(page, 'Verdict');
-    await page.getByRole('tabpanel').getByText(/(p1, p2 and p3|Inventory, Payment and Shipping) hold their locks\./).waitFor();
+    await page.getByRole('tabpanel').getByText(/Inventory, Payment and Shipping hold their locks\./).waitFor();
     await assertAccessible(page);
     await button(page.getByRole('tabpanel'), 'Restart Checkout').click();
     await page.keyboard.press('End');

@@ -70,6 +70,22 @@ suite('a preset question', (test) => {
     await result(page).getByText(/ballots per leader reduced from 3 to 1\.$/).waitFor();
   });
 
+  test('has no Start button beside it until Advanced is open', async ({ page, open }) => {
+    const advanced = page.getByText('Advanced', { exact: true });
+    await open('#/check/2pc');
+    await advanced.waitFor();
+    assert.equal(await button(page, 'Start').count(), 0);
+    await advanced.click();
+    await button(page, 'Start').click();
+    await headline(page, /^A process can be blocked/).waitFor();
+    await advanced.click();
+    await settled(page);
+    assert.ok(await button(page, 'Start').isVisible(), 'the result of a custom search keeps the bar');
+    await ask(page, BLOCK);
+    await headline(page, 'Yes. A crash can block 2PC.').waitFor();
+    await button(page, 'Start').waitFor({ state: 'detached' });
+  });
+
   test('has a folded form beside it, unless the URL has settings', async ({ page, open }) => {
     await open('#/check/2pc');
     await field(page, 'Protocol').waitFor();

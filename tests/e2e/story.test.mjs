@@ -159,6 +159,7 @@ suite('the crash map', (test) => {
 
   test('plays a moment by touch, and leaves no preview over the caption', async ({ page, open }) => {
     await open('#/play/2pc-commit');
+    await page.getByText('Tap the bar to choose when').waitFor();
     await segment(page, 'Would block').tap();
     await cardsShow(page, 'Crashed', ['C']);
     await settled(page);
@@ -166,6 +167,13 @@ suite('the crash map', (test) => {
     await seek(page, await lastStep(page));
     await endsAs(page, 'Blocked');
   }, { ...STILL, ...DEVICES.phone });
+
+  test('removes a fault that the new crash prevents, and says so', async ({ page, open }) => {
+    await open('#/play/2pc-coordinator-crash');
+    await crashMap(page).press('Enter');
+    await eventually(async () => assert.match(await said(page), /cannot happen after this crash were removed/));
+    assert.match(await library(page).textContent(), /, 1 fault$/);
+  }, STILL);
 
   test('shows that nothing blocks if the coordinator restarts', async ({ page, open }) => {
     await open('#/play/2pc-commit');
@@ -241,7 +249,9 @@ suite('the picture', (test) => {
     await open('#/play/paxos-commit-majority-down');
     await stage(page).getByText('Quorum: 3 of 3 acceptors up, 2 needed').waitFor();
     await seek(page, 3);
-    await stage(page).getByText('No quorum: 1 of 3 acceptors up, 2 needed').waitFor();
+    await stage(page).getByText('No quorum: 1 of 3 acceptors up, 2 needed').click();
+    await stage(page).getByText(/^Acceptors are servers .* A standby is/).waitFor();
+    await assertAccessible(page);
   }, STILL);
 
   test(`has at most ${MAX_CONTROLS} controls around it on the first screen`, async ({ page, open }) => {

@@ -1,6 +1,7 @@
 // The notes on the timing that a verdict depends on, on Check and in the Lab.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
+import { startSearch } from './harness/check.mjs';
 import { setSource, source } from './harness/editor.mjs';
 import { button, endsAs, lastStep, seek, stage } from './harness/play.mjs';
 import { STILL, check, showsSource } from './harness/programs.mjs';
@@ -28,7 +29,7 @@ async function playsTheNote(page, before, after) {
 suite('notes on timing', (test) => {
   test('a pass on Check links to a run with an early timeout', async ({ page, open }) => {
     await open('#/check/3pc-commit?crashes=0&goal=safety');
-    await button(page, 'Start').click();
+    await startSearch(page);
     await page.getByRole('heading', { name: /^No safety property can be violated/ }).waitFor();
     await note(page, EARLY).waitFor();
     await assertAccessible(page);
@@ -39,13 +40,13 @@ suite('notes on timing', (test) => {
 
   test('a counterexample says that it suspects a live process', async ({ page, open }) => {
     await open('#/check/3pc-leader-crash?crashes=2&goal=safety');
-    await button(page, 'Start').click();
+    await startSearch(page);
     await note(page, /relies on suspecting a live process/).waitFor();
   }, STILL);
 
   test('a protocol that needs no timing gets no note', async ({ page, open }) => {
     await open('#/check/2pc-commit?crashes=0&goal=safety');
-    await button(page, 'Start').click();
+    await startSearch(page);
     await page.getByRole('group', { name: 'Bounds' }).getByText(/timer lengths are ignored/).waitFor();
     assert.equal(await page.locator('.check-note').count(), 0);
   });

@@ -1,6 +1,7 @@
 // The verdict table on Check, in the Lab and in Learn, and the votes, sizes and faults that a verdict covers.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
+import { startSearch } from './harness/check.mjs';
 import { setSource, source } from './harness/editor.mjs';
 import { openCheck } from './harness/header.mjs';
 import { block, live, prove, tabTo } from './harness/learn.mjs';
@@ -70,27 +71,27 @@ suite('a verdict on Check', (test) => {
 
   test('names the votes of a named run', async ({ page, open }) => {
     await open('#/check/2pc-abort?goal=violated');
-    await button(page, 'Start').click();
+    await startSearch(page);
     await headline(page, /^No property can be violated.*votes.*NO/).waitFor();
     await page.getByRole('row', { name: /^[A-Z][a-z].* AC1 holds$/ }).waitFor();
   });
 
   test('is not shown as a pass after skipping every counterexample', async ({ page, open }) => {
     await open('#/check/2pc-unilateral?goal=violated&step&skip=99');
-    await button(page, 'Start').click();
+    await startSearch(page);
     assert.match(await headline(page, /^No other run/).getAttribute('class'), /limit/);
   });
 
   test('is not shown as a pass for blocking if the current run went wrong', async ({ page, open }) => {
     await open('#/check/3pc-split-brain?crashes=0');
-    await button(page, 'Start').click();
+    await startSearch(page);
     await page.getByText(/^The current run violates .*, which this check does not look for/).waitFor();
     assert.match(await headline(page, /^No process can be blocked/).getAttribute('class'), /limit/);
   });
 
   test('does not vouch for another run of the same protocol', async ({ page, open }) => {
     await open('#/check/3pc-commit?crashes=0&goal=violated');
-    await button(page, 'Start').click();
+    await startSearch(page);
     await headline(page, PASSES).waitFor();
     await page.evaluate(() => location.assign('#/check/3pc-only-slow?crashes=0&goal=violated'));
     await page.getByText(/^The form has changed/).waitFor();
@@ -120,14 +121,14 @@ suite('a verdict on Check', (test) => {
     await page.getByRole('spinbutton', { name: 'Work failures' }).fill('1');
     await page.getByLabel('Partial partitions').check();
     await eventually(async () => assert.match(await fragment(page), /work-failures=1.*partial-cuts/));
-    await button(page, 'Start').click();
+    await startSearch(page);
     await page.getByRole('row', { name: /AC5 not checked$/ }).waitFor();
     await bounds(page).getByText(/1 work failure/).waitFor();
   });
 
   test('reports only the properties that a proof covers as holding when it is inconclusive', async ({ page, open }) => {
     await open('#/check/2pc?crashes=4&recoveries=4&losses=6&async&goal=violated&memory=16');
-    await button(page, 'Start').click();
+    await startSearch(page);
     await headline(page, /^Inconclusive/).waitFor();
     await results(page, 'not checked').first().waitFor();
     await bounds(page).getByText(/^AC1, AC2, AC3 also hold with any number of crashes/).waitFor();

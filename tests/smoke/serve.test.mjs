@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { after, before, describe, test } from 'node:test';
 import { launch } from '../e2e/harness/browser.mjs';
+import { startSearch } from '../e2e/harness/check.mjs';
 import { PATIENCE_MS } from '../e2e/harness/patience.mjs';
 import { button, endsAs } from '../e2e/harness/play.mjs';
 import { watch } from '../e2e/harness/problems.mjs';
@@ -66,7 +67,7 @@ describe('cargo xtask serve', () => {
     await endsAs(page, 'Blocked');
   });
   visit('Check finds a counterexample', '#/check/2pc-commit', async (page) => {
-    await button(page, 'Start').click();
+    await startSearch(page);
     await sees(page, 'A process can be blocked.');
   });
   visit('Compare shows outcomes', 'compare.html', (page) => sees(page, 'Blocks at 24 of 39 moments'));

@@ -50,6 +50,9 @@ pub const EMBED_ROUTE: &str = "#/embed/";
 /// The query of a new check, which searches every combination of votes.
 const ALL_VOTES: &str = "votes=all";
 
+/// The suffix of a `#/play/` URL that starts playback.
+const AUTOPLAY: &str = "?autoplay";
+
 /// Returns the URL that compares the run `code` with another protocol.
 pub fn comparison(code: &str) -> String {
     format!("{COMPARE_PAGE}{COMPARE_ROUTE}{code}")
@@ -190,7 +193,8 @@ impl Route {
     /// Parses a fragment or full URL. The screen defaults to Play.
     pub fn parse(address: &str) -> Self {
         Screen::ALL.into_iter().find_map(|screen| Self::of(screen, address)).unwrap_or_else(|| {
-            Self { screen: Screen::Play, run: address.into(), query: String::new() }
+            let run = address.strip_suffix(AUTOPLAY).unwrap_or(address).into();
+            Self { screen: Screen::Play, run, query: String::new() }
         })
     }
 
@@ -270,6 +274,16 @@ pub(crate) fn of_any_run(link: &str) -> String {
         link.trim_start_matches(Screen::Play.route())
     );
     other_page(&url).unwrap_or(url)
+}
+
+/// Returns the URL that opens a built-in protocol's run in Play and starts it.
+pub(crate) fn watch(link: &Link) -> String {
+    format!("{PLAY_PAGE}{}{AUTOPLAY}", link.address())
+}
+
+/// Returns whether a URL asks for playback to start.
+pub(crate) fn is_autoplay(address: &str) -> bool {
+    address.ends_with(AUTOPLAY)
 }
 
 /// Returns whether a run contains a Lab program or a recording, which the playground cannot play.

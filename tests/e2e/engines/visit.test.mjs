@@ -65,6 +65,7 @@ for (const { name, start } of ENGINES) {
       await visit.sees('Restart Checkout');
     });
     screen('a search finds a run', '#/check/2pc-commit', async () => {
+      await visit.click('summary', 'Advanced');
       await visit.click('button', 'Start');
       await visit.sees('A process can be blocked.');
     });

@@ -42,7 +42,8 @@ fn playground() {
     spawn_local(async move {
         match parts::opening().await.map(|open| open(&address, &received)) {
             Ok(Opening::Page(other)) => page::go_on_to(&other),
-            Ok(Opening::Playground(state)) => {
+            Ok(Opening::Playground(mut state)) => {
+                state.playing &= !reduced_motion();
                 // Wait for the remaining chunks only if the page would have nothing to show without them.
                 let is_there = state.screen == Screen::Play && state.problem.is_none();
                 let arrival = if is_there { Arrival::Coming } else { SOURCE.arrival().await };

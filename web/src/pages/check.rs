@@ -26,6 +26,7 @@ use crate::{
     run::{
         model::{
             labels,
+            preset::Status,
             search_state::{Stage, is_same_search, supported},
         },
         store::{Dispatch, State},
@@ -36,6 +37,7 @@ use crate::{
         top_bar::{screen_link, top_bar},
     },
 };
+use advanced::use_advanced_open;
 use answer::{announcement, preset_outcome, use_preset};
 use form::CheckForm;
 use outcome::{outcome, said};
@@ -69,11 +71,18 @@ pub fn Check(props: &CheckProps) -> Html {
     let is_table = state.screen == Screen::Table;
     let settings = supported(state.settings.clone().fitting(state.run.scenario().info()));
     let smaller = use_smaller_case(worker, &check.state);
-    // A button that starts another search disappears when that search begins.
-    let result = use_node_ref();
-    use_focus_rescued(&result, check.state.searched.clone());
     let code = use_memo(state.run.clone(), |run| code_of(run.scenario()));
     let status = use_preset(check);
+    let advanced_open = use_advanced_open(&settings, state.options);
+    // Start belongs to the advanced settings. A preset question needs the bar only for Stop.
+    let has_bar = *advanced_open
+        || match status.as_deref() {
+            Some(status) => matches!(status, Status::Searching(_)),
+            None => !matches!(check.state.stage, Stage::Idle),
+        };
+    // A button that starts another search disappears when that search begins, and Stop disappears with the bar.
+    let result = use_node_ref();
+    use_focus_rescued(&result, (check.state.searched.clone(), !has_bar && status.is_some()));
     let words = match &status {
         _ if is_table => filled(table),
         Some(status) => announcement(status),
@@ -85,7 +94,7 @@ pub fn Check(props: &CheckProps) -> Html {
         <div class="app">
             <style>{ STYLE }</style>
             { top_bar(state, *theme, on_theme, worker) }
-            <main class="check-screen" tabindex="-1">
+            <main class={classes!("check-screen", (!is_table && !has_bar).then_some("has-no-bar"))} tabindex="-1">
                 { kinds(state) }
                 if is_table {
                     <section class="check-zone check-table" aria-label={Screen::Table.name()}>
@@ -102,7 +111,7 @@ pub fn Check(props: &CheckProps) -> Html {
                     </section>
                     <section class="check-zone check-form" aria-label="Query">
                         <CheckForm run={state.run.clone()} settings={settings.clone()} options={state.options} code={code.clone()}
-                            worker={worker.clone()} dispatch={dispatch.clone()} />
+                            {advanced_open} worker={worker.clone()} dispatch={dispatch.clone()} />
                     </section>
                 }
                 if let Some(problem) = &state.problem {
@@ -112,7 +121,7 @@ pub fn Check(props: &CheckProps) -> Html {
                     { notice(&said.words, &dispatch) }
                 }
             </main>
-            if is_table { { table_bar(table) } } else { { check_bar(check, &settings, state) } }
+            if is_table { { table_bar(table) } } else if has_bar { { check_bar(check, &settings, state) } }
             <p class="visually-hidden" role="status" aria-live="polite">{ words }</p>
             <Help />
         </div>

@@ -67,6 +67,10 @@ pub fn open(address: &str, received: &str) -> Opening {
     if state.problem.is_none() {
         state.problem = misfit(received, &route, state.run.scenario());
     }
+    state.playing = routes::is_autoplay(received)
+        && state.screen.plays()
+        && state.problem.is_none()
+        && state.cursor < state.run.end();
     if let Some(warning) = overridden_setting(&route.query) {
         state.notice = Some(Notice::that_stays(warning));
     }
@@ -128,6 +132,16 @@ mod tests {
             Opening::Playground(state) => *state,
             Opening::Page(page) => panic!("{received} leads to {page}"),
         }
+    }
+
+    #[test]
+    fn a_watch_link_plays_unless_it_is_at_the_end() {
+        for (cursor, plays) in [(None, true), (Some(7), true), (Some(39), false)] {
+            let state = opened(&routes::watch(&Link { cursor, ..Link::new(FIRST.scenario()) }));
+            assert_eq!((state.cursor, state.playing), (cursor.unwrap_or(0), plays));
+            assert_eq!(state.problem, None);
+        }
+        assert!(!opened("#/play/2pc-commit").playing);
     }
 
     #[test]

@@ -4,9 +4,11 @@ use std::rc::Rc;
 
 use coordinator_core::{
     analysis::narrate,
+    fault::Nature,
     num::bounded,
     protocol::ProcessId,
     scenario::{Draft, Link, Scenario},
+    simulate::simulate,
     story::{CrashMap, Moment},
 };
 use yew::prelude::*;
@@ -32,6 +34,8 @@ use crate::{
 pub(crate) const STYLE: &str = include_str!("crash_map.css");
 const HELP: &str = "Each point is a replay of this run with a crash after that step. The map covers one order of events, \
                     not all of them, and the width of a result is not its probability.";
+const PREVENTED: &str =
+    "Faults and repairs that cannot happen after this crash were removed from the run.";
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct CrashMapProps {
@@ -87,7 +91,9 @@ pub(crate) fn CrashMapBar(props: &CrashMapProps) -> Html {
     let before = props.run.clone();
     let on_play = Callback::from(move |(map, step): (Rc<CrashMap>, u32)| {
         match map.scenario(&played.run.trace, step) {
-            Ok(scenario) => {
+            Ok(asked) => {
+                let scenario = without_prevented(&asked).unwrap_or_else(|| asked.clone());
+                let has_lost_faults = count_faults(&scenario) < count_faults(&asked);
                 let link = Link { cursor: Some(step + 1), ..Link::new(scenario.clone()) };
                 setter.set(Some(Chosen {
                     query: played.clone(),
@@ -96,6 +102,9 @@ pub(crate) fn CrashMapBar(props: &CrashMapProps) -> Html {
                     before: before.clone(),
                 }));
                 dispatch.dispatch(Action::Open { link: link.into(), play: !reduced_motion() });
+                if has_lost_faults {
+                    dispatch.dispatch(Action::Say(PREVENTED.into()));
+                }
             }
             Err(why) => {
                 dispatch.dispatch(Action::Complain(labels::sentence(&why.to_string()).into()));
@@ -110,6 +119,7 @@ pub(crate) fn CrashMapBar(props: &CrashMapProps) -> Html {
             <style>{ STYLE }</style>
             <label class="visually-hidden" for="crash-map-process">{ "Process of the crash map" }</label>
             <SelectField id="crash-map-process" {choices} chosen={place} {onchange} />
+            <p class="crash-hint">{ "Tap the bar to choose when" }</p>
             { match result {
                 Some(Ok(map)) => html! { <Bar run={query.run} {map} {marked} {on_play} /> },
                 Some(Err(why)) => placeholder(Some(&why)),
@@ -117,6 +127,27 @@ pub(crate) fn CrashMapBar(props: &CrashMapProps) -> Html {
             } }
         </>
     }
+}
+
+/// Returns the same run without the interventions that have no effect, such as a crash whose trigger an earlier crash
+/// prevents. Returns `None` if there are none, or if the run has a program, whose replies may not be recorded yet.
+fn without_prevented(scenario: &Scenario) -> Option<Scenario> {
+    let trace = scenario
+        .program
+        .is_none()
+        .then(|| simulate(scenario))
+        .filter(|it| !it.refused.is_empty())?;
+    let (mut draft, mut places) = (scenario.draft(), 0_u16..);
+    draft.interventions.retain(|_| {
+        let place = places.next();
+        trace.refused.iter().all(|it| Some(it.intervention) != place)
+    });
+    draft.build().ok().filter(|it| simulate(it).events == trace.events)
+}
+
+/// Counts the faults and repairs of a scenario, but not its changes to the order of events.
+fn count_faults(scenario: &Scenario) -> usize {
+    scenario.interventions.iter().filter(|it| it.fault.nature() != Nature::Order).count()
 }
 
 /// Renders the bar of a map that is being computed, or that failed with `error`.
@@ -272,5 +303,26 @@ fn tooltip(run: &Run, moment: &Moment, position: u32, stride: u32) -> Html {
                 </small>
             </p>
         </>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use coordinator_core::scenario::entry;
+
+    use super::*;
+
+    #[test]
+    fn every_moment_plays_without_a_fault_that_it_prevents() {
+        let run =
+            Run::of(&entry("2pc-coordinator-crash").expect("it is in the library").scenario());
+        let map = CrashMap::of(&run.trace, "p1", false).expect("the run has this process");
+        let mut shortened = 0;
+        for moment in &map.moments {
+            let asked = map.scenario(&run.trace, moment.step).expect("the map has replayed it");
+            let played = without_prevented(&asked).inspect(|_| shortened += 1).unwrap_or(asked);
+            assert!(simulate(&played).refused.is_empty(), "step {}", moment.step);
+        }
+        assert!(shortened < map.moments.len());
     }
 }

@@ -150,10 +150,18 @@ pub fn Stage(props: &StageProps) -> Html {
     }
 }
 
-/// Renders whether the acceptors have a quorum, if the run has any.
+/// Renders whether the acceptors have a quorum, if the run has any. It unfolds to explain the roles.
 pub(crate) fn quorum(at: &AtCursor) -> Html {
     let Some((has, words)) = acceptors::quorum(at) else { return html! {} };
-    html! { <span class={if has { "tag quorum" } else { "tag quorum blocked" }}>{ words }</span> }
+    let roles = "Acceptors are servers that store the votes. A quorum is a majority of them, which is enough to decide.";
+    let standby = (at.run.trace.setup.leaders().len() > 1)
+        .then_some(" A standby is a spare coordinator: if the first seems to have failed, it asks a quorum and finishes.");
+    html! {
+        <details class="quorum-help">
+            <summary class={if has { "tag quorum" } else { "tag quorum blocked" }}>{ words }</summary>
+            <p>{ roles }{ standby }</p>
+        </details>
+    }
 }
 
 /// Returns the layout and its minimum height.

@@ -49,6 +49,8 @@ pub(crate) struct CheckFormProps {
     pub settings: SearchSettings,
     /// The named options.
     pub options: Options,
+    /// Whether the advanced settings are shown.
+    pub advanced_open: UseStateHandle<bool>,
     /// The run's link code, without interventions.
     pub code: Rc<String>,
     /// Parses goals that are expressions.
@@ -76,7 +78,7 @@ pub(crate) fn CheckForm(props: &CheckFormProps) -> Html {
                 { variant(&choices, in_first_variant) }
                 { participants(&choices) }
             </section>
-            <Advanced settings={ask.settings.clone()} options={props.options}>
+            <Advanced open={props.advanced_open.clone()}>
                 <section>{ searched_votes(&ask, &choices) }</section>
                 { sought(&ask, words, props.options) }
                 { faults(&ask) }

@@ -87,6 +87,7 @@ pub(crate) fn TruthTable(props: &TruthTableProps) -> Html {
             <details class="how-to-read">
                 <summary>{ "Legend" }</summary>
                 { legend() }
+                <p>{ format!("Cells marked {EXCEPTION} have an explanatory note. Cells marked {CHECKED_HERE} were checked in this browser tab.") }</p>
                 <dl class="classes">
                     for class in FaultClass::ALL {
                         <div key={class.id()}><dt>{ class.name() }</dt><dd>{ class.about() }</dd></div>
@@ -103,8 +104,7 @@ fn introduction() -> Html {
             { "These results were computed in advance by the same checker that runs on this page. Each cell covers every order of events under one " }
             { term("fault-class", "class of faults") }
             { ". “Safe” means that the " }{ term("safety-vs-liveness", "safety properties") }
-            { " hold when every participant votes YES. A safe saga is still not isolated. Select a cell to see its bounds or an example run, or to check it again. " }
-            { format!("Cells marked {EXCEPTION} have an explanatory note. Cells marked {CHECKED_HERE} were checked in this browser tab.") }
+            { " hold when every participant votes YES. A safe saga is still not isolated. Select a cell to see its bounds or an example run, or to check it again." }
         </p>
     }
 }

@@ -37,10 +37,10 @@ pub(super) fn witness(
     let found = &checked.report;
     // An unbounded check cannot skip a counterexample.
     let is_unbounded = search.state.searched.as_ref().is_some_and(|it| it.1.budget.unbounded);
-    let another = {
+    let another = (!found.faults.is_empty() && !is_unbounded).then(|| {
         let search = search.clone();
         Callback::from(move |_: MouseEvent| search.another())
-    };
+    });
     let (order, faults): (Vec<&String>, Vec<&String>) =
         found.faults.iter().partition(|it| found.ordering.contains(it));
     let listed = |these: &[&String], name: &'static str| {
@@ -53,19 +53,7 @@ pub(super) fn witness(
     html! {
         <div class="found-run">
             <div class="found-words">
-                <FoundCause link={AttrValue::from(link.to_owned())} dispatch={dispatch.clone()} />
-                <div class="actions">
-                    <button type="button" class="primary" onclick={open_in_play(link, dispatch)}>
-                        { "Open in Play" }
-                    </button>
-                    if !found.faults.is_empty() && !is_unbounded {
-                        <button type="button" onclick={another}
-                            title="Find a run whose last fault occurs at a different point">
-                            { "Find another" }
-                        </button>
-                    }
-                    <button type="button" onclick={copy_link(link, dispatch)}>{ "Copy link" }</button>
-                </div>
+                { cause_and_actions(link, another, dispatch) }
                 if let Some(why) = explanation(checked) {
                     <p class="about">{ why }</p>
                 }
@@ -84,16 +72,30 @@ pub(super) fn witness(
 
 /// Renders only the outcome and the cause of a run, with buttons to play and share it.
 pub(super) fn example(link: &str, dispatch: &Dispatch) -> Html {
+    html! { <div class="found-words">{ cause_and_actions(link, None, dispatch) }</div> }
+}
+
+/// Renders the cause of a run and its buttons. `another` searches for a different run.
+fn cause_and_actions(
+    link: &str,
+    another: Option<Callback<MouseEvent>>,
+    dispatch: &Dispatch,
+) -> Html {
     html! {
-        <div class="found-words">
+        <>
             <FoundCause link={AttrValue::from(link.to_owned())} dispatch={dispatch.clone()} />
             <div class="actions">
                 <button type="button" class="primary" onclick={open_in_play(link, dispatch)}>
                     { "Open in Play" }
                 </button>
+                if let Some(onclick) = another {
+                    <button type="button" {onclick} title="Find a run whose last fault occurs at a different point">
+                        { "Find another" }
+                    </button>
+                }
                 <button type="button" onclick={copy_link(link, dispatch)}>{ "Copy link" }</button>
             </div>
-        </div>
+        </>
     }
 }
 

@@ -43,17 +43,22 @@ pub(super) fn Overview() -> Html {
     });
     let find = |id: &str| answers.iter().find(|it| it.id.eq_ignore_ascii_case(id));
     let shown = selected.as_deref().and_then(find).or_else(|| find(FIRST_CELL));
-    // On a small screen the explanation is below the fold.
     use_effect_with((*selected).clone(), |selected| {
         if selected.is_some() {
-            focus::show_first(".cell-answer");
+            show_selection();
         }
     });
+    // On a phone, the explanation follows its protocol's row.
+    let row = PROTOCOLS
+        .iter()
+        .position(|it| shown.is_some_and(|cell| cell.protocol.variant == it.variant));
     let select = Callback::from(move |id: String| {
         // The URL holds the selection, so that Back returns to it after a run.
         url.replace(&compare::overview_of_cell(&id));
+        if selected.as_ref() == Some(&id) {
+            show_selection();
+        }
         selected.set(Some(id));
-        focus::show_first(".cell-answer");
     });
     html! {
         <div class="app">
@@ -74,13 +79,24 @@ pub(super) fn Overview() -> Html {
                         <b>{ "block" }</b>{ " is to wait, holding locks, until the failure is repaired." }
                     </p>
                     { table(&answers, shown, &select) }
-                    <div aria-live="polite">{ shown.map(Answer::explanation) }</div>
+                    <div aria-live="polite" style={row.map(order)}>{ shown.map(Answer::explanation) }</div>
                 </section>
                 { further() }
             </main>
             <Help />
         </div>
     }
+}
+
+/// Scrolls to the explanation, but not so far that its cell leaves the screen.
+fn show_selection() {
+    focus::show_first(".cell-answer");
+    focus::show_first(".overview td [aria-pressed=true]");
+}
+
+/// Returns the style that places an element at a row of the table on a phone.
+fn order(row: usize) -> String {
+    format!("--row:{row}")
 }
 
 fn table(answers: &[Answer], shown: Option<&Answer>, select: &Callback<String>) -> Html {
@@ -104,8 +120,8 @@ fn table(answers: &[Answer], shown: Option<&Answer>, select: &Callback<String>) 
                 </tr>
             </thead>
             <tbody>
-                for protocol in &PROTOCOLS {
-                    <tr>
+                for (row, protocol) in PROTOCOLS.iter().enumerate() {
+                    <tr style={order(row)}>
                         <th scope="row">{ protocol.name }</th>
                         { for answers.iter().filter(|it| it.protocol.variant == protocol.variant).map(cell) }
                     </tr>

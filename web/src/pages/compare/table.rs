@@ -11,7 +11,7 @@ use super::{
     name_of,
     state::{Pane, State},
 };
-use crate::routes;
+use crate::{routes, run::model::labels};
 
 /// Renders the table and the list of values shared by all runs.
 pub(super) fn table(state: &State) -> Html {
@@ -32,7 +32,7 @@ pub(super) fn table(state: &State) -> Html {
                         for measure in same {
                             <div key={measure.id}>
                                 <dt>{ measure.name }</dt>
-                                <dd>{ measure.values.first().map(Value::text) }</dd>
+                                <dd>{ measure.values.first().zip(state.panes.first()).map(|(value, pane)| text(value, pane)) }</dd>
                             </div>
                         }
                     </dl>
@@ -40,6 +40,11 @@ pub(super) fn table(state: &State) -> Html {
             }
         </section>
     }
+}
+
+/// Formats a value with the names that its pane shows.
+fn text(value: &Value, pane: &Pane) -> String {
+    labels::with_display_names(&pane.state.run.trace.setup, &value.text())
 }
 
 /// Names the counting convention, and warns where it favours one of the protocols.
@@ -78,9 +83,9 @@ fn differences(state: &State, differ: &[&Measure]) -> Html {
         html! {
             <tr key={measure.id}>
                 <th scope="row">{ measure.name }</th>
-                { for measure.values.iter().map(|value| {
+                { for measure.values.iter().zip(&state.panes).map(|(value, pane)| {
                     let number = value.number().map(|_| "number");
-                    html! { <td class={classes!(number)} data-of={measure.name}>{ value.text() }</td> }
+                    html! { <td class={classes!(number)} data-of={measure.name}>{ text(value, pane) }</td> }
                 }) }
             </tr>
         }

@@ -26,6 +26,7 @@ use super::{
     block_view::broken,
     goal_card::goal_card,
     player::{END, Extra, Place, Player},
+    task_page::ScrollToResult,
 };
 
 /// The tab's latest attempt at a custom task, which is not part of the course's progress.
@@ -102,6 +103,9 @@ pub(super) fn BreakIt(props: &BreakItProps) -> Html {
                     { scores(task, place.as_ref()) }
                     { own(place.as_ref(), address.as_ref()) }
                 </div>
+            }
+            if address.is_some() && place.is_some() && judged.at_end {
+                <ScrollToResult {solved} />
             }
             <div class="exercise-help">
                 if !solved {

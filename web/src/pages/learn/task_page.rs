@@ -4,7 +4,11 @@ use coordinator_learn::{run, task_link::TaskLink};
 use yew::prelude::*;
 
 use super::break_it::BreakIt;
-use crate::{platform::page, routes, run::model::labels};
+use crate::{
+    platform::{focus, page},
+    routes,
+    run::model::labels,
+};
 
 /// Returns the URL fragment.
 fn fragment() -> String {
@@ -50,6 +54,18 @@ pub(super) fn TaskPage() -> Html {
             <p role="alert">{ labels::sentence(&error.to_string()) }</p>
         },
     }
+}
+
+#[derive(PartialEq, Eq, Properties)]
+pub(super) struct ScrollToResultProps {
+    pub(super) solved: bool,
+}
+
+/// Scrolls to a task's result when it appears, because on a phone it is below the screen.
+#[component]
+pub(super) fn ScrollToResult(props: &ScrollToResultProps) -> Html {
+    use_effect_with(props.solved, |_| focus::show_first(".solved, .unmet"));
+    html! {}
 }
 
 /// Replaces the page's generic heading and title.

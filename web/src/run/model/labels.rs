@@ -20,6 +20,19 @@ pub fn names(setup: &Setup, set: ProcessSet) -> String {
     set.into_iter().map(|id| setup.display_name(id)).collect::<Vec<_>>().join(", ")
 }
 
+/// Replaces each word of a generated sentence that is the short name of a process with its display name.
+pub(crate) fn with_display_names(setup: &Setup, sentence: &str) -> String {
+    let is_separator = |it: char| !it.is_alphanumeric();
+    let mut renamed = String::new();
+    for piece in sentence.split_inclusive(is_separator) {
+        let word = piece.trim_end_matches(is_separator);
+        let process = setup.ids().find(|id| setup.name(*id) == word);
+        renamed.push_str(process.map_or(word, |id| setup.display_name(id)));
+        renamed.push_str(&piece[word.len()..]);
+    }
+    renamed
+}
+
 /// Returns the display name of a process, followed by its short name if that differs.
 pub(crate) fn both_names(setup: &Setup, id: ProcessId) -> String {
     match (setup.display_name(id), setup.name(id)) {
@@ -191,6 +204,15 @@ mod tests {
     use coordinator_core::{protocols::ProtocolId, scenario::Draft};
 
     use super::*;
+
+    #[test]
+    fn only_whole_short_names_become_display_names() {
+        let run = crate::run::model::run::Run::first();
+        assert_eq!(
+            with_display_names(&run.trace.setup, "C sent “COMMIT” to p1, not p12 (AC1) or p2"),
+            "Checkout sent “COMMIT” to Inventory, not p12 (AC1) or Payment"
+        );
+    }
 
     #[test]
     fn a_short_name_keeps_its_case_at_the_start_of_a_sentence() {

@@ -39,7 +39,7 @@ fn rulings(at: &AtCursor, dispatch: &Dispatch) -> Html {
     let names = labels::names(&run.trace.setup, verdict.blocked);
     let why = html! {
         <>
-            <p>{ with_steps(&verdict.blocked_why, dispatch) }</p>
+            <p>{ reason(at, &verdict.blocked_why, dispatch) }</p>
             { details(at, dispatch) }
         </>
     };
@@ -63,9 +63,9 @@ fn rulings(at: &AtCursor, dispatch: &Dispatch) -> Html {
             </p>
             <ul class="rulings">
                 // Violated properties come first.
-                { for violated.into_iter().map(|it| ruling(it, dispatch)) }
+                { for violated.into_iter().map(|it| ruling(at, it, dispatch)) }
                 if verdict.blocked.is_empty() {
-                    { for others.into_iter().map(|it| ruling(it, dispatch)) }
+                    { for others.into_iter().map(|it| ruling(at, it, dispatch)) }
                     { entry("holds", Icon::Check, html! {
                         <>{ "No process is " }{ term("blocking", "blocked") }</>
                     }, why) }
@@ -73,7 +73,7 @@ fn rulings(at: &AtCursor, dispatch: &Dispatch) -> Html {
                     { entry("blocked", Icon::Warning, html! {
                         <>{ term("blocking", "Blocked") }{ ": " }{ names }</>
                     }, why) }
-                    { for others.into_iter().map(|it| ruling(it, dispatch)) }
+                    { for others.into_iter().map(|it| ruling(at, it, dispatch)) }
                 }
             </ul>
             { decisions(at) }
@@ -81,7 +81,12 @@ fn rulings(at: &AtCursor, dispatch: &Dispatch) -> Html {
     }
 }
 
-fn ruling(property: &Property, dispatch: &Dispatch) -> Html {
+/// Renders a sentence of the verdict. The core writes these with short names, as the command line prints them.
+fn reason(at: &AtCursor, sentence: &str, dispatch: &Dispatch) -> Html {
+    with_steps(&labels::with_display_names(&at.run.trace.setup, sentence), dispatch)
+}
+
+fn ruling(at: &AtCursor, property: &Property, dispatch: &Dispatch) -> Html {
     let (class, shape) = match property.ruling {
         Ruling::Holds => ("holds", Icon::Check),
         Ruling::Violated => ("violated", Icon::Cross),
@@ -101,7 +106,7 @@ fn ruling(property: &Property, dispatch: &Dispatch) -> Html {
             </span>
         </>
     };
-    entry(class, shape, heading, html! { <p>{ with_steps(&property.why, dispatch) }</p> })
+    entry(class, shape, heading, html! { <p>{ reason(at, &property.why, dispatch) }</p> })
 }
 
 fn entry(class: &'static str, shape: Icon, heading: Html, why: Html) -> Html {
@@ -143,7 +148,7 @@ fn details(at: &AtCursor, dispatch: &Dispatch) -> Html {
         <>
             <ul class="why-in-doubt">
                 for sentence in &sentences {
-                    <li key={sentence.clone()}>{ with_steps(sentence, dispatch) }</li>
+                    <li key={sentence.clone()}>{ reason(at, sentence, dispatch) }</li>
                 }
             </ul>
             if repairs.is_empty() {

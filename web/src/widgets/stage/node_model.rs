@@ -137,6 +137,7 @@ fn state(at: &AtCursor, id: ProcessId, roomy: bool) -> (Tone, String) {
         "PA" => "pre-aborted".into(),
         "WAIT" | "VOTING" => if roomy { "waiting for votes" } else { "waiting" }.into(),
         "UNKNOWN" => if roomy { "remembers nothing" } else { "no record" }.into(),
+        "STANDBY" => "waiting".into(),
         "END" => "finished".into(),
         "TOMBSTONE" => "cancelled".into(),
         "DEAD LETTER" => "parked".into(),

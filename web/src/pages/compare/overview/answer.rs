@@ -93,7 +93,7 @@ impl Answer {
     pub(super) fn explanation(&self) -> Html {
         let Self { protocol, failure, verdict, case, row, report, .. } = self;
         let run = Run::of(&case.example(protocol.variant));
-        let watch = routes::of_any_run(&Link::new(run.scenario().clone()).address());
+        let watch = routes::watch(&Link::new(run.scenario().clone()));
         let condition = failure.name.to_lowercase();
         // A failure is established by its run, so only the other results have bounds.
         let mut bounds = report.bounds(row, failure.class);

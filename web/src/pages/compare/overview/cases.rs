@@ -113,8 +113,8 @@ const PAXOS_COMMIT: Protocol = Protocol {
     noun: "Paxos Commit",
     cases: [
         Case {
-            reason: "The votes are stored on three servers, called acceptors. A standby coordinator can read them \
-                     from any two and finish. If two acceptors are down, it blocks.",
+            reason: "The votes are stored on three servers, called acceptors. A standby, which is a spare \
+                     coordinator, can read them from any two (a quorum) and finish. If two acceptors are down, it blocks.",
             example: "paxos-commit-leader-crash",
         },
         Case {

@@ -32,8 +32,8 @@ pub(super) fn CrashMaps() -> Html {
             <style>{ crash_map::STYLE }</style>
             <h3 id="crash-maps">{ "If the coordinator crashes and stays down" }</h3>
             <p class="about">
-                { "Each bar is one run with three participants, coloured by the result of a crash at that moment. \
-                   Widths are not probabilities. Messages are counted without a crash." }
+                { "Each bar is one run with three participants, coloured by the result of a crash at that moment; grey \
+                   means abort. Widths are not probabilities. Messages are counted without a crash." }
             </p>
             for protocol in &PROTOCOLS[..COMMIT_PROTOCOLS] {
                 <MapRow name={protocol.name} variant={protocol.variant} source={source.clone()} />
@@ -61,7 +61,7 @@ fn MapRow(MapRowProps { name, variant, source }: &MapRowProps) -> Html {
     let on_play = Callback::from(move |(map, step): (Rc<CrashMap>, u32)| {
         let scenario = map.scenario(&played.trace, step).expect("the map has replayed this crash");
         let link = Link { cursor: Some(step + 1), ..Link::new(scenario) };
-        page::navigate(&routes::of_any_run(&link.address()));
+        page::navigate(&routes::watch(&link));
     });
     let blocking = result.as_ref().and_then(|it| it.as_deref().ok()).map(blocking);
     let label = format!("Crash map of {name}");
@@ -86,13 +86,14 @@ fn blocking(map: &CrashMap) -> String {
     }
 }
 
-/// Renders the number of messages. Final ACKs are listed separately, because Paxos Commit is modelled without them.
+/// Renders the number of messages, as Play counts them, and how many are final ACKs, because Paxos Commit is modelled
+/// without them.
 fn messages(run: &Run) -> Html {
     let count = |convention| MeasuredCosts::of(&run.trace, run.end(), convention).total.messages;
     let (without_acks, all) = (count(Convention::Bernstein), count(Convention::RStar));
     let acks = match all.saturating_sub(without_acks) {
         0 => "no final replies".into(),
-        acks => format!("+ {acks} final replies"),
+        acks => format!("{without_acks} + {acks} final replies"),
     };
-    html! { <p>{ format!("{without_acks} messages ") }<small>{ acks }</small></p> }
+    html! { <p>{ format!("{all} messages ") }<small>{ acks }</small></p> }
 }
