@@ -40,6 +40,8 @@ export const cardFlaws = (page) =>
         range.selectNode(texts.currentNode);
         const box = range.getBoundingClientRect();
         // A badge sits on the border of its card.
+        // Play hides the short names on a phone.
+        if (parent.matches('.node-id') && !parent.checkVisibility()) continue;
         const frame = parent.closest('.node-id, .node-note') ? card.closest('.stage') : card;
         if (!within(box, parent.getBoundingClientRect())) flaws.push(`“${data}” is truncated`);
         else if (!within(box, frame.getBoundingClientRect())) flaws.push(`“${data}” is outside its card`);
