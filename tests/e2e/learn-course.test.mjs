@@ -44,7 +44,7 @@ suite('the course', (test) => {
     assert.equal((await rail(page).boundingBox()).y, 0);
 
     const proof = block(other, 'prove-1');
-    assert.ok(await button(proof, 'Search every schedule').isDisabled());
+    assert.ok(await button(proof, 'Test my prediction').isDisabled());
     assert.equal(await proof.locator('.proof-conclusion, .claim').count(), 0);
     await proof.getByRole('radio').first().focus();
     await prove(other, 'prove-1', false);
@@ -97,7 +97,7 @@ suite('the course', (test) => {
 
   test('opens with a live figure, which pauses when another player starts', async ({ page, open }) => {
     await page.clock.install();
-    await open('learn/tasks/coordinator-failure.html');
+    await open('learn/tasks/three-phase-commit.html');
     const [first, second] = [block(page, 'run-1'), block(page, 'break-1')];
     assert.ok((await first.locator('.player').boundingBox()).y < 500);
     await eventually(async () => assert.ok((await first.getByRole('slider').inputValue()) > 1));

@@ -15,8 +15,9 @@ export async function measureProofs(browser, url) {
     await page.goto(`${url}learn/tasks/${task}`);
     for (const claim of await page.locator('.prove').all()) {
       await claim.scrollIntoViewIfNeeded();
-      await claim.getByRole('button', { name: 'Search every schedule' }).waitFor();
       await claim.getByRole('radio').first().check();
+      await claim.getByRole('button', { name: 'Test my prediction' }).click();
+      await claim.getByRole('button', { name: 'Search every schedule' }).waitFor();
       const time = await claim.evaluate(answered);
       answers.push({ time, name: `${task.replace('.html', '')}#${await claim.getAttribute('id')}` });
     }

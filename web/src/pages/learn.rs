@@ -14,6 +14,8 @@ mod hunt;
 mod player;
 mod predict;
 mod progress_bar;
+mod proof_names;
+mod proof_trial;
 mod prove;
 mod search;
 mod task_page;

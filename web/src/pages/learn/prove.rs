@@ -1,4 +1,7 @@
 //! An exercise in which the learner predicts the result of an exhaustive search, then runs it.
+//!
+//! Any verdict on a yes or a no reveals the answer, so the first prediction gets none. The learner tests it by hand,
+//! and only the second prediction is graded.
 
 use coordinator_core::{
     explore::{Query, SearchSettings},
@@ -24,7 +27,10 @@ use crate::{
     },
 };
 
-use super::{block_view::broken, choices::choices, player::Player};
+use super::{
+    block_view::broken, choices::choices, player::Player, proof_names::with_display_names,
+    proof_trial::trial,
+};
 
 /// The properties of [`ProveIt`].
 #[derive(Clone, PartialEq, Properties)]
@@ -49,7 +55,8 @@ pub(super) fn ProveIt(props: &ProveItProps) -> Html {
     });
     let graded = use_state_eq(|| *guess);
     let (attempt, home) = (use_state_eq(|| 0_u32), use_node_ref());
-    use_focus_rescued(&home, *attempt);
+    let may_search = use_state_eq(|| guess.is_some());
+    use_focus_rescued(&home, (*attempt, *may_search));
     let (scenario, settings) = match (run::read(&prove.run), prove.settings()) {
         (Ok(scenario), Ok(settings)) => (scenario, settings),
         (Err(error), _) => return broken(&error.to_string()),
@@ -75,15 +82,37 @@ pub(super) fn ProveIt(props: &ProveItProps) -> Html {
             attempt.set(attempt.wrapping_add(1));
         })
     };
+    let setter = may_search.setter();
+    let test = Callback::from(move |_: MouseEvent| setter.set(true));
+    let query = settings.clone().of(scenario);
+    let is_testing = *may_search && graded.is_none() && *attempt == 0;
     html! {
         <div ref={home} tabindex="-1">
-            { question(id, &settings.clone().of(scenario)) }
+            { question(id, &query) }
             { choices(id, PREDICTIONS, *guess, graded.is_some(), &choose) }
-            <div aria-live="polite">{ graded.map(|guess| conclusion(prove, guess, retry)) }</div>
-            <div>
-                <ProofSearch key={*attempt} block={props.clone()} {code} {settings} has_guess={guess.is_some()}
-                    is_graded={graded.is_some()} {on_proved} />
+            <div aria-live="polite">
+                if let Some(guess) = *graded {
+                    { conclusion(prove, guess, retry) }
+                } else if is_testing {
+                    <p class="unmet">
+                        { "Look for such a run in the player below, using only the faults listed above. \
+                           Then keep or change your prediction, and run the search." }
+                    </p>
+                }
             </div>
+            <div>
+                if *may_search {
+                    <ProofSearch key={*attempt} block={props.clone()} {code} {settings} has_guess={guess.is_some()}
+                        is_graded={graded.is_some()} {on_proved} />
+                } else {
+                    <p class="player-row proof-actions">
+                        <button type="button" class="primary" disabled={guess.is_none()} onclick={test}>{ "Test my prediction" }</button>
+                    </p>
+                }
+            </div>
+            if is_testing {
+                { trial(&query) }
+            }
         </div>
     }
 }
@@ -163,7 +192,7 @@ fn ProofSearch(props: &ProofSearchProps) -> Html {
                     <p role="status">{ format!("Searching: {} states so far.", labels::grouped(so_far.unwrap_or_default().states.into())) }</p>
                 },
                 Stage::Failed(why) => html! { <p role="alert">{ labels::sentence(why) }</p> },
-                Stage::Done(checked) => done(checked, &id, &chosen),
+                Stage::Done(checked) => done(&with_display_names(checked, &prove.run), &id, &chosen),
             } }
             <p class="player-row proof-actions">
                 if matches!(stage, Stage::Running(_)) {
