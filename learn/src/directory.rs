@@ -1,10 +1,15 @@
 //! The search index of library runs and Learn pages.
 
+use std::cmp::Reverse;
+
 use coordinator_core::text_index::{Found, Part, TextIndex};
 use thiserror::Error;
 
 /// The version header of the index file. A page that receives a different version must be reloaded.
 const HEAD: &str = "directory 1";
+
+/// The [`Entry::kind`] of a glossary page.
+const CONCEPT: &str = "Concept";
 
 /// A page or run in the search index.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -72,13 +77,27 @@ impl Directory {
         Ok(Self { entries: entries.lines().map(entry).collect(), index })
     }
 
-    /// Searches the index.
+    /// Searches the index. A concept whose title is the query, or begins with it, comes first.
     pub fn find(&self, query: &str) -> Answer<'_> {
         let found = self.index.find(query);
         let missing = missing(&found);
-        let entries = found.texts.iter().filter_map(|place| self.entries.get(*place)).collect();
+        let mut entries: Vec<_> =
+            found.texts.iter().filter_map(|place| self.entries.get(*place)).collect();
+        let query = words(query);
+        entries.sort_by_cached_key(|entry| {
+            // A title may end with an abbreviation, as in "Two-phase commit (2PC)".
+            let title = words(entry.title.split('(').next().unwrap_or_default());
+            let is_concept = entry.kind == CONCEPT;
+            Reverse((is_concept && title == query, is_concept && title.starts_with(&query)))
+        });
         Answer { entries, missing }
     }
+}
+
+/// Splits a text into words in lower case.
+fn words(text: &str) -> Vec<String> {
+    let words = text.split(|char: char| !char.is_alphanumeric());
+    words.filter(|word| !word.is_empty()).map(str::to_lowercase).collect()
 }
 
 /// Describes the query terms that were not found or are mentioned only in passing.

@@ -69,6 +69,16 @@ fn questions_find_their_answers_among_the_first() {
         assert!(first.contains(&address), "{question}: {first:?}");
         assert_eq!(found.missing, None, "{question}");
     }
+    for (query, title) in [
+        ("heuristic", "Heuristic decision"),
+        ("Split-brain", "Split brain"),
+        ("two-phase commit", "Two-phase commit (2PC)"),
+        ("coordinator", "Coordinator"),
+        ("standby", "Standby"),
+    ] {
+        let first = directory.find(query).entries[0];
+        assert_eq!((&*first.kind, &*first.title), ("Concept", title));
+    }
     let missing = directory.find("raft zebra").missing.unwrap_or_default();
     assert!(missing.contains("“zebra”"), "{missing}");
 }

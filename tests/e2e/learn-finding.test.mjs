@@ -86,15 +86,15 @@ suite('the Concepts page', (test) => {
   test('opens with the core terms, and folds the others by topic', async ({ page, open }) => {
     await open('learn/concepts/index.html');
     const core = page.locator('.glossary a:visible');
-    assert.equal(await core.count(), 24);
+    assert.equal(await core.count(), 26);
     assert.equal(await core.first().textContent(), 'Transactions');
     const listed = await page.locator('.glossary a').evaluateAll((all) => all.map((it) => it.getAttribute('href')));
     const files = readdirSync(new URL('../../docs/concepts', import.meta.url));
     assert.deepEqual(listed.sort(), files.map((name) => name.replace(/md$/, 'html')).sort());
     await assertAccessible(page);
     await page.getByText(/^Consensus \(\d+\)$/).click();
-    await link(page, 'Acceptors').click();
-    await page.getByRole('heading', { level: 1, name: 'Acceptors' }).waitFor();
+    await link(page, 'Leader').click();
+    await page.getByRole('heading', { level: 1, name: 'Leader' }).waitFor();
   });
 });
 
@@ -185,7 +185,7 @@ suite('a task that a visitor makes', (test) => {
     await assertAccessible(page);
     const address = await link(page, 'Open the task').getAttribute('href');
 
-    const student = await (await browserContext({ reducedMotion: 'reduce' })).newPage();
+    const student = await (await browserContext({ reducedMotion: 'reduce', viewport: { width: 390, height: 664 } })).newPage();
     await student.goto(address);
     await student.getByText('Take p1 away.').waitFor();
     await student.getByText('You may crash a process.').waitFor();
@@ -196,6 +196,10 @@ suite('a task that a visitor makes', (test) => {
     await student.getByRole('menuitem', { name: 'Crash here' }).press('Enter');
     await student.keyboard.press('End');
     await student.getByText('Reached.', { exact: true }).waitFor();
+    await eventually(async () => {
+      const { y, height } = await student.getByRole('link', { name: /^Link to your answer/ }).boundingBox();
+      assert.ok(y + height <= student.viewportSize().height, 'the result is scrolled into view');
+    });
     await student.reload();
     const answer = await student.getByRole('link', { name: /^Link to your answer/ }).evaluate((it) => it.href);
     const teacher = await (await browserContext({ reducedMotion: 'reduce' })).newPage();

@@ -26,7 +26,10 @@ const CORE: [(&str, &[&str]); 5] = [
         &["2pc", "coordinator", "participant", "vote", "write-ahead-log", "forced-write"],
     ),
     ("When the coordinator fails", &["commit-point", "in-doubt", "blocking", "presumed-abort"]),
-    ("Commit without blocking", &["3pc", "split-brain", "quorum", "paxos-commit"]),
+    (
+        "Commit without blocking",
+        &["3pc", "split-brain", "paxos-commit", "acceptor", "quorum", "standby"],
+    ),
     ("Sagas", &["saga", "compensation", "idempotency", "outbox"]),
 ];
 
