@@ -29,7 +29,33 @@ suite('a lesson', (test) => {
   }, { ...STILL, colorScheme: 'dark' });
 });
 
+suite('a lesson on a phone', (test) => {
+  test('opens with the harm of a split outcome, and wraps its code', async ({ page, url }) => {
+    await page.goto(url + TASK_2);
+    assert.deepEqual(await page.locator('.order li span').allTextContents(), ['Inventory committed', 'Payment aborted']);
+    await page.goto(`${url}learn/tasks/paxos-commit.html`);
+    const hidden = await page.locator('main > pre:has(.language-python)').evaluateAll((all) => all.map((it) => it.scrollWidth - it.clientWidth));
+    assert.deepEqual(hidden, [0, 0]);
+  }, { javaScriptEnabled: false, viewport: { width: 390, height: 844 } });
+});
+
 suite('an exercise', (test) => {
+  test('grades only the second prediction of a proof, and reports with the names of the lesson', async ({ page, open }) => {
+    await open(`${TASK_1}#prove-1`);
+    const exercise = block(page, 'prove-1');
+    await exercise.getByRole('radio', { name: /^No/ }).check();
+    await button(exercise, 'Test my prediction').click();
+    await button(exercise, 'Crash').waitFor();
+    assert.equal(await button(exercise, 'Drop').count(), 0, 'the search loses no message');
+    assert.doesNotMatch(await exercise.innerText(), /Not quite|Correct|can block/);
+    await exercise.getByRole('radio', { name: /^Yes/ }).check();
+    await button(exercise, 'Search every schedule').click();
+    await exercise.getByText('Correct. A single crash can block 2PC.').waitFor();
+    const report = (await exercise.locator('.answered > p').allTextContents()).join(' ');
+    assert.match(report, /Inventory|Payment|Shipping/);
+    assert.doesNotMatch(report, /\b(C|p\d)\b/);
+  }, STILL);
+
   for (const viewport of [{ width: 1280, height: 720 }, { width: 390, height: 844 }]) {
     test(`shows its goal, picture and controls on a screen of ${viewport.width} by ${viewport.height}`, async ({ page, open }) => {
       await open(`${TASK_1}#break-1`);
