@@ -73,6 +73,15 @@ pub enum FindingKind {
     MustRejectLateRequest,
     /// A task is retried without a limit.
     MustSucceed,
+    /// A compensation uses up its retries, and the saga then ends as if it had rolled back.
+    SilentOutage,
+    /// A compensation uses up its retries. The saga then fails in a way that no rollback does, but alerts nobody.
+    MustAlert,
+    /// A task of the recovery cannot run, because the data that it reads has been discarded. A search reports the
+    /// consequence, and the report of an importer gives it this kind.
+    LostInput,
+    /// A task starts work whose failure the saga never learns of. The report of an importer gives a finding this kind.
+    NotAwaited,
 }
 
 impl FindingKind {
@@ -84,6 +93,7 @@ impl FindingKind {
                 | Self::MustTolerateNothingToUndo
                 | Self::MustRejectLateRequest
                 | Self::MustSucceed
+                | Self::MustAlert
         )
     }
 }

@@ -3,6 +3,8 @@
 //! States are visited in order of cost (Dijkstra's algorithm), so the first run to a finding has the fewest failures.
 //! Nothing counts the iterations of a loop, so a loop adds finitely many states and is covered without a bound.
 
+mod outage;
+
 use alloc::{
     collections::{BTreeMap, BTreeSet, VecDeque},
     rc::Rc,
@@ -12,7 +14,8 @@ use alloc::{
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Finding, FindingKind, Interruption, Move, Run, TaskSet, Workflow,
+    Ending, Event, Finding, FindingKind, Interruption, Kind, Move, Run, StateId, TaskId, TaskSet,
+    Workflow,
     finding::collector::{Collector, Witness},
     system::{Log, System},
 };
@@ -25,7 +28,8 @@ const OVERHEAD: u64 = 96;
 pub struct Bounds {
     /// The number of forward tasks that may fail. Each may fail on every attempt.
     pub steps: u8,
-    /// The number of attempts that may fail among compensations and the other tasks of the recovery.
+    /// The number of attempts that may fail among compensations and the other tasks of the recovery. One of them may
+    /// be the start of an [outage](Search::without_outage).
     pub compensations: u8,
     /// The approximate limit on memory, in bytes.
     pub bytes: u64,
@@ -56,6 +60,10 @@ struct State {
     failing: TaskSet,
     failed_steps: u8,
     failed_compensations: u8,
+    /// The compensation that has failed on every attempt, and may do so again.
+    outage: Option<TaskId>,
+    /// The state that raised the error with which the execution failed.
+    exit: Option<StateId>,
 }
 
 /// The cost of a run. The fields are compared in order.
@@ -67,17 +75,32 @@ pub(crate) struct Cost {
 }
 
 /// A move from a visited state.
-type Edge = (u32, Move);
+#[derive(Clone, Copy)]
+struct Edge {
+    parent: u32,
+    next: Move,
+    /// Whether the move, a failure, is repeated until the orchestrator stops retrying.
+    is_outage: bool,
+}
 
 struct Node {
     encoding: Rc<[u8]>,
-    origin: Option<Edge>,
+    /// The move that led here, and the number of times that it was made.
+    origin: Option<(Edge, u16)>,
 }
 
 impl Node {
     fn state(&self) -> State {
         postcard::from_bytes(&self.encoding).expect("the search encoded it")
     }
+}
+
+/// Returns the state whose error has just ended the execution, unless that was a task's error or an interruption.
+fn exit(workflow: &Workflow, system: &System, log: &Log) -> Option<StateId> {
+    system.execution.ending().filter(|it| *it == Ending::Failed)?;
+    let entered = |event: &Event| if let Event::Entered(it) = event { Some(*it) } else { None };
+    let last = log.events.iter().rev().find_map(entered);
+    last.filter(|it| matches!(workflow.state(*it).kind, Kind::Fail { .. }))
 }
 
 /// A resumable search.
@@ -89,6 +112,9 @@ pub struct Search {
     frontier: BTreeMap<Cost, VecDeque<Edge>>,
     bytes: u64,
     collector: Collector,
+    has_outage: bool,
+    /// Whether a run was left out because it was too long.
+    is_truncated: bool,
 }
 
 impl Search {
@@ -104,11 +130,28 @@ impl Search {
             frontier: BTreeMap::new(),
             bytes: 0,
             collector: Collector::default(),
+            has_outage: true,
+            is_truncated: false,
         };
-        let state =
-            State { system, failing: TaskSet::EMPTY, failed_steps: 0, failed_compensations: 0 };
+        let state = State {
+            exit: exit(&search.workflow, &system, &log),
+            system,
+            failing: TaskSet::EMPTY,
+            failed_steps: 0,
+            failed_compensations: 0,
+            outage: None,
+        };
         search.visit(&state, None, Cost::default(), &log);
         search
+    }
+
+    /// Leaves out the runs in which a compensation fails on every attempt. Call this before the search advances.
+    ///
+    /// By default such an outage counts as one of the failed attempts that [`Bounds::compensations`] allows.
+    #[must_use]
+    pub const fn without_outage(mut self) -> Self {
+        self.has_outage = false;
+        self
     }
 
     /// Follows up to `moves` more moves, and returns whether the search has ended.
@@ -119,25 +162,40 @@ impl Search {
                 return true;
             }
             let cost = *cheapest.key();
-            let Some(edge @ (parent, next)) = cheapest.get_mut().pop_front() else {
+            let Some(edge) = cheapest.get_mut().pop_front() else {
                 cheapest.remove();
                 continue;
             };
             self.bytes -= 2 * size_of::<Edge>() as u64;
-            let mut state = self.nodes[parent as usize].state();
-            if let Move::Finish { task, failure: Some(_) } = next {
-                if self.workflow.is_forward(task) {
-                    state.failed_steps += u8::from(state.failing.insert(task));
-                } else {
-                    state.failed_compensations += 1;
-                }
-            }
-            let mut log = Log::default();
-            state.system.apply(&self.workflow, next, &mut log);
-            self.reduce(&mut state);
-            self.visit(&state, Some(edge), cost, &log);
+            self.follow(edge, cost);
         }
         false
+    }
+
+    fn follow(&mut self, edge: Edge, cost: Cost) {
+        let mut state = self.nodes[edge.parent as usize].state();
+        let (mut log, mut times) = (Log::default(), 1);
+        match edge.next {
+            Move::Finish { task, .. } if edge.is_outage => {
+                let Some(attempts) = self.exhaust(&mut state, task, edge.next, &mut log) else {
+                    return;
+                };
+                times = attempts;
+            }
+            next => {
+                if let Move::Finish { task, failure: Some(_) } = next {
+                    if self.workflow.is_forward(task) {
+                        state.failed_steps += u8::from(state.failing.insert(task));
+                    } else {
+                        state.failed_compensations += 1;
+                    }
+                }
+                state.system.apply(&self.workflow, next, &mut log);
+            }
+        }
+        state.exit = exit(&self.workflow, &state.system, &log);
+        self.reduce(&mut state);
+        self.visit(&state, Some((edge, times)), cost, &log);
     }
 
     /// Runs the search to its end.
@@ -161,14 +219,17 @@ impl Search {
     pub fn result(&self) -> SearchResult {
         let run = |witness: Witness| {
             let origin = |node: u32| self.nodes[node as usize].origin;
-            let edges = core::iter::successors(origin(witness.node), |edge| origin(edge.0));
-            let mut moves: Vec<Move> = edges.map(|edge| edge.1).collect();
+            let edges =
+                core::iter::successors(origin(witness.node), |(edge, _)| origin(edge.parent));
+            let moves =
+                edges.flat_map(|(edge, times)| core::iter::repeat_n(edge.next, times.into()));
+            let mut moves: Vec<Move> = moves.collect();
             moves.reverse();
             self.completed(Run { moves, loses_late_requests: witness.loses_late_requests })
         };
         SearchResult {
             findings: self.collector.findings(&self.workflow, &run),
-            is_complete: self.frontier.values().all(VecDeque::is_empty),
+            is_complete: !self.is_truncated && self.frontier.values().all(VecDeque::is_empty),
             states: self.states(),
         }
     }
@@ -192,7 +253,7 @@ impl Search {
         }
     }
 
-    fn visit(&mut self, state: &State, origin: Option<Edge>, cost: Cost, log: &Log) {
+    fn visit(&mut self, state: &State, origin: Option<(Edge, u16)>, cost: Cost, log: &Log) {
         let encoding: Rc<[u8]> = postcard::to_allocvec(state).expect("it is plain data").into();
         let is_new = self.visited.insert(encoding.clone());
         // A move can rely on a service even if it leads to a known state.
@@ -208,12 +269,19 @@ impl Search {
         if !is_new {
             return;
         }
-        for (next, cost) in self.moves(state, cost) {
+        let moves = self.moves(state, cost).into_iter().map(|it| (it, false));
+        for ((next, cost), is_outage) in
+            moves.chain(self.outages(state, cost).into_iter().map(|it| (it, true)))
+        {
             self.bytes += 2 * size_of::<Edge>() as u64;
-            self.frontier.entry(cost).or_default().push_back((node, next));
+            self.frontier.entry(cost).or_default().push_back(Edge {
+                parent: node,
+                next,
+                is_outage,
+            });
         }
         if state.system.is_final(&self.workflow) {
-            self.judge(&state.system, witness);
+            self.judge(state, witness);
         }
     }
 
@@ -224,16 +292,16 @@ impl Search {
     }
 
     /// Judges a final state both if its late requests arrive and if they are lost.
-    fn judge(&mut self, system: &System, witness: Witness) {
-        if !system.has_late_requests() {
-            return self.collector.add_ending(&self.workflow, system, witness);
+    fn judge(&mut self, state: &State, mut witness: Witness) {
+        let (system, finish) = (&state.system, (state.outage, state.exit));
+        if system.has_late_requests() {
+            let (mut delivered, mut log) = (system.clone(), Log::default());
+            delivered.deliver_late_requests(&self.workflow, &mut log);
+            self.record(&log, witness);
+            self.collector.add_final(&self.workflow, &delivered, finish, witness);
+            witness.loses_late_requests = true;
         }
-        let (mut delivered, mut log) = (system.clone(), Log::default());
-        delivered.deliver_late_requests(&self.workflow, &mut log);
-        self.record(&log, witness);
-        self.collector.add_ending(&self.workflow, &delivered, witness);
-        let witness = Witness { loses_late_requests: true, ..witness };
-        self.collector.add_ending(&self.workflow, system, witness);
+        self.collector.add_final(&self.workflow, system, finish, witness);
     }
 
     /// Returns the possible moves, and the cost of the run after each.

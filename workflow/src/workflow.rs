@@ -27,6 +27,8 @@ pub struct Workflow {
     services: Vec<String>,
     hosts: Vec<u8>,
     pub(crate) flow: Flow,
+    alternatives: Vec<Self>,
+    has_more_alternatives: bool,
 }
 
 impl Workflow {
@@ -77,7 +79,26 @@ impl Workflow {
             services,
             hosts,
             flow,
+            alternatives: Vec::new(),
+            has_more_alternatives: false,
         })
+    }
+
+    /// Adds the other workflows that the same source may describe, for an importer that cannot tell which is meant.
+    /// `has_more` says that the list is incomplete. A [`Search`](crate::Search) and a link cover only this workflow.
+    #[must_use]
+    pub fn with_alternatives(self, alternatives: Vec<Self>, has_more: bool) -> Self {
+        Self { alternatives, has_more_alternatives: has_more, ..self }
+    }
+
+    /// Returns the other workflows that the source may describe. The source is sound only if all of them are.
+    pub fn alternatives(&self) -> &[Self] {
+        &self.alternatives
+    }
+
+    /// Returns whether the source may also describe a workflow that is not among the [alternatives](Self::alternatives).
+    pub const fn has_more_alternatives(&self) -> bool {
+        self.has_more_alternatives
     }
 
     /// Returns the definition.

@@ -1,5 +1,7 @@
 //! Attributes each half-done ending to a cause, and keeps one run for each.
 
+mod outages;
+
 use alloc::{
     collections::{BTreeMap, BTreeSet},
     string::String,
@@ -37,6 +39,7 @@ pub(crate) struct Collector {
     findings: BTreeMap<Key, Evidence>,
     /// The steps that each cause is known to leave applied or missing. Further failures are not blamed for them.
     explained: BTreeMap<Cause, TaskSet>,
+    outages: outages::Outages,
 }
 
 impl Collector {
@@ -55,8 +58,8 @@ impl Collector {
         self.findings.contains_key(&(kind, Some(workflow.caller(task))))
     }
 
-    /// Adds the defects of a final state.
-    pub(crate) fn add_ending(&mut self, workflow: &Workflow, system: &System, witness: Witness) {
+    /// Adds the defects of a final state that no outage has led to.
+    fn add_ending(&mut self, workflow: &Workflow, system: &System, witness: Witness) {
         for task in system.silent.iter() {
             self.add_task(workflow, FindingKind::NoTimeout, task, witness);
         }
@@ -68,10 +71,8 @@ impl Collector {
         let causes = &system.execution.history.causes[..];
         let (cause, earlier) =
             causes.split_last().map_or((None, causes), |(last, rest)| (Some(*last), rest));
-        let explained = earlier.iter().filter_map(|cause| self.explained.get(cause));
-        let explained = explained.fold(TaskSet::EMPTY, |all, steps| all | *steps);
         let wrong = if missing.is_empty() { applied } else { missing };
-        let mut unexplained = wrong - explained;
+        let mut unexplained = wrong - self.explained_by(earlier);
         if let Some(cause) = cause.filter(|_| earlier.is_empty()) {
             let known = self.explained.entry(cause).or_default();
             *known = *known | applied | missing;
@@ -112,6 +113,11 @@ impl Collector {
         }
     }
 
+    fn explained_by(&self, causes: &[Cause]) -> TaskSet {
+        let explained = causes.iter().filter_map(|cause| self.explained.get(cause));
+        explained.fold(TaskSet::EMPTY, |all, steps| all | *steps)
+    }
+
     fn entry(&mut self, key: Key, witness: Witness, cause: Option<Cause>) -> &mut Evidence {
         self.findings.entry(key).or_insert_with(|| Evidence {
             witness,
@@ -128,7 +134,7 @@ impl Collector {
         workflow: &Workflow,
         run: &dyn Fn(Witness) -> Run,
     ) -> Vec<Finding> {
-        let finding = |(&(kind, state), evidence): (&Key, &Evidence)| {
+        let finding = |((kind, state), evidence): (Key, &Evidence)| {
             let (line, handler) = match (state, evidence.cause) {
                 (Some(state), Some(Cause::Failure { handler, .. })) => {
                     (workflow.state(state).line, handler)
@@ -152,7 +158,8 @@ impl Collector {
                 handler,
             }
         };
-        let mut findings: Vec<Finding> = self.findings.iter().map(finding).collect();
+        let all = self.findings.iter().map(|(key, evidence)| (*key, evidence));
+        let mut findings: Vec<Finding> = all.chain(self.outages(workflow)).map(finding).collect();
         findings.sort_by_key(|it| (!it.kind.is_defect(), it.failures, it.line, it.kind));
         findings
     }

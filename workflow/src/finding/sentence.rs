@@ -42,15 +42,22 @@ pub(super) fn message(
     let (event, noun) = evidence.cause.map(|it| phrases(workflow, it)).unwrap_or_default();
     let when = if event.is_empty() { String::new() } else { format!(" when {event}") };
     match kind {
+        FindingKind::SilentOutage => format!(
+            "{stay}: if {name} keeps failing, the saga ends as if it had rolled back, and nobody is alerted"
+        ),
+        FindingKind::MustAlert => {
+            format!("Someone must be alerted if {name} keeps failing, because {stay}")
+        }
         FindingKind::UncaughtError => format!("{stay}: {noun} is not caught"),
         FindingKind::SkippedCompensation
         | FindingKind::UncompensatedBranch
+        | FindingKind::LostInput
         | FindingKind::Deadline
         | FindingKind::Cancellation => {
             let them = if evidence.applied.len() == 1 { "it" } else { "them" };
             format!("{stay}: the saga ends without compensating {them}{when}")
         }
-        FindingKind::IgnoredFailure => {
+        FindingKind::IgnoredFailure | FindingKind::NotAwaited => {
             let missing = workflow.names(evidence.missing);
             let rest =
                 if evidence.applied.is_empty() { String::new() } else { format!(", and {stay}") };

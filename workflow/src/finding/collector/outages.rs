@@ -1,0 +1,115 @@
+//! Decides whether the ending after an outage can be told from a rollback that succeeded.
+
+use alloc::{
+    collections::{BTreeMap, BTreeSet},
+    vec::Vec,
+};
+
+use super::{Collector, Evidence, Key, Witness};
+use crate::{
+    Ending, FindingKind, Kind, StateId, TaskId, TaskSet, Workflow, execution::Cause, system::System,
+};
+
+/// The half-done endings after outages, and the endings that they are compared with.
+#[derive(Default)]
+pub(super) struct Outages {
+    /// The first run for each compensation and ending.
+    runs: BTreeMap<(TaskId, Exit), Evidence>,
+    /// The states that fail an execution in which nothing went wrong with the recovery.
+    routine: BTreeSet<StateId>,
+}
+
+/// The way in which an execution ends, as its caller sees it.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Exit {
+    Success,
+    /// This state raises its error.
+    Raised(StateId),
+    /// The error of a task is not caught.
+    Uncaught,
+}
+
+impl Collector {
+    /// Adds the findings of a final state, given the compensation that was down and the state that raised the error.
+    pub(crate) fn add_final(
+        &mut self,
+        workflow: &Workflow,
+        system: &System,
+        (outage, exit): (Option<TaskId>, Option<StateId>),
+        witness: Witness,
+    ) {
+        let exit = match (outage, system.execution.ending()) {
+            (Some(_), Some(Ending::Succeeded)) => Exit::Success,
+            (Some(_), Some(Ending::Failed)) => exit.map_or(Exit::Uncaught, Exit::Raised),
+            _ => {
+                self.outages.routine.extend(exit.filter(|_| is_routine(workflow, system)));
+                return self.add_ending(workflow, system, witness);
+            }
+        };
+        let (Some(task), Some(half_done)) = (outage, system.half_done(workflow)) else { return };
+        let causes = &system.execution.history.causes[..];
+        let is_own = |it: &Cause| matches!(it, Cause::Failure { task: own, .. } if *own == task);
+        // Without such a cause, a later call has succeeded. An interruption is a finding of its own.
+        let Some(place) = causes.iter().position(is_own) else { return };
+        if matches!(causes.last(), Some(Cause::Interrupt(_))) {
+            return;
+        }
+        let undoable = half_done.applied.iter().filter(|it| !workflow.opposites(*it).is_empty());
+        let applied = undoable.collect::<TaskSet>() - self.explained_by(&causes[..place]);
+        if applied.is_empty() {
+            return;
+        }
+        let cause = causes[place];
+        let evidence = self.outages.runs.entry((task, exit)).or_insert_with(|| Evidence {
+            witness,
+            cause: Some(cause),
+            applied,
+            missing: TaskSet::EMPTY,
+            errors: BTreeSet::new(),
+        });
+        if witness.cost <= evidence.witness.cost && applied.len() > evidence.applied.len() {
+            (evidence.witness, evidence.cause, evidence.applied) = (witness, Some(cause), applied);
+        }
+        if let Cause::Failure { failure, .. } = cause {
+            evidence
+                .errors
+                .extend(workflow.task(task).failures[usize::from(failure)].error.clone());
+        }
+    }
+
+    /// Returns the worst finding for each compensation, unless fewer failed attempts already make it a defect.
+    pub(super) fn outages(&self, workflow: &Workflow) -> Vec<(Key, &Evidence)> {
+        let error = |state: StateId| match &workflow.state(state).kind {
+            Kind::Fail { error } => Some(error),
+            _ => None,
+        };
+        // A state that an importer has added stands for an ending that the engine does not report as its own error.
+        let is_silent = |exit: Exit| match exit {
+            Exit::Success => true,
+            Exit::Raised(state) => {
+                workflow.state(state).line == 0
+                    || self.outages.routine.iter().any(|it| error(*it) == error(state))
+            }
+            Exit::Uncaught => false,
+        };
+        let finding = |task: TaskId| {
+            let own = (task, Exit::Success)..=(task, Exit::Uncaught);
+            let (&(_, exit), evidence) =
+                self.outages.runs.range(own).min_by_key(|((_, exit), _)| !is_silent(*exit))?;
+            let kind =
+                if is_silent(exit) { FindingKind::SilentOutage } else { FindingKind::MustAlert };
+            Some(((kind, Some(workflow.caller(task))), evidence))
+        };
+        let is_new = |task: &TaskId| !self.has(workflow, (FindingKind::FailedCompensation, *task));
+        workflow.task_ids().filter(is_new).filter_map(finding).collect()
+    }
+}
+
+/// Returns whether an execution has ended cleanly, without a failure in its recovery and without a handover.
+fn is_routine(workflow: &Workflow, system: &System) -> bool {
+    let is_in_recovery =
+        |it: &Cause| matches!(it, Cause::Failure { task, .. } if !workflow.is_forward(*task));
+    !system.ledger.is_handed_over(workflow)
+        && !system.execution.history.causes.iter().any(is_in_recovery)
+        && system.half_done(workflow).is_none()
+}
