@@ -1,5 +1,7 @@
 //! Assumptions about the roles of tasks, and the file that stores them.
 
+mod answers;
+
 use std::{collections::BTreeMap, fmt::Write};
 
 use serde::{Deserialize, Serialize};
@@ -7,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     Document, Error, Machine,
     error::{quoted, suggestion},
+    import::UNCERTAIN,
     yaml::{self, Entry, Node},
 };
 
@@ -104,19 +107,39 @@ pub struct AssumptionRow {
     pub is_inferred: bool,
 }
 
-/// The assumptions that a user has saved, by state machine and task. They replace the inferred ones.
+impl AssumptionRow {
+    /// Returns whether the assumption is a guess that depends on an open question.
+    pub fn is_uncertain(&self) -> bool {
+        self.is_inferred && self.reason.starts_with(UNCERTAIN)
+    }
+}
+
+type ByMachine<T> = BTreeMap<String, BTreeMap<String, T>>;
+
+/// The assumptions that a user has saved, by state machine and task, and the answers to questions. They replace what
+/// would be inferred.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Assumptions(BTreeMap<String, BTreeMap<String, Assumption>>);
+#[serde(from = "Serialized", into = "Serialized")]
+pub struct Assumptions {
+    roles: ByMachine<Assumption>,
+    answers: ByMachine<bool>,
+}
+
+/// The serialized form of [`Assumptions`]: the released map of roles. Each answer is stored in it as the role `step`
+/// or `no-effect` of its claim, after a control character that no task's name can contain.
+#[derive(Serialize, Deserialize)]
+#[serde(rename = "Assumptions")]
+struct Serialized(ByMachine<Assumption>);
 
 impl Assumptions {
     /// The text to append to a definition's file name to get the name of its assumptions file.
     pub const SUFFIX: &str = ".assumptions.yaml";
 
-    /// Returns every assumption of a document, inferred or not.
+    /// Returns every assumption of a document, inferred or not, except those that depend on an open question.
     pub fn of(document: &Document) -> Self {
         let mut all = Self::default();
         for machine in &document.machines {
-            for row in &machine.assumptions {
+            for row in machine.assumptions.iter().filter(|it| !it.is_uncertain()) {
                 all.set(&machine.name, &row.task, row.assumption.clone());
             }
         }
@@ -125,17 +148,17 @@ impl Assumptions {
 
     /// Returns whether there are no assumptions.
     pub fn is_empty(&self) -> bool {
-        self.0.values().all(BTreeMap::is_empty)
+        self.roles.values().all(BTreeMap::is_empty) && self.answers.is_empty()
     }
 
     /// Returns the assumption about a task.
     pub fn get(&self, machine: &str, task: &str) -> Option<&Assumption> {
-        self.0.get(machine)?.get(task)
+        self.roles.get(machine)?.get(task)
     }
 
     /// Adds or replaces the assumption about a task.
     pub fn set(&mut self, machine: &str, task: &str, assumption: Assumption) {
-        self.0.entry(machine.into()).or_default().insert(task.into(), assumption);
+        self.roles.entry(machine.into()).or_default().insert(task.into(), assumption);
     }
 
     /// Parses an assumptions file.
@@ -144,10 +167,17 @@ impl Assumptions {
     /// If the text is not a valid assumptions file. The position refers to that text.
     pub fn parse(source: &str) -> Result<Self, Error> {
         let (root, subject) = (yaml::parse_one(source)?, "an assumptions file");
-        root.check_keys(subject, &["version", "machines"])?;
+        root.check_keys(subject, &["version", "machines", "answers"])?;
         crate::check_version(root.require("version", subject)?)?;
         let mut all = Self::default();
-        for machine in entries(root.require("machines", subject)?, "`machines`")? {
+        let machines = match root.get("answers") {
+            Some(answers) => {
+                all.parse_answers(answers)?;
+                root.get("machines").map_or(Ok(&[][..]), |it| entries(it, "`machines`"))?
+            }
+            None => entries(root.require("machines", subject)?, "`machines`")?,
+        };
+        for machine in machines {
             for task in entries(&machine.value, &quoted(&machine.key))? {
                 all.set(&machine.key, &task.key, assumption(task)?);
             }
@@ -157,12 +187,16 @@ impl Assumptions {
 
     /// Formats the assumptions as a file that [`Self::parse`] reads.
     pub fn to_yaml(&self) -> String {
+        self.roles_to_yaml() + &self.answers_to_yaml(None)
+    }
+
+    fn roles_to_yaml(&self) -> String {
         let roles = TaskRole::ALL.map(TaskRole::id).join(", ");
         let mut text = format!(
             "# What `coordinator saga check` assumes about each task. Unlisted tasks are inferred.\n\
              # Roles: {roles}.\nversion: 1\nmachines:\n"
         );
-        for (machine, tasks) in &self.0 {
+        for (machine, tasks) in &self.roles {
             _ = writeln!(text, "{}", key("  ", machine));
             for (task, Assumption { role, undoes, idempotent, refusals, result_checked }) in tasks {
                 _ = write!(text, "{} {{ role: {}", key("    ", task), role.id());
@@ -186,7 +220,7 @@ impl Assumptions {
 
     /// Adds a note for each saved name that matches nothing.
     pub(crate) fn note_unused(&self, machines: &mut [Machine]) {
-        for (name, tasks) in &self.0 {
+        for (name, tasks) in &self.roles {
             let Some(machine) = machines.iter_mut().find(|it| it.name == *name) else {
                 let hint = suggestion(name, machines.iter().map(|it| &*it.name));
                 let note = unused(name, "the file has no such state machine", &hint);

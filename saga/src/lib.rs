@@ -1,7 +1,7 @@
 //! Reads saga definitions, and reports each way in which they can end half done.
 //!
 //! [`read`] accepts a saga file, an AWS Step Functions definition or a Seata state machine, and [`check`] searches the
-//! failures of each saga in it. The crate performs no I/O.
+//! failures of each saga in it. [`review`] does both, and also returns the open questions. The crate performs no I/O.
 //!
 //! ```
 //! use coordinator_saga::{Assumptions, Verdict, check, read, workflow::Bounds};
@@ -21,10 +21,13 @@
 
 mod assumptions;
 mod error;
+mod import;
 mod names;
 mod native;
 mod privacy;
+mod readings;
 mod report;
+mod review;
 mod sarif;
 mod seata;
 mod skips;
@@ -37,7 +40,10 @@ pub use assumptions::{Assumption, AssumptionRow, Assumptions, TaskRole};
 pub use coordinator_workflow as workflow;
 use coordinator_workflow::Workflow;
 pub use error::Error;
+use import::Imported;
+pub use readings::MAX_READINGS;
 pub use report::{FindingReport, MachineReport, Report, Verdict, check};
+pub use review::{Checker, MachineReview, Question, Review, ServiceRequirements, Settings, review};
 pub use sarif::sarif;
 use serde::{Deserialize, Serialize};
 pub use templates::{TEMPLATES, Template};
@@ -130,6 +136,14 @@ impl Machine {
 /// # Errors
 /// If the text is not YAML or JSON, exceeds a limit, or has no definition in a supported format.
 pub fn read(source: &str, saved: &Assumptions) -> Result<Document, Error> {
+    read_with_answers(source, saved).map(|(document, _)| document)
+}
+
+/// Like [`read`], but also returns the answers that lead to each reading of each state machine.
+fn read_with_answers(
+    source: &str,
+    saved: &Assumptions,
+) -> Result<(Document, Vec<Vec<readings::Answers>>), Error> {
     let explain = |error| unsupported::by_text(source).unwrap_or(error);
     let roots = yaml::parse(source).map_err(explain)?;
     let first = roots.first().ok_or_else(|| Error::new(1, 0, "the file is empty"))?;
@@ -138,7 +152,7 @@ pub fn read(source: &str, saved: &Assumptions) -> Result<Document, Error> {
     }
     let format = roots.iter().find_map(Format::of);
     let format = format.ok_or_else(|| explain(unsupported::unknown(first.line)))?;
-    let mut machines: Vec<Machine> = Vec::new();
+    let mut machines: Vec<Imported> = Vec::new();
     for root in &roots {
         match Format::of(root) {
             None => return Err(unsupported::unknown(root.line)),
@@ -146,7 +160,7 @@ pub fn read(source: &str, saved: &Assumptions) -> Result<Document, Error> {
                 let formats = format!("{} and {}", format.name(), other.name());
                 return Err(root.error(format!("the file mixes two formats, {formats}: split it")));
             }
-            Some(Format::Saga) => machines.push(native::import(root)),
+            Some(Format::Saga) => machines.push(native::import(root).into()),
             Some(Format::StepFunctions) => machines.extend(step_functions::import(root, saved)?),
             Some(Format::Seata) => machines.push(seata::import(root, saved)),
         }
@@ -158,9 +172,11 @@ pub fn read(source: &str, saved: &Assumptions) -> Result<Document, Error> {
     if machines.is_empty() {
         return Err(first.error("the file has no state machine"));
     }
+    let (mut machines, answers): (Vec<_>, _) =
+        machines.into_iter().map(|it| (it.machine, it.answers)).unzip();
     check_names(&mut machines)?;
     saved.note_unused(&mut machines);
-    Ok(Document { format, machines })
+    Ok((Document { format, machines }, answers))
 }
 
 /// Makes the names printable, and checks that they are unique, because assumptions refer to them.

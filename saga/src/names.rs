@@ -1,4 +1,9 @@
 //! Classifies a state by the words in its name. Each list is a string of lowercase words.
+//!
+//! A name is only one piece of evidence. A name that these lists do not explain leads to a question, not to a guess.
+
+mod effect;
+mod opposites;
 
 const NOTIFY: &str = "notify notifying notification notifier alert inform";
 const SEND: &str = "send sending publish";
@@ -32,7 +37,7 @@ const CUSTOMERS: &str = "customer user client guest buyer passenger";
 /// Nouns that identify a subject only if a name has no others.
 const VAGUE: &str = "reservation booking customer user item transaction request";
 const FILLERS: &str = "task step state status lambda function invoke call sns sqs dynamo dynamodb \
-    db the a an to for of on in and with after as service handler action";
+    db the a an to for of on in and with after as service handler action fn func arn";
 
 fn is_in(list: &str, word: &str) -> bool {
     list.split_whitespace().any(|it| it == word)
@@ -54,6 +59,10 @@ pub(crate) struct Name {
     stem: Vec<String>,
     /// The stem without the words for undoing.
     undone: Vec<String>,
+    /// Whether the name ends with a clause such as `OnFailure`, which the other fields leave out.
+    follows_failure: bool,
+    /// Whether the last word is a plural.
+    is_plural: bool,
 }
 
 impl Name {
@@ -76,11 +85,19 @@ impl Name {
             text =
                 text.replace(&format!(" {compound} "), &format!(" {} ", compound.replace(' ', "")));
         }
-        let words: Vec<String> = text.split_whitespace().map(normal).collect();
+        let mut words: Vec<String> = text.split_whitespace().map(normal).collect();
+        let is_plural = text.split_whitespace().last().is_some_and(|it| singular(it) != it);
+        let is_clause = |start: &usize| {
+            is_in("on upon after when if due because for", &words[*start])
+                && words[*start..].iter().any(|it| is_in(FAILURE, it))
+        };
+        let clause = (1..words.len()).find(is_clause);
+        words.truncate(clause.unwrap_or(words.len()));
         let verb = words.iter().find(|word| is_verb(word)).cloned();
         let stem: Vec<String> = words.iter().filter(|it| !is_in(FILLERS, it)).cloned().collect();
         let undone = stem.iter().filter(|it| !is_in(UNDO, it)).cloned().collect();
-        Self { subject: subject(&stem, verb.as_ref()), words, verb, stem, undone }
+        let (subject, follows_failure) = (subject(&stem, verb.as_ref()), clause.is_some());
+        Self { words, verb, subject, stem, undone, follows_failure, is_plural }
     }
 
     /// Returns whether a text contains one of some fragments, ignoring case and punctuation.
@@ -137,7 +154,16 @@ impl Name {
     /// Returns whether the name suggests that the saga has failed.
     pub(crate) fn is_negative(&self) -> bool {
         let is_shortage = self.words.windows(2).any(|it| it[0] == "out" && it[1] == "of");
-        !self.is_query() && (self.has(FAILURE) || self.has(UNDO) || is_shortage)
+        let is_denial = self
+            .words
+            .windows(2)
+            .any(|it| it[0] == "not" && !is_in("needed required necessary applicable yet", &it[1]));
+        !self.is_query()
+            && (self.has(FAILURE)
+                || self.has(UNDO)
+                || self.follows_failure
+                || is_shortage
+                || is_denial)
     }
 
     pub(crate) fn is_for_operator(&self) -> bool {
@@ -148,7 +174,10 @@ impl Name {
 
     /// Returns whether the name is that of a message about the saga's outcome.
     pub(crate) fn reports_outcome(&self) -> bool {
-        self.has(FAILURE) || self.has(MESSAGES) || self.has("success successful succeeded result")
+        self.has(FAILURE)
+            || self.follows_failure
+            || self.has(MESSAGES)
+            || self.has("success successful succeeded result")
     }
 
     /// Returns whether the name says that its task takes money or holds a resource.
@@ -215,17 +244,6 @@ impl Name {
     pub(crate) fn is_vague(&self) -> bool {
         self.subject().iter().all(|it| is_in(VAGUE, it))
     }
-
-    /// Returns whether this name's verb is the usual opposite of a step's verb.
-    pub(crate) fn is_opposite_of(&self, step: &Self) -> bool {
-        let pairs = [
-            ("refund credit", CHARGE),
-            ("void", "authorize authorise hold"),
-            ("release unreserve restock unlock deallocate deprovision unassign cancel", HOLD),
-            ("delete remove cancel deregister destroy terminate reject", RECORD),
-        ];
-        pairs.into_iter().any(|(undo, act)| self.has(undo) && step.verb_in(act))
-    }
 }
 
 fn subject(words: &[String], verb: Option<&String>) -> Vec<String> {
@@ -240,10 +258,14 @@ fn subject(words: &[String], verb: Option<&String>) -> Vec<String> {
     if specific.is_empty() { vague } else { specific }
 }
 
+fn singular(word: &str) -> &str {
+    let is_plural = word.len() > 3 && !["ss", "us", "is"].iter().any(|it| word.ends_with(it));
+    word.strip_suffix('s').filter(|_| is_plural).unwrap_or(word)
+}
+
 /// Reduces plurals and synonyms to one word.
 fn normal(word: &str) -> String {
-    let is_plural = word.len() > 3 && !["ss", "us", "is"].iter().any(|it| word.ends_with(it));
-    match word.strip_suffix('s').filter(|_| is_plural).unwrap_or(word) {
+    match singular(word) {
         "stock" => "inventory",
         "shipping" => "shipment",
         word => word,

@@ -1,9 +1,14 @@
 //! The result of a check, as plain data.
 
-use coordinator_workflow::{Bounds, Finding, FindingKind, Run, Search, SearchResult, Workflow};
+pub(crate) mod causes;
+
+use coordinator_workflow::{Bounds, Finding, FindingKind, Run, SearchResult, Workflow};
 use serde::{Deserialize, Serialize};
 
-use crate::{AssumptionRow, Document, Format, Machine, Model, native, seata, step_functions};
+use crate::{
+    AssumptionRow, Document, Format, Machine, Settings, native, review::conclusion, seata,
+    step_functions,
+};
 
 /// The result of checking a file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -22,7 +27,7 @@ pub enum Verdict {
     Passed,
     /// The search found a defect.
     Defects,
-    /// The search stopped early without finding a defect.
+    /// No defect is certain, but the search stopped early or the result depends on an open question.
     Inconclusive,
     /// The workflow does not look like a saga, so it was not searched.
     NotASaga,
@@ -77,7 +82,7 @@ pub struct FindingReport {
 /// Searches every saga of a document. The memory limit applies to each in turn.
 pub fn check(document: &Document, bounds: Bounds) -> Report {
     let report = |machine: &Machine| {
-        let result = machine.workflow().map(|it| Search::new(it.clone(), bounds).finish());
+        let result = machine.workflow().map(|it| Settings::from(bounds).search(it).finish());
         MachineReport::new(document.format, machine, bounds, result.as_ref())
     };
     Report { format: document.format, machines: document.machines.iter().map(report).collect() }
@@ -85,69 +90,33 @@ pub fn check(document: &Document, bounds: Bounds) -> Report {
 
 impl MachineReport {
     /// Describes the result of a search. A saga without a result is inconclusive.
+    ///
+    /// If the workflow has [alternatives](Workflow::alternatives), this searches them too.
     pub fn new(
         format: Format,
         machine: &Machine,
         bounds: Bounds,
         result: Option<&SearchResult>,
     ) -> Self {
-        let mut report = Self {
-            name: machine.name.clone(),
-            line: machine.line,
-            verdict: Verdict::Inconclusive,
-            summary: "Inconclusive: the saga has not been searched".into(),
-            bounds: machine.notes.clone(),
-            assumptions: machine.assumptions.clone(),
-            defects: Vec::new(),
-            requirements: Vec::new(),
-            states: 0,
-        };
-        match (&machine.model, result) {
-            (Model::Invalid(error), _) => {
-                (report.verdict, report.summary) = (Verdict::Invalid, error.message.clone());
-                report.line = if error.line == 0 { machine.line } else { error.line };
-            }
-            (Model::NotASaga(reason), _) => {
-                (report.verdict, report.summary) = (Verdict::NotASaga, reason.clone());
-            }
-            (Model::Saga(workflow), Some(result)) => {
-                let all = result.findings.iter();
-                let all = all.map(|it| FindingReport::new(format, workflow, it, machine.line));
-                (report.defects, report.requirements) = all.partition(|it| it.kind.is_defect());
-                (report.verdict, report.summary) = report.conclusion(result.is_complete);
-                report.bounds.splice(..0, stated_bounds(workflow, bounds));
-                report.states = result.states;
-            }
-            (Model::Saga(_), None) => {}
-        }
-        report
-    }
-
-    fn conclusion(&self, is_complete: bool) -> (Verdict, String) {
-        let defects = count(self.defects.len(), "defect");
-        let passed = "No run within the bounds ends half done";
-        match (self.defects.len(), is_complete) {
-            (0, true) if self.requirements.is_empty() => (Verdict::Passed, passed.into()),
-            (0, true) => {
-                let requirements = count(self.requirements.len(), "requirement");
-                (Verdict::Passed, format!("{passed}, if the services meet {requirements}"))
-            }
-            (0, false) => (
-                Verdict::Inconclusive,
-                "Inconclusive: the search found no defect, but stopped before it had tried every run"
-                    .into(),
-            ),
-            (_, true) => (Verdict::Defects, format!("Found {defects}")),
-            (_, false) => {
-                (Verdict::Defects, format!("Found {defects}; the search stopped early, so there may be more"))
-            }
-        }
+        let settings = Settings::from(bounds);
+        let others = conclusion::readings(machine).skip(1).filter(|_| result.is_some());
+        let others = others.map(|it| settings.search(it).finish());
+        let results: Vec<SearchResult> = result.cloned().into_iter().chain(others).collect();
+        conclusion::conclude((format, machine), settings, &results, &[]).report
     }
 }
 
 impl FindingReport {
-    fn new(format: Format, workflow: &Workflow, finding: &Finding, machine_line: u32) -> Self {
+    pub(crate) fn new(
+        format: Format,
+        workflow: &Workflow,
+        finding: &Finding,
+        machine_line: u32,
+    ) -> Self {
+        // A loop without a limit is a choice only in the model.
         let choices = finding.run.choices().into_iter();
+        let choices = choices
+            .filter(|it| finding.kind != FindingKind::EndlessLoop || finding.state != Some(*it));
         Self {
             kind: finding.kind,
             line: if finding.line == 0 { machine_line } else { finding.line },
@@ -189,32 +158,4 @@ fn requirement_fix(workflow: &Workflow, finding: &Finding) -> Option<String> {
         }
         _ => return None,
     })
-}
-
-fn stated_bounds(workflow: &Workflow, bounds: Bounds) -> Vec<String> {
-    let mut stated = vec![
-        match bounds.steps {
-            0 => "No forward task fails".into(),
-            1 => "In each run, at most 1 forward task fails, on any number of attempts".into(),
-            steps => format!(
-                "In each run, at most {steps} forward tasks fail, on any number of attempts"
-            ),
-        },
-        match bounds.compensations {
-            0 => "No compensation fails".into(),
-            1 => "At most 1 attempt at a compensation or another recovery task fails".into(),
-            attempts => format!(
-                "At most {attempts} attempts at compensations and other recovery tasks fail"
-            ),
-        },
-    ];
-    let definition = workflow.definition();
-    stated.extend(definition.deadline.map(|_| "The deadline may pass in addition".into()));
-    stated.extend(definition.cancellation.map(|_| "The user may cancel in addition".into()));
-    stated.push("The orchestrator does not crash".into());
-    stated
-}
-
-fn count(number: usize, noun: &str) -> String {
-    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }

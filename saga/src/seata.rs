@@ -4,6 +4,7 @@
 
 mod choices;
 mod designer;
+mod doubts;
 mod expression;
 mod failures;
 mod fix;
@@ -16,7 +17,13 @@ use std::collections::BTreeSet;
 use expression::Condition;
 pub(crate) use fix::fix;
 
-use crate::{Assumptions, Error, Machine, Model, TaskRole, privacy, yaml::Node};
+use crate::{
+    Assumptions, Error, Machine, Model, TaskRole,
+    import::{self, Imported},
+    privacy,
+    readings::Reading,
+    yaml::Node,
+};
 
 /// A state machine in which states refer to each other by their indices.
 struct Chart {
@@ -148,43 +155,47 @@ pub(crate) fn detect(root: &Node) -> bool {
         || (root.get("StartAt").is_none() && states.iter().any(|it| is_service_task(&it.value)))
 }
 
-pub(crate) fn import(root: &Node, saved: &Assumptions) -> Machine {
+pub(crate) fn import(root: &Node, saved: &Assumptions) -> Imported {
     let converted = designer::detect(root).then(|| designer::convert(root)).transpose();
     let standard = converted.as_ref().map(|it| it.as_ref().unwrap_or(root)).map_err(Error::clone);
     let name = standard.as_ref().ok().and_then(|it| it.get("Name")?.as_str());
-    let mut machine = Machine {
-        name: name.unwrap_or("StateMachine").into(),
-        line: root.line,
-        model: Model::NotASaga(
-            "No task has a `CompensateState`, so this does not look like a saga. To check it anyway, mark a task as a \
-             compensation or as the pivot in the assumptions"
-                .into(),
-        ),
-        assumptions: Vec::new(),
-        notes: Vec::new(),
-    };
-    if let Err(error) = standard.and_then(|root| complete(&mut machine, root, saved)) {
-        machine.model = Model::Invalid(error);
+    let name = name.unwrap_or("StateMachine");
+    match standard.and_then(parse::chart) {
+        Ok(chart) => import::readings((name, root.line), saved, |reading, machine| {
+            model(&chart, saved, reading, machine)
+        }),
+        Err(error) => Machine::new(name, root.line, Model::Invalid(error)).into(),
     }
-    machine
 }
 
-fn complete(machine: &mut Machine, root: &Node, saved: &Assumptions) -> Result<(), Error> {
-    let chart = parse::chart(root)?;
-    let rows = roles::rows(&chart, |task| saved.get(&machine.name, task));
+/// Returns the model of one reading, and adds its assumptions and notes to `machine`.
+fn model(
+    chart: &Chart,
+    saved: &Assumptions,
+    reading: &Reading<'_>,
+    machine: &mut Machine,
+) -> Result<Model, Error> {
+    let mut rows = roles::rows(chart, |task| saved.get(&machine.name, task));
+    doubts::settle_roles(chart, &mut rows, reading);
     machine.assumptions = rows.values().cloned().collect();
     machine.notes.clone_from(&chart.notes);
-    roles::validate(&chart, &rows)?;
+    roles::validate(chart, &rows)?;
     let is_saga = rows.iter().any(|(index, row)| {
         matches!(row.assumption.role, TaskRole::Compensation | TaskRole::Pivot)
             || chart.states[*index].task().is_some_and(|it| it.kind == TaskType::SubMachine)
     });
-    if !is_saga {
-        return Ok(());
+    let steps = rows.values().filter(|it| it.assumption.role.is_step()).count();
+    if !is_saga && steps < 2 && reading.is_first() {
+        return Ok(Model::NotASaga(
+            "No task has a `CompensateState`, and at most one has an effect. To check it anyway, mark a task as a \
+             compensation or as the pivot in the assumptions"
+                .into(),
+        ));
     }
-    let definition = lower::definition(&machine.name, &chart, &rows)?;
-    machine.model = Model::Saga(privacy::workflow(definition, &mut machine.notes)?);
-    machine.notes.extend(roles::early_endings(&chart, &rows));
+    let abandoned = doubts::abandoning(chart, &rows, reading);
+    let definition = lower::definition(&machine.name, chart, &rows, &abandoned)?;
+    let workflow = privacy::workflow(definition, &mut machine.notes)?;
+    machine.notes.extend(roles::early_endings(chart, &rows, &abandoned));
     if chart.is_persistent {
         machine.notes.push(
             "The engine reports to a Seata server, \
@@ -201,5 +212,5 @@ fn complete(machine: &mut Machine, root: &Node, saved: &Assumptions) -> Result<(
             "`result-checked` is not used, because `Status` says which results are refusals".into(),
         );
     }
-    Ok(())
+    Ok(Model::Saga(workflow))
 }

@@ -1,25 +1,38 @@
 //! Imports AWS Step Functions definitions, which are written in the Amazon States Language.
 //!
-//! `template` finds the definitions in a file, `parse` validates each, `roles` infers what its tasks do, and `lower`
-//! translates it into the workflow model.
+//! `template` finds the definitions in a file, `parse` validates each, and `data` follows the values that it sets. For
+//! each reading, `roles` and `waits` then infer what its tasks do, and `lower` translates it into the workflow model.
 
 mod choices;
+mod data;
+mod endings;
 mod errors;
 mod fields;
 mod fix;
+mod functions;
 mod lower;
-mod pairing;
 mod parse;
+mod resource;
 mod roles;
 mod syntax;
 mod template;
 mod timing;
+mod waits;
 
+pub(crate) use errors::RUNTIME as LOST_INPUT;
 pub(crate) use fix::fix;
 use roles::Roles;
+use syntax::StateMachine;
 use template::Source;
+pub(crate) use waits::HISTORY_FULL;
+use waits::Waits;
 
-use crate::{Assumptions, Error, MAX_MACHINES, Machine, Model, privacy, yaml::Node};
+use crate::{
+    Assumptions, Error, MAX_MACHINES, Machine, Model,
+    import::{self, Imported},
+    privacy,
+    yaml::Node,
+};
 
 /// Returns whether a document is a definition, or a template that may contain some.
 pub(crate) fn detect(root: &Node) -> bool {
@@ -27,28 +40,50 @@ pub(crate) fn detect(root: &Node) -> bool {
 }
 
 /// Imports every state machine of a document.
-pub(crate) fn import(root: &Node, saved: &Assumptions) -> Result<Vec<Machine>, Error> {
+pub(crate) fn import(root: &Node, saved: &Assumptions) -> Result<Vec<Imported>, Error> {
     // The caller reports that there are too many.
     let sources = template::sources(root)?.into_iter().take(MAX_MACHINES + 1);
     let import = |source: Source<'_>| {
-        let mut machine = Machine {
-            name: source.name.clone(),
-            line: source.line,
-            model: Model::NotASaga(String::new()),
-            assumptions: Vec::new(),
-            notes: Vec::new(),
-        };
-        machine.model = model(&source, saved, &mut machine).unwrap_or_else(Model::Invalid);
-        machine.notes.dedup();
-        machine
+        readings(root, &source, saved).unwrap_or_else(|error| {
+            Machine::new(&source.name, source.line, Model::Invalid(error)).into()
+        })
     };
     Ok(sources.map(import).collect())
 }
 
-/// Returns the model of a definition, and adds its assumptions and notes to `result`.
-fn model(source: &Source<'_>, saved: &Assumptions, result: &mut Machine) -> Result<Model, Error> {
-    let mut notes = Vec::new();
-    let mut machine = parse::state_machine(&*source.definition()?, &mut notes)?;
+fn readings(root: &Node, source: &Source<'_>, saved: &Assumptions) -> Result<Imported, Error> {
+    let mut common = Vec::new();
+    let machine = state_machine(root, source, &mut common)?;
+    let names = roles::names(&machine);
+    Ok(import::readings((&source.name, source.line), saved, |reading, result| {
+        let roles = Roles::new(&machine, &names, &|task| saved.get(&source.name, task), reading);
+        result.assumptions = roles.table(&machine);
+        roles.validate()?;
+        if let Some(reason) = roles.why_not_a_saga().filter(|_| reading.is_first()) {
+            return Ok(Model::NotASaga(reason.into()));
+        }
+        let (waits, mut notes) = (Waits::new(&machine, &roles, reading), common.clone());
+        let definition = lower::definition(&source.name, &machine, (&roles, &waits), &mut notes)?;
+        notes.extend(choices::early_endings(&machine, &roles));
+        notes.extend(roles.notes(&machine));
+        notes.push(
+            "Any task can time out, or fail with an error that the definition does not list. Errors in \
+             expressions and payload sizes are checked only where a rule names them".into(),
+        );
+        let workflow = privacy::workflow(definition, &mut notes);
+        result.notes = notes;
+        workflow.map(Model::Saga)
+    }))
+}
+
+/// Returns a definition with everything that its template and its data settle.
+fn state_machine(
+    root: &Node,
+    source: &Source<'_>,
+    notes: &mut Vec<String>,
+) -> Result<StateMachine, Error> {
+    let definition = source.definition()?;
+    let (mut machine, nodes) = parse::state_machine(&definition, notes)?;
     if let Some(limit) = source.limit {
         machine.deadline = machine.deadline.filter(|it| it.seconds < limit.seconds).or(Some(limit));
         notes.push(
@@ -62,20 +97,7 @@ fn model(source: &Source<'_>, saved: &Assumptions, result: &mut Machine) -> Resu
                 .into(),
         );
     }
-    let roles = Roles::new(&machine, &|task| saved.get(&source.name, task));
-    result.assumptions = roles.rows.values().cloned().collect();
-    roles.validate()?;
-    if let Some(reason) = roles.why_not_a_saga() {
-        return Ok(Model::NotASaga(reason.into()));
-    }
-    let definition = lower::definition(&source.name, &machine, &roles, &mut notes)?;
-    notes.extend(choices::early_endings(&machine, &roles));
-    notes.extend(roles.unpaired());
-    notes.push(
-        "Any task can time out, or fail with an error that the definition does not list. Errors in paths, \
-         expressions and payload sizes are checked only where a rule names them".into(),
-    );
-    let workflow = privacy::workflow(definition, &mut notes);
-    result.notes = notes;
-    workflow.map(Model::Saga)
+    functions::resolve(root, source, &mut machine);
+    data::specialise(&mut machine, &definition, &nodes, notes);
+    Ok(machine)
 }

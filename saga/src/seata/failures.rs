@@ -3,6 +3,7 @@
 use coordinator_workflow::{Errors, Failure, FailureKind, Retrier};
 
 use super::{Status, Task, TaskType, Test, expression::Truth};
+use crate::names::Name;
 
 pub(super) const THROWABLE: &str = "java.lang.Throwable";
 const EXCEPTION: &str = "java.lang.Exception";
@@ -86,6 +87,20 @@ fn is_network(class: &str) -> bool {
     class == TIMEOUT || is_connect(class) || names.iter().any(|it| class.contains(it))
 }
 
+/// Returns whether a class reports a failure of the call itself, after which the service may have done the work.
+///
+/// Only the application can know that it has refused a request, so no class of the JDK's I/O or of a client library
+/// counts as a refusal, whatever status the definition gives it.
+fn is_transport(class: &str) -> bool {
+    let packages = "java.net. java.io. java.rmi. java.sql. java.util.concurrent. javax.net. javax.ws.rs. \
+        jakarta.ws.rs. org.apache.dubbo. com.alibaba.dubbo. com.alipay.sofa. com.taobao.hsf. com.netflix. feign. \
+        io.grpc. io.netty. io.seata. org.apache.seata. org.apache.http. org.apache.hc. org.apache.thrift. okhttp3. \
+        org.springframework.";
+    let name = class.rsplit('.').next().unwrap_or(class);
+    packages.split_whitespace().any(|it| class.starts_with(it))
+        || Name::new(name).has("rpc remote remoting transport network socket connection http io")
+}
+
 /// Returns the possible verdicts (`ServiceTaskHandlerInterceptor`). The entries for results are tried too, with null.
 fn verdicts(task: &Task, class: &str) -> Vec<Verdict> {
     let mut possible = Vec::new();
@@ -119,6 +134,8 @@ fn kinds(task: &Task, class: &str, refusals: &[String]) -> &'static [FailureKind
         &[FailureKind::Failed]
     } else if class.contains("Timeout") {
         &[FailureKind::TimedOut, FailureKind::TimedOutAfterEffect, FailureKind::Late]
+    } else if is_transport(class) {
+        &[FailureKind::Failed, FailureKind::FailedAfterEffect]
     } else if !is_general && task.status.iter().any(means_failed) {
         &[FailureKind::Refused]
     } else {

@@ -21,10 +21,14 @@ pub(super) const NO_CHOICE: &str = "NoChoiceMatched";
 pub(super) const NO_COMPENSATION: &str = "CompensationStateNotFound";
 /// The name of the state that ends a rollback.
 pub(super) const ROLLED_BACK: &str = "RolledBack";
+/// The name of the state that stands for a branch which gives up, although the engine reports a success.
+pub(super) const GAVE_UP: &str = "GaveUp";
 
 struct Builder<'a> {
     chart: &'a Chart,
     rows: &'a Rows,
+    /// The choices and targets that give up.
+    abandoned: &'a BTreeSet<(usize, usize)>,
     /// The states that routing can reach, and the ids that enter them.
     entries: BTreeMap<usize, StateId>,
     /// The tasks of each of those states. A loop has one for each item.
@@ -39,7 +43,12 @@ struct Builder<'a> {
     states: Vec<model::State>,
 }
 
-pub(super) fn definition(name: &str, chart: &Chart, rows: &Rows) -> Result<Definition, Error> {
+pub(super) fn definition(
+    name: &str,
+    chart: &Chart,
+    rows: &Rows,
+    abandoned: &BTreeSet<(usize, usize)>,
+) -> Result<Definition, Error> {
     let routed = chart.routed();
     let placeholder = |it: &usize| {
         let State { name, line, .. } = &chart.states[*it];
@@ -56,6 +65,7 @@ pub(super) fn definition(name: &str, chart: &Chart, rows: &Rows) -> Result<Defin
         states: routed.iter().map(placeholder).collect(),
         chart,
         rows,
+        abandoned,
     };
     for &index in &routed {
         let Some(task) = chart.states[index].task() else { continue };
@@ -112,6 +122,9 @@ impl Builder<'_> {
         let ends = next.is_none_or(|it| matches!(self.chart.states[it].body, Body::Succeed));
         if ends && self.rolled_back.contains(&index) {
             return self.failure(ROLLED_BACK).map(Some);
+        }
+        if next.is_some_and(|it| self.abandoned.contains(&(index, it))) {
+            return self.failure(GAVE_UP).map(Some);
         }
         Ok(next.map(|it| self.entries[&it]))
     }

@@ -125,7 +125,11 @@ pub(super) fn rolled_back(chart: &Chart, rows: &Rows) -> BTreeSet<usize> {
 }
 
 /// Returns a note on each branch that succeeds with fewer steps than another.
-pub(super) fn early_endings(chart: &Chart, rows: &Rows) -> Vec<String> {
+pub(super) fn early_endings(
+    chart: &Chart,
+    rows: &Rows,
+    abandoned: &BTreeSet<(usize, usize)>,
+) -> Vec<String> {
     let forward = forward(chart, &chart.routed());
     let name = |index: usize| quoted(&chart.states[index].name);
     let is_step = |index: &usize| rows.get(index).is_some_and(|it| it.assumption.role.is_step());
@@ -141,8 +145,11 @@ pub(super) fn early_endings(chart: &Chart, rows: &Rows) -> Vec<String> {
                 .collect()
         };
         let steps = |target| chart.reach([target], onward).into_iter().filter(is_step).collect();
-        let branches =
-            onward(&chart.states[choice]).into_iter().map(|it| (it, steps(it))).collect();
+        let targets = onward(&chart.states[choice]).into_iter();
+        let branches = targets
+            .filter(|it| !abandoned.contains(&(choice, *it)))
+            .map(|it| (it, steps(it)))
+            .collect();
         notes.extend(skipping(&branches).map(|it| skip_note(&name(choice), &name(it))));
     }
     notes

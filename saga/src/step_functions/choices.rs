@@ -4,12 +4,13 @@ use std::collections::BTreeSet;
 
 use super::{
     roles::Roles,
-    syntax::{Body, Choice, StateMachine, States},
+    syntax::{Body, Choice, Origin, StateMachine, States},
 };
 use crate::{
     TaskRole,
     error::quoted,
     names::Name,
+    readings::{Doubt, Reading},
     skips::{skip_note, skipping},
 };
 
@@ -34,14 +35,10 @@ pub(super) fn following(machine: &StateMachine, task: usize) -> Option<(usize, &
     }
 }
 
-fn onward(machine: &StateMachine, start: usize) -> States {
-    machine.reach([start], |_, state| state.onward().collect())
-}
-
 /// Returns the targets that succeed without another step, although another branch has one.
 fn early_targets(machine: &StateMachine, roles: &Roles, choice: &Choice) -> States {
     let has_step = |start: &usize| {
-        let mut later = onward(machine, *start).into_iter();
+        let mut later = machine.onward(*start).into_iter();
         later.any(|it| roles.is_step(it) && roles.forward.contains(&it))
     };
     let targets: States =
@@ -74,18 +71,20 @@ pub(super) fn guards(
     machine: &StateMachine,
     roles: &Roles,
     step: usize,
-    choice: &Choice,
+    (id, choice): (usize, &Choice),
 ) -> Vec<Option<bool>> {
     let name = &machine.states[step].name;
     let undoes =
         |id: &usize| roles.rows.get(id).is_some_and(|it| it.assumption.undoes.contains(name));
     let early = early_targets(machine, roles, choice);
     let guard = |target: &usize| {
-        if roles.forward.contains(target) {
+        if roles.abandoned.contains(&(id, Some(*target))) {
+            Some(false)
+        } else if roles.forward.contains(target) {
             (!early.contains(target)).then_some(true)
         } else {
             // A branch that compensates the step expects that it may have taken effect.
-            (!onward(machine, *target).iter().any(undoes)).then_some(false)
+            (!machine.onward(*target).iter().any(undoes)).then_some(false)
         }
     };
     choice.targets.iter().map(guard).collect()
@@ -100,6 +99,38 @@ fn remainder(machine: &StateMachine, id: usize, next: Option<usize>) -> States {
     machine.reach(next.into_iter().chain(outer), |_, state| state.onward().collect())
 }
 
+/// Returns the branches that give up although they lead to a successful ending, like the one for a failed credit check.
+///
+/// Such a branch skips every remaining step. So does one that has nothing more to do, and only the user knows which.
+pub(super) fn abandoning(machine: &StateMachine, roles: &Roles, reading: &Reading<'_>) -> Exits {
+    let is_idle = |id: usize| roles.role(id).is_none_or(|it| it == TaskRole::NoEffect);
+    let steps = || roles.forward.iter().copied().filter(|it| roles.is_step(*it));
+    let mut exits = Exits::new();
+    for &id in &roles.forward {
+        let state = &machine.states[id];
+        let Body::Choice(choice) = &state.body else { continue };
+        // The exit of a loop skips only further iterations.
+        let does_more = |target: &usize| {
+            let later = machine.onward(*target);
+            !later.contains(&id) && steps().any(|it| later.contains(&it))
+        };
+        if !choice.targets.iter().any(does_more)
+            || !steps().any(|it| machine.after(it).contains(&id))
+        {
+            continue;
+        }
+        for target in early_targets(machine, roles, choice) {
+            let doubt = Doubt::gives_up(state.place(), &machine.states[target].name).because(
+                "That branch skips the remaining steps, and undoes none of the earlier ones",
+            );
+            if remainder(machine, id, Some(target)).into_iter().all(is_idle) && reading.ask(doubt) {
+                exits.insert((id, Some(target)));
+            }
+        }
+    }
+    exits
+}
+
 /// Returns the states off the successful path that have passed a state like `OrderRejected`, and no compensation.
 fn given_up(machine: &StateMachine, roles: &Roles) -> States {
     let recovery = roles.with(&[TaskRole::Compensation, TaskRole::Handover]);
@@ -108,7 +139,10 @@ fn given_up(machine: &StateMachine, roles: &Roles) -> States {
         let is_choice = matches!(machine.states[*id].body, Body::Choice(_));
         !roles.forward.contains(id) && !recovery.contains(id) && !roles.is_step(*id) && !is_choice
     };
-    let is_negative = |id: &usize| Name::new(&machine.states[*id].name).is_negative();
+    let is_negative = |id: &usize| {
+        let state = &machine.states[*id];
+        state.origin != Origin::LostInput && Name::new(&state.name).is_negative()
+    };
     let named = (0..machine.states.len()).filter(is_passive).filter(is_negative);
     let caught =
         machine.reach(named, |_, state| state.next.into_iter().filter(is_passive).collect());
@@ -123,7 +157,7 @@ pub(super) fn hidden_failures(machine: &StateMachine, roles: &Roles) -> Exits {
     let mut exits = Exits::new();
     for id in given_up(machine, roles) {
         let state = &machine.states[id];
-        if matches!(state.body, Body::Fail(_)) || !state.parent.is_none_or(is_forward) {
+        if matches!(state.body, Body::Fail(..)) || !state.parent.is_none_or(is_forward) {
             continue;
         }
         let rejoining = state.successors().iter().copied().filter(|it| is_forward(*it)).map(Some);
@@ -153,7 +187,8 @@ pub(super) fn early_endings(machine: &StateMachine, roles: &Roles) -> Vec<String
         };
         let steps = |target: usize| later(target).into_iter().filter(|it| roles.is_step(*it));
         let is_cut = |target: &usize| {
-            !roles.forward.contains(target) && !later(*target).is_disjoint(&sources)
+            roles.abandoned.contains(&(*id, Some(*target)))
+                || (!roles.forward.contains(target) && !later(*target).is_disjoint(&sources))
         };
         let targets = choice.targets.iter().copied().filter(|it| succeeding.contains(it));
         let branches = targets.filter(|it| !is_cut(it)).map(|it| (it, steps(it).collect()));

@@ -2,7 +2,10 @@
 
 use coordinator_workflow::{Errors, Failure, FailureKind};
 
-use super::syntax::{Pattern, StateMachine, Task};
+use super::{
+    syntax::{StateMachine, Task},
+    waits::Wait,
+};
 use crate::{Assumption, TaskRole, names::Name};
 
 pub(super) const ALL: &str = "States.ALL";
@@ -13,7 +16,7 @@ pub(super) const TIMEOUT: &str = "States.Timeout";
 pub(super) const GAVE_UP: &str = "Saga failed";
 const HEARTBEAT: &str = "States.HeartbeatTimeout";
 const DATA_LIMIT: &str = "States.DataLimitExceeded";
-const RUNTIME: &str = "States.Runtime";
+pub(crate) const RUNTIME: &str = "States.Runtime";
 
 /// Parts of the names of errors that a service raises before it starts work.
 const REJECTIONS: &str =
@@ -91,6 +94,22 @@ impl<'a> Rules<'a> {
     }
 }
 
+/// Returns whether an error is the application's own, and its name leaves open whether the step took effect.
+///
+/// `PaymentError` says only that the step failed, which it can do at any point. `CabinUnavailable` says more.
+pub(super) fn may_be_refusal(error: &str, step: &Name) -> bool {
+    let general = "error exception failed failure fail fault custom handled business";
+    let technical = "service server internal unknown unexpected transient retryable retriable network \
+        connection runtime response result output memory";
+    let name = Name::new(error.rsplit('.').next().unwrap_or(error));
+    !error.starts_with("States.")
+        && !error.starts_with("Lambda.")
+        && !Name::mentions(error, TIMEOUTS)
+        && !Name::mentions(error, REJECTIONS)
+        && !name.has(technical)
+        && name.adds_to(step, general)
+}
+
 /// Returns what may have happened at a service when its task raises an error.
 fn kinds(error: &str, assumption: &Assumption) -> &'static [FailureKind] {
     use FailureKind::{Failed, FailedAfterEffect, Late, Refused, TimedOut, TimedOutAfterEffect};
@@ -117,16 +136,25 @@ fn kinds(error: &str, assumption: &Assumption) -> &'static [FailureKind] {
 }
 
 /// Returns the ways in which an attempt can fail, with one name for all errors that behave alike.
-pub(super) fn failures(rules: &Rules<'_>, task: &Task, assumption: &Assumption) -> Vec<Failure> {
+pub(super) fn failures(
+    rules: &Rules<'_>,
+    task: &Task,
+    assumption: &Assumption,
+    wait: Wait,
+) -> Vec<Failure> {
     let has_effect = assumption.role != TaskRole::NoEffect;
     let heartbeat = task.has_heartbeat.then_some(HEARTBEAT);
-    let listed = rules.names.iter().copied().filter(|it| *it != HEARTBEAT);
+    let listed = rules.names.iter().copied().filter(|it| ![HEARTBEAT, TIMEOUT].contains(it));
     let (mut failures, mut seen) = (Vec::new(), Vec::new());
     // A finding shows the first error that causes it, and a declared timeout is the more concrete example.
-    let first =
-        if task.timeout.is_some() { [TIMEOUT, TASK_FAILED] } else { [TASK_FAILED, TIMEOUT] };
-    for error in first.into_iter().chain(heartbeat).chain(listed) {
-        let (route, kinds) = (rules.route(error), kinds(error, assumption));
+    // The default of `TimeoutSeconds` is longer than any execution, so a task without it raises no `States.Timeout`.
+    let declared = task.timeout.map(|_| TIMEOUT);
+    for error in declared.into_iter().chain([TASK_FAILED]).chain(heartbeat).chain(listed) {
+        let (route, mut kinds) = (rules.route(error), kinds(error, assumption).to_vec());
+        // The timeout of a function or a connection arrives under a name that `States.TaskFailed` matches.
+        if error == TASK_FAILED && declared.is_none() {
+            kinds.extend(FailureKind::ALL.into_iter().filter(|it| it.is_timeout()));
+        }
         for kind in kinds.iter().take(if has_effect { kinds.len() } else { 1 }) {
             if !seen.contains(&(*kind, route.clone())) {
                 seen.push((*kind, route.clone()));
@@ -138,8 +166,10 @@ pub(super) fn failures(rules: &Rules<'_>, task: &Task, assumption: &Assumption) 
     if assumption.result_checked {
         failures.push(Failure { kind: FailureKind::Refused, error: None, clears: true });
     }
-    // A person who has taken over may take any time.
-    if can_hang(task) && assumption.role != TaskRole::Handover {
+    if wait == Wait::TooShort {
+        failures.push(Failure { kind: FailureKind::Failed, error: None, clears: false });
+    }
+    if wait == Wait::Unlimited {
         failures.push(Failure { kind: FailureKind::TimedOut, error: None, clears: false });
         if has_effect {
             let kind = FailureKind::TimedOutAfterEffect;
@@ -147,9 +177,4 @@ pub(super) fn failures(rules: &Rules<'_>, task: &Task, assumption: &Assumption) 
         }
     }
     failures
-}
-
-/// Returns whether nothing limits the wait for a task token.
-fn can_hang(task: &Task) -> bool {
-    task.resource.pattern == Pattern::Callback && task.timeout.is_none() && !task.has_heartbeat
 }

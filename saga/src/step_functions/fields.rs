@@ -2,7 +2,8 @@
 
 use super::{
     errors::ALL,
-    syntax::{ErrorName, Pattern, Resource, Retrier, Task, Tolerance},
+    resource::{Resource, canonical, text},
+    syntax::{ErrorName, Retrier, Task, Tolerance},
     template::function,
 };
 use crate::{Error, error::quoted, yaml::Node};
@@ -111,13 +112,8 @@ pub(super) fn retriers(state: &Node, notes: &mut Vec<String>) -> Result<Vec<Retr
 }
 
 pub(super) fn task(node: &Node, name: &str) -> Result<Task, Error> {
-    let mut resource = resource(&text(node.require("Resource", &quoted(name))?));
     let arguments = node.get("Parameters").or_else(|| node.get("Arguments"));
-    if resource.service == "http" || resource.service == "apigateway" {
-        let method = arguments.and_then(|it| it.get("Method")?.as_str());
-        resource.action = method.unwrap_or_default().to_lowercase();
-    }
-    resource.table = arguments.and_then(|it| it.get("TableName")).map(text);
+    let resource = Resource::new(node.require("Resource", &quoted(name))?, arguments);
     let variables = node.get("Assign").and_then(Node::as_mapping).unwrap_or_default().iter();
     let mut results: Vec<String> =
         variables.map(|it| format!("${}", it.key.trim_end_matches(".$"))).collect();
@@ -127,29 +123,23 @@ pub(super) fn task(node: &Node, name: &str) -> Result<Task, Error> {
         Some(path) => results.extend(path.map(String::from)),
     }
     let has_heartbeat = number(node, "HeartbeatSeconds")?.is_some();
-    Ok(Task { resource, timeout: number(node, "TimeoutSeconds")?, has_heartbeat, results })
+    let has_result = |it: &Node| canonical(it).contains("$states.result");
+    let is_replaced = node.get("ResultPath").is_some_and(Node::is_null)
+        || node.get("Output").is_some_and(|it| !has_result(it));
+    Ok(Task {
+        resource,
+        timeout: number(node, "TimeoutSeconds")?,
+        has_heartbeat,
+        results,
+        discards_result: is_replaced && node.get("Assign").is_none(),
+        function_timeout: None,
+    })
 }
 
-/// Returns all text in a value, so that the literal parts of `Fn::Sub` and `Fn::Join` can be read.
-fn text(node: &Node) -> String {
-    let values = node.as_mapping().unwrap_or_default().iter().map(|it| &it.value);
-    let parts = values.chain(node.as_sequence().unwrap_or_default());
-    node.as_str().map_or_else(|| parts.map(text).collect(), String::from)
-}
-
-fn resource(arn: &str) -> Resource {
-    let pattern = if arn.contains(".waitForTaskToken") || arn.contains(":activity:") {
-        Pattern::Callback
-    } else if arn.contains(".sync") {
-        Pattern::Job
-    } else {
-        Pattern::Response
-    };
-    let integration = arn.split_once(":states:::").map_or("", |(_, rest)| rest);
-    let integration = integration.strip_prefix("aws-sdk:").unwrap_or(integration);
-    let (service, action) = integration.split_once(':').unwrap_or_default();
-    let action = action.split('.').next().unwrap_or_default();
-    Resource { service: service.into(), action: action.into(), pattern, table: None }
+/// Returns a text that is equal for two Fail states if a caller cannot tell them apart.
+pub(super) fn error_output(fail: &Node) -> String {
+    let fields = ["Error", "ErrorPath", "Cause", "CausePath"];
+    fields.map(|key| fail.get(key).map(canonical).unwrap_or_default()).join("\n")
 }
 
 pub(super) fn error_name(fail: &Node) -> Result<ErrorName, Error> {
@@ -193,6 +183,15 @@ pub(super) fn inputs(rule: &Node, all: &mut Vec<String>) {
             _ => {}
         }
     }
+}
+
+/// Returns whether a choice rule tests if one value is less or greater than another.
+pub(super) fn compares_order(rule: &Node) -> bool {
+    rule.as_mapping().unwrap_or_default().iter().any(|entry| match &*entry.key {
+        "And" | "Or" | "Not" => entry.value.one_or_many().iter().any(compares_order),
+        "Condition" => text(&entry.value).contains(['<', '>']),
+        key => key.contains("LessThan") || key.contains("GreaterThan"),
+    })
 }
 
 /// Returns whether one of two rules always matches, as a test for `true` and a test for `false` do.

@@ -8,12 +8,13 @@ use coordinator_workflow::{
 };
 
 use super::{
-    choices,
-    errors::{self, ALL, GAVE_UP, Rules, TASK_FAILED},
+    choices, endings,
+    errors::{self, ALL, GAVE_UP, RUNTIME, Rules, TASK_FAILED},
     fields::MAX_ATTEMPTS,
     roles::Roles,
-    syntax::{self, Body, Choice, ErrorName, Map, StateMachine, Tolerance},
+    syntax::{self, Body, Choice, ErrorName, Map, Origin, StateMachine, Tolerance},
     timing,
+    waits::{HISTORY_FULL, Wait, Waits},
 };
 use crate::{Error, TaskRole, error::quoted, names::Name, privacy};
 
@@ -27,7 +28,7 @@ type Instance = (usize, Vec<u8>);
 pub(super) fn definition(
     name: &str,
     machine: &StateMachine,
-    roles: &Roles,
+    (roles, waits): (&Roles, &Waits),
     notes: &mut Vec<String>,
 ) -> Result<Definition, Error> {
     let instances = instances(machine, roles, notes)?;
@@ -37,12 +38,13 @@ pub(super) fn definition(
     let mut lowering = Lowering {
         machine,
         roles,
+        waits,
         states: instances.iter().cloned().zip((0..).map(StateId)).collect(),
         tasks: tasks.cloned().zip((0..=u8::MAX).map(TaskId)).collect(),
         tested: checked
             .filter_map(|step| Some((choices::following(machine, step)?.0, step)))
             .collect(),
-        hidden_failures: choices::hidden_failures(machine, roles),
+        hidden_failures: &choices::hidden_failures(machine, roles) | &roles.abandoned,
         added: Vec::new(),
     };
     let latest = timing::latest(machine);
@@ -53,9 +55,9 @@ pub(super) fn definition(
         .collect();
     let mut states: Vec<State> = instances.iter().map(|it| lowering.state(it)).collect();
     states.append(&mut lowering.added);
-    if lowering.hidden_failures.iter().any(|(id, _)| machine.states[*id].parent.is_some()) {
-        states.iter_mut().for_each(let_failure_escape);
-    }
+    endings::let_failures_escape(&mut states);
+    let sources = instances.iter().map(|(id, _)| &machine.states[*id]);
+    endings::distinguish(sources.zip(&mut states));
     add_notes(machine, &tasks, notes);
     Ok(Definition {
         name: name.into(),
@@ -65,17 +67,6 @@ pub(super) fn definition(
         tasks,
         states,
     })
-}
-
-/// Keeps the wildcards of a Parallel or Map state from matching a failure that AWS sees as a success.
-fn let_failure_escape(state: &mut State) {
-    let Kind::Parallel { retry, catch, .. } = &mut state.kind else { return };
-    let retried = retry.iter_mut().map(|it| &mut it.errors);
-    for errors in retried.chain(catch.iter_mut().map(|it| &mut it.errors)) {
-        if let Errors::AllExcept(names) = errors {
-            names.push(GAVE_UP.into());
-        }
-    }
 }
 
 fn add_notes(machine: &StateMachine, tasks: &[Task], notes: &mut Vec<String>) {
@@ -159,6 +150,7 @@ fn instances(
 struct Lowering<'a> {
     machine: &'a StateMachine,
     roles: &'a Roles,
+    waits: &'a Waits,
     states: BTreeMap<Instance, StateId>,
     tasks: BTreeMap<Instance, TaskId>,
     /// The step whose result each Choice tests.
@@ -173,8 +165,13 @@ impl Lowering<'_> {
     }
 
     fn name(&self, (id, path): &Instance) -> String {
-        path.iter()
-            .fold(self.machine.states[*id].name.clone(), |name, item| format!("{name}[{item}]"))
+        let name = match &self.machine.states[*id] {
+            syntax::State { name, origin: Origin::Copy(number), .. } => {
+                format!("{name} ({number})")
+            }
+            state => state.name.clone(),
+        };
+        path.iter().fold(name, |name, item| format!("{name}[{item}]"))
     }
 
     fn add(&mut self, name: impl Into<String>, kind: Kind) -> StateId {
@@ -232,10 +229,15 @@ impl Lowering<'_> {
         let is_check = role == Role::NoEffect
             && self.roles.forward.contains(id)
             && !name.only_reports()
-            && !state.task()?.resource.is_messaging();
+            && !state.task()?.resource.is_message();
         Some(Task {
             name: self.name(instance),
-            failures: errors::failures(&Rules::of(self.machine, *id), state.task()?, assumption),
+            failures: errors::failures(
+                &Rules::of(self.machine, *id),
+                state.task()?,
+                assumption,
+                self.waits.of(*id),
+            ),
             idempotent: assumption.idempotent,
             service,
             role,
@@ -255,6 +257,11 @@ impl Lowering<'_> {
         };
         let catch = state.catch.iter().map(catcher).collect();
         let kind = match &state.body {
+            _ if state.origin == Origin::LostInput => Kind::Fail { error: RUNTIME.into() },
+            Body::Pass { .. } if self.waits.of(*id) == Wait::Unlimited => {
+                let targets = next.into_iter().chain([self.fail(HISTORY_FULL)]);
+                Kind::Choice { branches: targets.map(branch).collect() }
+            }
             Body::Task(_) => Kind::Task { task: self.tasks[instance], retry, catch, next },
             Body::Pass { .. } => Kind::Pass { next },
             Body::Choice(choice) => self.choice(instance, choice),
@@ -263,7 +270,7 @@ impl Lowering<'_> {
                 Kind::Parallel { lanes, retry, catch, next }
             }
             Body::Map(map) => Kind::Parallel { lanes: self.items(map, path), retry, catch, next },
-            Body::Fail(error) => self.raise(*id, error),
+            Body::Fail(error, _) => self.raise(*id, error),
         };
         State { name: self.name(instance), line: state.line, kind }
     }
@@ -274,7 +281,7 @@ impl Lowering<'_> {
         let mut branches: Vec<Branch> = targets.map(branch).collect();
         if let Some(step) = self.tested.get(id) {
             let task = self.tasks[&(*step, path.clone())];
-            let guards = choices::guards(self.machine, self.roles, *step, choice);
+            let guards = choices::guards(self.machine, self.roles, *step, (*id, choice));
             for (branch, started) in branches.iter_mut().zip(guards) {
                 branch.guard = started.map(|started| Guard { task, started });
             }

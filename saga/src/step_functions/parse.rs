@@ -6,7 +6,7 @@ use coordinator_workflow::Workflow;
 
 use super::{
     fields::{self, check_keys, list, literal, number},
-    syntax::{Body, Catcher, Choice, Deadline, Map, State, StateMachine},
+    syntax::{Body, Catcher, Choice, Deadline, Map, Origin, State, StateMachine},
 };
 use crate::{
     Error,
@@ -42,8 +42,11 @@ const TYPES: [(&str, &[&str]); 8] = [
     ("Fail", &["Error ErrorPath Cause CausePath"]),
 ];
 
-/// Parses a definition, and adds the readings that a verdict depends on to `notes`.
-pub(super) fn state_machine(root: &Node, notes: &mut Vec<String>) -> Result<StateMachine, Error> {
+/// Parses a definition, and adds the readings that a verdict depends on to `notes`. Also returns the source of each state.
+pub(super) fn state_machine<'a>(
+    root: &'a Node,
+    notes: &mut Vec<String>,
+) -> Result<(StateMachine, Vec<&'a Node>), Error> {
     let mut parser = Parser { entries: Vec::new(), ids: BTreeMap::new(), branches: 0, notes };
     check_keys(root, "the definition", &[BRANCH_KEYS, "TimeoutSeconds Version"])?;
     let start = parser.declare(root, "the definition", None)?;
@@ -52,6 +55,7 @@ pub(super) fn state_machine(root: &Node, notes: &mut Vec<String>) -> Result<Stat
     while states.len() < parser.entries.len() {
         states.push(parser.state(states.len())?);
     }
+    let nodes = parser.entries.iter().map(|it| &it.entry.value).collect();
     let mut deadline = None;
     if let Some((seconds, entry)) =
         number(root, "TimeoutSeconds")?.zip(root.entry("TimeoutSeconds"))
@@ -74,7 +78,7 @@ pub(super) fn state_machine(root: &Node, notes: &mut Vec<String>) -> Result<Stat
         let message = format!("no state leads to {name}: add a transition to it, or remove it");
         return Err(Error::new(state.line, 0, message));
     }
-    Ok(machine)
+    Ok((machine, nodes))
 }
 
 /// A state that has an index.
@@ -184,7 +188,7 @@ impl<'a> Parser<'a, '_> {
             "Map" => self.map(node, &subject, id)?,
             "Choice" => self.choice(entry, branch)?,
             "Wait" => Body::Pass { seconds: number(node, "Seconds")?.unwrap_or(f64::INFINITY) },
-            "Fail" => Body::Fail(fields::error_name(node)?),
+            "Fail" => Body::Fail(fields::error_name(node)?, fields::error_output(node)),
             _ => Body::Pass { seconds: 0.0 },
         };
         let (retry, catch) = (fields::retriers(node, self.notes)?, self.catchers(node, branch)?);
@@ -193,7 +197,8 @@ impl<'a> Parser<'a, '_> {
             return Err(entry
                 .error(format!("{subject} names more than {MAX_ERRORS} errors: use a wildcard")));
         }
-        Ok(State { name: entry.key.clone(), line: entry.line, parent, body, next, retry, catch })
+        let (name, line, origin) = (entry.key.clone(), entry.line, Origin::Source);
+        Ok(State { name, line, parent, body, next, retry, catch, origin })
     }
 
     fn catchers(&self, state: &Node, branch: usize) -> Result<Vec<Catcher>, Error> {
@@ -204,6 +209,8 @@ impl<'a> Parser<'a, '_> {
             Ok(Catcher {
                 errors: fields::error_names(rule, subject, index + 1 == rules.len())?,
                 next: self.target(rule.require("Next", subject)?, "`Next`", branch)?,
+                replaces_input: rule.get("Output").is_none()
+                    && rule.get("ResultPath").is_none_or(|it| it.as_str() == Some("$")),
             })
         };
         rules.iter().enumerate().map(catcher).collect()
@@ -266,6 +273,7 @@ impl<'a> Parser<'a, '_> {
             ));
             is_partial = false;
         }
-        Ok(Body::Choice(Choice { targets, is_partial, inputs }))
+        let compares_order = rules.iter().any(fields::compares_order);
+        Ok(Body::Choice(Choice { targets, is_partial, inputs, compares_order }))
     }
 }

@@ -1,5 +1,7 @@
 //! A validated state machine. The states of all branches share one list, and refer to each other by index.
 
+use super::resource::Resource;
+
 /// The indices of some states.
 pub(super) type States = std::collections::BTreeSet<usize>;
 
@@ -16,6 +18,7 @@ pub(super) struct Deadline {
     pub(super) seconds: f64,
 }
 
+#[derive(Clone)]
 pub(super) struct State {
     pub(super) name: String,
     pub(super) line: u32,
@@ -25,8 +28,20 @@ pub(super) struct State {
     pub(super) next: Option<usize>,
     pub(super) retry: Vec<Retrier>,
     pub(super) catch: Vec<Catcher>,
+    pub(super) origin: Origin,
 }
 
+/// The reason why a state exists.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Origin {
+    Source,
+    /// A further copy of a state, numbered from 2, for the runs whose data makes it continue differently.
+    Copy(usize),
+    /// A Pass state that stands for the failure of the next state, which reads data that has been discarded.
+    LostInput,
+}
+
+#[derive(Clone)]
 pub(super) enum Body {
     Task(Task),
     /// A Pass, Succeed or Wait state. An unknown wait is infinite.
@@ -38,10 +53,12 @@ pub(super) enum Body {
         branches: Vec<usize>,
     },
     Map(Map),
-    Fail(ErrorName),
+    /// The error, and the text of every field that a caller can see.
+    Fail(ErrorName, String),
 }
 
 /// The error of a Fail state.
+#[derive(Clone)]
 pub(super) enum ErrorName {
     Absent,
     Literal(String),
@@ -49,6 +66,7 @@ pub(super) enum ErrorName {
     Computed,
 }
 
+#[derive(Clone)]
 pub(super) struct Task {
     pub(super) resource: Resource,
     /// The time limit of an attempt. An unknown limit is infinite.
@@ -56,31 +74,13 @@ pub(super) struct Task {
     pub(super) has_heartbeat: bool,
     /// The prefixes of the paths and variables that hold the result.
     pub(super) results: Vec<String>,
+    /// Whether no later state can read the result.
+    pub(super) discards_result: bool,
+    /// The timeout of the function, if the same template defines it.
+    pub(super) function_timeout: Option<f64>,
 }
 
-/// What a task calls.
-#[derive(Default)]
-pub(super) struct Resource {
-    /// The integrated service, such as `dynamodb`. Empty for a placeholder.
-    pub(super) service: String,
-    /// The API action, such as `putItem`, or the method of an HTTP task.
-    pub(super) action: String,
-    pub(super) pattern: Pattern,
-    /// The DynamoDB table, if the definition names one.
-    pub(super) table: Option<String>,
-}
-
-/// The event that ends an attempt.
-#[derive(Clone, Copy, Default, PartialEq, Eq)]
-pub(super) enum Pattern {
-    #[default]
-    Response,
-    /// The end of a job (`.sync`).
-    Job,
-    /// The return of a task token, by an activity worker or after `.waitForTaskToken`.
-    Callback,
-}
-
+#[derive(Clone)]
 pub(super) struct Choice {
     /// The target of each rule, and then of `Default`.
     pub(super) targets: Vec<usize>,
@@ -88,8 +88,11 @@ pub(super) struct Choice {
     pub(super) is_partial: bool,
     /// The paths and expressions that the rules read.
     pub(super) inputs: Vec<String>,
+    /// Whether a rule tests if a number or a time is less or greater than another.
+    pub(super) compares_order: bool,
 }
 
+#[derive(Clone)]
 pub(super) struct Map {
     pub(super) start: usize,
     pub(super) is_sequential: bool,
@@ -110,6 +113,7 @@ pub(super) enum Tolerance {
     All,
 }
 
+#[derive(Clone)]
 pub(super) struct Retrier {
     pub(super) errors: Vec<String>,
     pub(super) attempts: u32,
@@ -118,20 +122,20 @@ pub(super) struct Retrier {
     pub(super) max_delay: f64,
 }
 
+#[derive(Clone)]
 pub(super) struct Catcher {
     pub(super) errors: Vec<String>,
     pub(super) next: usize,
-}
-
-impl Resource {
-    /// Returns whether this publishes to a topic or sends an email.
-    pub(super) fn is_messaging(&self) -> bool {
-        ["sns", "ses", "sesv2"].contains(&&*self.service)
-            && ["publish", "send"].iter().any(|it| self.action.starts_with(it))
-    }
+    /// Whether the next state gets only the error.
+    pub(super) replaces_input: bool,
 }
 
 impl State {
+    /// Returns the name and the line.
+    pub(super) fn place(&self) -> (&str, u32) {
+        (&self.name, self.line)
+    }
+
     pub(super) const fn task(&self) -> Option<&Task> {
         if let Body::Task(task) = &self.body { Some(task) } else { None }
     }
@@ -186,6 +190,11 @@ impl StateMachine {
         reached
     }
 
+    /// Returns a state, and the states that can follow it or start inside those without an error.
+    pub(super) fn onward(&self, id: usize) -> States {
+        self.reach([id], |_, state| state.onward().collect())
+    }
+
     /// Returns the states that can run after a state has started, with or without errors.
     pub(super) fn after(&self, id: usize) -> States {
         let scopes = self.scopes(id).map(|id| &self.states[id]);
@@ -206,7 +215,7 @@ impl StateMachine {
             let is_new = !succeeds[id]
                 && !avoided.contains(&id)
                 && match state.body {
-                    Body::Fail(_) => false,
+                    Body::Fail(..) => false,
                     Body::Choice(_) => state.onward().any(|it| succeeds[it]),
                     _ => state.onward().all(|it| succeeds[it]),
                 };

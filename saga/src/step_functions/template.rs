@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use super::{fields::is_computed, syntax::Deadline};
+use super::{fields::is_computed, resource::text, syntax::Deadline};
 use crate::{
     Error,
     error::quoted,
@@ -156,6 +156,16 @@ impl<'a> Source<'a> {
         TYPE_KEYS.into_iter().filter_map(|it| node.get(it)).any(is_computed)
     }
 
+    /// Returns the value of a placeholder that the template substitutes into the definition.
+    pub(super) fn substitution(&self, name: &str) -> Option<&'a Node> {
+        let Place::Properties(node) = self.place else { return None };
+        let inline = || match function(node.get("DefinitionString")?)? {
+            ("Sub", argument) => argument.as_sequence()?.get(1),
+            _ => None,
+        };
+        [node.get("DefinitionSubstitutions"), inline()].into_iter().find_map(|it| it?.get(name))
+    }
+
     /// Returns the definition, with the lines of the file.
     pub(super) fn definition(&self) -> Result<Cow<'a, Node>, Error> {
         let node = match self.place {
@@ -217,6 +227,13 @@ impl<'a> Text<'a> {
                     }
                     self.add(part);
                 }
+            }
+            Some(("Ref" | "GetAtt", argument, _)) => {
+                // The name lets the importer tell which tasks call the same function or use the same table.
+                let first = argument.as_sequence().and_then(<[_]>::first).unwrap_or(argument);
+                let name = text(first);
+                let name = name.replace(|it: char| !it.is_ascii_alphanumeric() && it != '.', "");
+                self.push(node, Some(&format!("${{{name:.100}}}")));
             }
             Some(_) => self.push(node, None),
             None => self.push(node, node.as_str()),

@@ -1,11 +1,14 @@
 //! The latest time at which each state can end, which decides where a deadline can interrupt.
 
-use super::syntax::{Body, Pattern, State, StateMachine, Task};
+use super::{
+    resource::Pattern,
+    syntax::{Body, State, StateMachine, Task},
+};
 
 /// The longest time for which a Lambda function can run, in seconds.
 const LAMBDA_LIMIT: f64 = 900.0;
-/// The specification's default for `TimeoutSeconds`.
-const DEFAULT_TIMEOUT: f64 = 60.0;
+/// The time that a call to another service is assumed to take at most. It is also the limit of an HTTP task.
+const CALL_LIMIT: f64 = 60.0;
 /// The number of retries above which a state counts as taking any time.
 const MAX_RETRIES: u32 = 10_000;
 
@@ -90,8 +93,11 @@ impl Times<'_> {
 fn attempt(task: &Task) -> f64 {
     let limit = match (task.resource.pattern, &*task.resource.service) {
         (Pattern::Job | Pattern::Callback, _) => f64::INFINITY,
-        (Pattern::Response, "" | "lambda") => LAMBDA_LIMIT,
-        (Pattern::Response, _) => DEFAULT_TIMEOUT,
+        (Pattern::Response, "" | "lambda") => task.function_timeout.unwrap_or(LAMBDA_LIMIT),
+        (Pattern::Response, _) => CALL_LIMIT,
     };
-    task.timeout.unwrap_or(limit)
+    match task.timeout {
+        Some(own) if task.function_timeout.is_some() => own.min(limit),
+        own => own.unwrap_or(limit),
+    }
 }

@@ -1,12 +1,15 @@
-//! Infers which steps a recovery task undoes. A doubtful pair is left out, which can only add findings.
+//! Finds the steps that a recovery task plainly undoes. Any other pair is left to a question.
 
-use super::syntax::{StateMachine, States};
-use crate::names::Name;
+use super::fit::Fit;
+use crate::{
+    names::Name,
+    step_functions::syntax::{StateMachine, States},
+};
 
 /// The steps of a state machine.
 pub(super) struct Steps<'a> {
-    machine: &'a StateMachine,
-    names: &'a [Name],
+    pub(super) machine: &'a StateMachine,
+    pub(super) names: &'a [Name],
     /// Each step, with the states that can follow it.
     later: Vec<(usize, States)>,
 }
@@ -16,67 +19,89 @@ impl<'a> Steps<'a> {
         Self { machine, names, later: steps.iter().map(|id| (*id, machine.after(*id))).collect() }
     }
 
-    fn precedes(&self, step: usize, other: usize) -> bool {
+    pub(super) fn precedes(&self, step: usize, other: usize) -> bool {
         self.later.iter().any(|(id, after)| *id == step && after.contains(&other))
     }
 
-    fn ids(&self) -> impl Iterator<Item = usize> {
+    pub(super) fn ids(&self) -> impl Iterator<Item = usize> {
         self.later.iter().map(|(id, _)| *id)
+    }
+
+    /// Returns whether a task can follow a step, and its resource allows it to undo the step.
+    pub(super) fn may_undo(&self, task: usize, step: usize) -> bool {
+        self.precedes(step, task) && self.fit(task, step) >= Fit::Possible
     }
 
     /// Returns the steps that a task undoes, with the main one first, and the evidence.
     pub(super) fn undone_by(&self, task: usize) -> Option<(Vec<usize>, &'static str)> {
-        let name = &self.names[task];
-        let (step, reason) = if name.undoes() {
-            self.reversed_by(task)?
-        } else if name.marks() && !name.is_notification() {
-            // Marking a record as failed cancels the record, but not a payment or a reservation.
-            let is_record = |step: &usize| {
-                let is_first = *step == self.machine.start && self.names[*step].is_generic();
-                (self.names[*step].creates_record() || is_first)
-                    && self.names[*step].subject() == name.subject()
-            };
-            let step = self.best(task, self.ids().filter(is_record).collect())?;
-            (step, "It runs only after a failure, and changes the status of the same record")
-        } else {
-            return None;
+        let (name, proven) = (&self.names[task], self.proven(task));
+        let (step, reason) = match proven.first() {
+            Some(step) => {
+                (*step, "It runs only after a failure, and its resource reverses that of the step")
+            }
+            None => self.named_by(task).filter(|(step, _)| self.may_undo(task, *step))?,
         };
-        // A refund that never follows the payment is an operation of its own.
-        if !self.precedes(step, task) || !self.can_reach_data(task, step) {
-            return None;
-        }
         // Cancelling a booking also cancels its confirmation.
-        let is_sequel = |other: &usize| {
-            let sequel = &self.names[*other];
-            *other != step
-                && sequel.confirms()
+        let is_sequel = |other: usize| {
+            let sequel = &self.names[other];
+            sequel.confirms()
                 && (is_related(sequel, name) || is_related(sequel, &self.names[step]))
                 && !is_contradictory(sequel, &self.names[step])
-                && self.precedes(step, *other)
-                && self.can_reach_data(task, *other)
+                && !name.cannot_return(sequel)
+                && self.precedes(step, other)
+                && self.fit(task, other) >= Fit::Possible
         };
-        Some(([step].into_iter().chain(self.ids().filter(is_sequel)).collect(), reason))
+        let others = self.ids().filter(|it| *it != step && (proven.contains(it) || is_sequel(*it)));
+        Some(([step].into_iter().chain(others).collect(), reason))
+    }
+
+    /// Returns the steps that the resources alone show a task to undo. Only a table's key tells several apart.
+    fn proven(&self, task: usize) -> Vec<usize> {
+        let resource = self.machine.states[task].task().map(|it| &it.resource);
+        if resource.is_none_or(|it| it.is_opaque()) {
+            return Vec::new();
+        }
+        let all: Vec<usize> = self.ids().filter(|it| self.fit(task, *it) == Fit::Proven).collect();
+        let is_clear = all.len() == 1 || resource.is_some_and(|it| it.table.is_some());
+        if is_clear && all.iter().any(|it| self.precedes(*it, task)) { all } else { Vec::new() }
+    }
+
+    fn named_by(&self, task: usize) -> Option<(usize, &'static str)> {
+        let name = &self.names[task];
+        if let Some(step) = only(self.ids().filter(|it| name.mirrors(&self.names[*it]))) {
+            Some((
+                step,
+                "It runs only after a failure, and its name is the opposite of the step's name",
+            ))
+        } else if name.undoes() {
+            self.reversed_by(task).filter(|(step, _)| {
+                let step = &self.names[*step];
+                name.extends(step) || (name.has_object_of(step) && !name.cannot_return(step))
+            })
+        } else if name.marks() && !name.is_notification() {
+            // Marking a record as failed cancels the record, but not a payment, a seat or a cluster.
+            let is_record = |id: &usize| {
+                let step = &self.names[*id];
+                let is_first = *id == self.machine.start && step.is_generic();
+                let is_status = step.marks() && (step.keeps_books() || step.confirms());
+                step.subject() == name.subject()
+                    && (is_status
+                        || ((step.creates_record() || is_first) && step.is_about_record()))
+            };
+            let step = self.best(task, self.ids().filter(is_record).collect())?;
+            Some((step, "It runs only after a failure, and changes the status of the same record"))
+        } else {
+            None
+        }
     }
 
     /// Returns the earlier step that best shares a task's subject, or all of them if there is a tie.
     pub(super) fn sharing_subject(&self, task: usize) -> Vec<usize> {
         let shares = |step: &usize| {
-            is_related(&self.names[task], &self.names[*step])
-                && self.precedes(*step, task)
-                && self.can_reach_data(task, *step)
+            is_related(&self.names[task], &self.names[*step]) && self.may_undo(task, *step)
         };
         let related: Vec<usize> = self.ids().filter(shares).collect();
         self.best(task, related.clone()).map_or(related, |best| vec![best])
-    }
-
-    /// Returns whether the resources allow a task to undo a step, rather than only to report that it is undone.
-    fn can_reach_data(&self, task: usize, step: usize) -> bool {
-        let resource = |id: usize| self.machine.states[id].task().map(|it| &it.resource);
-        let Some((task, step)) = resource(task).zip(resource(step)) else { return false };
-        let is_other_table =
-            task.table.is_some() && step.table.is_some() && task.table != step.table;
-        let is_announcement = task.service == "sns" && step.service != "sns";
-        !is_other_table && !is_announcement
     }
 
     fn reversed_by(&self, task: usize) -> Option<(usize, &'static str)> {
@@ -130,7 +155,7 @@ fn includes(all: &[String], some: &[String]) -> bool {
 }
 
 /// Returns whether one subject is a part of the other, as `rental` is of `car rental`.
-fn is_related(one: &Name, other: &Name) -> bool {
+pub(super) fn is_related(one: &Name, other: &Name) -> bool {
     let is_named = !one.subject().is_empty() && !other.subject().is_empty();
     is_named && !is_contradictory(one, other) && one.is_money() == other.is_money()
 }

@@ -1,0 +1,102 @@
+//! The answers to questions, which an assumptions file stores beside the roles.
+
+use std::fmt::Write;
+
+use super::{Assumptions, Serialized, TaskRole, entries, key, scalar};
+use crate::{Error, Review, error::quoted, yaml::Node};
+
+impl Assumptions {
+    /// Returns the saved answer to the question with this [claim](crate::Question::claim).
+    pub fn answer(&self, machine: &str, claim: &str) -> Option<bool> {
+        self.answers.get(machine)?.get(claim).copied()
+    }
+
+    /// Returns each claim about a state machine that has an answer, with that answer.
+    pub fn answers(&self, machine: &str) -> impl Iterator<Item = (&str, bool)> {
+        self.answers.get(machine).into_iter().flatten().map(|(claim, answer)| (&**claim, *answer))
+    }
+
+    /// Saves the answer to the question with this [claim](crate::Question::claim), or removes it.
+    pub fn set_answer(&mut self, machine: &str, claim: &str, answer: Option<bool>) {
+        let answers = self.answers.entry(machine.into()).or_default();
+        match answer {
+            Some(answer) => answers.insert(claim.into(), answer),
+            None => answers.remove(claim),
+        };
+        self.answers.retain(|_, it| !it.is_empty());
+    }
+
+    /// Like [`Self::to_yaml`], but adds the open questions of a review as comments.
+    pub fn to_yaml_with_questions(&self, review: &Review) -> String {
+        let mut open = self.clone();
+        for machine in review.machines.iter().filter(|it| !it.questions.is_empty()) {
+            open.answers.entry(machine.report.name.clone()).or_default();
+        }
+        self.roles_to_yaml() + &open.answers_to_yaml(Some(review))
+    }
+
+    pub(super) fn answers_to_yaml(&self, review: Option<&Review>) -> String {
+        let mut text = String::from(if self.answers.is_empty() { "" } else { "answers:\n" });
+        for (machine, answers) in &self.answers {
+            _ = writeln!(text, "{}", key("  ", machine));
+            for (claim, answer) in answers {
+                _ = writeln!(text, "{} {}", key("    ", claim), if *answer { "yes" } else { "no" });
+            }
+            let own =
+                review.iter().flat_map(|it| &it.machines).filter(|it| it.report.name == *machine);
+            for question in own.flat_map(|it| &it.questions) {
+                _ = writeln!(
+                    text,
+                    "    # {} To answer, remove the next `#` and keep one word.",
+                    question.text
+                );
+                _ = writeln!(text, "    # {}: yes or no", scalar(&question.claim));
+            }
+        }
+        text
+    }
+
+    pub(super) fn parse_answers(&mut self, answers: &Node) -> Result<(), Error> {
+        for machine in entries(answers, "`answers`")? {
+            for entry in entries(&machine.value, &quoted(&machine.key))? {
+                let answer = match entry.value.as_str().map(str::to_lowercase).as_deref() {
+                    Some("yes" | "true") => true,
+                    Some("no" | "false") => false,
+                    _ => return Err(entry.value.expected(&quoted(&entry.key), "`yes` or `no`")),
+                };
+                self.set_answer(&machine.key, &entry.key, Some(answer));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// The start of a claim in [`Serialized`].
+const CLAIM: char = '\u{1}';
+
+impl From<Assumptions> for Serialized {
+    fn from(Assumptions { mut roles, answers }: Assumptions) -> Self {
+        for (machine, answers) in answers {
+            let role = |answer| if answer { TaskRole::Step } else { TaskRole::NoEffect }.into();
+            let entries =
+                answers.into_iter().map(|(claim, it)| (format!("{CLAIM}{claim}"), role(it)));
+            roles.entry(machine).or_default().extend(entries);
+        }
+        Self(roles)
+    }
+}
+
+impl From<Serialized> for Assumptions {
+    fn from(Serialized(machines): Serialized) -> Self {
+        let mut all = Self::default();
+        for (machine, entries) in machines {
+            for (key, assumption) in entries {
+                match key.strip_prefix(CLAIM) {
+                    Some(claim) => all.set_answer(&machine, claim, Some(assumption.role.is_step())),
+                    None => all.set(&machine, &key, assumption),
+                }
+            }
+        }
+        all
+    }
+}

@@ -1,0 +1,64 @@
+//! Combines the readings of a state machine into one [`Machine`].
+
+use coordinator_workflow::Workflow;
+
+use crate::{
+    Assumptions, Error, Machine, Model,
+    readings::{self, Answers, Reading, Readings},
+};
+
+/// The start of the reason for an assumption that depends on an open question.
+pub(crate) const UNCERTAIN: &str = "Uncertain. ";
+
+/// A state machine, and the answers that lead to its workflow and then to each of its alternatives.
+pub(crate) struct Imported {
+    pub(crate) machine: Machine,
+    pub(crate) answers: Vec<Answers>,
+}
+
+impl From<Machine> for Imported {
+    fn from(machine: Machine) -> Self {
+        Self { machine, answers: Vec::new() }
+    }
+}
+
+impl Machine {
+    pub(crate) fn new(name: &str, line: u32, model: Model) -> Self {
+        Self { name: name.into(), line, model, assumptions: Vec::new(), notes: Vec::new() }
+    }
+}
+
+/// Imports each reading of a state machine. `model` also fills in the assumptions and notes of its second argument.
+pub(crate) fn readings(
+    (name, line): (&str, u32),
+    saved: &Assumptions,
+    model: impl Fn(&Reading<'_>, &mut Machine) -> Result<Model, Error>,
+) -> Imported {
+    let Readings { first: (guesses, mut machine), others, mut has_more } =
+        readings::explore(saved, name, |reading| {
+            let mut machine = Machine::new(name, line, Model::NotASaga(String::new()));
+            machine.model = model(reading, &mut machine).unwrap_or_else(Model::Invalid);
+            machine
+        });
+    machine.notes.dedup();
+    let mut answers = vec![guesses];
+    let mut alternatives: Vec<Workflow> = Vec::new();
+    for (own, other) in others {
+        if let Model::Saga(workflow) = other.model {
+            answers.push(own);
+            alternatives.push(workflow);
+        } else {
+            has_more = true;
+        }
+    }
+    for row in machine.assumptions.iter_mut().filter(|it| it.is_inferred) {
+        let mut doubts = answers.iter().flatten().map(|(doubt, _)| doubt);
+        if let Some(doubt) = doubts.find(|it| it.state == row.task) {
+            row.reason = format!("{UNCERTAIN}{} {}", doubt.question, doubt.reason);
+        }
+    }
+    if let Model::Saga(workflow) = machine.model {
+        machine.model = Model::Saga(workflow.with_alternatives(alternatives, has_more));
+    }
+    Imported { machine, answers }
+}

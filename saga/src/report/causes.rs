@@ -1,0 +1,94 @@
+//! Names the causes that a search sees only as a failure, because an importer has modelled them with ordinary states.
+
+use coordinator_workflow::{Event, Finding, FindingKind, Kind, Move, State, Workflow};
+
+use crate::step_functions::{HISTORY_FULL, LOST_INPUT};
+
+/// Returns the findings with their precise causes, and without those that repeat another for a copy of its state.
+pub(crate) fn refine(workflow: &Workflow, findings: &[Finding]) -> Vec<Finding> {
+    let has_markers = workflow.definition().states.iter().any(|it| marker(it).is_some());
+    let mut refined: Vec<Finding> = Vec::new();
+    for finding in findings {
+        let cause = || {
+            not_awaited(workflow, finding)
+                .or_else(|| has_markers.then(|| marked(workflow, finding)).flatten())
+        };
+        let finding = match finding.kind.is_defect().then(cause).flatten() {
+            Some((kind, message)) => Finding { kind, message, ..finding.clone() },
+            None => finding.clone(),
+        };
+        let source = |it: &Finding| it.state.map(|it| original(&workflow.state(it).name));
+        let is_same = |it: &Finding| {
+            (it.kind, it.line, source(it)) == (finding.kind, finding.line, source(&finding))
+        };
+        if !refined.iter().any(is_same) {
+            refined.push(finding);
+        }
+    }
+    refined
+}
+
+/// Returns the name of a state without the number of its copy.
+pub(crate) fn original(name: &str) -> &str {
+    let parts = name.strip_suffix(')').and_then(|it| it.rsplit_once(" ("));
+    parts.filter(|(_, number)| number.parse::<usize>().is_ok()).map_or(name, |(name, _)| name)
+}
+
+/// Returns the error of a state that stands for a failure which the engine itself causes.
+fn marker(state: &State) -> Option<&str> {
+    let Kind::Fail { error } = &state.kind else { return None };
+    (state.line == 0 && [LOST_INPUT, HISTORY_FULL].contains(&&**error)).then_some(error)
+}
+
+fn marked(workflow: &Workflow, finding: &Finding) -> Option<(FindingKind, String)> {
+    use FindingKind::{FailedCompensation, SilentOutage, SkippedCompensation, UncompensatedBranch};
+    let (name, stay) =
+        (&workflow.state(finding.state?).name, workflow.stay_applied(finding.applied));
+    let entered =
+        |event| if let Event::Entered(it) = event { Some(workflow.state(it)) } else { None };
+    let last = finding.run.outcome(workflow).events.into_iter().rev().find_map(entered)?;
+    match (marker(last)?, finding.kind) {
+        (HISTORY_FULL, UncompensatedBranch) => Some((
+            FindingKind::EndlessLoop,
+            format!(
+                "{stay}: the loop through {name} has no limit, so it polls until AWS ends the execution"
+            ),
+        )),
+        (
+            LOST_INPUT,
+            SkippedCompensation | FailedCompensation | SilentOutage | UncompensatedBranch,
+        ) => Some((FindingKind::LostInput, format!("{stay}: after {name} fails, {}", last.name))),
+        _ => None,
+    }
+}
+
+/// Recognises a task whose work fails after the task has reported success.
+fn not_awaited(workflow: &Workflow, finding: &Finding) -> Option<(FindingKind, String)> {
+    let id = workflow.callee(finding.state?)?;
+    let task = workflow.task(id);
+    let failure = finding.run.moves.iter().rev().find_map(|it| match *it {
+        Move::Finish { task: own, failure: Some(index) } if own == id => {
+            task.failures.get(usize::from(index))
+        }
+        _ => None,
+    })?;
+    // Seata's status `UN` is such a failure too, but comes with its counterpart after the effect.
+    let is_alone =
+        task.failures.iter().all(|it| it.error.is_some() || it.hangs() || !it.kind.takes_effect());
+    let is_unnoticed = failure.error.is_none()
+        && !failure.clears
+        && failure.kind == coordinator_workflow::FailureKind::Failed;
+    let (name, stay) = (&task.name, workflow.stay_applied(finding.applied));
+    let consequence = match finding.kind {
+        _ if !is_alone || !is_unnoticed => return None,
+        FindingKind::IgnoredFailure => format!("The saga succeeds without {name}"),
+        FindingKind::FailedCompensation => stay,
+        _ => return None,
+    };
+    Some((
+        FindingKind::NotAwaited,
+        format!(
+            "{consequence}: nothing waits for the work that {name} starts, so its failure goes unnoticed"
+        ),
+    ))
+}

@@ -1,0 +1,115 @@
+//! The result of a check with its open questions, which extends the released [`Report`].
+
+mod checker;
+pub(crate) mod conclusion;
+mod questions;
+
+pub use checker::Checker;
+use coordinator_workflow::{Bounds, Finding, Search, Workflow};
+use serde::{Deserialize, Serialize};
+
+use crate::{Assumptions, Error, Format, MachineReport, Report};
+
+/// The failures that a check tries, and how it judges them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Settings {
+    /// The numbers of failures, and the memory limit of each search.
+    pub bounds: Bounds,
+    /// Whether a compensation may fail on every attempt. It has no effect if [`Bounds::compensations`] is 0.
+    pub outage: bool,
+    /// Whether an outage that alerts nobody is a defect even if the saga then fails in a distinguishable way.
+    pub strict: bool,
+}
+
+impl From<Bounds> for Settings {
+    fn from(bounds: Bounds) -> Self {
+        Self { bounds, outage: true, strict: false }
+    }
+}
+
+impl Default for Settings {
+    fn default() -> Self {
+        Bounds::default().into()
+    }
+}
+
+impl Settings {
+    pub(crate) fn search(self, workflow: &Workflow) -> Search {
+        let search = Search::new(workflow.clone(), self.bounds);
+        if self.outage { search } else { search.without_outage() }
+    }
+}
+
+/// The result of checking a file. As JSON, it has every field of a [`Report`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Review {
+    /// The format of the file.
+    pub format: Format,
+    /// The result for each state machine, in the order of the file.
+    pub machines: Vec<MachineReview>,
+}
+
+/// The result of checking one state machine.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct MachineReview {
+    /// The verdict and the findings. Its defects are those that hold whatever the answers to the questions.
+    #[serde(flatten)]
+    pub report: MachineReport,
+    /// The conclusion as a title, without a final full stop.
+    pub headline: String,
+    /// The questions whose answers change the defects, with the first to ask first.
+    pub questions: Vec<Question>,
+    /// The requirements, grouped by the service that must meet them.
+    pub services: Vec<ServiceRequirements>,
+    /// The number of readings that were searched.
+    pub readings: usize,
+    /// The finding behind each of the report's defects.
+    #[serde(skip)]
+    pub(crate) findings: Vec<Finding>,
+}
+
+/// Something that a definition does not settle, and that decides whether it has a defect.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Question {
+    /// The statement that a yes affirms, under which [`Assumptions::set_answer`] saves the answer.
+    pub claim: String,
+    /// The question, with its question mark.
+    pub text: String,
+    /// The reason for asking, without a final full stop.
+    pub reason: String,
+    /// The line of the state that the question is about.
+    pub line: u32,
+    /// A defect that depends on the answer, such as `If not, ChargeCard stays applied: …`, if one was found.
+    pub consequence: Option<String>,
+}
+
+/// The requirements on one service.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ServiceRequirements {
+    /// The name of the service.
+    pub service: String,
+    /// Indices into [`MachineReport::requirements`].
+    pub requirements: Vec<usize>,
+}
+
+impl From<Review> for Report {
+    fn from(review: Review) -> Self {
+        Self {
+            format: review.format,
+            machines: review.machines.into_iter().map(|it| it.report).collect(),
+        }
+    }
+}
+
+/// Reads a definition, and searches every reading of every saga in it.
+///
+/// # Errors
+/// In the cases in which [`read`](crate::read) fails.
+pub fn review(source: &str, saved: &Assumptions, settings: Settings) -> Result<Review, Error> {
+    Checker::new(source, saved, settings).map(Checker::finish)
+}

@@ -1,0 +1,122 @@
+//! Searches the readings of each state machine of a file, a slice at a time.
+
+use coordinator_workflow::{Search, SearchResult, Workflow};
+
+use super::{MachineReview, Review, Settings, conclusion};
+use crate::{Assumptions, Document, Error, Format, Machine, Model, readings::Answers};
+
+/// A resumable check of a file.
+pub struct Checker {
+    document: Document,
+    /// For each state machine, the answers that lead to each of its readings.
+    answers: Vec<Vec<Answers>>,
+    settings: Settings,
+    /// The results of the machines before the current one.
+    reviews: Vec<MachineReview>,
+    /// The results of the current machine's readings before the current one.
+    results: Vec<SearchResult>,
+    search: Option<Search>,
+}
+
+impl Checker {
+    /// Reads a definition, and prepares its check.
+    ///
+    /// # Errors
+    /// In the cases in which [`read`](crate::read) fails.
+    pub fn new(source: &str, saved: &Assumptions, settings: Settings) -> Result<Self, Error> {
+        let (document, answers) = crate::read_with_answers(source, saved)?;
+        Ok(Self {
+            document,
+            answers,
+            settings,
+            reviews: Vec::new(),
+            results: Vec::new(),
+            search: None,
+        })
+    }
+
+    /// Prepares the check of a model without its source, such as that of a link. Its format counts as a saga file.
+    pub fn of_workflow(workflow: Workflow, notes: Vec<String>, settings: Settings) -> Self {
+        let name = workflow.definition().name.clone();
+        let machine = Machine { notes, ..Machine::new(&name, 0, Model::Saga(workflow)) };
+        Self {
+            document: Document { format: Format::Saga, machines: vec![machine] },
+            answers: vec![Vec::new()],
+            settings,
+            reviews: Vec::new(),
+            results: Vec::new(),
+            search: None,
+        }
+    }
+
+    /// Returns the state machines. The runs of a machine's findings belong to its workflow.
+    pub const fn document(&self) -> &Document {
+        &self.document
+    }
+
+    /// Leaves out every state machine but the one with this name, and starts the check again.
+    pub fn select(&mut self, name: &str) {
+        let machines = self.document.machines.drain(..).zip(self.answers.drain(..));
+        (self.document.machines, self.answers) = machines.filter(|(it, _)| it.name == name).unzip();
+        (self.reviews, self.results, self.search) = (Vec::new(), Vec::new(), None);
+    }
+
+    /// Follows up to `moves` more moves, and returns whether the check has ended.
+    pub fn advance(&mut self, moves: u32) -> bool {
+        let Some(machine) = self.document.machines.get(self.reviews.len()) else { return true };
+        let Some(workflow) = conclusion::readings(machine).nth(self.results.len()) else {
+            self.reviews.push(self.conclude(self.reviews.len(), &self.results));
+            self.results.clear();
+            return self.reviews.len() == self.document.machines.len();
+        };
+        if self.search.get_or_insert_with(|| self.settings.search(workflow)).advance(moves) {
+            self.results.extend(self.search.take().map(|it| it.result()));
+        }
+        false
+    }
+
+    /// Runs the check to its end.
+    pub fn finish(mut self) -> Review {
+        while !self.advance(u32::MAX) {}
+        Review { format: self.document.format, machines: self.reviews }
+    }
+
+    /// Returns the number of state machines whose check has ended.
+    pub const fn checked(&self) -> usize {
+        self.reviews.len()
+    }
+
+    /// Returns the number of states that the search of the current state machine has visited.
+    pub fn states(&self) -> u32 {
+        let earlier = self.results.iter().map(|it| it.states);
+        earlier.chain(self.search.as_ref().map(Search::states)).fold(0, u32::saturating_add)
+    }
+
+    /// Returns the approximate memory in use, in bytes.
+    pub fn bytes(&self) -> u64 {
+        self.search.as_ref().map_or(0, Search::bytes)
+    }
+
+    /// Returns the results so far. A saga whose check has not ended is inconclusive, unless it has a certain defect.
+    pub fn review(&self) -> Review {
+        let current = self.reviews.len();
+        let partial =
+            [&self.results[..], self.search.as_ref().map(Search::result).as_slice()].concat();
+        let rest = (current..self.document.machines.len())
+            .map(|index| self.conclude(index, if index == current { &partial } else { &[] }));
+        Review {
+            format: self.document.format,
+            machines: self.reviews.iter().cloned().chain(rest).collect(),
+        }
+    }
+
+    fn conclude(&self, index: usize, results: &[SearchResult]) -> MachineReview {
+        let machine = &self.document.machines[index];
+        conclusion::conclude(
+            (self.document.format, machine),
+            self.settings,
+            results,
+            &self.answers[index],
+        )
+    }
+}

@@ -1,0 +1,101 @@
+//! Compares the defects of readings, to find those that are certain and the questions that matter.
+
+use std::collections::BTreeMap;
+
+use coordinator_workflow::{Finding, FindingKind, Workflow};
+
+use super::Question;
+use crate::readings::{Answers, Doubt};
+
+/// The place that a defect blames: the name of a state, or else a kind such as the deadline.
+type Place = Result<String, FindingKind>;
+
+/// The defects of one reading. The kind of a defect depends on the roles, so readings are compared by place.
+pub(super) struct Outcome {
+    /// The first message for each place.
+    defects: BTreeMap<Place, String>,
+    /// The steps that stay applied because nothing undoes them.
+    uncompensated: Vec<Place>,
+}
+
+fn place(workflow: &Workflow, finding: &Finding) -> Place {
+    finding.state.map(|it| workflow.state(it).name.clone()).ok_or(finding.kind)
+}
+
+impl Outcome {
+    pub(super) fn new<'a>(
+        workflow: &Workflow,
+        findings: impl Iterator<Item = &'a Finding>,
+    ) -> Self {
+        let mut outcome = Self { defects: BTreeMap::new(), uncompensated: Vec::new() };
+        for finding in findings {
+            let place = place(workflow, finding);
+            outcome
+                .uncompensated
+                .extend((finding.kind == FindingKind::NoCompensation).then(|| place.clone()));
+            outcome.defects.entry(place).or_insert_with(|| finding.message.clone());
+        }
+        outcome
+    }
+
+    pub(super) fn is_sound(&self) -> bool {
+        self.defects.is_empty()
+    }
+
+    /// Returns whether a defect of another reading is one here too. A search blames a step that nothing undoes on the
+    /// missing compensation, rather than on each failure that leaves it applied.
+    pub(super) fn has(&self, workflow: &Workflow, finding: &Finding) -> bool {
+        let mut applied = finding.applied.iter().map(|it| Ok(workflow.task(it).name.clone()));
+        let is_recovery = matches!(
+            finding.kind,
+            FindingKind::FailedCompensation | FindingKind::SilentOutage | FindingKind::MustAlert
+        );
+        self.defects.contains_key(&place(workflow, finding))
+            || (!is_recovery && applied.any(|it| self.uncompensated.contains(&it)))
+    }
+}
+
+/// Returns the doubt on which two readings differ, with the first one's answer, if they differ on exactly one.
+fn difference<'a>(one: &'a Answers, other: &Answers) -> Option<&'a (Doubt, bool)> {
+    let mut differences = one.iter().filter(|(doubt, answer)| {
+        other.iter().any(|(it, given)| it.claim == doubt.claim && given != answer)
+    });
+    differences.next().filter(|_| differences.next().is_none())
+}
+
+/// Returns the questions whose answers change the defects. If readings were left out, any question may.
+pub(super) fn open(answers: &[Answers], outcomes: &[Outcome], has_more: bool) -> Vec<Question> {
+    let readings = || answers.iter().zip(outcomes);
+    let mut decisive: Vec<(&Doubt, String, bool)> = Vec::new();
+    for ((own, worse), (others, better)) in
+        readings().flat_map(|one| readings().map(move |other| (one, other)))
+    {
+        let Some((doubt, answer)) = difference(own, others) else { continue };
+        let Some((_, defect)) =
+            worse.defects.iter().find(|(it, _)| !better.defects.contains_key(it))
+        else {
+            continue;
+        };
+        let consequence = format!("{}: {defect}", if *answer { "If so" } else { "If not" });
+        // The clearest example is a defect without which the saga is sound.
+        let example = (doubt, consequence, better.is_sound());
+        match decisive.iter_mut().find(|it| it.0.claim == doubt.claim) {
+            None => decisive.push(example),
+            Some(known) if example.2 && !known.2 => *known = example,
+            Some(_) => {}
+        }
+    }
+    let consequence =
+        |doubt: &Doubt| decisive.iter().find(|it| it.0.claim == doubt.claim).map(|it| it.1.clone());
+    let question = |doubt: &Doubt| Question {
+        claim: doubt.claim.clone(),
+        text: doubt.question.clone(),
+        reason: doubt.reason.clone(),
+        line: doubt.line,
+        consequence: consequence(doubt),
+    };
+    // A doubt that only another reading raises is asked once the answers lead there.
+    let first = answers.first().into_iter().flatten().map(|(doubt, _)| question(doubt));
+    let first: Vec<Question> = first.filter(|it| has_more || it.consequence.is_some()).collect();
+    if first.is_empty() { decisive.iter().map(|it| question(it.0)).collect() } else { first }
+}

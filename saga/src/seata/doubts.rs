@@ -1,0 +1,107 @@
+//! Asks about the tasks and branches whose meaning a Seata definition does not declare.
+
+use std::collections::BTreeSet;
+
+use super::{
+    Body, Chart, State, TaskType, choices,
+    roles::{self, Rows},
+};
+use crate::{
+    TaskRole,
+    names::Name,
+    readings::{Doubt, Reading},
+};
+
+const ANSWERED: &str = "the answer to a question says so";
+
+fn exits(state: &State) -> Vec<usize> {
+    state.successors().into_iter().chain(state.handlers()).collect()
+}
+
+/// Asks whether a task that follows a failure undoes a step without a `CompensateState`, and otherwise whether the
+/// step has an effect at all.
+pub(super) fn settle_roles(chart: &Chart, rows: &mut Rows, reading: &Reading<'_>) {
+    let routed = chart.routed();
+    let forward = roles::forward(chart, &routed);
+    let service = |id: &usize| chart.states[*id].task().filter(|it| it.kind == TaskType::Service);
+    let place = |id: usize| (&*chart.states[id].name, chart.states[id].line);
+    let may_undo = |id: &usize| {
+        let name = service(id).map(|it| Name::new(&it.method));
+        name.is_some_and(|it| !it.is_query() && !it.only_reports())
+            && !forward.contains(id)
+            && rows[id].is_inferred
+            && rows[id].assumption.role == TaskRole::NoEffect
+    };
+    let candidates: Vec<usize> = routed.iter().copied().filter(may_undo).collect();
+    for &step in &routed {
+        let Some(task) = service(&step).filter(|it| it.compensation.is_none()) else { continue };
+        let name = &chart.states[step].name;
+        if rows[&step].assumption.role != TaskRole::Step
+            || rows.values().any(|it| it.assumption.undoes.contains(name))
+        {
+            continue;
+        }
+        let is_certain = task.is_for_update
+            || !rows[&step].is_inferred
+            || [&task.method, name].into_iter().any(|it| Name::new(it).writes());
+        let later = chart.reach([step], exits);
+        let mut candidates: Vec<usize> =
+            candidates.iter().copied().filter(|it| later.contains(it)).collect();
+        candidates.sort_by_key(|it| {
+            std::cmp::Reverse(Name::new(place(*it).0).shared_words(&Name::new(name)))
+        });
+        let undoes = |id: &usize| {
+            let reason = "It runs only after a failure, but is not the step's `CompensateState`";
+            reading.ask(Doubt::undoes(place(*id), name, is_certain).because(reason))
+        };
+        let doubt = Doubt::effect(place(step))
+            .because("It has neither `CompensateState` nor `IsForUpdate`");
+        if let Some(row) = candidates.into_iter().find(undoes).and_then(|it| rows.get_mut(&it)) {
+            (row.assumption.role, row.reason) = (TaskRole::Compensation, ANSWERED.into());
+            row.assumption.undoes.push(name.clone());
+        } else if let Some(row) = rows.get_mut(&step).filter(|_| !is_certain && !reading.ask(doubt))
+        {
+            (row.assumption.role, row.reason) = (TaskRole::NoEffect, ANSWERED.into());
+        }
+    }
+}
+
+/// Returns each choice and target that gives up, although it leads to a successful ending.
+pub(super) fn abandoning(
+    chart: &Chart,
+    rows: &Rows,
+    reading: &Reading<'_>,
+) -> BTreeSet<(usize, usize)> {
+    let routed = chart.routed();
+    let (forward, correlations) =
+        (roles::forward(chart, &routed), choices::correlations(chart, &routed));
+    let steps: BTreeSet<usize> =
+        rows.iter().filter(|it| it.1.assumption.role.is_step()).map(|it| *it.0).collect();
+    let after_step = chart.reach(steps.iter().copied(), State::successors);
+    // A choice that tests the status of a step is followed exactly.
+    let is_open = |id: &&usize| {
+        matches!(chart.states[**id].body, Body::Choice { .. })
+            && after_step.contains(id)
+            && correlations.get(id).is_none_or(|it| !steps.contains(&it.task))
+    };
+    let mut exits = BTreeSet::new();
+    for &id in forward.iter().filter(is_open) {
+        let state = &chart.states[id];
+        let later = |target: usize| chart.reach([target], State::successors);
+        let targets = state
+            .successors()
+            .into_iter()
+            .filter(|it| forward.contains(it) && !later(*it).contains(&id));
+        let (idle, busy): (Vec<_>, Vec<_>) = targets.partition(|it| later(*it).is_disjoint(&steps));
+        for target in idle.into_iter().filter(|_| !busy.is_empty()) {
+            let name = &chart.states[target].name;
+            let doubt = Doubt::gives_up((&state.name, state.line), name).because(
+                "That branch skips the remaining steps, and undoes none of the earlier ones",
+            );
+            if Name::new(name).is_negative() || reading.ask(doubt) {
+                exits.insert((id, target));
+            }
+        }
+    }
+    exits
+}

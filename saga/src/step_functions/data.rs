@@ -1,0 +1,216 @@
+//! Follows the values that a definition itself sets, to find the branches that a run cannot take and the states that
+//! cannot read their input.
+//!
+//! A state on the successful path is analysed once, with the values that all its runs share. A state of the recovery
+//! is analysed for each distinct input, and is copied where two inputs lead it to different continuations.
+
+mod conditions;
+mod paths;
+mod transfer;
+mod value;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use transfer::{Program, Scope};
+
+use super::{
+    roles,
+    syntax::{Body, Origin, State, StateMachine, States},
+};
+use crate::yaml::Node;
+
+/// The maximum number of combinations of a state and an input. With more, each state is analysed once.
+const MAX_VISITS: usize = 10_000;
+/// The maximum number of copies of states. With more, each state is analysed once.
+const MAX_COPIES: usize = 60;
+
+/// A state with one input.
+struct Visit {
+    state: usize,
+    scope: Scope,
+    /// The destination of each branch, successor and catcher, in that order.
+    exits: Vec<Exit>,
+    /// Whether no rule of a Choice may match.
+    may_miss: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Exit {
+    /// Leads to the visit with this index.
+    To(usize),
+    /// Leads to the state with this index, which lacks its input.
+    Starved(usize),
+    Impossible,
+}
+
+/// Removes the impossible branches of a machine, and marks the transitions to a state that then lacks its input.
+/// `nodes` has the source of each state.
+pub(super) fn specialise(
+    machine: &mut StateMachine,
+    root: &Node,
+    nodes: &[&Node],
+    notes: &mut Vec<String>,
+) {
+    let program = Program::new(machine, root, nodes);
+    if program.reads_nothing() {
+        return;
+    }
+    let count = machine.states.len();
+    let plan = [shared(machine), (0..count).collect()].into_iter().find_map(|shared| {
+        let visits = explore(machine, &program, &shared)?;
+        let classes = classes(&visits);
+        let kept: BTreeSet<_> =
+            classes.iter().map(|(visit, class)| (visits[*visit].state, *class)).collect();
+        let states: States = kept.iter().map(|(state, _)| *state).collect();
+        (kept.len() - states.len() <= MAX_COPIES).then_some((visits, classes))
+    });
+    let Some((visits, classes)) = plan else { return };
+    let mut exits = classes.keys().flat_map(|it| &visits[*it].exits);
+    if exits.any(|it| !matches!(it, Exit::To(_))) {
+        notes.push(
+            "Values that the definition sets decide some branches and inputs. The execution's input is assumed \
+             to lack the fields that a `ResultPath` writes before any state reads them"
+                .into(),
+        );
+        rebuild(machine, &visits, &classes);
+    }
+}
+
+/// Returns the states that must not be copied: those that contain others, and the tasks that may be steps.
+fn shared(machine: &StateMachine) -> States {
+    let (names, successful) = (roles::names(machine), machine.successful(&States::new()));
+    let is_shared = |id: &usize| match machine.states[*id].body {
+        Body::Parallel { .. } | Body::Map(_) => true,
+        Body::Task(_) => successful.contains(id) && !names[*id].is_negative(),
+        _ => false,
+    };
+    (0..machine.states.len()).filter(is_shared).collect()
+}
+
+/// Returns every visit, starting with that of the first state, unless there are too many.
+fn explore(machine: &StateMachine, program: &Program<'_>, shared: &States) -> Option<Vec<Visit>> {
+    let mut visits: Vec<Visit> = Vec::new();
+    let mut known: BTreeMap<(usize, Option<Scope>), usize> = BTreeMap::new();
+    let mut pending = BTreeSet::new();
+    let mut enter =
+        |visits: &mut Vec<Visit>, pending: &mut BTreeSet<usize>, state: usize, scope: Scope| {
+            let key = (state, (!shared.contains(&state)).then(|| scope.clone()));
+            let index = *known.entry(key).or_insert(visits.len());
+            if let Some(visit) = visits.get_mut(index) {
+                let joined = visit.scope.join(&scope);
+                pending.extend((joined != visit.scope).then_some(index));
+                visit.scope = joined;
+            } else {
+                visits.push(Visit { state, scope, exits: Vec::new(), may_miss: true });
+                pending.insert(index);
+            }
+            index
+        };
+    enter(&mut visits, &mut pending, machine.start, program.initial());
+    while let Some(index) = pending.pop_first() {
+        let state = &machine.states[visits[index].state];
+        let (scopes, may_miss) = program.exits(visits[index].state, &visits[index].scope);
+        let exit = |(next, scope): (usize, Option<Scope>)| match scope {
+            None => Exit::Impossible,
+            Some(scope) if program.is_starved(next, &scope) => Exit::Starved(next),
+            Some(scope) => Exit::To(enter(&mut visits, &mut pending, next, scope)),
+        };
+        let exits = state.onward().chain(state.handlers()).zip(scopes).map(exit).collect();
+        (visits[index].exits, visits[index].may_miss) = (exits, may_miss);
+        if visits.len() > MAX_VISITS {
+            return None;
+        }
+    }
+    Some(visits)
+}
+
+/// Returns a number for each reachable visit, which is the same for visits of one state that continue alike.
+fn classes(visits: &[Visit]) -> BTreeMap<usize, usize> {
+    let (mut classes, mut pending) = (BTreeMap::new(), vec![0]);
+    while let Some(index) = pending.pop() {
+        if classes.insert(index, visits[index].state).is_none() {
+            let exits = visits[index].exits.iter();
+            pending.extend(
+                exits.filter_map(|it| if let Exit::To(next) = it { Some(*next) } else { None }),
+            );
+        }
+    }
+    let mut count = 0;
+    loop {
+        let mut numbers = BTreeMap::new();
+        let refine = |(&index, &class): (&usize, &usize)| {
+            let exit =
+                |it: &Exit| if let Exit::To(next) = it { Exit::To(classes[next]) } else { *it };
+            let exits: Vec<Exit> = visits[index].exits.iter().map(exit).collect();
+            let unused = numbers.len();
+            (index, *numbers.entry((class, exits, visits[index].may_miss)).or_insert(unused))
+        };
+        classes = classes.iter().map(refine).collect();
+        if std::mem::replace(&mut count, numbers.len()) == numbers.len() {
+            return classes;
+        }
+    }
+}
+
+/// Gives each class a state. The first class of a state keeps its index, and a state without visits stays as it is.
+fn rebuild(machine: &mut StateMachine, visits: &[Visit], classes: &BTreeMap<usize, usize>) {
+    let states = &mut machine.states;
+    let (mut places, mut copies) = (BTreeMap::new(), vec![0; states.len()]);
+    for (visit, class) in classes.iter().map(|(index, class)| (&visits[*index], *class)) {
+        places.entry(class).or_insert_with(|| {
+            copies[visit.state] += 1;
+            if copies[visit.state] == 1 {
+                return (visit, visit.state);
+            }
+            states.push(State {
+                origin: Origin::Copy(copies[visit.state]),
+                ..states[visit.state].clone()
+            });
+            (visit, states.len() - 1)
+        });
+    }
+    let mut guards = BTreeMap::new();
+    for (visit, id) in places.values() {
+        let target = |exit: &Exit| match *exit {
+            Exit::To(next) => Some(places[&classes[&next]].1),
+            Exit::Starved(next) => Some(*guards.entry(next).or_insert_with(|| {
+                states.push(lost_input(&states[next], next));
+                states.len() - 1
+            })),
+            Exit::Impossible => None,
+        };
+        let targets: Vec<Option<usize>> = visit.exits.iter().map(target).collect();
+        redirect(&mut states[*id], &targets, visit.may_miss);
+    }
+}
+
+fn lost_input(reader: &State, next: usize) -> State {
+    State {
+        name: format!("{} lacks its input", reader.name),
+        line: 0,
+        parent: reader.parent,
+        body: Body::Pass { seconds: 0.0 },
+        next: Some(next),
+        retry: Vec::new(),
+        catch: Vec::new(),
+        origin: Origin::LostInput,
+    }
+}
+
+/// Replaces the branches, successors and handlers of a state. Only a Choice has targets that are `None`.
+fn redirect(state: &mut State, targets: &[Option<usize>], may_miss: bool) {
+    let branches = match &mut state.body {
+        Body::Choice(choice) => {
+            choice.targets = targets.iter().flatten().copied().collect();
+            choice.is_partial = (choice.is_partial && may_miss) || choice.targets.is_empty();
+            return;
+        }
+        Body::Parallel { branches } => &mut branches[..],
+        Body::Map(map) => std::slice::from_mut(&mut map.start),
+        _ => &mut [],
+    };
+    let handlers = state.catch.iter_mut().map(|it| &mut it.next);
+    for (slot, target) in branches.iter_mut().chain(&mut state.next).chain(handlers).zip(targets) {
+        *slot = target.unwrap_or(*slot);
+    }
+}

@@ -1,0 +1,230 @@
+//! What a task calls: the service, the API action, the function or table, and the arguments.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::{
+    names::Name,
+    yaml::{Node, Value},
+};
+
+/// The actions that start a job and return before it ends, unless the resource ends with `.sync`.
+const JOBS: &str = "startExecution submitJob runTask startJobRun startBuild startQueryExecution \
+    createTrainingJob createTransformJob createProcessingJob addStep";
+
+/// The target and the arguments of a call.
+#[derive(Clone, Default)]
+pub(super) struct Resource {
+    /// The integrated service, such as `dynamodb`. Empty for a function's ARN or a placeholder.
+    pub(super) service: String,
+    /// The API action, such as `putItem`, or the method of an HTTP task.
+    pub(super) action: String,
+    pub(super) pattern: Pattern,
+    /// The function, the activity or the child state machine, if the definition names one.
+    pub(super) function: Option<String>,
+    /// The DynamoDB table, if the definition names one.
+    pub(super) table: Option<String>,
+    /// The row that a DynamoDB action writes.
+    pub(super) row: Row,
+    /// The arguments in a form that is equal for equal values, or `None` if the task passes its whole input on.
+    pub(super) arguments: Option<String>,
+    /// Whether a function is invoked without waiting for its result.
+    is_event: bool,
+}
+
+/// The event that ends an attempt.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(super) enum Pattern {
+    #[default]
+    Response,
+    /// The end of a job (`.sync`).
+    Job,
+    /// The return of a task token, by an activity worker or after `.waitForTaskToken`.
+    Callback,
+}
+
+/// The attributes of a DynamoDB request.
+#[derive(Clone, Default)]
+pub(super) struct Row {
+    /// The value of each attribute of the `Key` or the `Item`.
+    values: BTreeMap<String, String>,
+    has_key: bool,
+    /// The attributes that an update changes.
+    changed: BTreeSet<String>,
+    /// Whether an update adds to the old value.
+    is_relative: bool,
+}
+
+/// Returns all text in a value, so that the literal parts of `Fn::Sub` and `Fn::Join` can be read.
+pub(super) fn text(node: &Node) -> String {
+    let values = node.as_mapping().unwrap_or_default().iter().map(|it| &it.value);
+    let parts = values.chain(node.as_sequence().unwrap_or_default());
+    node.as_str().map_or_else(|| parts.map(text).collect(), String::from)
+}
+
+/// Returns a text that is equal for two values if they are equal, whatever their format and the order of their keys.
+pub(super) fn canonical(node: &Node) -> String {
+    match &node.value {
+        Value::Scalar(scalar) => scalar.text.clone(),
+        Value::Sequence(items) => {
+            format!("[{}]", items.iter().map(canonical).collect::<Vec<_>>().join(", "))
+        }
+        Value::Mapping(entries) => {
+            let entries = entries.iter().map(|it| format!("{}: {}", it.key, canonical(&it.value)));
+            format!("{{{}}}", Vec::from_iter(entries.collect::<BTreeSet<_>>()).join(", "))
+        }
+    }
+}
+
+impl Resource {
+    pub(super) fn new(resource: &Node, arguments: Option<&Node>) -> Self {
+        let (arn, argument) = (text(resource), |key| arguments?.get(key));
+        let pattern = if arn.contains(".waitForTaskToken") || arn.contains(":activity:") {
+            Pattern::Callback
+        } else if arn.contains(".sync") {
+            Pattern::Job
+        } else {
+            Pattern::Response
+        };
+        let integration = arn.split_once(":states:::").map_or("", |(_, rest)| rest);
+        let integration = integration.strip_prefix("aws-sdk:").unwrap_or(integration);
+        let (service, action) = integration.split_once(':').unwrap_or_default();
+        let action = match service {
+            "http" | "apigateway" => {
+                argument("Method").map(text).unwrap_or_default().to_lowercase()
+            }
+            _ => action.split('.').next().unwrap_or_default().into(),
+        };
+        let (function, payload) = match service {
+            "" => (Some(resource), arguments),
+            "lambda" => (argument("FunctionName"), argument("Payload")),
+            "states" | "sfn" => (argument("StateMachineArn"), argument("Input")),
+            _ => (None, arguments),
+        };
+        // The callee can tell two calls apart if it gets the name of the state, or the error in the whole input.
+        let is_specific = |it: &String| {
+            !["State.Name", ": $,", ": $}", "$states.input %}"].iter().any(|part| it.contains(part))
+        };
+        Self {
+            service: service.into(),
+            function: function.map(canonical),
+            table: argument("TableName").map(text),
+            row: arguments.map(Row::new).unwrap_or_default(),
+            arguments: payload.map(canonical).filter(is_specific),
+            is_event: argument("InvocationType").and_then(Node::as_str) == Some("Event"),
+            action,
+            pattern,
+        }
+    }
+
+    /// Returns whether this calls code of the user's own, about which the resource says nothing.
+    pub(super) fn is_opaque(&self) -> bool {
+        ["", "lambda", "states", "sfn", "http", "apigateway", "ecs", "batch"]
+            .contains(&&*self.service)
+    }
+
+    /// Returns whether this sends to a topic, a queue, an event bus or a mailbox.
+    pub(super) fn is_message(&self) -> bool {
+        ["sns", "sqs", "ses", "sesv2", "events", "eventbridge"].contains(&&*self.service)
+            && ["publish", "send", "putEvents"].iter().any(|it| self.action.starts_with(it))
+    }
+
+    /// Returns whether this sends an email or a text message, rather than to a topic or a queue.
+    pub(super) fn is_personal(&self) -> bool {
+        self.service.starts_with("ses")
+            || self
+                .arguments
+                .as_ref()
+                .is_some_and(|it| self.is_message() && it.contains("PhoneNumber"))
+    }
+
+    pub(super) fn reads(&self) -> bool {
+        let action = Name::new(&self.action);
+        action.is_query() || action.has("scan head") || self.action == "batchGetItem"
+    }
+
+    /// Returns whether the API action changes something that stays changed.
+    pub(super) fn writes(&self) -> bool {
+        let action = Name::new(&self.action);
+        !self.is_message()
+            && !["cloudwatch", "cloudwatchlogs"].contains(&&*self.service)
+            && (action.writes() || action.has("put update write post patch attach modify"))
+            && !self.reads()
+    }
+
+    /// Returns whether the call returns as soon as a job or a function has started.
+    pub(super) fn only_starts(&self) -> bool {
+        self.pattern == Pattern::Response
+            && (self.is_event || JOBS.split_whitespace().any(|it| it == self.action))
+    }
+
+    /// Returns whether both call the same function or action with the same arguments.
+    pub(super) fn is_same_call(&self, other: &Self) -> bool {
+        let has_row = self.table.is_none() || !self.row.values.is_empty();
+        let is_known =
+            self.function.is_some() || (!self.is_opaque() && self.arguments.is_some() && has_row);
+        is_known
+            && (&self.function, &self.arguments) == (&other.function, &other.arguments)
+            && (self.function.is_some() || self.action == other.action)
+    }
+
+    /// Returns the name of the function without its region and account.
+    pub(super) fn label(&self) -> Name {
+        let function = self.function.as_deref().unwrap_or_default();
+        let kinds = [":function:", ":stateMachine:", ":activity:"];
+        let name = kinds.iter().find_map(|it| function.rsplit_once(it)).map_or(function, |it| it.1);
+        Name::new(&name.replace("Fn::GetAtt", "").replace("Fn::Sub", "").replace("GetAtt", ""))
+    }
+}
+
+impl Row {
+    fn new(arguments: &Node) -> Self {
+        let key = arguments.get("Key");
+        let attributes = key.or_else(|| arguments.get("Item")).and_then(Node::as_mapping);
+        let values =
+            attributes.unwrap_or_default().iter().map(|it| (it.key.clone(), canonical(&it.value)));
+        let update = arguments.get("UpdateExpression").map(text).unwrap_or_default();
+        let is_keyword = |word: &str| {
+            ["set", "add", "remove", "delete", "if_not_exists", "list_append"]
+                .contains(&&*word.to_lowercase())
+        };
+        let words = || update.split(|it: char| !it.is_alphanumeric() && !"_#:".contains(it));
+        let attribute = |word: &str| {
+            let alias = arguments.get("ExpressionAttributeNames").and_then(|it| it.get(word));
+            alias.map_or_else(|| word.to_owned(), text)
+        };
+        let changed =
+            words().filter(|it| !it.is_empty() && !it.starts_with(':') && !is_keyword(it));
+        Self {
+            values: values.collect(),
+            has_key: key.is_some(),
+            changed: changed.map(attribute).collect(),
+            is_relative: update.contains(['+', '-'])
+                || words().any(|it| it.eq_ignore_ascii_case("add")),
+        }
+    }
+
+    /// Returns whether two requests to one table write the same row, if the definition shows that.
+    pub(super) fn is_same(&self, other: &Self) -> Option<bool> {
+        let (key, row) = if self.has_key { (self, other) } else { (other, self) };
+        if !key.has_key || key.values.is_empty() {
+            return None;
+        }
+        let is_constant = |it: &String| !it.contains('$');
+        let pairs = || key.values.iter().map(|(name, value)| (value, row.values.get(name)));
+        if pairs().all(|(one, other)| Some(one) == other) {
+            return Some(true);
+        }
+        let differs = |(one, other): (&String, Option<&String>)| {
+            other.is_some_and(|other| one != other && is_constant(one) && is_constant(other))
+        };
+        pairs().any(differs).then_some(false)
+    }
+
+    /// Returns whether this update sets every attribute that an earlier one has set, to a value of its own.
+    pub(super) fn overwrites(&self, earlier: &Self) -> bool {
+        !earlier.is_relative
+            && !self.is_relative
+            && !earlier.changed.is_empty()
+            && earlier.changed.is_subset(&self.changed)
+    }
+}
