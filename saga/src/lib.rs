@@ -21,6 +21,7 @@
 
 mod assumptions;
 mod error;
+mod fix;
 mod import;
 mod names;
 mod native;
@@ -40,6 +41,7 @@ pub use assumptions::{Assumption, AssumptionRow, Assumptions, TaskRole};
 pub use coordinator_workflow as workflow;
 use coordinator_workflow::Workflow;
 pub use error::Error;
+pub use fix::{Fix, Fixed, fix_all, suggest_fixes, unified_diff};
 use import::Imported;
 pub use readings::MAX_READINGS;
 pub use report::{FindingReport, MachineReport, Report, Verdict, check};

@@ -8,7 +8,7 @@ pub use checker::Checker;
 use coordinator_workflow::{Bounds, Finding, Search, Workflow};
 use serde::{Deserialize, Serialize};
 
-use crate::{Assumptions, Error, Format, MachineReport, Report};
+use crate::{Assumptions, Error, Fix, Format, MachineReport, Report};
 
 /// The failures that a check tries, and how it judges them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -66,6 +66,8 @@ pub struct MachineReview {
     pub services: Vec<ServiceRequirements>,
     /// The number of readings that were searched.
     pub readings: usize,
+    /// The edits that remove findings. Empty until [`suggest_fixes`](crate::suggest_fixes) is called.
+    pub fixes: Vec<Fix>,
     /// The finding behind each of the report's defects.
     #[serde(skip)]
     pub(crate) findings: Vec<Finding>,

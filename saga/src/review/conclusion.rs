@@ -106,6 +106,7 @@ fn unsearched(machine: &Machine) -> MachineReview {
         questions: Vec::new(),
         services: Vec::new(),
         readings: 0,
+        fixes: Vec::new(),
         findings: Vec::new(),
     }
 }
