@@ -251,6 +251,7 @@ fn subject(words: &[String], verb: Option<&String>) -> Vec<String> {
         (!is_verb(word) || (Some(*word) != verb && is_in(ALSO_NOUNS, word)))
             && !is_in(FAILURE, word)
             && !is_in(MONEY, word)
+            && !(word.len() > 5 && word.ends_with("ed"))
     };
     let nouns = words.iter().filter(is_noun).cloned();
     let (vague, mut specific): (Vec<_>, Vec<_>) = nouns.partition(|it| is_in(VAGUE, it));

@@ -1,14 +1,14 @@
 //! What a name says about the effect of its task.
 
 use super::{
-    CHARGE, CONFIRM, FAILURE, HOLD, MESSAGES, MONEY, NOTIFY, Name, OTHER_VERBS, RECORD, REMOVE,
-    SEND, UNDO, VAGUE, is_in,
+    CHARGE, FAILURE, HOLD, MESSAGES, MONEY, NOTIFY, Name, OTHER_VERBS, RECORD, REMOVE, SEND, UNDO,
+    VAGUE, is_in,
 };
 
 /// Verbs that say that a task runs, but not what it does.
 const GENERIC: &str = "process make start run execute apply";
 /// Words for the records that a saga keeps about itself.
-const BOOKKEEPING: &str = "status state audit history log metric analytic progress";
+const BOOKKEEPING: &str = "status audit history log metric analytic progress";
 /// Things that exist only as a record, so that a change of its status cancels them.
 const RECORDS: &str =
     "order booking reservation record request transaction application saga trip transfer invoice";
@@ -21,7 +21,7 @@ impl Name {
 
     /// Returns whether the name plainly says that its task changes something outside the saga.
     pub(crate) fn writes(&self) -> bool {
-        let lists = [HOLD, CHARGE, RECORD, CONFIRM, UNDO, REMOVE, OTHER_VERBS, "update change"];
+        let lists = [HOLD, CHARGE, RECORD, UNDO, REMOVE, OTHER_VERBS, "update change"];
         let acts = |list| self.verb_in(list) || (self.is_compound() && self.has(list));
         let is_vague =
             self.verb_in(GENERIC) && !self.has("shipment delivery inventory booking reservation");
@@ -33,7 +33,10 @@ impl Name {
 
     /// Returns whether the name says that its task records the progress of the saga.
     pub(crate) fn keeps_books(&self) -> bool {
-        self.verb_in("record mark set") || self.has(BOOKKEEPING) || self.reports_failure()
+        self.verb_in("record mark set")
+            || (self.marks() && self.has("state"))
+            || self.has(BOOKKEEPING)
+            || self.reports_failure()
     }
 
     /// Returns whether the name says that its task stores or sends the news of a failure.

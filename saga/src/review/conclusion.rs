@@ -31,7 +31,9 @@ pub(crate) fn conclude(
         it.kind.is_defect() || (settings.strict && it.kind == FindingKind::MustAlert)
     };
     let outcome = |(workflow, result): (&Workflow, &SearchResult)| {
-        Outcome::new(workflow, result.findings.iter().filter(|it| is_defect(it)))
+        let defects: Vec<Finding> =
+            result.findings.iter().filter(|it| is_defect(it)).cloned().collect();
+        Outcome::new(workflow, &causes::refine(workflow, &defects))
     };
     let outcomes: Vec<Outcome> = readings(machine).zip(results).map(outcome).collect();
     let is_searched = results.len() == readings(machine).count();

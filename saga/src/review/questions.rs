@@ -7,35 +7,30 @@ use coordinator_workflow::{Finding, FindingKind, Workflow};
 use super::Question;
 use crate::readings::{Answers, Doubt};
 
-/// The place that a defect blames: the name of a state, or else a kind such as the deadline.
-type Place = Result<String, FindingKind>;
+/// The name of the state that a defect blames, if any, and the kind that stands for its family.
+type Place = (Option<String>, FindingKind);
 
-/// The defects of one reading. The kind of a defect depends on the roles, so readings are compared by place.
+/// The defects of one reading, each with its first message.
 pub(super) struct Outcome {
-    /// The first message for each place.
     defects: BTreeMap<Place, String>,
-    /// The steps that stay applied because nothing undoes them.
-    uncompensated: Vec<Place>,
 }
 
+/// Returns what identifies a defect in every reading. The roles decide between the kinds of a family.
 fn place(workflow: &Workflow, finding: &Finding) -> Place {
-    finding.state.map(|it| workflow.state(it).name.clone()).ok_or(finding.kind)
+    let family = match finding.kind {
+        FindingKind::SkippedCompensation | FindingKind::IgnoredFailure => {
+            FindingKind::UncaughtError
+        }
+        FindingKind::SilentOutage | FindingKind::MustAlert => FindingKind::FailedCompensation,
+        kind => kind,
+    };
+    (finding.state.map(|it| workflow.state(it).name.clone()), family)
 }
 
 impl Outcome {
-    pub(super) fn new<'a>(
-        workflow: &Workflow,
-        findings: impl Iterator<Item = &'a Finding>,
-    ) -> Self {
-        let mut outcome = Self { defects: BTreeMap::new(), uncompensated: Vec::new() };
-        for finding in findings {
-            let place = place(workflow, finding);
-            outcome
-                .uncompensated
-                .extend((finding.kind == FindingKind::NoCompensation).then(|| place.clone()));
-            outcome.defects.entry(place).or_insert_with(|| finding.message.clone());
-        }
-        outcome
+    pub(super) fn new(workflow: &Workflow, findings: &[Finding]) -> Self {
+        let defects = findings.iter().rev().map(|it| (place(workflow, it), it.message.clone()));
+        Self { defects: defects.collect() }
     }
 
     pub(super) fn is_sound(&self) -> bool {
@@ -45,13 +40,16 @@ impl Outcome {
     /// Returns whether a defect of another reading is one here too. A search blames a step that nothing undoes on the
     /// missing compensation, rather than on each failure that leaves it applied.
     pub(super) fn has(&self, workflow: &Workflow, finding: &Finding) -> bool {
-        let mut applied = finding.applied.iter().map(|it| Ok(workflow.task(it).name.clone()));
-        let is_recovery = matches!(
-            finding.kind,
-            FindingKind::FailedCompensation | FindingKind::SilentOutage | FindingKind::MustAlert
-        );
-        self.defects.contains_key(&place(workflow, finding))
-            || (!is_recovery && applied.any(|it| self.uncompensated.contains(&it)))
+        let place = place(workflow, finding);
+        let lacks_compensation = |step| {
+            self.defects.contains_key(&(
+                Some(workflow.task(step).name.clone()),
+                FindingKind::NoCompensation,
+            ))
+        };
+        self.defects.contains_key(&place)
+            || (place.1 != FindingKind::FailedCompensation
+                && finding.applied.iter().any(lacks_compensation))
     }
 }
 

@@ -16,7 +16,7 @@ use crate::{
 
 /// Words that suggest that a value says whether a request was granted.
 const STATUS: &str = "status success successful succeeded ok error failed failure approved declined \
-    accepted rejected reserved paid booked charged confirmed available outcome";
+    accepted rejected reserved paid booked charged confirmed available outcome stage state code";
 
 /// Returns the Choice that runs straight after a task and at no other time.
 pub(super) fn following(machine: &StateMachine, task: usize) -> Option<(usize, &Choice)> {

@@ -44,7 +44,7 @@ pub(super) fn definition(
         tested: checked
             .filter_map(|step| Some((choices::following(machine, step)?.0, step)))
             .collect(),
-        hidden_failures: &choices::hidden_failures(machine, roles) | &roles.abandoned,
+        hidden_failures: choices::hidden_failures(machine, roles),
         added: Vec::new(),
     };
     let latest = timing::latest(machine);
@@ -187,7 +187,10 @@ impl Lowering<'_> {
 
     /// Returns the target of a transition, which fails if the saga has given up.
     fn follow(&mut self, (id, path): &Instance, next: Option<usize>) -> Option<StateId> {
-        if self.hidden_failures.contains(&(*id, next)) {
+        if let Some(target) = next.filter(|_| self.roles.abandoned.contains(&(*id, next))) {
+            let name = self.name(&(target, path.clone()));
+            Some(self.add(name, Kind::Fail { error: GAVE_UP.into() }))
+        } else if self.hidden_failures.contains(&(*id, next)) {
             Some(self.fail(GAVE_UP))
         } else {
             next.map(|it| self.id(it, path))

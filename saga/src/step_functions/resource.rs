@@ -25,8 +25,10 @@ pub(super) struct Resource {
     pub(super) table: Option<String>,
     /// The row that a DynamoDB action writes.
     pub(super) row: Row,
-    /// The arguments in a form that is equal for equal values, or `None` if the task passes its whole input on.
+    /// The arguments in a form that is equal for equal values.
     pub(super) arguments: Option<String>,
+    /// Whether the callee gets the whole input or the name of the state, and so can tell equal calls apart.
+    pub(super) passes_context: bool,
     /// Whether a function is invoked without waiting for its result.
     is_event: bool,
 }
@@ -100,16 +102,17 @@ impl Resource {
             "states" | "sfn" => (argument("StateMachineArn"), argument("Input")),
             _ => (None, arguments),
         };
-        // The callee can tell two calls apart if it gets the name of the state, or the error in the whole input.
-        let is_specific = |it: &String| {
-            !["State.Name", ": $,", ": $}", "$states.input %}"].iter().any(|part| it.contains(part))
-        };
+        let payload = payload.map(canonical);
+        let context = ["State.Name", ": $,", ": $}", "$states.input %}"];
         Self {
             service: service.into(),
             function: function.map(canonical),
             table: argument("TableName").map(text),
             row: arguments.map(Row::new).unwrap_or_default(),
-            arguments: payload.map(canonical).filter(is_specific),
+            passes_context: payload
+                .as_ref()
+                .is_none_or(|it| context.iter().any(|part| it.contains(part))),
+            arguments: payload,
             is_event: argument("InvocationType").and_then(Node::as_str) == Some("Event"),
             action,
             pattern,

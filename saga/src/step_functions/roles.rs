@@ -127,7 +127,7 @@ impl Roles {
             machine.states.iter().flat_map(|it| &it.catch).filter(|it| it.replaces_input);
         let takes_all = |id: &usize| {
             self.role(*id) == Some(TaskRole::Compensation)
-                && machine.states[*id].task().is_some_and(|it| it.resource.arguments.is_none())
+                && machine.states[*id].task().is_some_and(|it| it.resource.passes_context)
         };
         let starved: States = catchers.map(|it| it.next).filter(takes_all).collect();
         let names: Vec<String> =

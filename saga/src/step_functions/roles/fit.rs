@@ -22,7 +22,7 @@ impl Steps<'_> {
             return Fit::Impossible;
         };
         match (by_service(own, other, &self.names[step]), self.by_function(task, step, own)) {
-            (fit, Fit::Possible) => fit,
+            (fit, Fit::Possible) | (fit @ Fit::Proven, _) => fit,
             (one, other) => one.min(other),
         }
     }
@@ -42,10 +42,15 @@ impl Steps<'_> {
         // A function that most tasks call alike is a dispatcher or a stand-in, and says nothing about any of them.
         let is_shared = repeated > 1
             || twins.len() == others().filter(|it| it.1.resource.function.is_some()).count();
-        let is_other = |id: &usize| self.names[*id].subject() != name.subject();
+        let is_other = |id: &usize| {
+            let other = self.names[*id].subject();
+            !other.is_empty()
+                && !name.subject().is_empty()
+                && other.iter().all(|it| !name.subject().contains(it))
+        };
         if own.function.is_some() && is_shared {
             Fit::Possible
-        } else if repeated > 0 && own.arguments.is_some() {
+        } else if repeated > 0 && !own.passes_context {
             Fit::Impossible
         } else if repeated > 0 {
             Fit::Doubtful(

@@ -114,10 +114,27 @@ impl<'a> Inference<'a> {
             avoided.insert(id);
             match machine.successful(&avoided) {
                 fewer if fewer.is_empty() => _ = avoided.remove(&id),
+                fewer if self.is_own_work(id, &(&forward - &fewer)) => _ = avoided.remove(&id),
                 fewer => forward = fewer,
             }
         }
         forward
+    }
+
+    /// Returns whether a task that is named like a compensation is a step, like `CancelReminder` between two others.
+    /// It then undoes nothing that the saga does, and `lost`, the states that succeed only through it, has a step.
+    fn is_own_work(&self, id: usize, lost: &States) -> bool {
+        let name = &self.names[id];
+        let is_step = |id: &&usize| {
+            matches!(self.effects.get(id), Some(Effect::Write(_)))
+                && !self.names[**id].is_negative()
+        };
+        let mut steps = self.effects.keys().filter(is_step);
+        self.effects.contains_key(&id)
+            && name.undoes()
+            && !name.is_vague()
+            && !steps.any(|it| is_related(name, &self.names[*it]))
+            && lost.iter().any(|it| is_step(&it))
     }
 
     /// Makes each task on the successful path a step, unless it plainly has no effect.

@@ -133,17 +133,19 @@ impl Inference<'_> {
 
     fn is_candidate(&self, steps: &Steps<'_>, task: usize, step: usize, is_paired: bool) -> bool {
         let (name, other) = (&self.names[task], &self.names[step]);
+        let is_general = name.subject().is_empty();
         let may_cover = if is_paired {
+            let is_sequel =
+                is_related(name, other) && (other.confirms() || other.marks() || other.is_money());
+            let is_alone = self.roles.with(&[TaskRole::Compensation]).len() == 1;
             !self.is_saved(task)
                 && !self.is_undone(step)
-                && ((is_related(name, other)
-                    && (other.confirms() || other.marks() || other.is_money()))
-                    || (name.marks() && other.keeps_books()))
-        } else if self.is_undone(step) && name.has_verb() {
-            name.undoes()
+                && (is_sequel || (name.marks() && other.keeps_books()) || (is_general && is_alone))
+        } else if self.is_undone(step) {
+            name.undoes() || !(name.has_verb() || name.is_negative())
         } else {
-            // A change of status returns no money and frees nothing, unless it is about the same thing.
-            !name.marks() || !other.acquires() && !other.is_money() || name.shared_words(other) > 0
+            // A change of status undoes nothing that it is not about.
+            !name.marks() || is_general || !other.writes() || name.shared_words(other) > 0
         };
         may_cover && steps.precedes(step, task) && steps.fit(task, step) != Fit::Impossible
     }
