@@ -2,7 +2,10 @@
 
 mod answers;
 
-use std::{collections::BTreeMap, fmt::Write};
+use std::{
+    collections::BTreeMap,
+    fmt::{self, Write},
+};
 
 use serde::{Deserialize, Serialize};
 
@@ -89,6 +92,23 @@ impl From<TaskRole> for Assumption {
             refusals: Vec::new(),
             result_checked: false,
         }
+    }
+}
+
+/// Describes the assumption for a person, as in `undoes ChargeCard; idempotent`.
+impl fmt::Display for Assumption {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { role, undoes, idempotent, refusals, result_checked } = self;
+        let mut parts = vec![match &undoes[..] {
+            [] => role.id().into(),
+            steps => format!("undoes {}", steps.join(", ")),
+        }];
+        parts.extend(idempotent.map(|it| if it { "idempotent" } else { "not idempotent" }.into()));
+        parts.extend(
+            (!refusals.is_empty()).then(|| format!("refuses with {}", refusals.join(", "))),
+        );
+        parts.extend(result_checked.then(|| "result is checked".into()));
+        f.pad(&parts.join("; "))
     }
 }
 

@@ -2,6 +2,7 @@
 
 mod checker;
 pub(crate) mod conclusion;
+mod groups;
 mod questions;
 
 pub use checker::Checker;

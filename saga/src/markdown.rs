@@ -1,0 +1,138 @@
+//! Writes a review as Markdown, for an issue or a pull request.
+
+mod escape;
+
+use escape::{code_block, prose, text};
+
+use crate::{AssumptionRow, FindingReport, Fix, MachineReview, Question, Review};
+
+/// Formats a review as GitHub Flavored Markdown. `file` is the name of the definition, and may be empty.
+///
+/// Each state machine starts with its conclusion. Findings are numbered as `coordinator saga check` numbers them. Names
+/// from the definition are escaped, so they cannot add links, HTML or formatting.
+pub fn markdown(file: &str, review: &Review) -> String {
+    let blocks: Vec<String> = review.machines.iter().flat_map(|it| machine(file, it)).collect();
+    blocks.join("\n\n") + "\n"
+}
+
+fn machine(file: &str, review: &MachineReview) -> Vec<String> {
+    let report = &review.report;
+    let place = match (file, report.line) {
+        ("", 0) => String::new(),
+        ("", line) => format!(" (line {line})"),
+        (file, 0) => format!(" ({})", text(file)),
+        (file, line) => format!(" ({}, line {line})", text(file)),
+    };
+    let mut blocks = vec![
+        format!("## {}", text(&review.headline)),
+        format!("{}{place}: {}.", text(&report.name), prose(&report.summary)),
+    ];
+    let mut add = |title: &str, section: Vec<String>| {
+        blocks.extend((!section.is_empty()).then(|| format!("### {title}")));
+        blocks.extend(section);
+    };
+    add("Defects", defects(review));
+    add("Questions", list(review.questions.iter().map(question)));
+    add("Requirements on the services", requirements(review));
+    add("Assumptions", assumptions(&report.assumptions));
+    let bounds = report.bounds.iter().map(|it| format!("{}.", prose(it)));
+    add(if report.states == 0 { "Notes" } else { "Bounds" }, list(bounds));
+    blocks
+}
+
+fn defects(review: &MachineReview) -> Vec<String> {
+    let mut blocks = Vec::new();
+    for (indices, edit) in review.defect_groups() {
+        for index in indices {
+            let Some(defect) = review.report.defects.get(index) else { continue };
+            blocks.push(finding("Defect", index + 1, defect));
+            let mut details = run(defect);
+            details.extend(edit.is_none().then(|| format!("Fix: {}.", prose(&defect.fix))));
+            blocks.extend(list(details));
+        }
+        blocks.extend(edit.into_iter().flat_map(|it| fix(review, it)));
+    }
+    blocks
+}
+
+fn finding(noun: &str, number: usize, finding: &FindingReport) -> String {
+    format!("**{noun} {number}**{}: {}.", line(finding.line), prose(&finding.message))
+}
+
+fn line(number: u32) -> String {
+    if number == 0 { String::new() } else { format!(" (line {number})") }
+}
+
+fn run(defect: &FindingReport) -> Vec<String> {
+    let mut details = vec![match &defect.failures[..] {
+        [] => "When: no task fails.".into(),
+        failures => format!("When: {}.", text(&failures.join(", then "))),
+    }];
+    if !defect.depends_on.is_empty() {
+        let choices = text(&defect.depends_on.join(", "));
+        details.push(format!("Depends on conditions that are not evaluated: {choices}."));
+    }
+    // A link that is relative to the site leads nowhere from another page.
+    let is_url = |it: &&String| {
+        (it.starts_with("https://") || it.starts_with("http://"))
+            && !it.contains(|it: char| it.is_whitespace() || "<>\\".contains(it))
+    };
+    details.extend(defect.link.iter().filter(is_url).map(|it| format!("[Watch this run](<{it}>)")));
+    details
+}
+
+fn fix(review: &MachineReview, fix: &Fix) -> Vec<String> {
+    let title = format!("**Fix for {}:** {}.", review.fixed_by(fix), prose(&fix.title));
+    let remaining = fix.remaining.iter().map(|it| format!("Left to do: {}.", prose(it)));
+    [title, code_block("diff", &fix.diff)].into_iter().chain(remaining).collect()
+}
+
+fn question(question: &Question) -> String {
+    let consequence = question.consequence.as_ref().map(|it| format!(" {}.", prose(it)));
+    format!(
+        "{}{} Reason: {}.{}",
+        prose(&question.text),
+        line(question.line),
+        prose(&question.reason),
+        consequence.unwrap_or_default()
+    )
+}
+
+fn requirements(review: &MachineReview) -> Vec<String> {
+    let report = &review.report;
+    let item = |index: &usize| {
+        let requirement = report.requirements.get(*index)?;
+        let mut item = finding("Requirement", report.defects.len() + index + 1, requirement);
+        if review.fixes.iter().all(|it| !it.requirements.contains(index)) {
+            item = format!("{item} {}.", prose(&requirement.fix));
+        }
+        Some(item)
+    };
+    let mut blocks = Vec::new();
+    for group in &review.services {
+        blocks.push(format!("#### {}", text(&group.service)));
+        blocks.extend(list(group.requirements.iter().filter_map(item)));
+    }
+    let others = review.fixes.iter().filter(|it| it.defects.is_empty());
+    blocks.extend(others.flat_map(|it| fix(review, it)));
+    blocks
+}
+
+fn assumptions(rows: &[AssumptionRow]) -> Vec<String> {
+    if rows.is_empty() {
+        return Vec::new();
+    }
+    let row = |row: &AssumptionRow| {
+        let source = if row.is_inferred { &*row.reason } else { "saved" };
+        let cells = [&*row.task, &row.assumption.to_string(), source].map(text);
+        format!("\n| {} |", cells.join(" | "))
+    };
+    let header = String::from("| Task | Role | Source |\n| --- | --- | --- |");
+    vec![[header].into_iter().chain(rows.iter().map(row)).collect()]
+}
+
+/// Returns a bulleted list as one block, or no block if there are no items.
+fn list(items: impl IntoIterator<Item = String>) -> Vec<String> {
+    let lines: Vec<String> = items.into_iter().map(|it| format!("- {it}")).collect();
+    if lines.is_empty() { lines } else { vec![lines.join("\n")] }
+}
