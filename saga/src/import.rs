@@ -1,5 +1,7 @@
 //! Combines the readings of a state machine into one [`Machine`].
 
+use std::collections::BTreeSet;
+
 use coordinator_workflow::Workflow;
 
 use crate::{
@@ -43,7 +45,13 @@ pub(crate) fn readings(
     machine.notes.dedup();
     let mut answers = vec![guesses];
     let mut alternatives: Vec<Workflow> = Vec::new();
+    let mut varying = BTreeSet::new();
     for (own, other) in others {
+        let rows = machine.assumptions.iter().zip(&other.assumptions);
+        varying.extend(
+            rows.filter(|(one, other)| one.assumption != other.assumption)
+                .map(|it| it.0.task.clone()),
+        );
         if let Model::Saga(workflow) = other.model {
             answers.push(own);
             alternatives.push(workflow);
@@ -55,6 +63,9 @@ pub(crate) fn readings(
         let mut doubts = answers.iter().flatten().map(|(doubt, _)| doubt);
         if let Some(doubt) = doubts.find(|it| it.state == row.task) {
             row.reason = format!("{UNCERTAIN}{} {}", doubt.question, doubt.reason);
+        } else if varying.contains(&row.task) {
+            row.reason =
+                format!("{UNCERTAIN}It depends on a question about another task. {}", row.reason);
         }
     }
     if let Model::Saga(workflow) = machine.model {

@@ -48,6 +48,7 @@ fn the_simulator_reproduces_every_finding() {
             let is_right = match finding.kind {
                 FindingKind::NotIdempotent => violated.contains(&"S2"),
                 FindingKind::NoTimeout => violated.contains(&"S5"),
+                FindingKind::MustAlert => violated.contains(&"S1"),
                 kind if kind.is_defect() => violated.contains(&"S1"),
                 _ => violated.is_empty() || !is_correct,
             };

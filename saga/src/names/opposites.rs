@@ -1,6 +1,6 @@
 //! Whether one name reverses another.
 
-use super::{CHARGE, HOLD, Name, RECORD, is_in};
+use super::{CHARGE, HOLD, NOTIFY, Name, READ, RECORD, is_in};
 
 /// Pairs of verbs of which either undoes the other.
 const ANTONYMS: [(&str, &str); 11] = [
@@ -54,7 +54,8 @@ impl Name {
             !is_in("payment order all only again retry", word)
                 && !word.starts_with(char::is_numeric)
         };
-        self.subject.iter().rfind(is_noun).is_none_or(|it| step.subject.contains(it))
+        let is_report = self.stem.last().is_some_and(|it| is_in(READ, it) || is_in(NOTIFY, it));
+        !is_report && self.subject.iter().rfind(is_noun).is_none_or(|it| step.subject.contains(it))
     }
 
     /// Returns whether this name only lifts a hold on money that a step may already have taken.

@@ -69,8 +69,9 @@ pub(super) fn open(answers: &[Answers], outcomes: &[Outcome], has_more: bool) ->
         readings().flat_map(|one| readings().map(move |other| (one, other)))
     {
         let Some((doubt, answer)) = difference(own, others) else { continue };
+        let own = worse.defects.iter().filter(|(it, _)| !better.defects.contains_key(it));
         let Some((_, defect)) =
-            worse.defects.iter().find(|(it, _)| !better.defects.contains_key(it))
+            own.min_by_key(|((_, kind), _)| *kind != FindingKind::NoCompensation)
         else {
             continue;
         };

@@ -1,12 +1,12 @@
 //! A link carries the definition, so no name in it may be an address.
 
-use coordinator_saga::{Assumptions, read};
+use coordinator_saga::{
+    Assumptions, read,
+    workflow::{Bounds, Search},
+};
 use serde_json::json;
 
-use crate::{
-    checked,
-    seata::{BOOLEAN, machine},
-};
+use crate::seata::{BOOLEAN, machine};
 
 /// Private values, each with a part that must not survive.
 const PRIVATE: [(&str, &str); 9] = [
@@ -52,15 +52,19 @@ fn native(name: &str) -> String {
 fn a_definition_has_no_addresses_and_keeps_its_behaviour() {
     let formats: [fn(&str) -> String; 3] = [|it| step_functions(it, it), seata, native];
     for source in formats {
-        let plain = checked(&source("Plain"));
+        let search = |name: &str| {
+            let document = read(&source(name), &Assumptions::default()).unwrap();
+            let workflow = document.machines[0].workflow().unwrap().clone();
+            let result = Search::new(workflow, Bounds::default()).finish();
+            (result.states, result.findings.len())
+        };
         for (private, part) in PRIVATE {
             let document = read(&source(private), &Assumptions::default()).unwrap();
             let mut definition = document.machines[0].workflow().unwrap().definition().clone();
             definition.states.iter_mut().for_each(|it| it.line = 0);
             let text = json!(definition).to_string();
             assert!(!text.to_lowercase().contains(part), "{private} in {text}");
-            let report = checked(&source(private));
-            assert_eq!((report.states, report.defects.len()), (plain.states, plain.defects.len()));
+            assert_eq!(search(private), search("Plain"), "{private}");
         }
     }
 }

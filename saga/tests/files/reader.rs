@@ -122,7 +122,7 @@ fn every_document_is_read() {
     let source = format!("---\n{}---\n---\n{}", template("order"), template("cancellation"));
     let document = read(&source, &Assumptions::default()).unwrap();
     let machines: Vec<_> = document.machines.iter().map(|it| (&*it.name, it.line)).collect();
-    assert_eq!(machines, [("Order", 3), ("Trip", 26)]);
+    assert_eq!(machines, [("Order", 3), ("Trip", 27)]);
     let after_order = |rest: &str| format!("{}---\n{rest}", template("order"));
     assert_error(&after_order(template("order")), 24, "also named `Order`");
     assert_error(&after_order(template("seata")), 23, "mixes two formats");

@@ -1,10 +1,10 @@
 //! The endings of Seata machines, and the notes on what is not checked.
 
-use coordinator_saga::workflow::FindingKind::UncaughtError;
+use coordinator_saga::{Assumptions, Verdict, workflow::FindingKind::UncaughtError};
 use serde_json::{Value, json};
 
 use crate::{
-    checked, kinds,
+    checked, checked_with, kinds,
     seata::{BOOLEAN, machine},
 };
 
@@ -21,11 +21,17 @@ fn a_final_check_must_succeed_but_a_notification_need_not() {
 }
 
 #[test]
-fn a_branch_that_skips_steps_is_noted() {
+fn a_branch_that_skips_steps_is_questioned() {
     let choices = json!([{ "Expression": "[ok]", "Next": "Pay" }]);
     let test = json!({ "Type": "Choice", "Choices": choices, "Default": "Done" });
     let patch = json!({ "Reserve": { "Next": "Test" }, "Test": test });
-    assert!(has_note(&patch, "from `Test` to `Done` skips steps"));
+    let (source, mut saved) = (machine(&patch, BOOLEAN), Assumptions::default());
+    assert_eq!(checked(&source).verdict, Verdict::Inconclusive);
+    saved.set_answer("M", "Test gives up at Done", Some(true));
+    assert_eq!(checked_with(&source, &saved).verdict, Verdict::Defects);
+    saved.set_answer("M", "Test gives up at Done", Some(false));
+    let report = checked_with(&source, &saved);
+    assert!(report.bounds.iter().any(|it| it.contains("from `Test` to `Done` skips steps")));
     assert!(!has_note(&json!({}), "skips steps"));
 }
 

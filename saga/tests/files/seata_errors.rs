@@ -83,11 +83,11 @@ fn an_unknown_key_has_no_effect_but_is_reported() {
 }
 
 #[test]
-fn a_machine_without_compensations_is_not_a_saga() {
+fn two_writes_without_compensations_are_defects() {
     let patch =
         json!({ "Reserve": { "CompensateState": null }, "Pay": { "CompensateState": null } });
     let report = checked(&machine(&patch, BOOLEAN));
-    assert_eq!((report.verdict, report.assumptions.len()), (Verdict::NotASaga, 2));
+    assert_eq!((report.verdict, report.assumptions.len()), (Verdict::Defects, 2));
 }
 
 #[test]

@@ -108,7 +108,8 @@ fn a_fallback_replaces_a_step_that_is_undone() {
         "RefundCard": null,
     }));
     assert_eq!(defects(&definition), []);
-    let catchers = [catch("Busy", "ChargePaypal"), catch("States.ALL", "RefundStripe")];
+    let catchers =
+        [catch("Lambda.ServiceException", "ChargePaypal"), catch("States.ALL", "RefundStripe")];
     definition["States"]["ChargeStripe"]["Catch"] = json!(catchers);
     assert!(report(&definition).defects[0].fix.contains(r#"with `"Next": "RefundStripe"`"#));
     definition["States"]["ChargeStripe"] = step("Done", "ChargePaypal");

@@ -1,15 +1,21 @@
 //! Tests of the Step Functions importer.
 #![cfg(test)]
 
+mod data;
 mod endings;
 mod fixes;
 mod invalid;
+mod outages;
+mod questions;
+mod resources;
 mod roles;
+mod samples;
 mod semantics;
 mod templates;
 
 use coordinator_saga::{
-    Assumptions, Machine, MachineReport, Model, Verdict, check, read,
+    Assumptions, Machine, MachineReport, MachineReview, Model, Settings, Verdict, check, read,
+    review,
     workflow::{Bounds, FindingKind},
 };
 use serde_json::{Value, json};
@@ -78,6 +84,16 @@ fn report_with(definition: &Value, saved: &Assumptions) -> MachineReport {
 
 fn report(definition: &Value) -> MachineReport {
     report_with(definition, &Assumptions::default())
+}
+
+fn reviewed(definition: &Value, saved: &Assumptions) -> MachineReview {
+    review(&format!("{definition:#}"), saved, Settings::default()).unwrap().machines.remove(0)
+}
+
+/// Returns the claims of the open questions.
+fn claims(definition: &Value) -> Vec<String> {
+    let questions = reviewed(definition, &Assumptions::default()).questions;
+    questions.into_iter().map(|it| it.claim).collect()
 }
 
 /// Returns the kinds of the defects of a saga.

@@ -7,7 +7,7 @@ use coordinator_saga::{
 use serde_json::{Value, json};
 
 use crate::{
-    branch, catch, defects, machine, order, report, report_with, retried, saved, step, task,
+    branch, catch, claims, defects, machine, order, report, report_with, retried, saved, step, task,
 };
 
 fn assumption(definition: &Value, task: &str) -> Assumption {
@@ -17,7 +17,7 @@ fn assumption(definition: &Value, task: &str) -> Assumption {
 
 #[test]
 fn a_compensation_undoes_only_the_steps_that_its_name_reverses() {
-    let cases: [(&[&str], &str, &[&str]); 18] = [
+    let cases: [(&[&str], &str, &[&str]); 22] = [
         (&["CreateOrder", "ShipOrder"], "UndoShipOrder", &["ShipOrder"]),
         (&["Transfer", "Ship"], "ReverseTransfer", &["Transfer"]),
         (&["BookHotel", "BookCar"], "CancelHotel", &["BookHotel"]),
@@ -39,7 +39,11 @@ fn a_compensation_undoes_only_the_steps_that_its_name_reverses() {
         (&["ChargeCard", "Ship"], "NotifyRefund", &[]),
         (&["ChargeCard", "Ship"], "RefundNotification", &[]),
         (&["ChargeCard", "Ship"], "LogRefund", &[]),
-        (&["ChargeCard", "Ship"], "Rollback", &[]),
+        (&["ChargeCard", "Ship"], "Rollback", &["ChargeCard", "Ship"]),
+        (&["CreateCluster", "Pay"], "DeleteClusterLogs", &[]),
+        (&["CreateCluster", "Pay"], "MarkClusterFailed", &[]),
+        (&["EnableAccount", "Pay"], "DisableAccount", &["EnableAccount"]),
+        (&["ReserveStock", "Pay"], "ReleaseStockAfterPaymentFailure", &["ReserveStock"]),
     ];
     for (steps, recovery, undoes) in cases {
         let mut definition = branch(steps[0], json!({}));
@@ -47,7 +51,13 @@ fn a_compensation_undoes_only_the_steps_that_its_name_reverses() {
             definition["States"][name] = step(steps.get(index + 1).unwrap_or(&""), recovery);
         }
         definition["States"][recovery] = retried("");
-        assert_eq!(assumption(&definition, recovery).undoes, undoes, "{recovery}");
+        let rows = machine(&definition).assumptions;
+        let certain = rows.iter().filter(|it| it.task == recovery && !it.is_uncertain());
+        assert_eq!(
+            Vec::from_iter(certain.flat_map(|it| &it.assumption.undoes)),
+            undoes,
+            "{recovery}"
+        );
     }
 }
 
@@ -147,16 +157,27 @@ fn a_refusal_that_ends_quietly_is_found() {
     let mut definition = tested("$.status", "Done");
     definition["States"]["Test"]["Choices"][0]["Next"] = json!("Ship");
     definition["States"]["Ship"] = step("Done", "RefundCard");
-    assert!(defects(&definition).contains(&IgnoredFailure));
+    let mut saved = Assumptions::default();
+    for (gives_up, kind) in [(true, UncompensatedBranch), (false, IgnoredFailure)] {
+        saved.set_answer("StateMachine", "Test gives up at Done", Some(gives_up));
+        let defects = report_with(&definition, &saved).defects;
+        assert!(
+            defects
+                .iter()
+                .any(|it| it.kind == kind || it.message.contains("when ChargeCard is refused"))
+        );
+    }
 }
 
 #[test]
-fn a_workflow_without_compensations_gets_no_verdict() {
+fn a_workflow_of_unknown_tasks_gets_questions() {
     let mut definition = branch("Extract", task("Load", json!({})));
     definition["States"]["Load"] = step("", "Tidy");
     definition["States"]["Tidy"] = retried("");
     let inferred = report(&definition);
-    assert_eq!((inferred.verdict, inferred.assumptions.len()), (Verdict::NotASaga, 3));
+    assert_eq!((inferred.verdict, inferred.assumptions.len()), (Verdict::Inconclusive, 3));
+    assert_eq!(claims(&definition)[0], "Tidy undoes Extract");
+    assert_eq!(report(&branch("BookSeat", task("", json!({})))).verdict, Verdict::NotASaga);
     let declared =
         report_with(&definition, &saved("Tidy: { role: compensation, undoes: Extract }"));
     assert_eq!(declared.verdict, Verdict::Defects);
@@ -167,7 +188,8 @@ fn saved_assumptions_replace_inferred_ones() {
     let catchers = [catch("Code51", "ReleaseStock"), catch("States.ALL", "RefundCard")];
     let definition = order(json!({ "ChargeCard": task("Done", json!({ "Catch": catchers })) }));
     let verdict = |tasks| report_with(&definition, &saved(tasks)).verdict;
-    assert_eq!(verdict(""), Verdict::Defects);
+    assert_eq!(verdict(""), Verdict::Inconclusive);
+    assert_eq!(verdict("ChargeCard: step"), Verdict::Defects);
     assert_eq!(verdict("ChargeCard: { role: step, refusals: Code51 }"), Verdict::Passed);
     assert_eq!(verdict("ChargeCard: no-effect"), Verdict::Passed);
     assert_eq!(verdict("RefundCard: { role: compensation, undoes: Charge }"), Verdict::Invalid);

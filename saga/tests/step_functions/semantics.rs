@@ -3,7 +3,7 @@
 use coordinator_saga::workflow::{
     Event, FailureKind,
     FindingKind::{
-        Deadline, FailedCompensation, IgnoredFailure, NoTimeout, SkippedCompensation,
+        Deadline, FailedCompensation, IgnoredFailure, NoTimeout, SilentOutage, SkippedCompensation,
         UncaughtError, UncompensatedBranch,
     },
     Injection, Script,
@@ -54,7 +54,7 @@ fn wildcards_match_as_documented() {
         (HEARTBEAT, TIMEOUT, false),
         ("states.all", OTHER, false),
     ] {
-        let fields = json!({ "HeartbeatSeconds": 5, "Catch": [catch(rule, "RefundCard")] });
+        let fields = json!({ "TimeoutSeconds": 9, "HeartbeatSeconds": 5, "Catch": [catch(rule, "RefundCard")] });
         assert_eq!(charge(fields, &[error]).1 == "RefundCard", is_caught, "{rule} and {error}");
     }
 }
@@ -69,7 +69,7 @@ fn a_missed_heartbeat_is_a_timeout() {
 
 #[test]
 fn only_the_first_matching_retrier_applies() {
-    let fields = json!({ "Retry": [
+    let fields = json!({ "TimeoutSeconds": 9, "Retry": [
         { "ErrorEquals": [TIMEOUT], "MaxAttempts": 0 },
         { "ErrorEquals": ["Busy"], "MaxAttempts": 1 },
         { "ErrorEquals": ["States.ALL"] },
@@ -251,7 +251,8 @@ fn items_that_cannot_stop_each_other_are_separate_sagas() {
         branch("Each", json!({ "Type": "Map", "ItemProcessor": body, "End": true }));
     assert_ne!(defects(&definition), []);
     definition["States"]["Each"]["ToleratedFailurePercentage"] = json!(100);
-    assert_eq!(defects(&definition), []);
+    assert!(machine(&definition).notes.iter().any(|it| it.contains("1 item is checked")));
+    assert_eq!(defects(&definition), [SilentOutage; 2], "an item that is down is tolerated");
 }
 
 #[test]

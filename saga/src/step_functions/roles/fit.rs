@@ -39,9 +39,15 @@ impl Steps<'_> {
         let twins: Vec<usize> =
             others().filter(|(_, it)| it.resource.is_same_call(own)).map(|(id, _)| id).collect();
         let repeated = twins.iter().filter(|it| self.ids().any(|step| step == **it)).count();
+        let functions = || others().filter(|it| it.1.resource.function.is_some());
+        let callers = || functions().filter(|it| it.1.resource.function == own.function);
         // A function that most tasks call alike is a dispatcher or a stand-in, and says nothing about any of them.
-        let is_shared = repeated > 1
-            || twins.len() == others().filter(|it| it.1.resource.function.is_some()).count();
+        let is_shared = if own.passes_context {
+            callers().filter(|it| self.ids().any(|step| step == it.0)).count() > 1
+                || callers().count() == functions().count()
+        } else {
+            repeated > 1 || twins.len() == functions().count()
+        };
         let is_other = |id: &usize| {
             let other = self.names[*id].subject();
             !other.is_empty()
