@@ -5,6 +5,7 @@ use coordinator_core::{
     goal::{Number, TraceCursor},
     lab::TEMPLATES,
     protocol::Convention,
+    report::CellReport,
     scenario::Draft,
     trace::Trace,
 };
@@ -97,7 +98,9 @@ pub(crate) fn cell(text: &str) -> Result<(&'static str, &'static str), String> {
         .ok_or_else(|| format!("the fault matrix has no column `{class}`; it has F0 to F6"))?;
     let published = row.published(class);
     let safe = if published.safe { "S" } else { "U" };
-    let expected = match published.blocking {
+    // The stored searches settle blocking in some safe cells for which no result is published.
+    let stored = || CellReport::stored(row, class).filter(|_| published.safe)?.blocking;
+    let expected = match published.blocking.or_else(stored) {
         None => safe.to_owned(),
         Some(true) => format!("{safe} B"),
         Some(false) => format!("{safe} NB"),

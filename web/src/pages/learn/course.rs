@@ -111,7 +111,7 @@ pub(super) fn Rail() -> Html {
             if has_code {
                 <span class="rail-tally rail-done">{ "✓ Task done" }</span>
             } else {
-                <span class="rail-tally">{ tally.to_string() }</span>
+                <span class="rail-tally">{ "Exercises: " }<span>{ tally.to_string() }</span></span>
             }
         </>
     }
