@@ -73,8 +73,8 @@ suite('runs beside each other', (test) => {
   test('begins with one crash at the same moment in each, and leads there', async ({ page, open }) => {
     await open('compare.html#/compare/');
     for (const nth of [0, 1, 2]) {
-      const moment = pane(page, nth).getByRole('listitem').filter({ hasText: /crash (C|L)/ });
-      await moment.getByRole('button', { name: /^step \d+, tick 26$/ }).click();
+      const moment = pane(page, nth).getByRole('listitem').filter({ hasText: /crash [A-Z][a-z]+/ });
+      await moment.getByRole('button', { name: /^Show step \d+ \(tick 26\)$/ }).click();
       await card(pane(page, nth), '(C|L)', 'Crashed').waitFor();
     }
   }, { reducedMotion: 'reduce' });

@@ -91,7 +91,7 @@ fn slider(state: &State, in_all: &Dispatch) -> Html {
 
 /// Renders the selectors for cursor synchronisation and the drawing.
 pub(super) fn choices(state: &UseReducerHandle<State>) -> Html {
-    let locks = ["same time", "same phase", "same fault"].map(AttrValue::from).to_vec();
+    let locks = ["time", "phase", "fault"].map(AttrValue::from).to_vec();
     let chosen = Lock::ALL.iter().position(|it| *it == state.lock).unwrap_or(0);
     let dispatch = state.dispatcher();
     let onlock = {
@@ -108,9 +108,9 @@ pub(super) fn choices(state: &UseReducerHandle<State>) -> Html {
     let add = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Add));
     html! {
         <div class="choices">
-            <label class="visually-hidden" for="lock">{ "Run alignment" }</label>
+            <label for="lock">{ "Align by" }</label>
             <SelectField id="lock" choices={locks} {chosen} onchange={onlock} />
-            <label class="visually-hidden" for="drawing">{ "Show" }</label>
+            <label for="drawing">{ "Show" }</label>
             <SelectField id="drawing" choices={drawings} chosen={usize::from(state.diagram)} onchange={ondrawing} />
             <button type="button" disabled={!state.lineup.can_grow()} onclick={add}>{ "Add a run" }</button>
         </div>

@@ -67,7 +67,10 @@ pub(super) fn Overview() -> Html {
             <main class="overview" tabindex="-1">
                 <div class="overview-head">
                     <h2>{ TITLE }</h2>
-                    <p>{ "Every result comes from running the protocol. Select one to see why." }</p>
+                    <p>
+                        { "Every result comes from running the protocol. Select one to see why. " }
+                        <a href={routes::learn::page("reference", "comparison")}>{ "When to choose which protocol" }</a>
+                    </p>
                     <a class="go is-main" href={examples::first_url()}>{ "Run them side by side" }</a>
                 </div>
                 <CrashMaps />
@@ -136,7 +139,6 @@ fn further() -> Html {
     let links = [
         (entry_url(Screen::Table), "The full fault matrix: every variant and its bounds"),
         (entry_url(Screen::Check), "The model checker: ask your own question"),
-        (routes::learn::page("reference", "comparison"), "When to choose which protocol"),
         (routes::learn::page("tasks", "two-or-three-phases"), "Two phases or three?"),
         (routes::learn::page("reference", "production"), "Where this runs in production"),
     ];

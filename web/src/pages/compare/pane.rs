@@ -15,7 +15,7 @@ use super::{
 };
 use crate::{
     run::{
-        model::at_cursor::AtCursor,
+        model::{at_cursor::AtCursor, labels},
         store::{Action as RunAction, Dispatch},
     },
     widgets::{
@@ -180,9 +180,9 @@ fn faults(props: &PaneProps) -> Html {
             });
             html! {
                 <span>
-                    { &fault.words }{ " " }
+                    { labels::capitalized(&labels::with_display_names(&trace.setup, &fault.words)) }{ ". " }
                     <button type="button" class="plain" onclick={seek}>
-                        { format!("step {cursor}, tick {}", trace.at(cursor).0) }
+                        { format!("Show step {cursor} (tick {})", trace.at(cursor).0) }
                     </button>
                 </span>
             }

@@ -1,7 +1,8 @@
 //! A cell of the overview's table: a stored result of the fault matrix, in words.
 
 use coordinator_core::{
-    explore::fault_matrix::{ROWS, Row},
+    checker::Limits,
+    explore::fault_matrix::{FaultClass, ROWS, Row},
     protocol::ProtocolFamily,
     report::CellReport,
     scenario::Link,
@@ -60,6 +61,7 @@ pub(super) struct Answer {
     case: &'static Case,
     row: &'static Row,
     report: CellReport,
+    is_saga: bool,
 }
 
 impl Answer {
@@ -81,7 +83,7 @@ impl Answer {
         let saga = is_saga.then(|| Ending::of_run(&Run::of(&example).trace));
         let verdict = Verdict::of(report.safe, report.blocking, saga);
         let id = format!("{}.{}", protocol.variant, failure.class.id());
-        Self { id, protocol, failure, verdict, case, row, report }
+        Self { id, protocol, failure, verdict, case, row, report, is_saga }
     }
 
     /// Names the cell, as in "Saga, the network splits".
@@ -89,16 +91,48 @@ impl Answer {
         format!("{}, {}", self.protocol.name, self.failure.name.to_lowercase())
     }
 
+    /// Describes the search for this cell. The fault matrix describes its whole class, which includes two crashes.
+    fn searched(&self) -> String {
+        let Self { protocol, failure, row, report, is_saga, .. } = self;
+        let class = failure.class;
+        let mut sentences = vec![String::from(match class {
+            FaultClass::CrashStop => "One crash at any point. The process stays down.",
+            _ => class.about(),
+        })];
+        if report.safe == Some(false) {
+            sentences.push("The search found a run that ends with conflicting outcomes.".into());
+        } else if *is_saga {
+            sentences.extend(row.proof(Limits::default()).map(|proof| {
+                format!(
+                    "Safety is proved for one saga with {} services, each of which may refuse its step, and any \
+                     number of crashes, network faults and timeouts.",
+                    proof.scenario.votes.len()
+                )
+            }));
+        } else {
+            sentences.extend(report.bounds(row, class));
+            if report.blocking == Some(true) {
+                sentences.push("The search found a run that blocks.".into());
+            }
+            sentences.extend(row.extent.restriction().map(String::from));
+            let exception = match (protocol.variant, class) {
+                ("3pc", FaultClass::CrashStop) => Some(
+                    "This answer does not extend to two crashes with three participants. That case is safe only if a \
+                     running process is never mistaken for a crashed one.",
+                ),
+                _ => class.exception(row),
+            };
+            sentences.extend(exception.map(String::from));
+        }
+        sentences.join(" ")
+    }
+
     /// Renders the question, its answer, the reason, and the links to the evidence.
     pub(super) fn explanation(&self) -> Html {
-        let Self { protocol, failure, verdict, case, row, report, .. } = self;
+        let Self { protocol, failure, verdict, case, .. } = self;
         let run = Run::of(&case.example(protocol.variant));
         let watch = routes::watch(&Link::new(run.scenario().clone()));
         let condition = failure.name.to_lowercase();
-        // A failure is established by its run, so only the other results have bounds.
-        let mut bounds = report.bounds(row, failure.class);
-        bounds.extend(row.extent.restriction().map(String::from));
-        bounds.extend(failure.class.exception(row).map(String::from));
         html! {
             <div class={classes!("cell-answer", verdict.class)}>
                 <h4>{ format!("Is {} safe if {condition}? {}", protocol.noun, verdict.reply) }</h4>
@@ -112,7 +146,7 @@ impl Answer {
                 <details>
                     <summary>{ "What was searched" }</summary>
                     <p>
-                        { failure.class.about() }{ " " }{ bounds.join(" ") }{ " " }
+                        { self.searched() }{ " " }
                         <a href={compare::matrix_cell(&self.id)}>{ "Show this cell in the fault matrix" }</a>
                     </p>
                 </details>
@@ -133,6 +167,16 @@ mod tests {
         assert_eq!(words(Some(false), Some(false)), "Can disagree");
         let saga = Verdict::of(Some(true), Some(false), Some(Ending::Committed));
         assert_eq!(saga.words, "Safe, without isolation");
+    }
+
+    #[test]
+    fn the_search_is_described_in_the_terms_of_its_cell() {
+        for answer in Answer::all() {
+            let (id, text) = (&answer.id, answer.searched());
+            assert_eq!(text.contains("conflicting"), answer.report.safe == Some(false), "{id}");
+            assert_eq!(text.contains("Safety is"), answer.report.safe == Some(true), "{id}");
+            assert!(!(answer.is_saga && text.contains("vot")), "{id}");
+        }
     }
 
     #[test]

@@ -93,7 +93,7 @@ fn messages(run: &Run) -> Html {
     let (without_acks, all) = (count(Convention::Bernstein), count(Convention::RStar));
     let acks = match all.saturating_sub(without_acks) {
         0 => "no final replies".into(),
-        acks => format!("{without_acks} + {acks} final replies"),
+        acks => format!("{acks} are final replies"),
     };
     html! { <p>{ format!("{all} messages ") }<small>{ acks }</small></p> }
 }
