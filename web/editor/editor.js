@@ -171,6 +171,7 @@ class CodeEditor {
       this.#languagePack.of([]),
       history(),
       lineNumbers(),
+      EditorView.lineWrapping,
       highlightSpecialChars(),
       indentOnInput(),
       bracketMatching(),

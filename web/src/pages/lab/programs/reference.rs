@@ -11,6 +11,11 @@ const ID: &str = "program-api";
 /// An item in Python and in JavaScript, and its description.
 type Entry = (&'static str, &'static str, &'static str);
 
+/// Explains the strings in a class's `states`.
+pub(super) const STATES: &str = "The strings in `states` tell the checker what each state means: for example, \
+    `decided commit, keeps` has committed and keeps that decision until it is acknowledged, and \
+    `not involved, presumes abort` has no record of the transaction and treats it as aborted.";
+
 const HANDLERS: &[Entry] = &[
     (
         "on_boot(log)",
@@ -109,6 +114,7 @@ pub(super) fn about(language: Language) -> Html {
                 { section("Handlers", HANDLERS) }
                 { section("Effects (a crash can happen between any two)", EFFECTS) }
                 { section("Fields", FIELDS) }
+                <p>{ with_code(STATES) }</p>
             </div>
         </div>
     }

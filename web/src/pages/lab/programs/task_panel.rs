@@ -11,6 +11,7 @@ use super::{
     grading::{own_baseline, saved_solution},
     jobs::Jobs,
     on,
+    reference::STATES,
     requests::Checks,
     state::Action,
     task_result::{requirements, summary, with_code},
@@ -114,7 +115,7 @@ fn specification(task: &ProgramTask, shows_rules: bool) -> Html {
             </details>
             <details>
                 <summary>{ "API reference" }</summary>
-                <div class="purpose">{ rich(parts.api) }</div>
+                <div class="purpose">{ rich(parts.api) }<p>{ with_code(STATES) }</p></div>
             </details>
         </>
     }
