@@ -79,7 +79,9 @@ fn every_variant_gets_answers_that_agree_with_the_fault_matrix() {
 #[test]
 fn an_answer_names_its_fault_or_its_bound() {
     let headline = |question, id| ask(question, variant(id)).headline;
-    assert_eq!(headline(Question::Safety, "3pc"), "No. A partition can split 3PC.");
+    let split = ask(Question::Safety, variant("3pc"));
+    assert_eq!(split.headline, "No. A partition can split 3PC.");
+    assert!(split.remarks[0].starts_with("The example has only 2 participants,"), "{split:?}");
     assert_eq!(headline(Question::Blocking, "2pc"), "Yes. A crash can block 2PC.");
     assert_eq!(
         headline(Question::Blocking, "e3pc"),

@@ -81,6 +81,11 @@ pub(super) fn answer(question: Question, run: &Trace, attempt: Option<&Attempt<'
             differences(&changes)
         ));
     }
+    if passed.is_empty() && attempt.case.votes.len() < scenario.votes.len() {
+        answer
+            .remarks
+            .push(format!("The example has only {size}, which is enough to show the problem."));
+    }
     if !passed.is_empty() && cases::is_concurrent(scenario) {
         answer.remarks.push("Only the votes of this run were searched.".into());
     }
