@@ -30,6 +30,9 @@ use crate::{
 
 /// The frame's height until it reports its own, in CSS pixels.
 const USUAL_HEIGHT: u32 = 560;
+/// The height that the snippet of a run adds to that of its preview, in CSS pixels. The outcome appears only at the end
+/// of the run, and the player is taller on a wider page.
+const OUTCOME_HEIGHT: u32 = 80;
 
 #[derive(PartialEq, Properties)]
 pub(super) struct EmbedRunProps {
@@ -83,7 +86,8 @@ pub fn Embedded(props: &EmbeddedProps) -> Html {
     let EmbeddedProps { title, address: fragment, .. } = props;
     let height = use_frame_height();
     let address = routes::embed::url(fragment);
-    let snippet = snippet(&use_address::beside(&address), title, height);
+    let reserved = if routes::compare::matches(fragment) { 0 } else { OUTCOME_HEIGHT };
+    let snippet = snippet(&use_address::beside(&address), title, height + reserved);
     let save = {
         let props = props.clone();
         Callback::from(move |_: MouseEvent| save_file(props.clone()))
