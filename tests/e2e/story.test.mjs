@@ -88,7 +88,7 @@ suite('the outcome', (test) => {
     assert.equal(await outcome(page).count(), 0);
     await page.keyboard.press('End');
     await endsAs(page, 'Blocked');
-    await button(outcome(page), 'Step 23').first().click();
+    await button(outcome(page), 'Show step 23').first().click();
     await at(page, 23);
     await button(outcome(page), 'Restart Checkout').press('Enter');
     await hasFocus(page, 'Pause');
@@ -159,7 +159,7 @@ suite('the crash map', (test) => {
 
   test('plays a moment by touch, and leaves no preview over the caption', async ({ page, open }) => {
     await open('#/play/2pc-commit');
-    await page.getByText('Tap the bar to choose when').waitFor();
+    await page.getByText('Tap the bar below to choose when').waitFor();
     await segment(page, 'Would block').tap();
     await cardsShow(page, 'Crashed', ['C']);
     await settled(page);

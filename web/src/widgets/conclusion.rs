@@ -126,9 +126,9 @@ pub(crate) fn outcome(run: &Run) -> Html {
 
 fn cause(cause: &Cause, props: &ConclusionProps) -> Html {
     let line = cause.line.zip(props.on_line.clone());
-    let place = line
-        .as_ref()
-        .map_or_else(|| format!("Step {}", cause.step), |(line, _)| format!("Line {line}"));
+    // The player hides step numbers by default, so only the accessible name has one.
+    let label = line.is_none().then(|| format!("Show step {}", cause.step));
+    let place = line.as_ref().map_or_else(|| "Show".into(), |(line, _)| format!("Line {line}"));
     let (dispatch, step) = (props.dispatch.clone(), cause.step);
     let onclick = move |_| {
         dispatch.dispatch(Action::Seek(step));
@@ -136,7 +136,7 @@ fn cause(cause: &Cause, props: &ConclusionProps) -> Html {
             on_line.emit(*line);
         }
     };
-    html! { <li>{ &cause.sentence }{ " " }<button type="button" class="plain" {onclick}>{ place }</button></li> }
+    html! { <li>{ &cause.sentence }{ " " }<button type="button" class="plain" aria-label={label} {onclick}>{ place }</button></li> }
 }
 
 fn actions(ConclusionProps { run, dispatch, offer, .. }: &ConclusionProps) -> Html {

@@ -119,7 +119,7 @@ pub(crate) fn CrashMapBar(props: &CrashMapProps) -> Html {
             <style>{ STYLE }</style>
             <label class="visually-hidden" for="crash-map-process">{ "Process of the crash map" }</label>
             <SelectField id="crash-map-process" {choices} chosen={place} {onchange} />
-            <p class="crash-hint">{ "Tap the bar to choose when" }</p>
+            <p class="crash-hint">{ "Tap the bar below to choose when" }</p>
             { match result {
                 Some(Ok(map)) => html! { <Bar run={query.run} {map} {marked} {on_play} /> },
                 Some(Err(why)) => placeholder(Some(&why)),
