@@ -83,7 +83,7 @@ fn state_machine(
     notes: &mut Vec<String>,
 ) -> Result<StateMachine, Error> {
     let definition = source.definition()?;
-    let (mut machine, nodes) = parse::state_machine(&definition, notes)?;
+    let (mut machine, states) = parse::state_machine(&definition, notes)?;
     if let Some(limit) = source.limit {
         machine.deadline = machine.deadline.filter(|it| it.seconds < limit.seconds).or(Some(limit));
         notes.push(
@@ -98,6 +98,6 @@ fn state_machine(
         );
     }
     functions::resolve(root, source, &mut machine);
-    data::specialise(&mut machine, &definition, &nodes, notes);
+    data::specialise(&mut machine, &definition, &states, notes);
     Ok(machine)
 }

@@ -44,14 +44,14 @@ enum Exit {
 }
 
 /// Removes the impossible branches of a machine, and marks the transitions to a state that then lacks its input.
-/// `nodes` has the source of each state.
+/// `sources` has the source of each state.
 pub(super) fn specialise(
     machine: &mut StateMachine,
     root: &Node,
-    nodes: &[&Node],
+    sources: &[&Node],
     notes: &mut Vec<String>,
 ) {
-    let program = Program::new(machine, root, nodes);
+    let program = Program::new(machine, root, sources);
     if program.reads_nothing() {
         return;
     }

@@ -55,7 +55,7 @@ pub(super) fn state_machine<'a>(
     while states.len() < parser.entries.len() {
         states.push(parser.state(states.len())?);
     }
-    let nodes = parser.entries.iter().map(|it| &it.entry.value).collect();
+    let sources = parser.entries.iter().map(|it| &it.entry.value).collect();
     let mut deadline = None;
     if let Some((seconds, entry)) =
         number(root, "TimeoutSeconds")?.zip(root.entry("TimeoutSeconds"))
@@ -78,7 +78,7 @@ pub(super) fn state_machine<'a>(
         let message = format!("no state leads to {name}: add a transition to it, or remove it");
         return Err(Error::new(state.line, 0, message));
     }
-    Ok((machine, nodes))
+    Ok((machine, sources))
 }
 
 /// A state that has an index.

@@ -1,7 +1,7 @@
 //! Readings, questions and their answers.
 
 use coordinator_saga::{
-    Assumptions, Checker, MAX_READINGS, Settings, Verdict,
+    AssumptionRow, Assumptions, Checker, MAX_READINGS, Settings, Verdict,
     workflow::FindingKind::{NoTimeout, UncaughtError},
 };
 use serde_json::{Value, json};
@@ -21,9 +21,9 @@ fn meaningless(steps: usize) -> Value {
 
 fn answered(claims: &[(&str, bool)]) -> Assumptions {
     let mut saved = Assumptions::default();
-    claims
-        .iter()
-        .for_each(|(claim, answer)| saved.set_answer("StateMachine", claim, Some(*answer)));
+    for (claim, answer) in claims {
+        saved.set_answer("StateMachine", claim, Some(*answer));
+    }
     saved
 }
 
@@ -56,7 +56,9 @@ fn readings_that_agree_need_no_question() {
         json!({ "ChargeCard": step("Frobnicate", "RefundCard"), "Frobnicate": step("Done", "Escalate"), "Escalate": retried("Failed") }),
     );
     let machine = reviewed(&definition, &Assumptions::default());
-    assert!(machine.readings > 1 && machine.report.assumptions.iter().any(|it| it.is_uncertain()));
+    assert!(
+        machine.readings > 1 && machine.report.assumptions.iter().any(AssumptionRow::is_uncertain)
+    );
     assert_eq!((machine.report.verdict, machine.questions.len()), (Verdict::Passed, 0));
 }
 
@@ -80,7 +82,7 @@ fn too_many_readings_never_pass_but_hide_no_certain_defect() {
     definition["States"]["T3"]["Resource"] =
         json!("arn:aws:states:::sqs:sendMessage.waitForTaskToken");
     let defects = reviewed(&definition, &Assumptions::default()).report.defects;
-    assert_eq!(Vec::from_iter(defects.iter().map(|it| it.kind)), [NoTimeout]);
+    assert_eq!(defects.iter().map(|it| it.kind).collect::<Vec<_>>(), [NoTimeout]);
 }
 
 #[test]

@@ -54,7 +54,7 @@ fn a_compensation_undoes_only_the_steps_that_its_name_reverses() {
         let rows = machine(&definition).assumptions;
         let certain = rows.iter().filter(|it| it.task == recovery && !it.is_uncertain());
         assert_eq!(
-            Vec::from_iter(certain.flat_map(|it| &it.assumption.undoes)),
+            certain.flat_map(|it| &it.assumption.undoes).collect::<Vec<_>>(),
             undoes,
             "{recovery}"
         );

@@ -81,7 +81,7 @@ fn each_sample_gets_its_verdict_once_its_questions_are_answered() {
         let (source, mut saved) = (source(name), Assumptions::default());
         let first = reviewed(&source, &saved);
         let claims: Vec<&str> = first.questions.iter().map(|it| &*it.claim).collect();
-        assert_eq!(claims, Vec::from_iter(answers.iter().map(|it| it.0)), "{name}");
+        assert_eq!(claims, answers.iter().map(|it| it.0).collect::<Vec<_>>(), "{name}");
         assert_eq!(first.report.verdict == Verdict::Inconclusive, !answers.is_empty(), "{name}");
         for (claim, answer) in answers {
             saved.set_answer(&first.report.name, claim, Some(*answer));

@@ -143,7 +143,7 @@ impl<'a> Inference<'a> {
             match self.effects[&id] {
                 _ if !self.roles.forward.contains(&id) => {}
                 _ if self.is_undone(id) => {
-                    self.set(id, TaskRole::Step, "The saved assumptions undo it")
+                    self.set(id, TaskRole::Step, "The saved assumptions undo it");
                 }
                 Effect::None(reason) => self.set(id, TaskRole::NoEffect, reason),
                 Effect::Write(reason) => self.set(id, TaskRole::Step, reason),

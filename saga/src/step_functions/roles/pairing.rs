@@ -3,7 +3,10 @@
 use super::fit::Fit;
 use crate::{
     names::Name,
-    step_functions::syntax::{StateMachine, States},
+    step_functions::{
+        resource::Resource,
+        syntax::{StateMachine, States},
+    },
 };
 
 /// The steps of a state machine.
@@ -58,7 +61,7 @@ impl<'a> Steps<'a> {
     /// Returns the steps that the resources alone show a task to undo. Only a table's key tells several apart.
     fn proven(&self, task: usize) -> Vec<usize> {
         let resource = self.machine.states[task].task().map(|it| &it.resource);
-        if resource.is_none_or(|it| it.is_opaque()) {
+        if resource.is_none_or(Resource::is_opaque) {
             return Vec::new();
         }
         let all: Vec<usize> = self.ids().filter(|it| self.fit(task, *it) == Fit::Proven).collect();

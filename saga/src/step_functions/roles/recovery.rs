@@ -20,7 +20,9 @@ impl Inference<'_> {
         let steps = self.steps();
         for id in self.open() {
             if let Some((undone, reason)) = steps.undone_by(id) {
-                undone.into_iter().for_each(|step| self.undo(id, step, reason));
+                for step in undone {
+                    self.undo(id, step, reason);
+                }
             }
         }
         // Beside other compensations, a general name does not say which steps are left to it.
