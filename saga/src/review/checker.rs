@@ -49,6 +49,12 @@ impl Checker {
         }
     }
 
+    /// Sets the format for which the findings give advice.
+    pub(crate) const fn with_format(mut self, format: Format) -> Self {
+        self.document.format = format;
+        self
+    }
+
     /// Returns the state machines. The runs of a machine's findings belong to its workflow.
     pub const fn document(&self) -> &Document {
         &self.document

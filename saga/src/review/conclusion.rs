@@ -210,6 +210,6 @@ fn stated_bounds(workflow: &Workflow, Settings { bounds, outage, .. }: Settings)
     stated
 }
 
-fn count(number: usize, noun: &str) -> String {
+pub(crate) fn count(number: usize, noun: &str) -> String {
     format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }

@@ -13,6 +13,7 @@ mod schema;
 mod seata;
 mod seata_endings;
 mod seata_errors;
+mod shared;
 
 use coordinator_saga::{
     Assumptions, MachineReport, Model, TEMPLATES, check, read,

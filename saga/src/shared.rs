@@ -1,0 +1,198 @@
+//! The part of a review that a link carries beside its model.
+//!
+//! The recipient checks the model again, so an attachment can qualify a verdict but never make it a pass. It holds no
+//! advice, only the format, from which the same advice is derived.
+
+mod hiding;
+
+use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
+use coordinator_workflow::{Bounds, FindingKind, Workflow};
+use miniz_oxide::{deflate::compress_to_vec, inflate::decompress_to_vec_with_limit};
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    AssumptionRow, Assumptions, Checker, Error, FindingReport, Format, MachineReview, Question,
+    Settings, Verdict, error::printable, review::conclusion::count,
+};
+use hiding::Hiding;
+
+/// The first character of an encoded attachment.
+const VERSION: char = '1';
+/// The maximum size of the JSON, in bytes.
+const MAX_JSON: usize = 256 << 10;
+/// The level of compression, out of 10.
+const LEVEL: u8 = 9;
+
+/// The format, settings, assumptions and open questions of a check, without any source.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Attachment {
+    format: Format,
+    /// The bounds on failing steps and compensations.
+    bounds: [u8; 2],
+    outage: bool,
+    strict: bool,
+    /// The result over all readings, if there are several. The link has only the first.
+    readings: Option<Readings>,
+    rows: Vec<AssumptionRow>,
+    answers: Vec<(String, bool)>,
+    questions: Vec<Question>,
+    /// Whether the rows, answers and questions were left out for lack of room.
+    is_abridged: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+struct Readings {
+    has_passed: bool,
+    /// The kind and line of each defect that every reading has.
+    certain: Vec<(FindingKind, u32)>,
+}
+
+impl Attachment {
+    /// The text between the code of a run and an encoded attachment, in a URL of the Lab.
+    pub const QUERY: &str = "?review=";
+    /// The maximum length of an encoded attachment.
+    pub const MAX_LENGTH: usize = 16 << 10;
+
+    /// Describes the review of `workflow`. Names that look like an address are hidden, as they are in the workflow.
+    pub fn new(
+        format: Format,
+        workflow: &Workflow,
+        review: &MachineReview,
+        saved: &Assumptions,
+        settings: Settings,
+    ) -> Self {
+        let report = &review.report;
+        let has_others = !workflow.alternatives().is_empty() || workflow.has_more_alternatives();
+        let answers = saved.answers(&report.name).map(|(claim, answer)| (claim.into(), answer));
+        let mut attachment = Self {
+            format,
+            bounds: [settings.bounds.steps, settings.bounds.compensations],
+            outage: settings.outage,
+            strict: settings.strict,
+            readings: has_others.then(|| Readings {
+                has_passed: report.verdict == Verdict::Passed,
+                certain: report.defects.iter().map(|it| (it.kind, it.line)).collect(),
+            }),
+            rows: report.assumptions.clone(),
+            answers: answers.collect(),
+            questions: review.questions.clone(),
+            is_abridged: false,
+        };
+        let hiding = Hiding::new(workflow, &report.assumptions);
+        attachment.rewrite(|text| hiding.hide(text));
+        attachment
+    }
+
+    /// Returns the attachment as text for a URL. If that would be too long, it omits the assumptions and questions.
+    pub fn encode(&self) -> String {
+        let encode = |it: &Self| {
+            let json = serde_json::to_vec(it).ok().filter(|it| it.len() <= MAX_JSON)?;
+            let code =
+                format!("{VERSION}{}", URL_SAFE_NO_PAD.encode(compress_to_vec(&json, LEVEL)));
+            (code.len() <= Self::MAX_LENGTH).then_some(code)
+        };
+        let without_rows = || Self { rows: Vec::new(), is_abridged: true, ..self.clone() };
+        let bare = || Self { answers: Vec::new(), questions: Vec::new(), ..without_rows() };
+        let code = encode(self).or_else(|| encode(&without_rows())).or_else(|| encode(&bare()));
+        code.unwrap_or_default()
+    }
+
+    /// Reads the output of [`Self::encode`], which may come from anyone.
+    ///
+    /// # Errors
+    /// If the text is damaged, too long, or from a later release.
+    pub fn decode(code: &str) -> Result<Self, Error> {
+        let error = |why: &str| Error::new(0, 0, format!("the assumptions in the link {why}"));
+        let damaged = || error("are damaged: check that the whole link was copied");
+        let payload = match code.strip_prefix(VERSION) {
+            Some(payload) if code.len() <= Self::MAX_LENGTH => payload,
+            None if code.starts_with(|it| ('2'..='9').contains(&it)) => {
+                return Err(error("are from a later release: update Coordinator"));
+            }
+            _ => return Err(damaged()),
+        };
+        let bytes = URL_SAFE_NO_PAD.decode(payload).map_err(|_| damaged())?;
+        let json = decompress_to_vec_with_limit(&bytes, MAX_JSON).map_err(|_| damaged())?;
+        let mut attachment: Self = serde_json::from_slice(&json).map_err(|_| damaged())?;
+        attachment.rewrite(printable);
+        Ok(attachment)
+    }
+
+    /// Returns the format of the definition.
+    pub const fn format(&self) -> Format {
+        self.format
+    }
+
+    /// Returns the settings of the check, with the default memory limit.
+    pub fn settings(&self) -> Settings {
+        let [steps, compensations] = self.bounds;
+        let bounds = Bounds { steps, compensations, ..Bounds::default() };
+        Settings { bounds, outage: self.outage, strict: self.strict }
+    }
+
+    /// Returns each claim that has a saved answer, with that answer.
+    pub fn answers(&self) -> impl Iterator<Item = (&str, bool)> {
+        self.answers.iter().map(|(claim, answer)| (&**claim, *answer))
+    }
+
+    /// Prepares the check of the link's model, with advice for its format. Pass each result to [`Self::qualify`].
+    pub fn checker(&self, workflow: Workflow, notes: Vec<String>, settings: Settings) -> Checker {
+        Checker::of_workflow(workflow, notes, settings).with_format(self.format)
+    }
+
+    /// Adds the assumptions and questions to the review of the link's model, which was checked with `settings`, and
+    /// withdraws the conclusions that depend on a reading which the link lacks.
+    pub fn qualify(&self, review: &mut MachineReview, settings: Settings) {
+        review.report.assumptions.clone_from(&self.rows);
+        review.questions.clone_from(&self.questions);
+        let notes = &mut review.report.bounds;
+        notes.extend(self.is_abridged.then(|| "The link had no room for the assumptions".into()));
+        if self.readings.is_none() && self.questions.is_empty() {
+            return;
+        }
+        notes.push("The link has only one reading of the uncertain assumptions".into());
+        let known = self.readings.as_ref().filter(|_| settings == self.settings());
+        let found = review.report.defects.len();
+        if let Some(known) = known.filter(|it| !it.has_passed) {
+            let is_certain = |it: &FindingReport| known.certain.contains(&(it.kind, it.line));
+            let mut kept = review.report.defects.iter().map(is_certain);
+            review.findings.retain(|_| kept.next() == Some(true));
+            review.report.defects.retain(is_certain);
+        }
+        let has_passed = known.is_some_and(|it| it.has_passed) && self.questions.is_empty();
+        let report = &mut review.report;
+        match (report.defects.len(), report.verdict) {
+            (0, Verdict::Passed) if has_passed => {}
+            (0, Verdict::Passed | Verdict::Defects) => {
+                let doubt = match self.questions.len() {
+                    0 => "assumptions that are uncertain".into(),
+                    questions => count(questions, "question"),
+                };
+                report.verdict = Verdict::Inconclusive;
+                report.summary = format!("Inconclusive: the result depends on {doubt}");
+                review.headline = format!("The verdict depends on {doubt}");
+            }
+            (defects, _) if defects < found => {
+                report.summary = format!("Found {}", count(defects, "defect"));
+                review.headline =
+                    format!("This saga can end half done in {}", count(defects, "way"));
+            }
+            _ => {}
+        }
+    }
+
+    /// Replaces every text.
+    fn rewrite(&mut self, rewrite: impl Fn(&str) -> String) {
+        let mut texts: Vec<&mut String> = self.answers.iter_mut().map(|it| &mut it.0).collect();
+        for AssumptionRow { task, line: _, assumption, reason, is_inferred: _ } in &mut self.rows {
+            texts.extend([task, reason]);
+            texts.extend(assumption.undoes.iter_mut().chain(&mut assumption.refusals));
+        }
+        for Question { claim, text, reason, line: _, consequence } in &mut self.questions {
+            texts.extend([claim, text, reason].into_iter().chain(consequence));
+        }
+        for text in texts {
+            *text = rewrite(text);
+        }
+    }
+}
