@@ -86,6 +86,14 @@ impl Name {
                 text.replace(&format!(" {compound} "), &format!(" {} ", compound.replace(' ', "")));
         }
         let mut words: Vec<String> = text.split_whitespace().map(normal).collect();
+        // The number in `2. BookHotel` or `Step2BookHotel` gives only the order.
+        let place = usize::from(words.first().is_some_and(|it| it == "step"));
+        if words.get(place).is_some_and(|it| it.starts_with(char::is_numeric))
+            && words[place..].iter().any(|it| is_verb(it))
+            && words.len() > place + 2
+        {
+            words.drain(..=place);
+        }
         let is_plural = text.split_whitespace().last().is_some_and(|it| singular(it) != it);
         let is_clause = |start: &usize| {
             is_in("on upon after when if due because for", &words[*start])

@@ -64,6 +64,8 @@ struct Task {
     kind: TaskType,
     service: String,
     method: String,
+    /// The arguments, in a form that is equal for equal values.
+    input: Option<String>,
     compensation: Option<usize>,
     is_for_update: bool,
     is_loop: bool,
@@ -176,6 +178,7 @@ fn model(
     machine: &mut Machine,
 ) -> Result<Model, Error> {
     let mut rows = roles::rows(chart, |task| saved.get(&machine.name, task));
+    doubts::settle_compensations(chart, &mut rows, reading);
     doubts::settle_roles(chart, &mut rows, reading);
     machine.assumptions = rows.values().cloned().collect();
     machine.notes.clone_from(&chart.notes);

@@ -21,6 +21,7 @@ mod waits;
 
 pub(crate) use errors::RUNTIME as LOST_INPUT;
 pub(crate) use fix::fix;
+pub(crate) use resource::canonical;
 use roles::Roles;
 use syntax::StateMachine;
 use template::Source;

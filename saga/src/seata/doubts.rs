@@ -18,6 +18,37 @@ fn exits(state: &State) -> Vec<usize> {
     state.successors().into_iter().chain(state.handlers()).collect()
 }
 
+/// Asks whether a `CompensateState` undoes its step, if it repeats the step's call or belongs to another step's service.
+pub(super) fn settle_compensations(chart: &Chart, rows: &mut Rows, reading: &Reading<'_>) {
+    let routed = chart.routed();
+    let tasks =
+        || routed.iter().map(|it| &chart.states[*it]).filter_map(|it| Some((it, it.task()?)));
+    for (state, step) in tasks() {
+        let Some(id) = step.compensation else { continue };
+        let (Some(task), Some(row)) = (chart.states[id].task(), rows.get_mut(&id)) else {
+            continue;
+        };
+        let reason = if task.service == step.service {
+            let is_same = !task.method.is_empty()
+                && (&task.method, &task.input) == (&step.method, &step.input);
+            is_same.then_some("It makes the same call as the step")
+        } else {
+            let is_other = tasks()
+                .any(|(_, other)| other.compensation.is_some() && other.service == task.service);
+            is_other.then_some("It calls the service of another step")
+        };
+        let doubt =
+            |reason| Doubt::undoes((&row.task, row.line), &state.name, true).because(reason);
+        if row.is_inferred && reason.is_some_and(|it| !reading.ask(doubt(it))) {
+            row.assumption.undoes.retain(|it| *it != state.name);
+            row.reason = ANSWERED.into();
+            if row.assumption.undoes.is_empty() {
+                row.assumption.role = TaskRole::NoEffect;
+            }
+        }
+    }
+}
+
 /// Asks whether a task that follows a failure undoes a step without a `CompensateState`, and otherwise whether the
 /// step has an effect at all.
 pub(super) fn settle_roles(chart: &Chart, rows: &mut Rows, reading: &Reading<'_>) {

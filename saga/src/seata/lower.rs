@@ -219,6 +219,9 @@ impl Builder<'_> {
         let Some(own) = state.task() else { return Ok(None) };
         let built_in = Task::default();
         let (name, line, task, idempotent) = match own.compensation {
+            Some(other) if !self.rows[&other].assumption.undoes.contains(&state.name) => {
+                return Ok(None);
+            }
             Some(other) => {
                 let (row, task) = (&self.rows[&other], self.chart.states[other].task());
                 let is_shared =

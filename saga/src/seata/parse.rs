@@ -254,6 +254,7 @@ impl Parser<'_> {
                 .unwrap_or(&entry.key)
                 .into(),
             method: text("ServiceMethod").unwrap_or_default().into(),
+            input: entry.value.get("Input").map(crate::step_functions::canonical),
             output: output
                 .map(|it| (it.key.clone(), it.value.as_str().unwrap_or_default().into()))
                 .collect(),

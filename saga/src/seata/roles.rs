@@ -183,6 +183,7 @@ pub(super) fn validate(chart: &Chart, rows: &Rows) -> Result<(), Error> {
             return fail("has `CompensateState` or `IsForUpdate`, so it has an effect".into());
         }
         if let Some(other) = task.compensation.and_then(|it| rows.get(&it))
+            && !other.is_inferred
             && !other.assumption.undoes.contains(name)
         {
             return fail(format!(

@@ -194,6 +194,7 @@ fn lost_input(reader: &State, next: usize) -> State {
         retry: Vec::new(),
         catch: Vec::new(),
         origin: Origin::LostInput,
+        changes: Vec::new(),
     }
 }
 

@@ -136,6 +136,28 @@ pub(super) fn task(node: &Node, name: &str) -> Result<Task, Error> {
     })
 }
 
+/// Returns the prefixes of the paths and variables that a state or one of its choice rules sets to a computed value.
+pub(super) fn changes(state: &Node) -> Vec<String> {
+    let is_varying = |node: &Node| canonical(node).contains('$');
+    let is_work =
+        matches!(state.get("Type").and_then(Node::as_str), Some("Task" | "Parallel" | "Map"));
+    let rules = state.get("Choices").and_then(Node::as_sequence).unwrap_or_default();
+    let mut changes = Vec::new();
+    for node in [state].into_iter().chain(rules) {
+        let assigned = node.get("Assign").and_then(Node::as_mapping).unwrap_or_default().iter();
+        let assigned = assigned.filter(|it| is_varying(&it.value));
+        changes.extend(assigned.map(|it| format!("${}", it.key.trim_end_matches(".$"))));
+        let template = node.get("Output").or_else(|| node.get("Parameters"));
+        if is_work || template.is_some_and(is_varying) {
+            match node.get("ResultPath").map(Node::as_str) {
+                None | Some(Some("$")) => changes.extend(["$.", "$states.input"].map(String::from)),
+                Some(path) => changes.extend(path.map(String::from)),
+            }
+        }
+    }
+    changes
+}
+
 /// Returns a text that is equal for two Fail states if a caller cannot tell them apart.
 pub(super) fn error_output(fail: &Node) -> String {
     let fields = ["Error", "ErrorPath", "Cause", "CausePath"];

@@ -292,6 +292,9 @@ impl Lowering<'_> {
         if choice.is_partial {
             branches.push(branch(self.fail("States.NoChoiceMatched")));
         }
+        if self.waits.of(*id) == Wait::Unlimited {
+            branches.push(branch(self.fail(HISTORY_FULL)));
+        }
         Kind::Choice { branches }
     }
 

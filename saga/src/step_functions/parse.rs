@@ -198,7 +198,17 @@ impl<'a> Parser<'a, '_> {
                 .error(format!("{subject} names more than {MAX_ERRORS} errors: use a wildcard")));
         }
         let (name, line, origin) = (entry.key.clone(), entry.line, Origin::Source);
-        Ok(State { name, line, parent, body, next, retry, catch, origin })
+        Ok(State {
+            name,
+            line,
+            parent,
+            body,
+            next,
+            retry,
+            catch,
+            origin,
+            changes: fields::changes(node),
+        })
     }
 
     fn catchers(&self, state: &Node, branch: usize) -> Result<Vec<Catcher>, Error> {

@@ -29,6 +29,8 @@ pub(super) struct Resource {
     pub(super) arguments: Option<String>,
     /// Whether the callee gets the whole input or the name of the state, and so can tell equal calls apart.
     pub(super) passes_context: bool,
+    /// The arguments that name a resource by a constant, such as `Bucket`.
+    identifiers: BTreeMap<String, String>,
     /// Whether a function is invoked without waiting for its result.
     is_event: bool,
 }
@@ -64,7 +66,7 @@ pub(super) fn text(node: &Node) -> String {
 }
 
 /// Returns a text that is equal for two values if they are equal, whatever their format and the order of their keys.
-pub(super) fn canonical(node: &Node) -> String {
+pub(crate) fn canonical(node: &Node) -> String {
     match &node.value {
         Value::Scalar(scalar) => scalar.text.clone(),
         Value::Sequence(items) => {
@@ -75,6 +77,17 @@ pub(super) fn canonical(node: &Node) -> String {
             format!("{{{}}}", Vec::from_iter(entries.collect::<BTreeSet<_>>()).join(", "))
         }
     }
+}
+
+fn identifiers(arguments: Option<&Node>) -> BTreeMap<String, String> {
+    let entries = arguments.and_then(Node::as_mapping).unwrap_or_default().iter();
+    let names = entries.filter(|it| {
+        ["Name", "Id", "Arn", "Bucket", "Key"].iter().any(|end| it.key.ends_with(end))
+    });
+    names
+        .map(|it| (it.key.clone(), canonical(&it.value)))
+        .filter(|it| !it.1.contains("{%"))
+        .collect()
 }
 
 impl Resource {
@@ -106,6 +119,7 @@ impl Resource {
         let context = ["State.Name", ": $,", ": $}", "$states.input %}"];
         Self {
             service: service.into(),
+            identifiers: identifiers(arguments),
             function: function.map(canonical),
             table: argument("TableName").map(text),
             row: arguments.map(Row::new).unwrap_or_default(),
@@ -162,12 +176,34 @@ impl Resource {
 
     /// Returns whether both call the same function or action with the same arguments.
     pub(super) fn is_same_call(&self, other: &Self) -> bool {
+        let calls_code = ["lambda", "states", "sfn"].contains(&&*self.service);
         let has_row = self.table.is_none() || !self.row.values.is_empty();
         let is_known =
-            self.function.is_some() || (!self.is_opaque() && self.arguments.is_some() && has_row);
+            self.function.is_some() || (!calls_code && self.arguments.is_some() && has_row);
         is_known
             && (&self.function, &self.arguments) == (&other.function, &other.arguments)
             && (self.function.is_some() || self.action == other.action)
+    }
+
+    /// Returns whether the arguments name different resources.
+    pub(super) fn names_other_resource(&self, other: &Self) -> bool {
+        self.identifiers
+            .iter()
+            .any(|(key, own)| other.identifiers.get(key).is_some_and(|it| it != own))
+    }
+
+    /// Returns every field that the result can have, if the API defines few.
+    pub(super) fn result_fields(&self) -> Option<impl Iterator<Item = &'static str>> {
+        let own = match (&*self.service, &*self.action) {
+            _ if self.pattern != Pattern::Response => return None,
+            ("lambda", "invoke") => "Payload StatusCode ExecutedVersion FunctionError LogResult",
+            ("sns", "publish") => "MessageId SequenceNumber",
+            ("dynamodb", "putItem" | "updateItem" | "deleteItem") => {
+                "Attributes ConsumedCapacity ItemCollectionMetrics"
+            }
+            _ => return None,
+        };
+        Some(own.split(' ').chain(["SdkHttpMetadata", "SdkResponseMetadata"]))
     }
 
     /// Returns the name of the function without its region and account.
@@ -221,6 +257,20 @@ impl Row {
             other.is_some_and(|other| one != other && is_constant(one) && is_constant(other))
         };
         pairs().any(differs).then_some(false)
+    }
+
+    /// Returns whether two requests take an attribute of their key from differently named fields of the input.
+    pub(super) fn has_other_key(&self, other: &Self) -> bool {
+        let field = |value: &String| {
+            let words = value.rsplit(|it: char| !it.is_alphanumeric() && it != '_');
+            words.map(str::to_lowercase).find(|it| !it.is_empty() && it != "s" && it != "n")
+        };
+        let (key, row) = if self.has_key { (self, other) } else { (other, self) };
+        key.has_key
+            && key
+                .values
+                .iter()
+                .any(|(name, own)| row.values.get(name).is_some_and(|it| field(it) != field(own)))
     }
 
     /// Returns whether this update sets every attribute that an earlier one has set, to a value of its own.

@@ -29,6 +29,8 @@ pub(super) struct State {
     pub(super) retry: Vec<Retrier>,
     pub(super) catch: Vec<Catcher>,
     pub(super) origin: Origin,
+    /// The prefixes of the paths and variables that the state sets to a computed value.
+    pub(super) changes: Vec<String>,
 }
 
 /// The reason why a state exists.

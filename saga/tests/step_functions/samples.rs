@@ -8,7 +8,16 @@ use coordinator_saga::{
 /// A file, the true answers to its questions, and a kind of defect that it then has.
 type Sample = (&'static str, &'static [(&'static str, bool)], Option<FindingKind>);
 
-const SAMPLES: [Sample; 25] = [
+const SAMPLES: &[Sample] = &[
+    ("broken/bracket-path", &[], Some(LostInput)),
+    ("broken/http-same-request", &[], Some(NoCompensation)),
+    ("broken/invoke-result-replaces-input", &[], Some(LostInput)),
+    ("broken/jsonata-output-is-error", &[], Some(LostInput)),
+    ("broken/other-bucket", &[("CancelHotel undoes BookHotel", false)], Some(NoCompensation)),
+    ("broken/poll-account", &[], Some(EndlessLoop)),
+    ("broken/poll-without-wait", &[("IsReady always ends", false)], Some(EndlessLoop)),
+    ("broken/start-sync-execution", &[], Some(NotAwaited)),
+    ("sound/jsonata-merge-router", &[], None),
     (
         "broken/apology-as-handover",
         &[("SendApologyEmail alerts an operator", false)],
@@ -77,7 +86,7 @@ fn reviewed(source: &str, saved: &Assumptions) -> MachineReview {
 
 #[test]
 fn each_sample_gets_its_verdict_once_its_questions_are_answered() {
-    for (name, answers, defect) in SAMPLES {
+    for &(name, answers, defect) in SAMPLES {
         let (source, mut saved) = (source(name), Assumptions::default());
         let first = reviewed(&source, &saved);
         let claims: Vec<&str> = first.questions.iter().map(|it| &*it.claim).collect();

@@ -17,9 +17,14 @@ fn prefix(text: &str, is_jsonata: bool) -> Option<(Reference, &str)> {
     let text = text.strip_prefix('$')?;
     let (head, mut rest) = text.split_at(word(text));
     let mut path = Vec::new();
-    while let Some(tail) = rest.strip_prefix('.').filter(|it| word(it) > 0) {
-        path.push(tail[..word(tail)].to_owned());
-        rest = &tail[word(tail)..];
+    loop {
+        let dotted =
+            rest.strip_prefix('.').filter(|it| word(it) > 0).map(|it| it.split_at(word(it)));
+        let quoted = rest.strip_prefix("['").and_then(|it| it.split_once("']"));
+        let quoted = quoted.filter(|(name, _)| !is_jsonata && !name.contains(['\'', '\\']));
+        let Some((name, tail)) = dotted.or(quoted) else { break };
+        path.push(name.to_owned());
+        rest = tail;
     }
     let is_variable = match head {
         _ if rest.starts_with(['(', '$', '{']) => return None,
@@ -52,6 +57,25 @@ pub(super) fn references(text: &str, is_jsonata: bool) -> impl Iterator<Item = R
 /// Returns the JSONata expression in a value, without its delimiters.
 pub(super) fn expression(node: &Node) -> Option<&str> {
     node.as_str()?.trim().strip_prefix("{%")?.strip_suffix("%}")
+}
+
+/// Returns the names and expressions that a value like `{% $merge([$states.input, {'a': 1}]) %}` adds to the input.
+pub(super) fn merged(node: &Node) -> Option<Vec<(&str, &str)>> {
+    let rest = ["$merge(", "[", "$states.input", ",", "{"]
+        .iter()
+        .try_fold(expression(node)?, |rest, it| rest.trim_start().strip_prefix(it))?;
+    let fields =
+        [")", "]", "}"].iter().try_fold(rest, |rest, it| rest.trim_end().strip_suffix(it))?;
+    // Without brackets, a comma is either between fields or inside a string, where the name's test fails.
+    let fields = Some(fields).filter(|it| !it.contains(['(', '[', '{', '}']))?;
+    fields
+        .split(',')
+        .map(|field| {
+            let (name, value) = field.split_once(':')?;
+            let name = name.trim().strip_prefix(['\'', '"'])?.strip_suffix(['\'', '"'])?;
+            Some((name, value))
+        })
+        .collect()
 }
 
 /// Returns the text of a JSONPath field, unless it has a placeholder.

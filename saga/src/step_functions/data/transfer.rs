@@ -10,7 +10,7 @@ use super::{
 use crate::{
     step_functions::{
         fields::is_computed,
-        syntax::{Body, Catcher, StateMachine},
+        syntax::{Body, Catcher, StateMachine, Task},
     },
     yaml::Node,
 };
@@ -95,11 +95,14 @@ impl<'a> Program<'a> {
                     variables =
                         variables.with(&[entry.key.trim_end_matches(".$").into()], Value::Absent);
                 }
-                let path = result_path(writer)
-                    .filter(|it| it.last().is_some_and(|it| self.read.contains(it)));
                 let is_normal = place == 0 && normal.contains(&id);
-                if let Some(path) = path.filter(|it| !self.is_read_first(it, is_normal)) {
-                    input = input.with(&path, Value::Absent);
+                let merged = writer.get("Output").filter(|_| !is_normal).and_then(paths::merged);
+                let merged = merged.into_iter().flatten().map(|(name, _)| vec![name.to_owned()]);
+                for path in result_path(writer).into_iter().chain(merged) {
+                    let is_read = path.last().is_some_and(|it| self.read.contains(it));
+                    if is_read && !self.is_read_first(&path, is_normal) {
+                        input = input.with(&path, Value::Absent);
+                    }
                 }
             }
         }
@@ -181,7 +184,7 @@ impl<'a> Program<'a> {
                 (Body::Pass { .. }, _) if source.is_jsonata => None,
                 (Body::Pass { .. }, Some(result)) => Some(source.template(result, None)),
                 (Body::Pass { .. }, None) => Some(arguments.input),
-                _ => Some(source.selected()),
+                _ => Some(source.selected(state.task())),
             };
             exits.extend(state.next.map(|_| Some(source.finish(source.node, scope, result))));
             let catchers = items(source.node, "Catch").iter().zip(&state.catch);
@@ -221,9 +224,13 @@ impl Source<'_> {
     }
 
     /// Returns the result of a task, a Parallel state or a Map state.
-    fn selected(&self) -> Value {
+    fn selected(&self, task: Option<&Task>) -> Value {
         let selector = self.node.get("ResultSelector");
-        selector.map_or(Value::PRESENT, |it| self.template(it, None))
+        match (selector, task.and_then(|it| it.resource.result_fields())) {
+            (Some(selector), _) => self.template(selector, None),
+            (None, Some(fields)) => Value::object(fields.map(|it| (it.into(), Value::UNKNOWN))),
+            (None, None) => Value::PRESENT,
+        }
     }
 
     /// Evaluates a payload template or a JSONata value. Without a scope, each reference has an unknown value.
@@ -235,6 +242,16 @@ impl Source<'_> {
                 .map(|(scope, it)| scope.get(&it));
             value.filter(|it| it.exists() == Some(true)).unwrap_or(Value::PRESENT)
         };
+        if let Some((scope, fields)) = scope.zip(paths::merged(node)).filter(|_| self.is_jsonata) {
+            let value = |text: &str| match conditions::constant(text) {
+                Some(constant) => constant,
+                None if text.trim() == "$states.errorOutput" => Value::PRESENT,
+                None => Value::UNKNOWN,
+            };
+            return fields.into_iter().fold(scope.input.clone(), |all, (name, text)| {
+                all.with(&[name.into()], value(text))
+            });
+        }
         if let Some(text) = paths::expression(node).filter(|_| self.is_jsonata) {
             return conditions::constant(text).unwrap_or_else(|| read(text));
         }
@@ -267,6 +284,13 @@ impl Source<'_> {
     /// Returns the output of a state, a rule or a catcher before `OutputPath`. Without a result, the input passes through.
     fn output(&self, node: &Node, scope: &Scope, result: Option<Value>) -> Value {
         match (node.get("Output"), node.get("ResultPath"), result) {
+            (Some(output), _, Some(result))
+                if paths::expression(output).is_some_and(|it| {
+                    ["$states.errorOutput", "$states.result"].contains(&it.trim())
+                }) =>
+            {
+                result
+            }
             (Some(output), ..) => self.template(output, Some(scope)),
             (None, _, None) => self.effective(scope).input,
             (None, None, Some(result)) => result,

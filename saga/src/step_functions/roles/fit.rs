@@ -103,6 +103,8 @@ fn by_service(own: &Resource, step: &Resource, step_name: &Name) -> Fit {
         Fit::Doubtful("It only writes to a table, but the step calls something else")
     } else if own.is_opaque() || step.is_opaque() || own.is_message() {
         Fit::Possible
+    } else if own.service == step.service && own.names_other_resource(step) {
+        Fit::Doubtful("Its arguments name a different resource")
     } else if own.service != step.service || own.action == step.action {
         Fit::Doubtful("Its API action does not reverse that of the step")
     } else if action.mirrors(&Name::new(&step.action))
@@ -118,6 +120,9 @@ fn by_row(own: &Resource, step: &Resource) -> Fit {
     match own.row.is_same(&step.row).filter(|_| own.table.is_some() && own.table == step.table) {
         Some(false) => Fit::Impossible,
         Some(true) if step.action == "putItem" || own.row.overwrites(&step.row) => Fit::Proven,
+        _ if own.row.has_other_key(&step.row) => {
+            Fit::Doubtful("Its key comes from a different field")
+        }
         _ => Fit::Possible,
     }
 }
