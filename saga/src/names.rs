@@ -97,7 +97,8 @@ impl Name {
         let is_plural = text.split_whitespace().last().is_some_and(|it| singular(it) != it);
         let is_clause = |start: &usize| {
             is_in("on upon after when if due because for", &words[*start])
-                && words[*start..].iter().any(|it| is_in(FAILURE, it))
+                && (words[*start..].iter().any(|it| is_in(FAILURE, it))
+                    || (*start == 1 && is_in(UNDO, &words[0])))
         };
         let clause = (1..words.len()).find(is_clause);
         words.truncate(clause.unwrap_or(words.len()));
@@ -128,7 +129,10 @@ impl Name {
     }
 
     pub(crate) fn is_query(&self) -> bool {
-        let first = self.stem.first();
+        // `FraudCheck` names its action last.
+        let is_noun =
+            self.verb_in("check validation lookup") && self.stem.last() == self.verb.as_ref();
+        let first = if is_noun { self.verb.as_ref() } else { self.stem.first() };
         let acts = [UNDO, RECORD, HOLD, CHARGE].into_iter().any(|list| self.has(list));
         first.is_some_and(|it| is_in(READ, it)) && !self.is_compound() && (!acts || self.has("log"))
     }

@@ -71,7 +71,11 @@ impl Doubt {
 
     pub(crate) fn gives_up(choice @ (name, _): Place<'_>, target: &str) -> Self {
         let question = format!("Has the saga given up when {name} chooses {target}?");
-        Self::new(choice, &format!("{name} gives up at {target}"), &question, false)
+        // A real defect of the same choice would otherwise be described by this doubtful branch.
+        Self {
+            guess: false,
+            ..Self::new(choice, &format!("{name} gives up at {target}"), &question, false)
+        }
     }
 
     pub(crate) fn can_fail_later(task @ (name, _): Place<'_>) -> Self {

@@ -32,6 +32,7 @@ impl Name {
     pub(crate) fn is_opposite_of(&self, step: &Self) -> bool {
         let pairs = [
             ("refund credit", CHARGE),
+            ("reservation booking", HOLD),
             ("void", "authorize authorise hold"),
             ("release unreserve restock unlock deallocate deprovision unassign cancel", HOLD),
             ("delete remove cancel deregister destroy terminate reject", RECORD),
@@ -70,9 +71,13 @@ impl Name {
             && self.undone.iter().all(|it| is_in("all transaction saga change everything run", it))
     }
 
+    pub(crate) fn has_verb_of(&self, other: &Self) -> bool {
+        self.has_verb() && self.verb == other.verb
+    }
+
     /// Returns whether the names have the same verb, or both take money.
     pub(crate) fn does_work_of(&self, step: &Self) -> bool {
-        (self.has_verb() && self.verb == step.verb) || (self.is_money() && step.is_money())
+        self.has_verb_of(step) || (self.is_money() && step.is_money())
     }
 
     /// Returns whether another name has all the words of this one.

@@ -41,6 +41,10 @@ impl Outcome {
     /// missing compensation, rather than on each failure that leaves it applied.
     pub(super) fn has(&self, workflow: &Workflow, finding: &Finding) -> bool {
         let place = place(workflow, finding);
+        let is_about_applied = !matches!(
+            place.1,
+            FindingKind::FailedCompensation | FindingKind::NotAwaited | FindingKind::EndlessLoop
+        );
         let lacks_compensation = |step| {
             self.defects.contains_key(&(
                 Some(workflow.task(step).name.clone()),
@@ -48,8 +52,7 @@ impl Outcome {
             ))
         };
         self.defects.contains_key(&place)
-            || (place.1 != FindingKind::FailedCompensation
-                && finding.applied.iter().any(lacks_compensation))
+            || (is_about_applied && finding.applied.iter().any(lacks_compensation))
     }
 }
 

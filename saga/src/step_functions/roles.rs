@@ -40,7 +40,7 @@ pub(super) struct Roles {
     pub(super) abandoned: Exits,
 }
 
-/// Returns the name that describes each state. That is its function's name if only that has a known verb.
+/// Returns the name that describes each state. That is its function's name if only that is clear.
 pub(super) fn names(machine: &StateMachine) -> Vec<Name> {
     let name = |state: &super::syntax::State| {
         let own = Name::new(if state.origin == Origin::LostInput { "" } else { &state.name });
@@ -49,8 +49,12 @@ pub(super) fn names(machine: &StateMachine) -> Vec<Name> {
             !callers.any(|it| it.task().is_some_and(|it| it.resource.function == *function))
         };
         let is_silent = !own.has_verb() && !own.is_for_operator() && !own.is_negative();
-        let task = state.task().filter(|it| is_silent && is_alone(&it.resource.function));
-        task.map(|it| it.resource.label()).filter(Name::has_verb).unwrap_or(own)
+        let Some(resource) = state.task().map(|it| &it.resource) else { return own };
+        let label = resource.label();
+        // `ReleaseStockFailed` may report a failed release, or be the release after a failure.
+        let is_settled = !own.undoes() && label.undoes() && label.has_verb_of(&own);
+        let is_described = is_silent && label.has_verb() && is_alone(&resource.function);
+        if is_settled || is_described { label } else { own }
     };
     machine.states.iter().map(name).collect()
 }

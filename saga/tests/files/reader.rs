@@ -125,8 +125,8 @@ fn every_document_is_read() {
     assert_eq!(machines, [("Order", 3), ("Trip", 27)]);
     let after_order = |rest: &str| format!("{}---\n{rest}", template("order"));
     assert_error(&after_order(template("order")), 25, "also named `Order`");
-    assert_error(&after_order(template("seata")), 23, "mixes two formats");
-    assert_error(&after_order("a: b"), 23, "none of the keys");
+    assert_error(&after_order(template("seata")), 24, "mixes two formats");
+    assert_error(&after_order("a: b"), 24, "none of the keys");
 }
 
 #[test]

@@ -17,7 +17,7 @@ fn assumption(definition: &Value, task: &str) -> Assumption {
 
 #[test]
 fn a_compensation_undoes_only_the_steps_that_its_name_reverses() {
-    let cases: [(&[&str], &str, &[&str]); 22] = [
+    let cases: [(&[&str], &str, &[&str]); 24] = [
         (&["CreateOrder", "ShipOrder"], "UndoShipOrder", &["ShipOrder"]),
         (&["Transfer", "Ship"], "ReverseTransfer", &["Transfer"]),
         (&["BookHotel", "BookCar"], "CancelHotel", &["BookHotel"]),
@@ -42,6 +42,8 @@ fn a_compensation_undoes_only_the_steps_that_its_name_reverses() {
         (&["ChargeCard", "Ship"], "Rollback", &["ChargeCard", "Ship"]),
         (&["CreateCluster", "Pay"], "DeleteClusterLogs", &[]),
         (&["CreateCluster", "Pay"], "MarkClusterFailed", &[]),
+        (&["ReserveTool", "Pay"], "CompensateReservation", &["ReserveTool"]),
+        (&["Reserve", "Pay"], "ReleaseForFraud", &["Reserve"]),
         (&["EnableAccount", "Pay"], "DisableAccount", &["EnableAccount"]),
         (&["ReserveStock", "Pay"], "ReleaseStockAfterPaymentFailure", &["ReserveStock"]),
     ];
@@ -75,6 +77,8 @@ fn a_task_on_the_successful_path_has_an_effect_unless_there_is_evidence() {
         ("ValidateAddress", "${Function}", false),
         ("SendConfirmationEmail", "${Function}", false),
         ("Customer", "arn:aws:states:::dynamodb:getItem", false),
+        ("FraudCheck", "${Function}", false),
+        ("IssueCheck", "${Function}", true),
         ("CheckAndReserve", "${Function}", true),
         ("CheckOut", "${Function}", true),
         ("CheckLimit", "arn:aws:states:::dynamodb:updateItem", true),
