@@ -52,7 +52,7 @@ impl Name {
     /// beside it. `CancelCarRental` does so for `BookRental`, but `DeleteClusterLogs` does not for `CreateCluster`.
     pub(crate) fn has_object_of(&self, step: &Self) -> bool {
         let is_noun = |word: &&String| {
-            !is_in("payment order all only again retry", word)
+            !is_in("payment order reservation booking all only again retry", word)
                 && !word.starts_with(char::is_numeric)
         };
         let is_report = self.stem.last().is_some_and(|it| is_in(READ, it) || is_in(NOTIFY, it));
