@@ -10,7 +10,7 @@ use coordinator_saga::{Assumption, Assumptions, Model, TaskRole, read};
 use coordinator_workflow::{
     Ending, Event, Execution, Failure, FailureKind, StateId, TaskId, Workflow,
 };
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_json::Value;
 
 use crate::generator::{COMPENSATION, ERRORS, STEP, TIMEOUT};
@@ -67,7 +67,7 @@ pub(crate) fn source_name(name: &str) -> &str {
     name.split('[').next().unwrap()
 }
 
-/// Imports a definition in which every task but one is a step.
+/// Imports a definition in which every task but one is a step, and no Choice gives up.
 pub(crate) fn import(definition: &Value) -> Workflow {
     let source = definition.to_string();
     let mut saved = Assumptions::default();
@@ -79,6 +79,12 @@ pub(crate) fn import(definition: &Value) -> Workflow {
             _ => TaskRole::Step.into(),
         };
         saved.set("StateMachine", name, assumption);
+    }
+    for (name, choice) in states(definition).into_iter().filter(|it| it.1["Type"] == "Choice") {
+        let targets = choice["Choices"].as_array().unwrap().iter().map(|it| &it["Next"]);
+        for target in targets.chain([&choice["Default"]]).filter_map(Value::as_str) {
+            saved.set_answer("StateMachine", &format!("{name} gives up at {target}"), Some(false));
+        }
     }
     match read(&source, &saved).expect(&source).machines.remove(0).model {
         Model::Saga(workflow) => workflow,
@@ -166,7 +172,9 @@ impl<'a> Ours<'a> {
     fn branch(&self, choice: StateId, possible: &[u8], round: &Round) -> u8 {
         let choice = self.workflow.state(choice);
         let name = source_name(&choice.name);
-        let rule = &self.states[name]["Choices"][round.rules[name]];
+        // The importer lets a loop without a limit either continue or reach the history quota.
+        let Some(rule) = round.rules.get(name) else { return possible[0] };
+        let rule = &self.states[name]["Choices"][rule];
         let wanted = rule["Next"].as_str().or_else(|| self.states[name]["Default"].as_str());
         // If no rule matches and there is no default, the importer adds a state that fails.
         let leads_there = |branch: &u8| {
@@ -199,16 +207,20 @@ impl<'a> Ours<'a> {
 
 /// Replays cases in the reference interpreter.
 pub(crate) fn reference(cases: &[Case]) -> Vec<Trace> {
-    const SCRIPT: &str =
-        concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/differential/reference.mjs");
+    node("reference.mjs", cases)
+}
+
+/// Runs a script of this folder, which prints a result for each case.
+pub(crate) fn node<T: DeserializeOwned>(script: &str, cases: &[impl Serialize]) -> Vec<T> {
     const ADVICE: &str = "this test needs Node.js and its packages: run `cargo xtask setup`";
+    let script = format!("{}/../tests/differential/{script}", env!("CARGO_MANIFEST_DIR"));
     let mut node = Command::new("node");
     let mut node =
-        node.arg(SCRIPT).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect(ADVICE);
+        node.arg(script).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect(ADVICE);
     node.stdin.take().unwrap().write_all(&serde_json::to_vec(cases).unwrap()).expect(ADVICE);
     let output = node.wait_with_output().unwrap();
     assert!(output.status.success(), "the reference interpreter failed; {ADVICE}");
-    let traces: Vec<Trace> = serde_json::from_slice(&output.stdout).unwrap();
-    assert_eq!(traces.len(), cases.len());
-    traces
+    let results: Vec<T> = serde_json::from_slice(&output.stdout).unwrap();
+    assert_eq!(results.len(), cases.len());
+    results
 }

@@ -1,7 +1,7 @@
 //! The known differences from the reference interpreter. The comparison avoids them or filters them out.
 //!
-//! In each case we follow the States Language specification or, where it is silent, the Step Functions guide. A test
-//! fails if either interpreter changes.
+//! In each case we follow the Step Functions guide or the States Language specification. A test fails if either
+//! interpreter changes.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use crate::{
     case::{Case, Ours, Reply, Round, import, reference},
-    generator::{STEP, map, saga, task},
+    generator::{STEP, TIMEOUT, map, saga, task},
 };
 
 /// Runs a state named `Main` until a task fails. Returns what we and the reference then do.
@@ -71,4 +71,20 @@ fn task_failed_is_a_wildcard_in_a_parallel_state() {
     let [ours, theirs] = after_failure(main, "Book", "Busy");
     assert_eq!(ours, ["enter Caught"]);
     assert_eq!(theirs, [""; 0]);
+}
+
+/// The package takes the specification's default of 60 seconds. The guide's default is longer than any execution.
+#[test]
+#[ignore = "long: `cargo xtask test` runs it"]
+fn only_a_task_with_timeout_seconds_raises_a_timeout() {
+    let raises_timeout = |fields: Value| {
+        let states = json!({ "Main": task(fields), "Caught": { "Type": "Fail" } });
+        let workflow = import(&saga("Main", states));
+        let main = workflow.definition().tasks.iter().find(|it| it.name == "Main").unwrap();
+        main.failures.iter().any(|it| it.error.as_deref() == Some(TIMEOUT))
+    };
+    assert!(raises_timeout(json!({ "Catch": catch(TIMEOUT), "End": true, "TimeoutSeconds": 9 })));
+    assert!(!raises_timeout(json!({ "Catch": catch(TIMEOUT), "End": true })));
+    let [_, theirs] = after_failure(task(json!({ "Catch": catch(TIMEOUT) })), "Main", TIMEOUT);
+    assert_eq!(theirs, ["enter Caught"]);
 }

@@ -8,6 +8,8 @@
 
 use serde_json::{Map, Value, json};
 
+use crate::random::Random;
+
 /// The errors that tasks and Fail states raise. No rule names the last one.
 pub(crate) const ERRORS: [&str; 5] =
     ["Declined", "declined", "Busy", "Lambda.ServiceException", "Unlisted"];
@@ -16,26 +18,6 @@ pub(crate) const TIMEOUT: &str = "States.Timeout";
 pub(crate) const STEP: &str = "Reserve";
 /// The task that undoes [`STEP`], which makes the definition a saga.
 pub(crate) const COMPENSATION: &str = "Release";
-
-/// The `SplitMix64` generator.
-pub(crate) struct Random(pub(crate) u64);
-
-impl Random {
-    pub(crate) fn below(&mut self, limit: usize) -> usize {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mixed = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        let mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        usize::try_from((mixed ^ (mixed >> 31)) % limit as u64).unwrap()
-    }
-
-    pub(crate) fn one_in(&mut self, times: usize) -> bool {
-        self.below(times) == 0
-    }
-
-    pub(crate) fn pick<'a, T>(&mut self, items: &'a [T]) -> &'a T {
-        &items[self.below(items.len())]
-    }
-}
 
 /// Returns a definition that runs [`STEP`] and continues with `states` at `next`.
 pub(crate) fn saga(next: &str, mut states: Value) -> Value {

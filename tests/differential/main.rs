@@ -7,8 +7,10 @@
 #![cfg(test)] // Lets Clippy accept `unwrap` in helpers.
 
 mod case;
+mod data;
 mod disagreements;
 mod generator;
+mod random;
 
 use std::{collections::BTreeSet, env, iter, ops::Range};
 
@@ -16,7 +18,8 @@ use coordinator_workflow::{Kind, StateId, Workflow};
 use serde_json::Value;
 
 use case::{Case, Ours, Reply, Round, Trace, import, reference, source_name, states};
-use generator::{ERRORS, Random, STEP, TIMEOUT};
+use generator::{ERRORS, STEP, TIMEOUT};
+use random::Random;
 
 /// The number of replies after which a case stops, because a definition may loop.
 const MAX_ROUNDS: usize = 60;

@@ -5,13 +5,7 @@ import process from 'node:process';
 import { json } from 'node:stream/consumers';
 import { setImmediate as untilIdle } from 'node:timers/promises';
 import { StateMachine } from 'aws-local-stepfunctions';
-
-// Node.js 20 lacks this function.
-Promise.withResolvers ??= () => {
-  const resolvers = {};
-  resolvers.promise = new Promise((resolve, reject) => Object.assign(resolvers, { resolve, reject }));
-  return resolvers;
-};
+import './polyfill.mjs';
 
 /** The abort signal of the current branch or iteration. */
 const branch = new AsyncLocalStorage();
