@@ -6,7 +6,7 @@ mod order;
 mod parse;
 
 use coordinator_workflow::{Scope, Workflow};
-pub(crate) use fix::fix;
+pub(crate) use fix::{edit, fix};
 
 use crate::{Error, Machine, Model, yaml::Node};
 

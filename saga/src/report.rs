@@ -111,7 +111,7 @@ impl FindingReport {
         format: Format,
         workflow: &Workflow,
         finding: &Finding,
-        machine_line: u32,
+        machine: &Machine,
     ) -> Self {
         // A loop without a limit is a choice only in the model.
         let choices = finding.run.choices().into_iter();
@@ -119,11 +119,13 @@ impl FindingReport {
             .filter(|it| finding.kind != FindingKind::EndlessLoop || finding.state != Some(*it));
         Self {
             kind: finding.kind,
-            line: if finding.line == 0 { machine_line } else { finding.line },
+            line: if finding.line == 0 { machine.line } else { finding.line },
             message: finding.message.clone(),
             fix: requirement_fix(workflow, finding).unwrap_or_else(|| match format {
                 Format::Saga => native::fix(workflow, finding),
-                Format::StepFunctions => step_functions::fix(workflow, finding),
+                Format::StepFunctions => {
+                    step_functions::fix(workflow, &machine.assumptions, finding)
+                }
                 Format::Seata => seata::fix(workflow, finding),
             }),
             failures: finding.run.describe(workflow),

@@ -72,6 +72,8 @@ pub struct MachineReview {
     /// The finding behind each of the report's defects.
     #[serde(skip)]
     pub(crate) findings: Vec<Finding>,
+    #[serde(skip)]
+    pub(crate) evidence: crate::fix::blame::Evidence,
 }
 
 /// Something that a definition does not settle, and that decides whether it has a defect.

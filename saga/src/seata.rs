@@ -15,7 +15,7 @@ mod roles;
 use std::collections::BTreeSet;
 
 use expression::Condition;
-pub(crate) use fix::fix;
+pub(crate) use fix::{edit, fix};
 
 use crate::{
     Assumptions, Error, Machine, Model, TaskRole,

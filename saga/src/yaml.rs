@@ -5,8 +5,13 @@
 mod builder;
 mod encoding;
 mod json;
+mod layout;
+mod rewrite;
+mod style;
+pub(crate) mod tree;
 
 pub use encoding::decode;
+pub(crate) use rewrite::rewrite;
 
 use crate::{
     Error,

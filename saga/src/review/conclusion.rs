@@ -7,8 +7,8 @@ use super::{
     questions::{self, Outcome},
 };
 use crate::{
-    FindingReport, Format, MAX_READINGS, Machine, MachineReport, Model, Verdict, readings::Answers,
-    report::causes,
+    FindingReport, Format, MAX_READINGS, Machine, MachineReport, Model, Verdict,
+    fix::blame::Evidence, readings::Answers, report::causes,
 };
 
 /// Returns the workflow of each reading of a saga.
@@ -45,8 +45,10 @@ pub(crate) fn conclude(
     review.questions = questions::open(answers, &outcomes, workflow.has_more_alternatives());
     review.services = services(workflow, &requirements);
     review.readings = results.len();
+    review.evidence =
+        Evidence::new(workflow, (&review.findings, &requirements), results, is_defect);
 
-    let describe = |it: &Finding| FindingReport::new(format, workflow, it, machine.line);
+    let describe = |it: &Finding| FindingReport::new(format, workflow, it, machine);
     let report = &mut review.report;
     report.defects = review.findings.iter().map(describe).collect();
     report.requirements = requirements.iter().map(describe).collect();
@@ -110,6 +112,7 @@ fn unsearched(machine: &Machine) -> MachineReview {
         readings: 0,
         fixes: Vec::new(),
         findings: Vec::new(),
+        evidence: Evidence::default(),
     }
 }
 

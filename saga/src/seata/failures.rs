@@ -6,8 +6,8 @@ use super::{Status, Task, TaskType, Test, expression::Truth};
 use crate::names::Name;
 
 pub(super) const THROWABLE: &str = "java.lang.Throwable";
-const EXCEPTION: &str = "java.lang.Exception";
-const RUNTIME: &str = "java.lang.RuntimeException";
+pub(super) const EXCEPTION: &str = "java.lang.Exception";
+pub(super) const RUNTIME: &str = "java.lang.RuntimeException";
 const IO: &str = "java.io.IOException";
 const TIMEOUT: &str = "java.net.SocketTimeoutException";
 const CONNECT: &str = "java.net.ConnectException";
@@ -91,7 +91,7 @@ fn is_network(class: &str) -> bool {
 ///
 /// Only the application can know that it has refused a request, so no class of the JDK's I/O or of a client library
 /// counts as a refusal, whatever status the definition gives it.
-fn is_transport(class: &str) -> bool {
+pub(super) fn is_transport(class: &str) -> bool {
     let packages = "java.net. java.io. java.rmi. java.sql. java.util.concurrent. javax.net. javax.ws.rs. \
         jakarta.ws.rs. org.apache.dubbo. com.alibaba.dubbo. com.alipay.sofa. com.taobao.hsf. com.netflix. feign. \
         io.grpc. io.netty. io.seata. org.apache.seata. org.apache.http. org.apache.hc. org.apache.thrift. okhttp3. \

@@ -1,51 +1,138 @@
-//! Suggests a change to a Seata state machine for each defect.
+//! Suggests a change to a Seata state machine for each finding, in words and as an edit.
+
+mod edit;
 
 use coordinator_workflow::{
     Event, Failure, Finding, FindingKind, Kind, Move, StateId, TaskId, Workflow,
 };
+pub(crate) use edit::edit;
 use serde_json::Value;
 
 use super::{
     failures::{BROKEN_STATUS, NO_STATUS, THROWABLE, UNKNOWN_STATUS},
-    lower::{NO_CHOICE, NO_COMPENSATION, ROLLED_BACK},
+    lower::{GAVE_UP, NO_CHOICE, NO_COMPENSATION, ROLLED_BACK},
     parse::SUB_STATUS,
 };
+use crate::fix::blame::source_name;
+
+/// The name of a new trigger.
+const TRIGGER: &str = "RollBack";
+
+/// The change that removes a finding. Unless it names another state, it applies to the blamed one.
+enum Remedy<'a> {
+    /// A change that no edit can make, in words.
+    Manual(String),
+    Await,
+    Retry,
+    /// Gives every exception but the refusals the status `UN`. The text says why.
+    UnknownStatus(&'static str),
+    /// Gives a negative result the status `FA`.
+    NegativeStatus,
+    /// Leads the exceptions to the trigger, instead of to this handler if there is one.
+    Catch(Option<&'a str>),
+    /// Leads a branch of this choice to the trigger.
+    Branch(&'a str, Branch<'a>),
+    /// Adds a choice that tests the result of this task.
+    TestResult(TaskId),
+}
+
+enum Branch<'a> {
+    /// The default, which is missing.
+    Missing,
+    To(&'a str),
+    /// A branch that skips the remaining steps, and ends in a success.
+    GivingUp,
+}
 
 /// A finding, and the facts of its run that decide the fix.
-struct Case<'a> {
+struct Diagnosis<'a> {
     workflow: &'a Workflow,
     finding: &'a Finding,
     entered: Vec<StateId>,
-    /// The name of a trigger as JSON, and advice to add it if the machine reaches none.
-    trigger: (String, &'static str),
 }
 
 pub(crate) fn fix(workflow: &Workflow, finding: &Finding) -> String {
-    let events = finding.run.outcome(workflow).events.into_iter();
-    let entered = events.filter_map(|it| if let Event::Entered(it) = it { Some(it) } else { None });
-    let trigger =
-        workflow.definition().states.iter().find(|it| matches!(it.kind, Kind::Compensate { .. }));
-    let trigger = match trigger {
-        Some(state) => (Value::from(&*state.name).to_string(), ""),
-        None => (
-            "\"RollBack\"".into(),
-            ", where RollBack is a state `{\"Type\": \"CompensationTrigger\"}`",
+    let Some(state) = finding.state else { return "Give the loop a task or a way out".into() };
+    let states = &workflow.definition().states;
+    let (trigger, advice) =
+        match states.iter().find(|it| matches!(it.kind, Kind::Compensate { .. })) {
+            Some(state) => (Value::from(&*state.name).to_string(), String::new()),
+            None => (
+                format!("\"{TRIGGER}\""),
+                format!(", where {TRIGGER} is a state `{{\"Type\": \"CompensationTrigger\"}}`"),
+            ),
+        };
+    let name = source_name(workflow, state);
+    match Diagnosis::new(workflow, finding).remedy(state) {
+        Remedy::Manual(text) => text,
+        Remedy::Await => format!("Remove `IsAsync` from {name}, so that Seata sees its failures"),
+        Remedy::Retry => format!(
+            "Add to the `Retry` of {name}: `{{\"Exceptions\": [\"{THROWABLE}\"], \"MaxAttempts\": 3}}`. Seata's server \
+             retries only the compensations that a trigger starts, and only without `\"IsPersist\": false`"
         ),
-    };
-    Case { workflow, finding, entered: entered.collect(), trigger }.fix()
+        Remedy::UnknownStatus(reason) => format!(
+            "Make `\"$Exception{{{THROWABLE}}}\": \"UN\"` the first entry in the `Status` of {name}, {reason}. \
+             Only the exceptions with which the service itself refuses a request may come before it"
+        ),
+        Remedy::NegativeStatus => format!(
+            "Add an entry for a negative result to the `Status` of {name}, \
+             such as `\"#root == false\": \"FA\"`, because a result without a status bypasses `Catch`"
+        ),
+        Remedy::Catch(Some(handler)) => format!(
+            "In the `Catch` of {name}, replace `\"Next\": \"{handler}\"` with `\"Next\": {trigger}`{advice}"
+        ),
+        Remedy::Catch(None) => format!(
+            "Add to the end of the `Catch` of {name}: `{{\"Exceptions\": [\"{THROWABLE}\"], \"Next\": {trigger}}}`{advice}"
+        ),
+        Remedy::Branch(choice, Branch::Missing) => {
+            format!("Add `\"Default\": {trigger}` to {choice}{advice}")
+        }
+        Remedy::Branch(choice, Branch::To(next)) => {
+            format!("In {choice}, replace `\"{next}\"` with `{trigger}`{advice}")
+        }
+        Remedy::Branch(choice, Branch::GivingUp) => {
+            format!("Lead the branch of {choice} that gives up to `{trigger}`{advice}")
+        }
+        Remedy::TestResult(task) => test_result(workflow, task, &trigger) + &advice,
+    }
 }
 
-impl Case<'_> {
-    /// Returns the name of a state in the file, without the item of a loop.
-    fn name(&self, state: StateId) -> &str {
-        let name = &self.workflow.state(state).name;
-        name.strip_suffix("[1]").or_else(|| name.strip_suffix("[2]")).unwrap_or(name)
+/// Returns the expression for the result of a task, and its value after a success.
+fn result_of(workflow: &Workflow, task: TaskId) -> (String, &'static str) {
+    // Only a service task can time out.
+    let is_service = workflow.task(task).failures.iter().any(|it| it.kind.is_timeout());
+    if is_service { ("$.#root".into(), "true") } else { (format!("$.[{SUB_STATUS}]"), "'SU'") }
+}
+
+fn test_result(workflow: &Workflow, task: TaskId, trigger: &str) -> String {
+    let (state, (source, success)) =
+        (workflow.state(workflow.caller(task)), result_of(workflow, task));
+    let next = state.kind.successors().pop().filter(|it| workflow.state(*it).line > 0);
+    let (next, addition) = match next {
+        Some(next) => (source_name(workflow, next), ""),
+        None => ("Succeeded", ". Add Succeeded as a state `{\"Type\": \"Succeed\"}`"),
+    };
+    format!(
+        "Seata continues after the status FA or UN. Add `\"result\": \"{source}\"` to the `Output` of {}, \
+         and make its `Next` a new state that tests the condition for SU, such as `{{\"Type\": \"Choice\", \"Choices\": \
+         [{{\"Expression\": \"[result] == {success}\", \"Next\": \"{next}\"}}], \"Default\": {trigger}}}`{addition}",
+        state.name
+    )
+}
+
+impl<'a> Diagnosis<'a> {
+    fn new(workflow: &'a Workflow, finding: &'a Finding) -> Self {
+        let events = finding.run.outcome(workflow).events.into_iter();
+        let entered =
+            events.filter_map(|it| if let Event::Entered(it) = it { Some(it) } else { None });
+        Self { workflow, finding, entered: entered.collect() }
     }
 
-    fn fix(&self) -> String {
-        let Some(state) = self.finding.state else {
-            return "Give the loop a task or a way out".into();
-        };
+    fn name(&self, state: StateId) -> &'a str {
+        source_name(self.workflow, state)
+    }
+
+    fn remedy(&self, state: StateId) -> Remedy<'a> {
         let (name, task) = (self.name(state), self.workflow.callee(state));
         let failure = self.finding.run.moves.iter().rev().find_map(|it| match *it {
             Move::Finish { task: own, failure: Some(index) } if Some(own) == task => {
@@ -57,13 +144,12 @@ impl Case<'_> {
             self.workflow.task(task).failures.iter().all(|it| it.error.is_none())
         };
         let ends_in = |name: &str| self.entered.last().is_some_and(|it| self.name(*it) == name);
-        match self.finding.kind {
+        Remedy::Manual(match self.finding.kind {
             FindingKind::NoCompensation => format!(
                 "Add a `CompensateState` to {name}. If it has no effect or cannot be undone, say so in the assumptions"
             ),
             FindingKind::NotIdempotent => format!("Make {name} idempotent, or remove its `Retry`"),
-            _ if failure.is_some_and(is_silent) => format!("Remove `IsAsync` from {name}, \
-                so that Seata sees its failures"),
+            _ if failure.is_some_and(is_silent) => return Remedy::Await,
             FindingKind::UnknownPivot | FindingKind::FailureAfterPivot => format!(
                 "Lead every failure of {name} to a task that alerts a person, \
                  and mark that task as a handover in the assumptions"
@@ -71,70 +157,50 @@ impl Case<'_> {
             _ if ends_in(NO_COMPENSATION) => {
                 "Add a `CompensateState` to every task with `IsForUpdate`, or Seata refuses to compensate any".into()
             }
-            FindingKind::FailedCompensation => format!(
-                "Add to the `Retry` of {name}: \
-                 `{{\"Exceptions\": [\"{THROWABLE}\"], \"MaxAttempts\": 3}}`. Seata's server \
-                 retries only the compensations that a trigger starts, and only without `\"IsPersist\": false`"
+            FindingKind::FailedCompensation => return Remedy::Retry,
+            FindingKind::SilentOutage | FindingKind::MustAlert => format!(
+                "Alert a person when {name} has used up its retries. Or let a trigger start it as a `CompensateState`, \
+                 without `\"IsPersist\": false`, so that Seata's server retries it until it succeeds"
             ),
-            _ => match failure {
-                Some((task, failure)) => self.after_failure(state, task, failure),
-                None => self
-                    .branch(state)
-                    .unwrap_or_else(|| format!("Lead the failure of {name} to a `CompensationTrigger`")),
-            },
-        }
+            _ if let Some((task, failure)) = failure => return self.after_failure(state, task, failure),
+            _ if let Some(remedy) = self.branch(state) => return remedy,
+            _ => format!("Lead the failure of {name} to a `CompensationTrigger`"),
+        })
     }
 
-    fn after_failure(&self, state: StateId, task: TaskId, failure: &Failure) -> String {
-        let (name, (trigger, advice)) = (self.name(state), &self.trigger);
-        let status = format!(
-            "Make `\"$Exception{{{THROWABLE}}}\": \"UN\"` the first entry in the `Status` of {name}"
-        );
+    fn after_failure(&self, state: StateId, task: TaskId, failure: &Failure) -> Remedy<'a> {
         let is_rolled_back = self
             .entered
             .iter()
             .any(|it| matches!(self.workflow.state(*it).kind, Kind::Compensate { .. }));
-        match (failure.error.as_deref(), self.finding.handler) {
-            (Some(error), _) if error.starts_with(BROKEN_STATUS) => {
-                format!(
-                    "{status}, because the result is null after an exception, and an entry that reads it throws"
-                )
-            }
-            (Some(NO_STATUS), _) => format!(
-                "Add an entry for a negative result to the `Status` of {name}, \
-                 such as `\"#root == false\": \"FA\"`, because a result without a status bypasses `Catch`"
+        let name = self.name(state);
+        match failure.error.as_deref() {
+            Some(error) if error.starts_with(BROKEN_STATUS) => Remedy::UnknownStatus(
+                "because the result is null after an exception, and an entry that reads it throws",
             ),
-            (Some(_), _)
-                if is_rolled_back && failure.clears && self.finding.applied.contains(task) =>
-            {
-                format!(
-                    "{status}, above the entries for results, \
-                     because Seata does not compensate a task with the status FA"
+            Some(NO_STATUS) => Remedy::NegativeStatus,
+            Some(_) if is_rolled_back && failure.clears && self.finding.applied.contains(task) => {
+                Remedy::UnknownStatus(
+                    "above the entries for results, because Seata does not compensate a task with the status FA",
                 )
             }
-            _ if is_rolled_back && !self.finding.applied.is_empty() => format!(
+            _ if is_rolled_back && !self.finding.applied.is_empty() => Remedy::Manual(format!(
                 "Add a `CompensateState` to {}, because Seata may skip the states after a trigger",
                 self.workflow.names(self.finding.applied)
-            ),
-            (None | Some(UNKNOWN_STATUS), _) => {
-                self.branch(state).unwrap_or_else(|| self.test_result(state, task))
+            )),
+            None | Some(UNKNOWN_STATUS) if let Some(remedy) = self.branch(state) => remedy,
+            None | Some(UNKNOWN_STATUS) if name != self.workflow.state(state).name => {
+                Remedy::Manual(format!(
+                    "Make {name} throw an exception for a failed item, and remove the other failures from its `Status`"
+                ))
             }
-            (Some(_), Some(handler)) => {
-                format!(
-                    "In the `Catch` of {name}, replace `\"Next\": \"{}\"` with `\"Next\": {trigger}`{advice}",
-                    self.name(handler)
-                )
-            }
-            (Some(_), None) => format!(
-                "Add to the end of the `Catch` of {name}: \
-                 `{{\"Exceptions\": [\"{THROWABLE}\"], \"Next\": {trigger}}}`{advice}"
-            ),
+            None | Some(UNKNOWN_STATUS) => Remedy::TestResult(task),
+            Some(_) => Remedy::Catch(self.finding.handler.map(|it| self.name(it))),
         }
     }
 
     /// Redirects the last branch of the run, if it was taken at or after a state and the saga then fails.
-    fn branch(&self, state: StateId) -> Option<String> {
-        let (trigger, advice) = &self.trigger;
+    fn branch(&self, state: StateId) -> Option<Remedy<'a>> {
         let since = &self.entered[self.entered.iter().rposition(|it| *it == state)?..];
         let is_choice = |it: &StateId| matches!(self.workflow.state(*it).kind, Kind::Choice { .. });
         let (choice, next) = match self.finding.handler.filter(|_| !is_choice(&state)) {
@@ -143,32 +209,12 @@ impl Case<'_> {
         };
         let choice = self.name(choice);
         self.finding.missing.is_empty().then(|| match self.name(next) {
-            NO_CHOICE => format!("Add `\"Default\": {trigger}` to {choice}{advice}"),
-            ROLLED_BACK => "Give each step a `CompensateState`, \
-                because Seata may skip the states after a trigger"
-                .into(),
-            next => format!("In {choice}, replace `\"{next}\"` with `{trigger}`{advice}"),
+            NO_CHOICE => Remedy::Branch(choice, Branch::Missing),
+            GAVE_UP => Remedy::Branch(choice, Branch::GivingUp),
+            ROLLED_BACK => Remedy::Manual(
+                "Give each step a `CompensateState`, because Seata may skip the states after a trigger".into(),
+            ),
+            next => Remedy::Branch(choice, Branch::To(next)),
         })
-    }
-
-    fn test_result(&self, state: StateId, task: TaskId) -> String {
-        let (name, (trigger, advice)) = (self.name(state), &self.trigger);
-        let next = self.workflow.state(state).kind.successors().pop();
-        if name != self.workflow.state(state).name {
-            return format!(
-                "Make {name} throw an exception for a failed item, and remove the other failures from its `Status`"
-            );
-        }
-        let next = next.map_or("Succeed", |it| self.name(it));
-        // Only a service task can time out.
-        let is_service = self.workflow.task(task).failures.iter().any(|it| it.kind.is_timeout());
-        let (source, success) =
-            if is_service { ("#root".into(), "true") } else { (format!("[{SUB_STATUS}]"), "'SU'") };
-        format!(
-            "Seata continues after the status FA or UN. Add `\"result\": \"$.{source}\"` to the `Output` of \
-             {name}, and make its `Next` a new state that tests the condition for SU, such as \
-             `{{\"Type\": \"Choice\", \"Choices\": \
-             [{{\"Expression\": \"[result] == {success}\", \"Next\": \"{next}\"}}], \"Default\": {trigger}}}`{advice}"
-        )
     }
 }

@@ -31,6 +31,8 @@ pub(super) struct Resource {
     pub(super) passes_context: bool,
     /// The arguments that name a resource by a constant, such as `Bucket`.
     identifiers: BTreeMap<String, String>,
+    /// For a DynamoDB write with a condition, whether it uses the SDK integration.
+    condition: Option<bool>,
     /// Whether a function is invoked without waiting for its result.
     is_event: bool,
 }
@@ -127,10 +129,19 @@ impl Resource {
                 .as_ref()
                 .is_none_or(|it| context.iter().any(|part| it.contains(part))),
             arguments: payload,
+            condition: argument("ConditionExpression")
+                .filter(|_| service == "dynamodb")
+                .map(|_| arn.contains(":aws-sdk:")),
             is_event: argument("InvocationType").and_then(Node::as_str) == Some("Event"),
             action,
             pattern,
         }
+    }
+
+    /// Returns the error with which DynamoDB declines this write if its condition does not hold.
+    pub(super) fn refusal(&self) -> Option<String> {
+        let prefix = if self.condition? { "DynamoDb" } else { "DynamoDB" };
+        Some(format!("{prefix}.ConditionalCheckFailedException"))
     }
 
     /// Returns whether this calls code of the user's own, about which the resource says nothing.

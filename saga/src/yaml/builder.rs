@@ -28,11 +28,21 @@ pub(super) fn documents(source: &str) -> Result<Vec<Node>, Error> {
     }
     let json = json::to_yaml(&source);
     let language = if json.is_some() { "JSON" } else { "YAML" };
-    let (mut text, mut parsed) = (json.unwrap_or(source), 0);
+    build_with_indents(&mut json.unwrap_or(source), language)
+}
+
+/// Returns a text with the indentation that the parser needs inside brackets.
+pub(super) fn indented(mut text: String) -> String {
+    _ = build_with_indents(&mut text, "YAML");
+    text
+}
+
+fn build_with_indents(text: &mut String, language: &'static str) -> Result<Vec<Node>, Error> {
+    let mut parsed = 0;
     loop {
         parsed += text.len().max(MAX_REPARSED / 500);
-        match build(&text, language) {
-            Err(error) if parsed < MAX_REPARSED && indent(&mut text, &error) => {}
+        match build(text, language) {
+            Err(error) if parsed < MAX_REPARSED && indent(text, &error) => {}
             result => return result,
         }
     }

@@ -10,6 +10,15 @@ const MAX_PLACEHOLDER: usize = 200;
 
 /// Returns the text as YAML if it starts like JSON.
 pub(super) fn to_yaml(source: &str) -> Option<String> {
+    convert(source, |placeholder| format!("'{}'", placeholder.replace('\'', "''")))
+}
+
+/// Like [`to_yaml`], but overwrites each placeholder with letters, so that every value stays in its column.
+pub(super) fn mask(source: &str) -> Option<String> {
+    convert(source, |placeholder| placeholder.replace(|it| it != '\n', "x"))
+}
+
+fn convert(source: &str, replace_placeholder: fn(&str) -> String) -> Option<String> {
     let start = source.trim_start();
     if !start.starts_with(['{', '[']) && !start.starts_with("//") && !start.starts_with("/*") {
         return None;
@@ -32,7 +41,7 @@ pub(super) fn to_yaml(source: &str) -> Option<String> {
                 None => copy(rest, rest.len(), &mut result),
             },
             '$' if is_between && let Some(length) = placeholder(rest) => {
-                _ = write!(result, "'{}'", rest[..length].replace('\'', "''"));
+                result.push_str(&replace_placeholder(&rest[..length]));
                 length
             }
             '\t' => blank(rest, 1, &mut result),

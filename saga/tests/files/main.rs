@@ -2,6 +2,7 @@
 #![cfg(test)]
 
 mod assumptions;
+mod fixes;
 mod fuzz;
 mod native;
 mod native_errors;

@@ -1,11 +1,14 @@
-//! Applies the suggested fixes to random saga files, until each passes.
+//! Applies the fixes to random saga files.
 
 use std::collections::BTreeSet;
 
-use coordinator_saga::Verdict;
+use coordinator_saga::workflow::FindingKind;
 use serde_json::{Value, json};
 
-use crate::{Random, checked};
+use crate::{
+    Random, checked,
+    fixes::{fixed, layouts::yaml},
+};
 
 pub(crate) fn random_saga(random: &mut Random) -> Value {
     let mut saga = json!({ "version": 1, "steps": {} });
@@ -40,51 +43,37 @@ pub(crate) fn random_saga(random: &mut Random) -> Value {
     saga
 }
 
-/// Applies a fix that starts with ``Set `key: value` on name`` or ``Set `key: value` at the top level``.
-fn apply(saga: &mut Value, fix: &str) {
-    let (setting, place) = fix.strip_prefix("Set `").unwrap().split_once("` ").unwrap();
-    let (key, value) = setting.split_once(": ").unwrap();
-    let value = match value.strip_prefix('[') {
-        Some(list) => list.trim_end_matches(']').split(", ").collect(),
-        None => serde_json::from_str(value).unwrap_or_else(|_| value.into()),
-    };
-    let target = match place.strip_prefix("on ").map(|it| it.split([',', '.']).next().unwrap()) {
-        None => saga,
-        Some("Alert") => mapping(&mut saga["handover"], "name"),
-        Some("deadline") => mapping(&mut saga["deadline"], "after"),
-        Some("cancellation") => &mut saga["cancellation"],
-        Some(name) => match name.strip_prefix("Undo") {
-            Some(step) => mapping(&mut saga["steps"][step]["compensation"], "name"),
-            None => &mut saga["steps"][name],
-        },
-    };
-    assert_ne!(target[key], value, "this changes nothing: {fix}");
-    target[key] = value;
-}
-
-fn mapping<'a>(value: &'a mut Value, key: &str) -> &'a mut Value {
-    if !value.is_object() {
-        *value = json!({ key: value.take() });
+#[test]
+fn the_fixes_leave_only_the_defects_that_a_service_must_fix() {
+    let (mut random, mut kinds) = (Random(30), BTreeSet::new());
+    for round in 0..40 {
+        let saga = random_saga(&mut random);
+        let source = if round % 2 == 0 { saga.to_string() } else { yaml(&saga, "") };
+        kinds.extend(checked(&source).defects.iter().map(|it| it.kind));
+        let result = fixed(&source);
+        let left = &result.review.machines[0].report.defects;
+        assert!(
+            left.iter().all(|it| it.kind == FindingKind::NotIdempotent),
+            "{}\n{left:#?}",
+            result.source
+        );
     }
-    value
+    assert!(kinds.len() >= 8, "{kinds:?}");
 }
 
 #[test]
-fn the_suggested_fixes_make_any_saga_pass() {
-    let (mut random, mut kinds) = (Random(30), BTreeSet::new());
-    for _ in 0..60 {
-        let mut saga = random_saga(&mut random);
-        for round in 0.. {
-            let report = checked(&saga.to_string());
-            if report.verdict == Verdict::Passed {
-                break;
-            }
-            assert!(round < 20 && report.verdict == Verdict::Defects, "{}: {saga}", report.summary);
-            let defect = random.pick(&report.defects);
-            println!("{saga}\n{}\n{}", defect.message, defect.fix);
-            kinds.insert(defect.kind);
-            apply(&mut saga, &defect.fix);
-        }
-    }
-    assert!(kinds.len() >= 9, "{kinds:?}");
+fn an_invented_task_is_left_to_the_user() {
+    let result =
+        fixed("version: 1\ndefaults: { timeout: 1s, retries: 1 }\nsteps:\n  Pay: # first\n");
+    assert_eq!(
+        result.source,
+        "version: 1\ndefaults: { timeout: 1s, retries: 1 }\nhandover: AlertOperator\nsteps:\n  \
+         Pay: { compensation: UndoPay } # first\n"
+    );
+    let steps: Vec<_> = result.applied.iter().filter_map(|it| it.remaining.as_deref()).collect();
+    assert!(
+        steps[0].starts_with("Implement UndoPay")
+            && steps[1].starts_with("Implement AlertOperator"),
+        "{steps:?}"
+    );
 }

@@ -1,123 +1,219 @@
-//! Applies the suggested fixes as a reader would, and checks the result.
+//! The edits and the written advice for Step Functions.
 
-use coordinator_saga::{Assumptions, Verdict};
+use coordinator_saga::{Assumptions, Fixed, Settings, Verdict, fix_all, workflow::FindingKind};
 use serde_json::{Value, json};
 
 use crate::{branch, catch, order, report, report_with, retried, saved, step, task};
 
-fn state<'a>(value: &'a mut Value, name: &str) -> Option<&'a mut Value> {
-    if value["States"].get(name).is_some() {
-        return value["States"].get_mut(name);
-    }
-    let mut branches = value["States"]
-        .as_object_mut()?
-        .values_mut()
-        .filter_map(|it| it.get_mut("Branches")?.as_array_mut());
-    branches.find_map(|all| all.iter_mut().find_map(|it| state(it, name)))
+fn fixed_with(definition: &Value, saved: &Assumptions) -> Fixed {
+    fix_all(&format!("{definition:#}"), saved, Settings::default(), None).unwrap()
 }
 
-fn apply(definition: &mut Value, fix: &str) {
-    if fix.starts_with("Remove the top-level TimeoutSeconds") {
-        definition.as_object_mut().unwrap().remove("TimeoutSeconds");
-        return;
-    }
-    let mut code: Vec<&str> = fix.split('`').skip(1).step_by(2).collect();
-    if fix.starts_with("Add a task `AlertOperator`") {
-        definition["States"][code.remove(0)] = retried("Failed");
-    }
-    let field = |text: &str| serde_json::from_str::<Value>(&format!("{{{text}}}")).unwrap();
-    if fix.starts_with("Add a task `Undo") {
-        definition["States"][code[0]] = retried(field(code[1])["Next"].as_str().unwrap());
-        definition["States"][code[2]]["Catch"] = json!([catch("States.ALL", code[0])]);
-        return;
-    }
-    let state = state(definition, code[0]).unwrap();
-
-    if fix.starts_with("In the Catch of") {
-        let catchers = state["Catch"].as_array_mut().unwrap().iter_mut();
-        for catcher in catchers.filter(|it| it["Next"] == field(code[1])["Next"]) {
-            catcher["Next"] = field(code[2])["Next"].take();
-        }
-    } else if fix.starts_with("Add to `") {
-        state.as_object_mut().unwrap().append(field(code[1]).as_object_mut().unwrap());
-    } else {
-        let key = if fix.contains("the Retry of") { "Retry" } else { "Catch" };
-        let rules = state.as_object_mut().unwrap().entry(key).or_insert(json!([]));
-        let rule: Value = serde_json::from_str(code[1]).unwrap();
-        // The branches of a Parallel state share one fix.
-        if rules.as_array().unwrap().last() != Some(&rule) {
-            rules.as_array_mut().unwrap().push(rule);
-        }
-    }
+/// Asserts that a definition has a defect, and that the fixes leave none and no silent outage. Returns its states.
+#[track_caller]
+fn assert_fixed_with(definition: &Value, saved: &Assumptions) -> Value {
+    let before = report_with(definition, saved);
+    assert_eq!(before.verdict, Verdict::Defects, "{}: {definition}", before.summary);
+    let Fixed { source, review, .. } = fixed_with(definition, saved);
+    let after = &review.machines[0].report;
+    let messages: Vec<_> = after.defects.iter().map(|it| &it.message).collect();
+    assert_eq!(after.verdict, Verdict::Passed, "{messages:?} {source}");
+    assert!(after.requirements.iter().all(|it| it.kind != FindingKind::MustAlert), "{source}");
+    serde_json::from_str::<Value>(&source).unwrap()["States"].take()
 }
 
 #[track_caller]
-fn assert_fixed(mut definition: Value, saved: &Assumptions) {
-    let before = report_with(&definition, saved);
-    assert_eq!(before.verdict, Verdict::Defects, "{}", before.summary);
-    for defect in &before.defects {
-        apply(&mut definition, &defect.fix);
-    }
-    let after = report_with(&definition, saved);
-    assert_eq!(after.verdict, Verdict::Passed, "{:#?} {}", after.defects, after.summary);
+fn assert_fixed(definition: &Value) -> Value {
+    assert_fixed_with(definition, &Assumptions::default())
+}
+
+fn catching(next: &str, error: &str, handler: &str) -> Value {
+    task(next, json!({ "TimeoutSeconds": 5, "Catch": [catch(error, handler)] }))
+}
+
+/// Returns the first error and the target of each catcher of a state.
+fn routes(state: &Value) -> Vec<(&str, &str)> {
+    let rules = state["Catch"].as_array().unwrap().iter();
+    rules.map(|it| (it["ErrorEquals"][0].as_str().unwrap(), it["Next"].as_str().unwrap())).collect()
 }
 
 #[test]
 fn the_fixes_remove_the_defects() {
-    let catching = |next, error, handler| task(next, json!({ "Catch": [catch(error, handler)] }));
     let callback = json!({
         "Resource": "arn:aws:states:::lambda:invoke.waitForTaskToken",
-        "Catch": [catch("States.ALL", "RefundCard")],
+        "Catch": [catch("States.TaskFailed", "RefundCard")],
     });
+    let job = json!({ "Resource": "arn:aws:states:::states:startExecution", "Catch": [catch("States.ALL", "RefundCard")] });
     let rule = json!({ "Variable": "$.country", "StringEquals": "NZ", "Next": "ChargeCard" });
     for changes in [
         json!({ "ChargeCard": catching("Done", "States.TaskFailed", "RefundCard") }),
-        json!({
-            "ReserveStock": task("ChargeCard", json!({})),
-            "ChargeCard": catching("Done", "CardError", "RefundCard"),
-        }),
+        json!({ "ReserveStock": task("ChargeCard", json!({})), "ChargeCard": catching("Done", "CardError", "RefundCard") }),
         json!({ "RefundCard": task("ReleaseStock", json!({})), "ReleaseStock": task("Failed", json!({})) }),
         json!({ "ReserveStock": step("ChargeCard", "Failed") }),
         json!({ "ReserveStock": step("ChargeCard", "ChargeCard") }),
-        json!({ "ChargeCard": step("Done", "ReleaseStock"), "RefundCard": null }),
+        json!({ "RefundCard": retried("Failed") }),
         json!({ "ChargeCard": task("Done", callback) }),
+        json!({ "ChargeCard": task("Done", job) }),
         json!({ "ReserveStock": step("Route", "ReleaseStock"), "Route": { "Type": "Choice", "Choices": [rule] } }),
+        json!({ "ReserveStock": step("Route", "ReleaseStock"), "Route": { "Type": "Choice", "Choices": [rule], "Default": "Failed" } }),
     ] {
-        assert_fixed(order(changes), &Assumptions::default());
+        assert_fixed(&order(changes));
     }
 }
 
 #[test]
+fn a_state_that_nothing_leads_to_any_more_is_removed() {
+    let states = assert_fixed(&order(
+        json!({ "ReserveStock": step("ChargeCard", "Stop"), "Stop": { "Type": "Fail" } }),
+    ));
+    assert_eq!(
+        (routes(&states["ReserveStock"]), &states["Stop"]),
+        (vec![("States.ALL", "ReleaseStock")], &Value::Null)
+    );
+}
+
+#[test]
+fn a_task_that_handles_the_error_still_runs() {
+    let states = assert_fixed(&order(
+        json!({ "ReserveStock": step("ChargeCard", "LogError"), "LogError": retried("Failed") }),
+    ));
+    assert_eq!(routes(&states["ReserveStock"]), [("States.ALL", "LogError")]);
+    assert_eq!(states["LogError"]["Next"], "ReleaseStock");
+}
+
+#[test]
+fn an_alert_does_not_cut_the_rollback_short() {
+    let states =
+        assert_fixed(&order(json!({ "RefundCard": step("ReleaseStock", "ReleaseStock") })));
+    let alert = &states[routes(&states["RefundCard"])[0].1];
+    assert_eq!(
+        (&alert["Next"], alert.get("ResultPath")),
+        (&json!("ReleaseStock"), Some(&Value::Null))
+    );
+}
+
+#[test]
+fn a_catcher_keeps_the_input_in_either_language() {
+    let mut refund = retried("ReleaseStock");
+    refund["Arguments"] = json!({ "id": "{% $states.input.id %}" });
+    let mut definition = order(json!({ "RefundCard": refund }));
+    definition["QueryLanguage"] = json!("JSONata");
+    let states = assert_fixed(&definition);
+    assert_eq!(states["ChargeCard"]["Catch"][0]["Output"], "{% $states.input %}");
+    assert!(states["AlertOperator"]["Arguments"].is_object());
+    let mut refund = retried("ReleaseStock");
+    refund["Parameters"] = json!({ "id.$": "$.id" });
+    let states = assert_fixed(&order(json!({ "RefundCard": refund })));
+    assert_eq!(states["ChargeCard"]["Catch"][0]["ResultPath"], "$.error");
+}
+
+#[test]
+fn a_refusal_is_not_sent_to_its_own_compensation() {
+    let mut named = step("ChargeCard", "Failed");
+    named["Retry"] = json!([{ "ErrorEquals": ["OutOfStock"], "MaxAttempts": 0 }]);
+    let mut conditional = step("ChargeCard", "Failed");
+    conditional["Resource"] = json!("arn:aws:states:::dynamodb:updateItem");
+    conditional["Parameters"] = json!({ "ConditionExpression": "stock > :zero" });
+    for (state, error) in
+        [(named, "OutOfStock"), (conditional, "DynamoDB.ConditionalCheckFailedException")]
+    {
+        let definition = order(json!({ "ReserveStock": state }));
+        let advice = report(&definition).defects.remove(0).fix;
+        assert!(advice.contains(&format!("lead `{error}` to a Fail state")), "{advice}");
+        let states = assert_fixed(&definition);
+        assert_eq!(
+            routes(&states["ReserveStock"]),
+            [(error, "Failed"), ("States.ALL", "ReleaseStock")]
+        );
+    }
+    let definition =
+        order(json!({ "ChargeCard": catching("Done", "States.Timeout", "RefundCard") }));
+    let states =
+        assert_fixed_with(&definition, &saved("ChargeCard: { role: step, refusals: E42 }"));
+    assert_eq!(
+        routes(&states["ChargeCard"])[1..],
+        [("E42", "ReleaseStock"), ("States.ALL", "RefundCard")]
+    );
+}
+
+#[test]
 fn the_fix_for_a_branch_goes_on_its_parallel_state() {
-    let branches = ["ReserveStock", "ChargeCard"].map(|name| branch(name, task("", json!({}))));
+    let branches = ["ReserveStock", "ChargeCard"]
+        .map(|name| branch(name, task("", json!({ "TimeoutSeconds": 5 }))));
     let catchers = [catch("States.TaskFailed", "RefundCard")];
     let both =
         json!({ "Type": "Parallel", "Branches": branches, "Catch": catchers, "Next": "Done" });
     let mut definition = order(json!({ "Both": both, "ReserveStock": null, "ChargeCard": null }));
     definition["StartAt"] = json!("Both");
-    assert_fixed(definition, &Assumptions::default());
+    assert_eq!(routes(&assert_fixed(&definition)["Both"])[1], ("States.ALL", "RefundCard"));
+    assert_eq!(fixed_with(&definition, &Assumptions::default()).applied[0].defects, [0, 1]);
 }
 
 #[test]
 fn the_fix_for_a_deadline_removes_it() {
     let mut definition = order(json!({}));
     definition["TimeoutSeconds"] = json!(30);
-    assert_fixed(definition, &Assumptions::default());
+    assert_fixed(&definition);
 }
 
 #[test]
 fn the_fix_for_a_pivot_hands_over() {
     let charge = task("Done", json!({ "Catch": [catch("CardDeclined", "ReleaseStock")] }));
     let definition = order(json!({ "ChargeCard": charge, "RefundCard": null }));
-    assert_fixed(definition, &saved("ChargeCard: { role: pivot, refusals: CardDeclined }"));
+    let states = assert_fixed_with(
+        &definition,
+        &saved("ChargeCard: { role: pivot, refusals: CardDeclined }"),
+    );
+    assert_eq!(
+        routes(&states["ChargeCard"]),
+        [("CardDeclined", "ReleaseStock"), ("States.ALL", "AlertOperator")]
+    );
+}
+
+#[test]
+fn a_step_is_undone_before_its_fallback() {
+    let catchers = [catch("Lambda.Unknown", "ChargePaypal"), catch("States.ALL", "RefundStripe")];
+    let states = assert_fixed(&order(json!({
+        "ReserveStock": step("ChargeStripe", "ReleaseStock"),
+        "ChargeStripe": task("Done", json!({ "Catch": catchers })),
+        "RefundStripe": retried("ChargePaypal"),
+        "ChargePaypal": step("Done", "RefundPaypal"),
+        "RefundPaypal": retried("ReleaseStock"),
+        "ChargeCard": null,
+        "RefundCard": null,
+    })));
+    assert_eq!(routes(&states["ChargeStripe"])[0], ("Lambda.Unknown", "RefundStripe"));
+}
+
+#[test]
+fn no_compensation_is_invented() {
+    let definition =
+        order(json!({ "ChargeCard": step("Done", "ReleaseStock"), "RefundCard": null }));
+    let result = fixed_with(&definition, &Assumptions::default());
+    let [defect] = &result.review.machines[0].report.defects[..] else {
+        panic!("{}", result.source)
+    };
+    assert!(defect.fix.starts_with("Add a task `UndoChargeCard`"), "{}", defect.fix);
 }
 
 #[test]
 fn a_missing_rollback_is_described() {
-    let fixes = report(&order(json!({ "RefundCard": retried("Failed") }))).defects;
-    assert!(
-        fixes[0].fix.contains("does the work of `RefundCard`, `ReleaseStock`"),
-        "{}",
-        fixes[0].fix
-    );
+    let fix = report(&order(json!({ "RefundCard": retried("Failed") }))).defects.remove(0).fix;
+    assert!(fix.contains("does the work of `RefundCard`, `ReleaseStock`"), "{fix}");
+}
+
+#[test]
+fn the_advice_says_whether_redrive_can_finish_a_rollback() {
+    let advice = |definition: &Value| {
+        let mut requirements = report(definition).requirements.into_iter();
+        requirements
+            .find(|it| it.kind == FindingKind::MustAlert && it.message.contains("RefundCard"))
+            .unwrap()
+            .fix
+    };
+    let mut definition = order(json!({}));
+    assert!(advice(&definition).contains("redrive resumes a Standard workflow at `RefundCard`"));
+    definition["States"]["RefundCard"]["Catch"] = json!([catch("States.ALL", "Stuck")]);
+    definition["States"]["Stuck"] = json!({ "Type": "Fail", "Error": "Stuck" });
+    assert!(advice(&definition).contains("Redrive cannot finish"));
 }

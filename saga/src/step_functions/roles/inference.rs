@@ -255,6 +255,8 @@ impl<'a> Inference<'a> {
         let mut refusals = Rules::of(self.machine, id).refusals();
         let named: Vec<String> = refusals.iter().map(|it| quoted(it)).collect();
         refusals.extend(self.doubtful_refusals(id, &refusals));
+        let own = self.machine.states[id].task().and_then(|it| it.resource.refusal());
+        refusals.extend(own.filter(|it| !refusals.contains(it)));
         let Some(row) = self.roles.rows.get_mut(&id) else { return };
         if !named.is_empty() {
             let named = named.join(" or ");

@@ -1,0 +1,247 @@
+//! Tries edits, and accepts those after which a check finds nothing new.
+
+use std::collections::BTreeSet;
+
+use coordinator_workflow::{FindingKind, Workflow};
+
+use super::{
+    Case, Change, Fix,
+    blame::{self, Blames},
+};
+use crate::{
+    AssumptionRow, Assumptions, Checker, Format, Machine, MachineReview, Settings, TaskRole,
+    native, seata, step_functions, yaml,
+};
+
+/// The number of alternative changes that a format can offer for a finding.
+pub(super) const ATTEMPTS: usize = 4;
+/// The maximum number of times that one edit is extended, to remove the defects that it has exposed.
+const MAX_EXTENSIONS: usize = 3;
+/// The number of moves between two tests of the budget.
+const MOVES: u32 = 2_000;
+
+/// The work that is left for checking edited files.
+#[derive(Clone, Copy)]
+pub(super) struct Budget {
+    pub(super) checks: u32,
+    pub(super) states: u32,
+    pub(super) bytes: usize,
+}
+
+impl Budget {
+    /// Returns whether a check like an earlier one fits.
+    pub(super) const fn allows(self, source: &str, review: &MachineReview) -> bool {
+        self.checks > 0 && self.states > review.report.states && self.bytes >= source.len()
+    }
+}
+
+/// A version of a file, with the check of one of its state machines.
+pub(super) struct Version {
+    pub(super) source: String,
+    format: Format,
+    machine: Machine,
+    pub(super) review: MachineReview,
+}
+
+impl Version {
+    pub(super) fn new(
+        source: &str,
+        format: Format,
+        machine: &Machine,
+        review: &MachineReview,
+    ) -> Self {
+        Self { source: source.into(), format, machine: machine.clone(), review: review.clone() }
+    }
+
+    /// Returns the source after the changes for some findings. Every blame among them must get a change.
+    fn edit(&self, blames: &Blames, attempt: usize) -> Option<(String, Vec<Change>)> {
+        let (roots, workflow) = (yaml::parse(&self.source).ok()?, self.machine.workflow()?);
+        let (old, is_express) = match self.format {
+            Format::StepFunctions => step_functions::definition(&roots, &self.machine.name)?,
+            _ => (roots.iter().find(|it| it.line == self.machine.line)?.clone(), false),
+        };
+        let findings =
+            || self.review.evidence.findings().filter(|(blame, _)| blames.contains(blame));
+        let is_one_of_many = findings().filter(|(_, it)| blame::needs_handover(it)).count() > 1;
+        let (mut new, mut changes, mut untouched) = (old.clone(), Vec::new(), blames.clone());
+        for (blame, finding) in findings() {
+            let case = Case {
+                workflow,
+                rows: &self.machine.assumptions,
+                finding,
+                attempt,
+                is_one_of_many,
+            };
+            let mut draft = new.clone();
+            let change = match self.format {
+                Format::Saga => native::edit(&mut draft, &case),
+                Format::StepFunctions => step_functions::edit(&mut draft, &case, is_express),
+                Format::Seata => seata::edit(&mut draft, &case),
+            };
+            if let Some(change) = change {
+                untouched.remove(blame);
+                changes.extend((!draft.is_same(&new)).then_some(change));
+                new = draft;
+            }
+        }
+        if changes.is_empty() || !untouched.is_empty() {
+            return None;
+        }
+        Some((yaml::rewrite(&self.source, &roots, &old, &new)?, changes))
+    }
+
+    /// Returns the defects that an earlier version did not have, or had only in some readings.
+    fn gained(&self, earlier: &Self) -> Blames {
+        let (old, new) = (&earlier.review.evidence, &self.review.evidence);
+        let certain = new.defects.iter().map(|(blame, _)| blame);
+        let certain = certain.filter(|it| old.defects.iter().all(|(known, _)| known != *it));
+        new.possible.difference(&old.possible).chain(certain).cloned().collect()
+    }
+
+    /// Returns whether the tasks still have their roles, and no new question is open. Otherwise a defect may have
+    /// disappeared only because the definition is now read differently.
+    fn is_read_like(&self, earlier: &Self) -> bool {
+        let has_more = |it: &Self| it.machine.workflow().map(Workflow::has_more_alternatives);
+        let is_known = |claim: &str| earlier.review.questions.iter().any(|it| it.claim == claim);
+        let keeps_role = |old: &AssumptionRow| {
+            let new = self.machine.assumptions.iter().find(|it| it.task == old.task);
+            let (old, new) = (old.assumption.role, new.map(|it| it.assumption.role));
+            // A task that the edit has put into a rollback can turn out to undo a step.
+            new == Some(old) || (old, new) == (TaskRole::NoEffect, Some(TaskRole::Compensation))
+        };
+        has_more(self) <= has_more(earlier)
+            && self.review.questions.iter().all(|it| is_known(&it.claim))
+            && earlier.machine.assumptions.iter().all(keeps_role)
+    }
+}
+
+pub(super) struct Trials<'a> {
+    pub(super) saved: &'a Assumptions,
+    pub(super) settings: Settings,
+    pub(super) budget: Budget,
+}
+
+impl Trials<'_> {
+    /// Checks one state machine of a source. Returns `None` unless it is a saga whose search ends within the budget.
+    pub(super) fn check(&mut self, source: &str, name: &str) -> Option<Version> {
+        self.budget.checks = self.budget.checks.checked_sub(1)?;
+        let mut checker = Checker::new(source, self.saved, self.settings).ok()?;
+        checker.select(name);
+        while !checker.advance(MOVES) {
+            if checker.states() > self.budget.states {
+                self.budget.states = 0;
+                return None;
+            }
+        }
+        let (format, machine) =
+            (checker.document().format, checker.document().machines.first()?.clone());
+        let review = checker.finish().machines.pop()?;
+        self.budget.states = self.budget.states.saturating_sub(review.report.states);
+        review.evidence.is_complete.then(|| Version {
+            source: source.into(),
+            format,
+            machine,
+            review,
+        })
+    }
+
+    /// Returns a fix that removes some findings, and the version after it. The fix also lists the other findings that
+    /// it removes, unless they are in `removed`, to which it adds them.
+    pub(super) fn fix(
+        &mut self,
+        first: &Version,
+        wanted: &Blames,
+        removed: &mut Blames,
+    ) -> Option<(Fix, Version)> {
+        let mut tried = BTreeSet::new();
+        let (last, changes) =
+            (0..ATTEMPTS).find_map(|it| self.attempt(first, wanted, it, &mut tried))?;
+        let (old, new) = (&first.review.evidence, &last.review.evidence);
+        let mut fix = Fix::new(&first.source, &last.source, &changes);
+        for (index, (blame, _)) in old.defects.iter().enumerate() {
+            fix.defects.extend(
+                (!new.possible.contains(blame) && !removed.contains(blame)).then_some(index),
+            );
+        }
+        for (index, blame, _) in &old.alerts {
+            fix.requirements.extend(
+                (!new.unresolved.contains(blame) && !removed.contains(blame)).then_some(index),
+            );
+        }
+        removed.extend(old.possible.difference(&new.possible).cloned());
+        removed.extend(old.unresolved.difference(&new.unresolved).cloned());
+        Some((fix, last))
+    }
+
+    /// Edits a version until it has lost the wanted findings and gained no defect. `tried` has the sources that failed.
+    ///
+    /// If a defect only becomes the requirement to alert someone, and no further edit removes that, this is accepted.
+    fn attempt(
+        &mut self,
+        first: &Version,
+        wanted: &Blames,
+        attempt: usize,
+        tried: &mut BTreeSet<String>,
+    ) -> Option<(Version, Vec<Change>)> {
+        let (mut versions, mut changes, mut open) = (Vec::new(), Vec::new(), wanted.clone());
+        while !open.is_empty() && versions.len() <= MAX_EXTENSIONS {
+            let (current, mut attempts) =
+                versions.last().map_or((first, attempt..attempt + 1), |(it, _)| (it, 0..ATTEMPTS));
+            if !self.budget.allows(&current.source, &current.review) {
+                break;
+            }
+            self.budget.bytes -= current.source.len();
+            let edit = attempts.find_map(|it| current.edit(&open, it));
+            let Some((source, more)) = edit.filter(|(source, _)| tried.insert(source.clone()))
+            else {
+                break;
+            };
+            let Some(next) = self.check(&source, &first.machine.name) else { break };
+            let gained = next.gained(first);
+            // Removing a deadline is too large a side effect of another fix.
+            if first.format == Format::StepFunctions
+                && gained.contains(&(None, FindingKind::Deadline))
+            {
+                break;
+            }
+            open = &gained | &(wanted & &next.review.evidence.unresolved);
+            changes.extend(more);
+            versions.push((next, changes.len()));
+        }
+        let is_better = |(version, _): &(Version, usize)| {
+            let (old, new) = (&first.review.evidence, &version.review.evidence);
+            let remains = |it| {
+                if old.possible.contains(it) { &new.possible } else { &new.unresolved }.contains(it)
+            };
+            !wanted.iter().any(remains)
+                && version.gained(first).is_empty()
+                && version.is_read_like(first)
+        };
+        let (version, count) = versions.into_iter().rfind(is_better)?;
+        changes.truncate(count);
+        Some((version, changes))
+    }
+
+    /// Applies fixes until none is left, adds them to `applied`, and returns the last version.
+    pub(super) fn fix_repeatedly(
+        &mut self,
+        mut version: Version,
+        applied: &mut Vec<Fix>,
+    ) -> Version {
+        // A group that has failed is tried again only after all the others, and only if one of those was fixed.
+        let (mut failed, mut has_changed) = (BTreeSet::new(), false);
+        loop {
+            match blame::groups(&version.review).into_iter().find(|it| !failed.contains(it)) {
+                Some(group) => match self.fix(&version, &group, &mut Blames::new()) {
+                    Some((fix, next)) => {
+                        applied.push(fix);
+                        (version, has_changed) = (next, !failed.is_empty());
+                    }
+                    None => _ = failed.insert(group),
+                },
+                None if has_changed => (failed, has_changed) = (BTreeSet::new(), false),
+                None => return version,
+            }
+        }
+    }
+}

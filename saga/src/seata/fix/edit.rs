@@ -1,0 +1,232 @@
+//! Changes the states of a Seata state machine.
+
+use coordinator_workflow::TaskId;
+
+use super::{Branch, Diagnosis, Remedy, TRIGGER, result_of};
+use crate::{
+    fix::{Case, Change, blame::source_name},
+    seata::failures::{EXCEPTION, RUNTIME, THROWABLE, is_transport},
+    yaml::{
+        Entry, Node,
+        tree::{list, literal, map, string},
+    },
+};
+
+/// Changes a state machine for a finding. The exports of the designers are left alone, because they also hold a drawing.
+pub(crate) fn edit(root: &mut Node, case: &Case<'_>) -> Option<Change> {
+    let state = case.finding.state.filter(|_| case.attempt == 0)?;
+    let states = root.get_mut("States")?;
+    if states
+        .as_mapping()?
+        .iter()
+        .any(|it| it.value.get("style").is_some() || it.value.get("edge").is_some())
+    {
+        return None;
+    }
+    let name = source_name(case.workflow, state);
+    let rows = case.rows.iter().filter(|it| it.task == name);
+    let refusals: Vec<&str> =
+        rows.flat_map(|it| &it.assumption.refusals).map(String::as_str).collect();
+    Some(match Diagnosis::new(case.workflow, case.finding).remedy(state) {
+        Remedy::Manual(_) => return None,
+        Remedy::Retry => {
+            let rules = states.get_mut(name)?.get_or_set("Retry", list([]), &["Catch", "Next"])?;
+            let classes = ("Exceptions", list([string(THROWABLE)]));
+            rules.items_mut()?.push(map([classes, ("MaxAttempts", literal("3"))]));
+            Change::new(format!("Retry {name}"))
+                .leaving(format!("Alert a person if {name} uses up its retries"))
+        }
+        Remedy::Await => {
+            states.get_mut(name)?.remove("IsAsync")?;
+            Change::new(format!("Wait for the result of {name}"))
+        }
+        Remedy::UnknownStatus(_) => {
+            order_status(states.get_mut(name)?, &refusals)?;
+            Change::new(format!("Compensate {name} after any exception that is not a refusal"))
+        }
+        Remedy::NegativeStatus => {
+            let entries = states.get_mut(name)?.get_mut("Status")?;
+            let negative = match &results(entries)[..] {
+                [(only, _)] if only.trim() == "#root == true" => "#root == false".into(),
+                all => all
+                    .iter()
+                    .map(|(test, _)| format!("!({test})"))
+                    .collect::<Vec<_>>()
+                    .join(" && "),
+            };
+            entries.set(&negative, string("FA"));
+            let step = format!("Check that {name} has changed nothing when its result is negative");
+            Change::new(format!("Give a negative result of {name} the status FA")).leaving(step)
+        }
+        Remedy::Catch(handler) => {
+            let trigger = trigger(states)?;
+            catch(states.get_mut(name)?, handler, &trigger, &refusals)?;
+            Change::new(format!("Roll back when {name} fails"))
+        }
+        Remedy::Branch(choice, branch) => {
+            redirect(states, choice, &branch)?;
+            Change::new(format!("Roll back when {choice} gives up"))
+        }
+        Remedy::TestResult(task) => {
+            test_result(states, case, name, task)?;
+            Change::new(format!("Roll back unless the result of {name} is a success"))
+        }
+    })
+}
+
+fn of_type<'a>(states: &'a Node, kind: &'a str) -> impl Iterator<Item = &'a Entry> {
+    states
+        .as_mapping()
+        .unwrap_or_default()
+        .iter()
+        .filter(move |it| it.value.str("Type") == Some(kind))
+}
+
+/// Returns `stem`, with a number if a mapping has that key.
+fn unused(mapping: &Node, stem: &str) -> Option<String> {
+    let count = mapping.as_mapping()?.len() + 1;
+    let mut names = (1..=count).map(|it| if it == 1 { stem.into() } else { format!("{stem}{it}") });
+    names.find(|it| mapping.get(it).is_none())
+}
+
+/// Returns the name of a state of a type that has no other keys, and adds one if there is none.
+fn ending(states: &mut Node, kind: &str, stem: &str) -> Option<String> {
+    if let Some(existing) = of_type(states, kind).next() {
+        return Some(existing.key.clone());
+    }
+    let name = unused(states, stem)?;
+    states.set(&name, map([("Type", string(kind))]));
+    Some(name)
+}
+
+/// Returns the name of a trigger, and adds one if there is none.
+fn trigger(states: &mut Node) -> Option<String> {
+    if let Some(existing) = of_type(states, "CompensationTrigger").next() {
+        return Some(existing.key.clone());
+    }
+    let name = ending(states, "CompensationTrigger", TRIGGER)?;
+    let failed = ending(states, "Fail", "Failed")?;
+    states.get_mut(&name)?.set("Next", string(&failed));
+    Some(name)
+}
+
+fn exception(key: &str) -> Option<&str> {
+    key.strip_prefix("$Exception{")?.strip_suffix('}')
+}
+
+/// Returns the conditions on results in a status map, and whether each means a success.
+fn results(status: &Node) -> Vec<(String, bool)> {
+    let entries =
+        status.as_mapping().unwrap_or_default().iter().filter(|it| exception(&it.key).is_none());
+    entries.map(|it| (it.key.clone(), it.value.as_str() == Some("SU"))).collect()
+}
+
+/// Gives the refusals the status `FA` and every other exception `UN`, before any entry for results is tried.
+fn order_status(task: &mut Node, refusals: &[&str]) -> Option<()> {
+    let status = task.get_or_set("Status", map([]), &["Retry", "Catch", "Next"])?;
+    // Seata fails a call whose result no entry matches.
+    if status.as_mapping()?.is_empty() {
+        status.set("true", string("SU"));
+    }
+    let is_refusal = |class: &str| {
+        let is_general = [THROWABLE, EXCEPTION, RUNTIME].contains(&class);
+        let is_technical =
+            is_transport(class) || class.contains("Timeout") || class.contains("Connect");
+        refusals.contains(&class) || !(is_general || is_technical)
+    };
+    let mut first: Vec<&str> = refusals.to_vec();
+    let old = status.clone();
+    for entry in old.as_mapping()?.iter().filter(|it| it.value.as_str() == Some("FA")) {
+        match exception(&entry.key) {
+            Some(class) if is_refusal(class) => {
+                first.extend((!first.contains(&class)).then_some(class));
+            }
+            Some(_) => status.set(&entry.key, string("UN")),
+            None => {}
+        }
+    }
+    for (class, value) in first.into_iter().map(|it| (it, "FA")).chain([(THROWABLE, "UN")]) {
+        let (key, entries) = (format!("$Exception{{{class}}}"), status.as_mapping()?);
+        let is_limit = |it: &Entry| match exception(&it.key) {
+            Some(other) => class != THROWABLE && [THROWABLE, EXCEPTION, RUNTIME].contains(&other),
+            None => true,
+        };
+        let limit = entries.iter().position(is_limit).unwrap_or(entries.len());
+        if entries[..limit].iter().any(|it| it.key == key) {
+            status.set(&key, string(value));
+        } else {
+            status.insert(limit, &key, string(value));
+        }
+    }
+    Some(())
+}
+
+/// Leads the exceptions that `handler` gets, or else the uncaught ones, to the trigger.
+fn catch(task: &mut Node, handler: Option<&str>, trigger: &str, refusals: &[&str]) -> Option<()> {
+    // The trigger would otherwise compensate a refused call.
+    if !refusals.is_empty() {
+        order_status(task, refusals)?;
+    }
+    let rules = task.get_or_set("Catch", list([]), &["Next"])?.items_mut()?;
+    if handler.is_none() {
+        rules.push(map([("Exceptions", list([string(THROWABLE)])), ("Next", string(trigger))]));
+    }
+    rules
+        .iter_mut()
+        .filter(|it| it.str("Next") == handler)
+        .for_each(|it| it.set("Next", string(trigger)));
+    Some(())
+}
+
+fn redirect(states: &mut Node, choice: &str, branch: &Branch<'_>) -> Option<()> {
+    let trigger = trigger(states)?;
+    let successes: Vec<String> = of_type(states, "Succeed").map(|it| it.key.clone()).collect();
+    let is_meant = |next: Option<&str>| match branch {
+        Branch::Missing => next.is_none_or(|it| it.trim().is_empty()),
+        Branch::To(name) => next == Some(name),
+        Branch::GivingUp => successes.iter().any(|it| next == Some(it)),
+    };
+    let state = states.get_mut(choice)?;
+    if is_meant(state.str("Default")) {
+        state.set("Default", string(&trigger));
+    }
+    let rules = state.get_mut("Choices")?.items_mut()?.iter_mut();
+    rules.filter(|it| is_meant(it.str("Next"))).for_each(|it| it.set("Next", string(&trigger)));
+    Some(())
+}
+
+/// Adds a choice after a task, which continues only if the result has the status `SU`.
+fn test_result(states: &mut Node, case: &Case<'_>, name: &str, id: TaskId) -> Option<()> {
+    let (trigger, choice) = (trigger(states)?, unused(states, &format!("Check{name}"))?);
+    let next = states.get(name)?.str("Next").filter(|it| !it.trim().is_empty()).map(String::from);
+    let next = next.or_else(|| ending(states, "Succeed", "Succeeded"))?;
+    let (source, success) = result_of(case.workflow, id);
+    let task = states.get_mut(name)?;
+    let output = task.get_or_set("Output", map([]), &["Status", "Retry", "Catch", "Next"])?;
+    let known = output.as_mapping()?.iter().find(|it| it.value.as_str() == Some(&source));
+    let stem = name.replace(|it: char| !it.is_ascii_alphanumeric(), "") + "Result";
+    let variable = known.map(|it| it.key.clone()).or_else(|| unused(output, &stem))?;
+    output.set(&variable, string(&source));
+    task.set("Next", string(&choice));
+    let mut tests =
+        task.get("Status").filter(|_| source == "$.#root").map(results).unwrap_or_default();
+    tests.truncate(tests.iter().rposition(|(_, is_success)| *is_success).map_or(0, |it| it + 1));
+    if tests.is_empty() {
+        tests.push((format!("#root == {success}"), true));
+    }
+    let rule = |(test, is_success): &(String, bool)| {
+        // Without `#root`, a condition may read the result by the name of a property.
+        let expression = (test.contains("#root") || test == "true")
+            .then(|| test.replace("#root", &format!("[{variable}]")))?;
+        Some(map([
+            ("Expression", string(&expression)),
+            ("Next", string(if *is_success { &next } else { &trigger })),
+        ]))
+    };
+    let rules = list(tests.iter().map(rule).collect::<Option<Vec<_>>>()?);
+    let state =
+        map([("Type", string("Choice")), ("Choices", rules), ("Default", string(&trigger))]);
+    let place = states.as_mapping()?.iter().position(|it| it.key == name)?;
+    states.insert(place + 1, &choice, state);
+    Some(())
+}

@@ -1,0 +1,309 @@
+//! Changes the states of a definition.
+
+use std::collections::BTreeSet;
+
+use crate::{
+    Assumption, AssumptionRow, TaskRole,
+    step_functions::{
+        errors::{self, ALL},
+        parse,
+        resource::canonical,
+        syntax::{Body, StateMachine},
+    },
+    yaml::{
+        Node,
+        tree::{list, literal, map, string},
+    },
+};
+
+/// The keys that usually end a state.
+const LAST_KEYS: [&str; 3] = ["Catch", "Next", "End"];
+
+/// A definition that is being changed. Indices and queries refer to the definition before the change.
+pub(super) struct Draft<'a> {
+    pub(super) root: Node,
+    pub(super) machine: StateMachine,
+    /// The source of each state.
+    pub(super) nodes: Vec<&'a Node>,
+    rows: &'a [AssumptionRow],
+}
+
+/// Returns the mapping of states that has a name, in a definition or in any of its branches.
+fn states_with<'a>(branch: &'a mut Node, name: &str) -> Option<&'a mut Node> {
+    let states = branch.get_mut("States")?;
+    if states.get(name).is_some() {
+        return Some(states);
+    }
+    let mut inner = states.entries_mut()?.iter_mut().flat_map(|it| branches(&mut it.value));
+    inner.find_map(|it| states_with(it, name))
+}
+
+fn branches(state: &mut Node) -> impl Iterator<Item = &mut Node> {
+    state.entries_mut().into_iter().flatten().flat_map(|entry| match &*entry.key {
+        "Branches" => entry.value.items_mut().map(Vec::as_mut_slice).unwrap_or_default(),
+        "ItemProcessor" | "Iterator" => std::slice::from_mut(&mut entry.value),
+        _ => &mut [],
+    })
+}
+
+/// Removes the states that nothing leads to, which AWS rejects. Returns `None` if one of them does any work.
+fn prune(branch: &mut Node) -> Option<()> {
+    let (mut reached, mut pending) = (BTreeSet::new(), vec![branch.str("StartAt")?]);
+    while let Some(name) = pending.pop() {
+        let state = branch.get("States")?.get(name)?;
+        if reached.insert(name.to_owned()) {
+            let rules =
+                [state].into_iter().chain(state.items("Choices")).chain(state.items("Catch"));
+            pending.extend(rules.filter_map(|it| it.str("Next")).chain(state.str("Default")));
+        }
+    }
+    let states = branch.get_mut("States")?.entries_mut()?;
+    let is_idle = |state: &Node| matches!(state.str("Type"), Some("Fail" | "Succeed" | "Pass"));
+    states.retain(|it| reached.contains(&it.key) || !is_idle(&it.value));
+    if states.len() > reached.len() {
+        return None;
+    }
+    states.iter_mut().flat_map(|it| branches(&mut it.value)).try_for_each(prune)
+}
+
+pub(super) fn error_names(rule: &Node) -> Vec<String> {
+    rule.items("ErrorEquals").iter().filter_map(Node::as_str).map(String::from).collect()
+}
+
+fn has_wildcard(rules: &[Node]) -> bool {
+    rules.iter().any(|it| error_names(it) == [ALL])
+}
+
+/// Returns a retrier for every error.
+pub(super) fn retrier() -> Node {
+    map([("ErrorEquals", list([string(ALL)])), ("MaxAttempts", literal("3"))])
+}
+
+/// Adds the field that keeps the input to a catcher, unless that already decides its output.
+fn add_keeper(rule: &mut Node, keeper: Option<(&str, Node)>) {
+    let is_decided = rule.get("Output").is_some()
+        || rule.get("ResultPath").is_some_and(|it| it.as_str() != Some("$"));
+    if let Some((key, value)) = keeper.filter(|_| !is_decided) {
+        rule.set_before(key, value, &["Next"]);
+    }
+}
+
+pub(super) fn set_next(state: &mut Node, next: &str) {
+    state.remove("End");
+    state.set("Next", string(next));
+}
+
+impl<'a> Draft<'a> {
+    pub(super) fn new(root: &'a Node, rows: &'a [AssumptionRow]) -> Option<Self> {
+        let (machine, nodes) = parse::state_machine(root, &mut Vec::new()).ok()?;
+        Some(Self { root: root.clone(), machine, nodes, rows })
+    }
+
+    /// Returns the changed definition, unless it is invalid or leads a further refusal to its step's compensation.
+    pub(super) fn finish(mut self) -> Option<Node> {
+        prune(&mut self.root)?;
+        let undone = Draft::new(&self.root, self.rows)?.undone_refusals();
+        undone.is_subset(&self.undone_refusals()).then_some(self.root)
+    }
+
+    /// Returns each step with each of its refusals after which it can be compensated.
+    fn undone_refusals(&self) -> BTreeSet<(String, String)> {
+        let mut all = BTreeSet::new();
+        for step in self.steps() {
+            for error in self.refusals(step) {
+                let handlers = self.machine.scopes(step).filter_map(|it| self.handler(it, &error));
+                if handlers.take(1).any(|it| self.may_undo(it).contains(&step)) {
+                    all.insert((self.name(step), error));
+                }
+            }
+        }
+        all
+    }
+
+    pub(super) fn id(&self, name: &str) -> Option<usize> {
+        self.machine.states.iter().position(|it| it.name == name)
+    }
+
+    pub(super) fn name(&self, id: usize) -> String {
+        self.machine.states[id].name.clone()
+    }
+
+    pub(super) fn assumption(&self, id: usize) -> Option<&Assumption> {
+        self.rows.iter().find(|it| it.task == self.machine.states[id].name).map(|it| &it.assumption)
+    }
+
+    pub(super) fn role(&self, id: usize) -> Option<TaskRole> {
+        self.assumption(id).map(|it| it.role)
+    }
+
+    pub(super) fn is_step(&self, id: usize) -> bool {
+        self.role(id).is_some_and(TaskRole::is_step)
+    }
+
+    pub(super) fn steps(&self) -> impl Iterator<Item = usize> {
+        (0..self.machine.states.len()).filter(|it| self.is_step(*it))
+    }
+
+    /// Returns the errors that mean that a step has had no effect.
+    pub(super) fn refusals(&self, step: usize) -> BTreeSet<String> {
+        let own = self.machine.states[step].task().and_then(|it| it.resource.refusal());
+        let assumed = self.assumption(step).into_iter().flat_map(|it| it.refusals.clone());
+        assumed.chain(own).collect()
+    }
+
+    pub(super) fn is_jsonata(&self, id: Option<usize>) -> bool {
+        let own = id.and_then(|it| self.nodes[it].str("QueryLanguage"));
+        own.or_else(|| self.root.str("QueryLanguage")) == Some("JSONata")
+    }
+
+    /// Returns the index of the first catcher of a state that matches an error.
+    pub(super) fn catcher(&self, id: usize, error: &str) -> Option<usize> {
+        self.machine.states[id]
+            .catch
+            .iter()
+            .position(|it| errors::matched(&it.errors).contains(error))
+    }
+
+    pub(super) fn handler(&self, id: usize, error: &str) -> Option<usize> {
+        self.catcher(id, error).map(|it| self.machine.states[id].catch[it].next)
+    }
+
+    pub(super) fn state_mut(&mut self, id: usize) -> Option<&mut Node> {
+        self.named_mut(&self.name(id))
+    }
+
+    pub(super) fn named_mut(&mut self, name: &str) -> Option<&mut Node> {
+        states_with(&mut self.root, name)?.get_mut(name)
+    }
+
+    /// Adds a state to the branch of another, and returns its name, which is `stem` with a number if that is taken.
+    pub(super) fn add(&mut self, sibling: usize, stem: &str, state: Node) -> Option<String> {
+        let names = (1..).map(|it| if it == 1 { stem.into() } else { format!("{stem}{it}") });
+        let name = names.into_iter().find(|it| states_with(&mut self.root, it).is_none())?;
+        states_with(&mut self.root, &self.machine.states[sibling].name)?.set(&name, state);
+        Some(name)
+    }
+
+    /// Adds a retrier for every error, unless the state has one.
+    pub(super) fn retry(&mut self, id: usize) -> Option<()> {
+        let rules = self.state_mut(id)?.get_or_set("Retry", list([]), &LAST_KEYS)?.items_mut()?;
+        rules.extend((!has_wildcard(rules)).then(retrier));
+        Some(())
+    }
+
+    pub(super) fn set(&mut self, id: usize, key: &str, value: Node) -> Option<()> {
+        self.state_mut(id)?.set_before(key, value, &[&["Retry"], &LAST_KEYS[..]].concat());
+        Some(())
+    }
+
+    /// Redirects the catcher that matches an error, or else adds one for every error.
+    pub(super) fn redirect(&mut self, id: usize, error: &str, next: &str) -> Option<()> {
+        let keeper = self.input_keeper(id, next);
+        let rules = self.state_mut(id)?.get_or_set("Catch", list([]), &LAST_KEYS)?.items_mut()?;
+        let matches = |rule: &&mut Node| errors::matched(&error_names(rule)).contains(error);
+        let Some(rule) = rules.iter_mut().find(matches) else {
+            // No wildcard matches an error such as `States.DataLimitExceeded`.
+            let name = if errors::matched(&[ALL.into()]).contains(error) { ALL } else { error };
+            return self.single_out(id, &[name.into()], next);
+        };
+        rule.set("Next", string(next));
+        add_keeper(rule, keeper);
+        Some(())
+    }
+
+    /// Makes the catcher with an index pass its input on.
+    pub(super) fn keep_input(&mut self, id: usize, index: usize, next: &str) -> Option<()> {
+        let keeper = self.input_keeper(id, next);
+        add_keeper(self.state_mut(id)?.get_mut("Catch")?.items_mut()?.get_mut(index)?, keeper);
+        Some(())
+    }
+
+    /// Redirects the rules and the default of a Choice that lead to `old`. Without `old`, it sets the default.
+    pub(super) fn redirect_branch(
+        &mut self,
+        id: usize,
+        old: Option<usize>,
+        next: &str,
+    ) -> Option<()> {
+        let old = old.map(|it| self.name(it));
+        let state = self.state_mut(id)?;
+        if state.str("Default") == old.as_deref() {
+            state.set("Default", string(next));
+        }
+        let rules = state.get_mut("Choices")?.items_mut()?.iter_mut();
+        rules
+            .filter(|it| it.str("Next") == old.as_deref())
+            .for_each(|it| it.set("Next", string(next)));
+        Some(())
+    }
+
+    /// Adds a catcher for some errors, before any other that matches them.
+    pub(super) fn single_out(&mut self, id: usize, names: &[String], next: &str) -> Option<()> {
+        let errors = ("ErrorEquals", list(names.iter().map(|it| string(it))));
+        let rule = map([errors]
+            .into_iter()
+            .chain(self.input_keeper(id, next))
+            .chain([("Next", string(next))]));
+        let rules = self.state_mut(id)?.get_or_set("Catch", list([]), &LAST_KEYS)?.items_mut()?;
+        let comes_later = |rule: &Node| {
+            let own = error_names(rule);
+            let is_matched = names.iter().any(|it| errors::matched(&own).contains(it));
+            own == [ALL] || (is_matched && names != [ALL])
+        };
+        rules.insert(rules.iter().position(comes_later).unwrap_or(rules.len()), rule);
+        Some(())
+    }
+
+    /// Returns the field with which a catcher of a state passes its input on to `next`, unless that expects only the
+    /// error or reads nothing.
+    fn input_keeper(&self, id: usize, next: &str) -> Option<(&'static str, Node)> {
+        let (machine, is_jsonata) = (&self.machine, self.is_jsonata(Some(id)));
+        let later = self.id(next).map(|it| machine.onward(it)).unwrap_or_default();
+        let key = if is_jsonata { "Output" } else { "ResultPath" };
+        let is_usable = |it: &&Node| {
+            if is_jsonata {
+                canonical(it).contains("$states.input")
+            } else {
+                it.as_str() != Some("$")
+            }
+        };
+        // The states after a catcher may read the error from the place where the others put it.
+        let rules = self.nodes.iter().flat_map(|it| it.items("Catch"));
+        let mut similar = rules.filter(|it| {
+            it.str("Next").and_then(|it| self.id(it)).is_some_and(|it| later.contains(&it))
+        });
+        if let Some(value) = similar.find_map(|it| it.get(key).filter(is_usable)) {
+            return Some((key, value.clone()));
+        }
+        let reads_error = |text: &str| {
+            let fields = ["$.Error", "$.Cause", "input.Error", "input.Cause"];
+            let mut rests = fields.iter().flat_map(|field| text.split(field).skip(1));
+            rests.any(|it| !it.starts_with(char::is_alphanumeric))
+        };
+        let is_silent = |id: usize| {
+            matches!(machine.states[id].body, Body::Fail(..))
+                && !canonical(self.nodes[id]).contains('$')
+        };
+        if self.id(next).is_some_and(is_silent)
+            || later.iter().any(|it| reads_error(&canonical(self.nodes[*it])))
+        {
+            return None;
+        }
+        // A path cannot be set in a list or in an item that is not an object.
+        let returns_list = |other: usize| {
+            let is_whole =
+                self.nodes[other].get("ResultPath").is_none_or(|it| it.as_str() == Some("$"));
+            let state = &machine.states[other];
+            is_whole
+                && !state.branches().is_empty()
+                && other != id
+                && machine.onward(other).contains(&id)
+        };
+        let value = match is_jsonata {
+            true => string("{% $states.input %}"),
+            false if (0..machine.states.len()).any(returns_list) => literal("null"),
+            false => string("$.error"),
+        };
+        Some((key, value))
+    }
+}

@@ -1,0 +1,383 @@
+//! Chooses the change to a definition that removes a finding.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use coordinator_workflow::{Event, FindingKind, Kind, StateId};
+
+use super::{draft::Draft, handover::NAME_TOPIC, rollback::Goal};
+use crate::{
+    TaskRole,
+    fix::{Case, Change, blame::source_name},
+    step_functions::{
+        errors::{GAVE_UP, TASK_FAILED, TIMEOUT},
+        syntax::States,
+        template, timing,
+    },
+    yaml::{
+        Node,
+        tree::{literal, string},
+    },
+};
+
+/// The timeout that a task without one gets, in seconds.
+pub(super) const TIMEOUT_SECONDS: &str = "3600";
+
+/// Returns the definition of a state machine, and whether it is an Express workflow.
+pub(crate) fn definition(roots: &[Node], name: &str) -> Option<(Node, bool)> {
+    let mut sources = roots.iter().filter_map(|it| template::sources(it).ok()).flatten();
+    let source = sources.find(|it| it.name == name)?;
+    Some((source.definition().ok()?.into_owned(), source.limit.is_some()))
+}
+
+/// Changes a definition for a finding. Odd attempts copy compensations instead of linking them, and add no retrier.
+/// The later attempts change a nested state itself, instead of the outermost state around it.
+pub(crate) fn edit(definition: &mut Node, case: &Case<'_>, is_express: bool) -> Option<Change> {
+    let mut editor = Editor { draft: Draft::new(definition, case.rows)?, case };
+    let mut change = match case.finding.state.map(|it| editor.id(it)) {
+        None if case.finding.kind == FindingKind::Deadline && !is_express => editor.deadline()?,
+        None => return None,
+        Some(id) => editor.state(id?, is_express)?,
+    };
+    if editor.draft.needs_topic(definition) {
+        change = change.leaving(NAME_TOPIC);
+    }
+    *definition = editor.draft.finish()?;
+    Some(change)
+}
+
+struct Editor<'a> {
+    draft: Draft<'a>,
+    case: &'a Case<'a>,
+}
+
+impl Editor<'_> {
+    fn id(&self, state: StateId) -> Option<usize> {
+        let workflow = self.case.workflow;
+        let own = workflow.state(state);
+        let id = self.draft.id(&own.name).or_else(|| self.draft.id(source_name(workflow, state)));
+        id.filter(|_| own.line > 0)
+    }
+
+    /// Returns the state whose catchers handle a failure of a state in this attempt.
+    fn place(&self, id: usize) -> usize {
+        self.draft.machine.scopes(id).last().filter(|_| self.case.attempt < 2).unwrap_or(id)
+    }
+
+    /// Returns the rollback after a failure at a state, which leaves out the steps that were refused.
+    fn goal(&self, place: usize, spared: States) -> Goal {
+        let (workflow, finding) = (self.case.workflow, self.case.finding);
+        let applied =
+            finding.applied.iter().filter_map(|it| self.id(workflow.caller(it))).collect();
+        let needed = &self.draft.exposed(place, &applied) - &spared;
+        Goal { place, needed, spared, copies: self.case.attempt % 2 == 1 }
+    }
+
+    fn state(&mut self, id: usize, is_express: bool) -> Option<Change> {
+        use FindingKind as K;
+        let (finding, name) = (self.case.finding, self.draft.name(id));
+        let is_task = self.draft.machine.states[id].task().is_some();
+        match finding.kind {
+            K::NoTimeout => {
+                self.draft.set(id, "TimeoutSeconds", literal(TIMEOUT_SECONDS))?;
+                let step = format!(
+                    "Replace the timeout of {TIMEOUT_SECONDS} seconds with one that suits {name}"
+                );
+                Some(Change::new(format!("Give {name} a timeout")).leaving(step))
+            }
+            K::NotAwaited => self.await_work(id, is_express),
+            K::LostInput => self.keep_input(id),
+            K::FailedCompensation | K::SilentOutage | K::MustAlert => self.survive(id),
+            K::UnknownPivot | K::FailureAfterPivot if is_task => self.hand_over_step(id),
+            K::UncaughtError | K::SkippedCompensation | K::IgnoredFailure
+                if !finding.errors.is_empty() =>
+            {
+                self.before_fallback(id).or_else(|| self.catch(id, &finding.errors))
+            }
+            K::SkippedCompensation | K::IgnoredFailure | K::UncompensatedBranch => self.branch(id),
+            _ => None,
+        }
+    }
+
+    fn deadline(&mut self) -> Option<Change> {
+        self.draft.root.get("TimeoutSeconds")?;
+        if self.case.attempt > 0 {
+            let latest = timing::latest(&self.draft.machine).into_iter().fold(0.0, f64::max);
+            let seconds = Some(latest.floor() + 1.0).filter(|it| it.is_finite())?;
+            self.draft.root.set("TimeoutSeconds", literal(&seconds.to_string()));
+            return Some(Change::new(
+                "Raise the execution's timeout above the duration of its longest run",
+            ));
+        }
+        self.draft.root.remove("TimeoutSeconds");
+        let step = "Limit the execution through the `TimeoutSeconds` of its tasks instead";
+        Some(Change::new("Remove the execution's timeout, which no Catch can handle").leaving(step))
+    }
+
+    /// Makes a task wait for the function or the job that it starts.
+    fn await_work(&mut self, id: usize, is_express: bool) -> Option<Change> {
+        let (name, task) = (self.draft.name(id), self.draft.machine.states[id].task()?.clone());
+        let state = self.draft.state_mut(id)?;
+        let key = if state.get("Arguments").is_some() { "Arguments" } else { "Parameters" };
+        let change = Change::new(format!("Wait for the work that {name} starts"));
+        let step = format!(
+            "Check that the timeout of {name} covers that work, and that later states can read its new result"
+        );
+        if state.get_mut(key).and_then(|it| it.remove("InvocationType")).is_some() {
+            return Some(change.leaving(step));
+        }
+        // Only the optimised integrations of a Standard workflow can wait for a job.
+        let resource =
+            state.get_mut("Resource").filter(|_| !is_express && task.resource.only_starts())?;
+        let arn = resource
+            .as_str()
+            .filter(|it| !it.contains("aws-sdk:") && it.ends_with(&task.resource.action))?;
+        *resource = Node { tag: resource.tag.clone(), ..string(&format!("{arn}.sync")) };
+        if task.timeout.is_none() {
+            self.draft.set(id, "TimeoutSeconds", literal(TIMEOUT_SECONDS))?;
+        }
+        Some(change.leaving(format!(
+            "{step}. Give the state machine's role the permissions that `.sync` needs"
+        )))
+    }
+
+    /// Makes the catchers for the errors of a state keep their input, or in later attempts every catcher.
+    fn keep_input(&mut self, id: usize) -> Option<Change> {
+        let (machine, errors) = (&self.draft.machine, &self.case.finding.errors);
+        let mut catchers = Vec::new();
+        for (place, state) in machine.states.iter().enumerate() {
+            for (index, catcher) in
+                state.catch.iter().enumerate().filter(|(_, it)| it.replaces_input)
+            {
+                let is_own = machine.scopes(id).any(|it| it == place)
+                    && errors.iter().any(|it| self.draft.catcher(place, it) == Some(index));
+                catchers.extend((is_own || self.case.attempt > 1).then_some((
+                    place,
+                    index,
+                    catcher.next,
+                )));
+            }
+        }
+        for (place, index, next) in catchers {
+            self.draft.keep_input(place, index, &self.draft.name(next))?;
+        }
+        // The compensation can run from now on, so a refusal must no longer lead to it.
+        let place = self
+            .draft
+            .machine
+            .scopes(id)
+            .find(|it| errors.iter().any(|error| self.draft.catcher(*it, error).is_some()));
+        if let Some(place) = place {
+            self.spare_refusals(place, errors, false)?;
+        }
+        Some(Change::new(format!("Keep the input when {} fails", self.draft.name(id))))
+    }
+
+    /// Lets a saga survive the failure of a task of its recovery.
+    fn survive(&mut self, id: usize) -> Option<Change> {
+        let (finding, name, mut place) = (self.case.finding, self.draft.name(id), self.place(id));
+        if finding.kind == FindingKind::FailedCompensation && self.case.attempt.is_multiple_of(2) {
+            self.draft.retry(id)?;
+        }
+        let machine = &self.draft.machine;
+        let is_inside = |step| machine.scopes(step).any(|it| it == place);
+        if !machine.states[id].catch.is_empty() || self.draft.steps().any(is_inside) {
+            place = id;
+        }
+        let mut errors = finding.errors.clone();
+        errors.extend(
+            [TASK_FAILED, TIMEOUT]
+                .into_iter()
+                .filter(|it| self.draft.catcher(place, it).is_none())
+                .map(String::from),
+        );
+        match (self.draft.role(id), machine.states[id].next) {
+            (Some(TaskRole::Handover), _) => Some(Change::new(format!("Retry {name}"))),
+            (Some(TaskRole::NoEffect), Some(next)) if !self.draft.may_undo(next).is_empty() => {
+                let next = self.draft.name(next);
+                errors.iter().try_for_each(|it| self.draft.redirect(id, it, &next))?;
+                Some(Change::new(format!("Continue the rollback if {name} fails")))
+            }
+            _ => self.draft.hand_over(place, &errors).map(|()| Change::handover(self.case, &name)),
+        }
+    }
+
+    /// Alerts a person when the pivot or a later task fails, except if the pivot is refused.
+    fn hand_over_step(&mut self, id: usize) -> Option<Change> {
+        let place = self.place(id);
+        let is_pivot = self.draft.role(id) == Some(TaskRole::Pivot);
+        let refusals = if is_pivot { self.draft.refusals(id) } else { [].into() };
+        let named = self.draft.machine.states[place].catch.iter().flat_map(|it| it.errors.clone());
+        let named = named.filter(|it| !refusals.contains(it) && !it.starts_with("States."));
+        let errors: Vec<String> = named.chain([TASK_FAILED, TIMEOUT].map(String::from)).collect();
+        if is_pivot {
+            self.spare_refusals(place, &errors, true)?;
+        }
+        self.draft.hand_over(place, &errors)?;
+        let name = self.draft.name(id);
+        Some(Change::new(format!(
+            "Alert an operator if {name} fails, because the saga cannot roll back"
+        )))
+    }
+
+    /// Undoes a step before the fallback that replaces it runs.
+    fn before_fallback(&mut self, id: usize) -> Option<Change> {
+        let Case { workflow, finding, .. } = self.case;
+        let handler = self.draft.handler(id, finding.errors.first()?)?;
+        if !super::is_replaced(workflow, finding) {
+            return None;
+        }
+        let (machine, fallback) = (&self.draft.machine, self.draft.name(handler));
+        let leads_there = |it: &usize| {
+            machine.states[*it].next == Some(handler) && self.draft.may_undo(*it).contains(&id)
+        };
+        let next = match self
+            .draft
+            .siblings(id)
+            .into_iter()
+            .filter(|it| self.draft.role(*it) == Some(TaskRole::Compensation))
+            .find(leads_there)
+        {
+            Some(existing) => self.draft.name(existing),
+            None => self.draft.copy_compensation(id, id, &fallback)?,
+        };
+        let errors = finding.errors.iter().filter(|it| self.draft.handler(id, it) == Some(handler));
+        for error in errors.collect::<Vec<_>>() {
+            let is_shared =
+                |it: &String| self.draft.catcher(id, it) == self.draft.catcher(id, error);
+            let refusals: Vec<String> =
+                self.draft.refusals(id).into_iter().filter(is_shared).collect();
+            if !refusals.is_empty() {
+                self.draft.single_out(id, &refusals, &fallback)?;
+            }
+            self.draft.redirect(id, error, &next)?;
+        }
+        Some(Change::new(format!("Undo {} before {fallback} replaces it", self.draft.name(id))))
+    }
+
+    /// Leads some errors of a state to a rollback.
+    fn catch(&mut self, id: usize, errors: &[String]) -> Option<Change> {
+        let (place, mut errors) = (self.place(id), errors.to_vec());
+        let is_caught_inside = |error: &String| {
+            let mut inner = self.draft.machine.scopes(id).take_while(|it| *it != place);
+            inner.any(|it| self.draft.catcher(it, error).is_some())
+        };
+        if errors.iter().any(is_caught_inside) {
+            // A handler in the branch may raise an error of its own.
+            errors.retain(|it| !is_caught_inside(it));
+            errors.push(self.raised().unwrap_or(TASK_FAILED).into());
+        }
+        self.spare_refusals(place, &errors, true)?;
+        let mut routed = Vec::new();
+        for error in
+            errors.iter().filter(|it| self.refused(place, it).is_empty()).collect::<Vec<_>>()
+        {
+            let catcher = self.draft.catcher(place, error);
+            if !routed.contains(&catcher) {
+                routed.push(catcher);
+                let goal = self.goal(place, States::new());
+                let next = self.draft.rollback(&goal, self.draft.handler(place, error))?;
+                self.draft.redirect(place, error, &next)?;
+            }
+        }
+        Some(Change::new(format!("Roll back when {} fails", self.draft.name(place))))
+    }
+
+    /// Returns the steps at or inside a state for which an error is a refusal.
+    fn refused(&self, place: usize, error: &str) -> States {
+        let is_inside = |step: &usize| self.draft.machine.scopes(*step).any(|it| it == place);
+        self.draft
+            .steps()
+            .filter(is_inside)
+            .filter(|it| self.draft.refusals(*it).contains(error))
+            .collect()
+    }
+
+    /// Leads the refusals that share a catcher with one of `errors` to a rollback without their own steps. Unless
+    /// `is_redirected`, that concerns only a catcher that already leads to such a step's compensation.
+    fn spare_refusals(
+        &mut self,
+        place: usize,
+        errors: &[String],
+        is_redirected: bool,
+    ) -> Option<()> {
+        let mut groups = BTreeMap::<_, Vec<String>>::new();
+        let refusals = self.draft.steps().flat_map(|it| self.draft.refusals(it));
+        for name in refusals.collect::<BTreeSet<_>>() {
+            let (steps, catcher) = (self.refused(place, &name), self.draft.catcher(place, &name));
+            let is_undone = self
+                .draft
+                .handler(place, &name)
+                .is_some_and(|it| !self.draft.may_undo(it).is_disjoint(&steps));
+            let is_affected = errors.iter().any(|it| self.draft.catcher(place, it) == catcher);
+            if !steps.is_empty() && is_affected && (is_redirected || is_undone) {
+                groups.entry((steps, catcher)).or_default().push(name);
+            }
+        }
+        for ((steps, catcher), names) in groups {
+            let catcher = catcher.map(|it| self.draft.machine.states[place].catch[it].clone());
+            let next = self
+                .draft
+                .rollback(&self.goal(place, steps), catcher.as_ref().map(|it| it.next))?;
+            if catcher.is_some_and(|it| it.errors.iter().all(|it| names.contains(it))) {
+                self.draft.redirect(place, names.first()?, &next)?;
+            } else {
+                self.draft.single_out(place, &names, &next)?;
+            }
+        }
+        Some(())
+    }
+
+    /// Returns the states that the run of the finding enters, in order.
+    fn entered(&self) -> Vec<StateId> {
+        let events = self.case.finding.run.outcome(self.case.workflow).events.into_iter();
+        events.filter_map(|it| if let Event::Entered(it) = it { Some(it) } else { None }).collect()
+    }
+
+    /// Returns the error that the run raises in a branch.
+    fn raised(&self) -> Option<&str> {
+        let is_nested = |it: &StateId| {
+            self.id(*it).is_some_and(|it| self.draft.machine.states[it].parent.is_some())
+        };
+        self.entered().into_iter().rev().filter(is_nested).find_map(|it| {
+            match &self.case.workflow.state(it).kind {
+                Kind::Fail { error } => Some(&**error),
+                _ => None,
+            }
+        })
+    }
+
+    /// Leads the branch that gives up to a rollback. The blamed state is its Choice, or the task that this tests.
+    fn branch(&mut self, id: usize) -> Option<Change> {
+        let (workflow, entered) = (self.case.workflow, self.entered());
+        let since = &entered[entered.iter().rposition(|it| self.id(*it) == Some(id))?..];
+        let is_choice = |it: &usize| self.draft.nodes[*it].str("Type") == Some("Choice");
+        let (choice, next) =
+            since.windows(2).find_map(|it| Some((self.id(it[0]).filter(is_choice)?, it[1])))?;
+        if let Some(error) =
+            self.raised().filter(|_| self.place(choice) != choice).map(String::from)
+        {
+            return self.catch(choice, &[error]);
+        }
+        let machine = &self.draft.machine;
+        let does_nothing = |target: &usize| {
+            !machine.onward(*target).into_iter().any(|it| it == choice || self.draft.is_step(it))
+        };
+        let targets = machine.states[choice].successors().iter().copied();
+        let targets: Vec<Option<usize>> = match (&workflow.state(next).kind, self.id(next)) {
+            (_, Some(target)) => vec![Some(target).filter(does_nothing).map(Some)?],
+            (Kind::Fail { error }, _) if error == GAVE_UP => targets
+                .filter(does_nothing)
+                .filter(|it| self.draft.may_undo(*it).is_empty())
+                .map(Some)
+                .collect(),
+            _ if self.draft.nodes[choice].get("Default").is_none() => vec![None],
+            _ => return None,
+        };
+        for target in targets {
+            let goal = self.goal(choice, States::from_iter((id != choice).then_some(id)));
+            let next = self.draft.rollback(&goal, target)?;
+            self.draft.redirect_branch(choice, target, &next)?;
+        }
+        Some(Change::new(format!("Roll back when {} gives up", self.draft.name(choice))))
+    }
+}

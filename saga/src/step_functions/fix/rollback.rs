@@ -1,0 +1,207 @@
+//! Finds or builds the chain of states that undoes some steps.
+
+use super::draft::{Draft, set_next};
+use crate::{
+    TaskRole,
+    step_functions::syntax::{Body, States},
+    yaml::tree::{map, string},
+};
+
+/// The work of a rollback.
+pub(super) struct Goal {
+    /// The state whose transition leads to the rollback.
+    pub(super) place: usize,
+    /// The steps that it must undo.
+    pub(super) needed: States,
+    /// The steps that it must not undo, because they were refused.
+    pub(super) spared: States,
+    /// Whether a missing rollback is built from copies of compensations, rather than by linking them.
+    pub(super) copies: bool,
+}
+
+impl Draft<'_> {
+    /// Returns the states of the branch that contains a state, without those nested in them.
+    pub(super) fn siblings(&self, id: usize) -> States {
+        let machine = &self.machine;
+        let starts = machine.states[id].parent.map_or_else(
+            || std::slice::from_ref(&machine.start),
+            |it| machine.states[it].branches(),
+        );
+        let members = |start: &usize| {
+            machine.reach([*start], |_, it| {
+                it.successors().iter().copied().chain(it.handlers()).collect()
+            })
+        };
+        starts.iter().map(members).find(|it| it.contains(&id)).unwrap_or_default()
+    }
+
+    /// Returns the steps that a task undoes.
+    fn undoes(&self, id: usize) -> impl Iterator<Item = usize> {
+        self.assumption(id).into_iter().flat_map(|it| &it.undoes).filter_map(|it| self.id(it))
+    }
+
+    /// Returns the steps that some path from a state undoes.
+    pub(super) fn may_undo(&self, start: usize) -> States {
+        self.machine.onward(start).into_iter().flat_map(|it| self.undoes(it)).collect()
+    }
+
+    /// Returns the steps that every path from a state undoes, unless a task fails. Returns `None` if a step can run.
+    fn undone(&self, start: usize) -> Option<States> {
+        let machine = &self.machine;
+        let certain = machine.reach([start], |_, state| match state.body {
+            Body::Choice(_) => Vec::new(),
+            _ => state.onward().collect(),
+        });
+        let continues = machine.onward(start).into_iter().any(|it| self.is_step(it));
+        (!continues).then(|| certain.into_iter().flat_map(|it| self.undoes(it)).collect())
+    }
+
+    /// Returns the steps that can be in effect at a state, or that are `applied`, and that its branch can undo.
+    pub(super) fn exposed(&self, place: usize, applied: &States) -> States {
+        let (machine, siblings) = (&self.machine, self.siblings(place));
+        let undoable: States = siblings.iter().flat_map(|it| self.may_undo(*it)).collect();
+        let precedes = |step: &usize| {
+            let later = |it| machine.reach([it], |_, state| state.successors().to_vec());
+            let own = machine.scopes(*step).find(|it| siblings.contains(it));
+            applied.contains(step) || own.is_some_and(|it| later(it).contains(&place))
+        };
+        undoable.into_iter().filter(precedes).collect()
+    }
+
+    pub(super) fn is_fail(&self, id: usize) -> bool {
+        matches!(self.machine.states[id].body, Body::Fail(..))
+    }
+
+    /// Returns whether exactly one transition leads to a state.
+    fn has_one_entry(&self, id: usize) -> bool {
+        let targets = self.machine.states.iter().flat_map(|it| it.onward().chain(it.handlers()));
+        targets.filter(|it| *it == id).count() == 1
+    }
+
+    /// Returns whether the states from `start` on reach a goal as they are.
+    fn meets(&self, start: usize, goal: &Goal) -> bool {
+        let later = self.machine.onward(start);
+        let mut ends = later.iter().filter(|it| self.machine.states[**it].successors().is_empty());
+        self.undone(start).is_some_and(|it| it.is_superset(&goal.needed))
+            && self.may_undo(start).is_disjoint(&goal.spared)
+            && !later.contains(&goal.place)
+            && (!goal.needed.is_empty() || ends.all(|it| self.is_fail(*it)))
+    }
+
+    /// Returns the state that starts the shortest existing rollback.
+    fn existing(&self, goal: &Goal) -> Option<usize> {
+        let acts = |id: &usize| {
+            let state = &self.machine.states[*id];
+            self.role(*id) == Some(TaskRole::Compensation) || !state.branches().is_empty()
+        };
+        let starts =
+            self.siblings(goal.place).into_iter().filter(acts).filter(|it| self.meets(*it, goal));
+        starts.min_by_key(|it| (self.may_undo(*it).len(), self.machine.onward(*it).len()))
+    }
+
+    /// Returns the state that a transition must lead to instead of `current`, after building the rollback if need be.
+    pub(super) fn rollback(&mut self, goal: &Goal, current: Option<usize>) -> Option<String> {
+        if let Some(current) = current.filter(|it| self.meets(*it, goal)) {
+            return Some(self.name(current));
+        }
+        // A task that only this transition leads to stays, and the rollback continues after it.
+        let is_bypassed = |id: &usize| {
+            let is_passed =
+                self.existing(goal).is_some_and(|it| self.machine.onward(it).contains(id));
+            let mut own = std::iter::successors(Some(*id), |it| self.machine.states[*it].next)
+                .take(self.machine.states.len())
+                .take_while(|it| self.has_one_entry(*it));
+            !is_passed && own.any(|it| self.machine.states[it].task().is_some())
+        };
+        match current.filter(is_bypassed) {
+            Some(head) => self.extend(head, goal),
+            None => self.build(goal),
+        }
+    }
+
+    fn build(&mut self, goal: &Goal) -> Option<String> {
+        let mut steps: Vec<usize> = goal.needed.iter().copied().collect();
+        steps.sort_by_cached_key(|it| {
+            self.machine.after(*it).into_iter().filter(|it| self.is_step(*it)).count()
+        });
+        let Some(&last) = steps.first() else { return self.ending(goal.place) };
+        if let Some(start) = self.existing(goal) {
+            Some(self.name(start))
+        } else if goal.copies {
+            let next =
+                self.build(&goal.without(&self.undoes(self.compensation(last)?).collect()))?;
+            self.copy_compensation(goal.place, last, &next)
+        } else {
+            let head = self.existing(&Goal {
+                needed: States::from([last]),
+                spared: goal.spared.clone(),
+                ..*goal
+            })?;
+            self.extend(head, goal)
+        }
+    }
+
+    /// Continues the chain from `head` with the compensations that it lacks, and returns the name of `head`.
+    fn extend(&mut self, head: usize, goal: &Goal) -> Option<String> {
+        let states = &self.machine.states;
+        let chain = std::iter::successors(Some(head), |it| states[*it].next).take(states.len());
+        let chain: Vec<usize> = chain.take_while(|it| !self.is_ending(*it)).collect();
+        let is_undoing =
+            |id: &usize| self.undoes(*id).next().is_some() || !states[*id].branches().is_empty();
+        let first = chain.iter().rposition(is_undoing).unwrap_or(0);
+        let own = chain.get(first + 1..)?.iter().take_while(|it| self.has_one_entry(**it));
+        let tail = *own.last().or_else(|| chain.get(first))?;
+        let next = self.build(&goal.without(&self.undone(head)?))?;
+        set_next(self.state_mut(tail)?, &next);
+        Some(self.name(head))
+    }
+
+    /// Returns whether a state has no `Next` or `End` of its own.
+    fn is_ending(&self, id: usize) -> bool {
+        matches!(self.nodes[id].str("Type"), Some("Fail" | "Succeed" | "Choice"))
+    }
+
+    /// Returns the first task that undoes a step.
+    fn compensation(&self, step: usize) -> Option<usize> {
+        (0..self.machine.states.len()).find(|it| self.undoes(*it).any(|it| it == step))
+    }
+
+    /// Adds a copy of a step's compensation that continues at `next`, and returns its name.
+    pub(super) fn copy_compensation(
+        &mut self,
+        place: usize,
+        step: usize,
+        next: &str,
+    ) -> Option<String> {
+        let id = self.compensation(step)?;
+        let mut copy = self.nodes[id].clone();
+        set_next(&mut copy, next);
+        self.add(place, &self.name(id), copy)
+    }
+
+    /// Returns a Fail state for a saga with nothing left to undo, and adds one if the branch has none that fits.
+    fn ending(&mut self, place: usize) -> Option<String> {
+        let siblings = self.siblings(place);
+        let after = |role| -> States {
+            let tasks = siblings.iter().filter(|it| self.role(**it) == Some(role));
+            tasks.flat_map(|it| self.machine.onward(*it)).collect()
+        };
+        let (rolled_back, handed_over) = (after(TaskRole::Compensation), after(TaskRole::Handover));
+        let fails = || siblings.iter().copied().filter(|it| self.is_fail(*it));
+        let usual = fails().find(|it| rolled_back.contains(it));
+        match usual.or_else(|| fails().find(|it| !handed_over.contains(it))) {
+            Some(id) => Some(self.name(id)),
+            None => self.add(
+                place,
+                "SagaFailed",
+                map([("Type", string("Fail")), ("Error", string("SagaFailed"))]),
+            ),
+        }
+    }
+}
+
+impl Goal {
+    fn without(&self, undone: &States) -> Self {
+        Self { needed: &self.needed - undone, spared: self.spared.clone(), ..*self }
+    }
+}
