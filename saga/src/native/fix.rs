@@ -19,6 +19,8 @@ enum Remedy {
     Compensation(TaskId),
     /// A person takes over after this task has failed for good.
     Handover(TaskId),
+    /// The pivot or a later step succeeds in the end, or a person takes over.
+    Completion(TaskId),
     /// The handover itself can fail.
     Retries(TaskId),
     /// The rollback after an interruption, or else after a failure, includes the steps in progress.
@@ -69,7 +71,7 @@ fn after_pivot(workflow: &Workflow, pivot: TaskId, failed: TaskId) -> Remedy {
         }
     }
     if committed.contains(failed) {
-        Remedy::Handover(failed)
+        Remedy::Completion(failed)
     } else {
         Remedy::Order(pivot, others - implied)
     }
@@ -103,6 +105,10 @@ pub(crate) fn fix(workflow: &Workflow, finding: &Finding) -> String {
             "Set `handover: {ALERT}` at the top level, naming a task that alerts a person. \
              If {} must succeed in the end, give it `retries: forever` instead",
             workflow.task(task).name
+        ),
+        Remedy::Completion(task) => format!(
+            "{}, or name a task that alerts a person, as in `handover: OpenTicket`",
+            set(task, "retries: forever")
         ),
         Remedy::Retries(task) => set(task, "retries: forever"),
         Remedy::CompensateStarted(Some(interruption)) => {

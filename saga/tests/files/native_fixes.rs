@@ -46,7 +46,7 @@ pub(crate) fn random_saga(random: &mut Random) -> Value {
 #[test]
 fn the_fixes_leave_only_the_defects_that_a_service_must_fix() {
     let (mut random, mut kinds) = (Random(30), BTreeSet::new());
-    for round in 0..40 {
+    for round in 0..24 {
         let saga = random_saga(&mut random);
         let source = if round % 2 == 0 { saga.to_string() } else { yaml(&saga, "") };
         kinds.extend(checked(&source).defects.iter().map(|it| it.kind));

@@ -11,7 +11,8 @@ use crate::{
     },
 };
 
-/// Changes a saga file for a finding. The first attempt sets a timeout in `defaults`, and adds retries to a handover.
+/// Changes a saga file for a finding. Only the first attempt sets a timeout in `defaults`, or retries a step or a
+/// compensation.
 pub(crate) fn edit(root: &mut Node, case: &Case<'_>) -> Option<Change> {
     let workflow = case.workflow;
     let name = |task| &*workflow.task(task).name;
@@ -39,8 +40,9 @@ pub(crate) fn edit(root: &mut Node, case: &Case<'_>) -> Option<Change> {
             );
             Some(Change::new(format!("Declare a compensation for {}", name(task))).leaving(step))
         }
+        Remedy::Completion(task) if case.attempt > 0 => hand_over(root, case, task),
         Remedy::Handover(task) => hand_over(root, case, task),
-        Remedy::Retries(task) => {
+        Remedy::Completion(task) | Remedy::Retries(task) => {
             call(root, workflow, task)?.set("retries", string("forever"));
             Some(Change::new(format!("Retry {} until it succeeds", name(task))))
         }
