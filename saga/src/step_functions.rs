@@ -20,8 +20,8 @@ mod timing;
 mod waits;
 
 pub(crate) use errors::RUNTIME as LOST_INPUT;
-pub(crate) use resource::canonical;
 pub(crate) use fix::{definition, edit, fix};
+pub(crate) use resource::canonical;
 use roles::Roles;
 use syntax::StateMachine;
 use template::Source;

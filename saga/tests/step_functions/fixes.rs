@@ -108,6 +108,15 @@ fn a_catcher_keeps_the_input_in_either_language() {
 }
 
 #[test]
+fn a_compensation_passes_its_input_on() {
+    let mut definition = order(json!({}));
+    let states = &mut definition["States"];
+    states["RefundCard"]["Resource"] = json!("arn:aws:states:::lambda:invoke");
+    states["ReleaseStock"]["Parameters"] = json!({ "id.$": "$.id" });
+    assert_eq!(assert_fixed(&definition)["RefundCard"].get("ResultPath"), Some(&Value::Null));
+}
+
+#[test]
 fn a_refusal_is_not_sent_to_its_own_compensation() {
     let mut named = step("ChargeCard", "Failed");
     named["Retry"] = json!([{ "ErrorEquals": ["OutOfStock"], "MaxAttempts": 0 }]);

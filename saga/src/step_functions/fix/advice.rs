@@ -44,6 +44,7 @@ pub(crate) fn fix(workflow: &Workflow, rows: &[AssumptionRow], finding: &Finding
         }
         FindingKind::LostInput => format!(
             "Make each catcher between `{name}` and the compensations keep its input, with {KEEP_INPUT}. \
+             Do the same for each task of the rollback whose result replaces its input. \
              If a compensation reads the result of a step that may have failed, pass it an id from the input instead"
         ),
         FindingKind::NotAwaited => format!(

@@ -140,7 +140,8 @@ impl Editor<'_> {
         )))
     }
 
-    /// Makes the catchers for the errors of a state keep their input, or in later attempts every catcher.
+    /// Makes the catchers for the errors of a state keep their input, or in later attempts every catcher. Odd attempts
+    /// also discard the results of compensations.
     fn keep_input(&mut self, id: usize) -> Option<Change> {
         let (machine, errors) = (&self.draft.machine, &self.case.finding.errors);
         let mut catchers = Vec::new();
@@ -159,6 +160,9 @@ impl Editor<'_> {
         }
         for (place, index, next) in catchers {
             self.draft.keep_input(place, index, &self.draft.name(next))?;
+        }
+        if self.case.attempt % 2 == 1 {
+            self.draft.discard_results(id)?;
         }
         // The compensation can run from now on, so a refusal must no longer lead to it.
         let place = self

@@ -3,8 +3,11 @@
 use super::draft::{Draft, set_next};
 use crate::{
     TaskRole,
-    step_functions::syntax::{Body, States},
-    yaml::tree::{map, string},
+    step_functions::{
+        resource::canonical,
+        syntax::{Body, States},
+    },
+    yaml::tree::{literal, map, string},
 };
 
 /// The work of a rollback.
@@ -177,6 +180,30 @@ impl Draft<'_> {
         let mut copy = self.nodes[id].clone();
         set_next(&mut copy, next);
         self.add(place, &self.name(id), copy)
+    }
+
+    /// Makes the compensations after a state pass their input on, if it is replaced by a result that nothing reads.
+    pub(super) fn discard_results(&mut self, place: usize) -> Option<()> {
+        for id in self.machine.after(place) {
+            let state = &self.machine.states[id];
+            let later = state.next.map(|it| self.machine.onward(it)).unwrap_or_default();
+            let is_read = |field: &str| {
+                later.iter().any(|it| canonical(self.nodes[*it]).contains(&format!(".{field}")))
+            };
+            let fields: Option<Vec<_>> =
+                state.task().and_then(|it| Some(it.resource.result_fields()?.collect()));
+            let keys = ["ResultPath", "OutputPath", "ResultSelector", "Output"];
+            let is_discarded = self.role(id) == Some(TaskRole::Compensation)
+                && later.iter().any(|it| self.machine.states[*it].task().is_some())
+                && fields.is_some_and(|it| !it.into_iter().any(is_read))
+                && keys.iter().all(|it| self.nodes[id].get(it).is_none());
+            if is_discarded && self.is_jsonata(Some(id)) {
+                self.set(id, "Output", string("{% $states.input %}"))?;
+            } else if is_discarded {
+                self.set(id, "ResultPath", literal("null"))?;
+            }
+        }
+        Some(())
     }
 
     /// Returns a Fail state for a saga with nothing left to undo, and adds one if the branch has none that fits.
