@@ -20,6 +20,7 @@
 //! ```
 
 mod assumptions;
+mod discovery;
 mod error;
 mod fix;
 mod import;
@@ -42,6 +43,7 @@ mod yaml;
 pub use assumptions::{Assumption, AssumptionRow, Assumptions, TaskRole};
 pub use coordinator_workflow as workflow;
 use coordinator_workflow::Workflow;
+pub use discovery::{Contents, contents};
 pub use error::Error;
 pub use fix::{Fix, Fixed, fix_all, suggest_fixes, unified_diff};
 use import::Imported;
@@ -49,7 +51,7 @@ pub use markdown::markdown;
 pub use readings::MAX_READINGS;
 pub use report::{FindingReport, MachineReport, Report, Verdict, check};
 pub use review::{Checker, MachineReview, Question, Review, ServiceRequirements, Settings, review};
-pub use sarif::sarif;
+pub use sarif::{SarifLog, sarif};
 use serde::{Deserialize, Serialize};
 pub use shared::Attachment;
 pub use templates::{TEMPLATES, Template};

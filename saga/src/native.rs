@@ -8,6 +8,8 @@ mod parse;
 use coordinator_workflow::{Scope, Workflow};
 pub(crate) use fix::{edit, fix};
 
+pub(crate) use parse::STEP_KEYS;
+
 use crate::{Error, Machine, Model, yaml::Node};
 
 /// The number of retries above which a limit is checked as this one. Further attempts reach no new outcome.

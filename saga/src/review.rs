@@ -65,10 +65,15 @@ pub struct MachineReview {
     pub questions: Vec<Question>,
     /// The requirements, grouped by the service that must meet them.
     pub services: Vec<ServiceRequirements>,
+    /// Whether the search stopped before it had tried every run.
+    pub stopped_early: bool,
     /// The number of readings that were searched.
     pub readings: usize,
     /// The edits that remove findings. Empty until [`suggest_fixes`](crate::suggest_fixes) is called.
     pub fixes: Vec<Fix>,
+    /// The name of the state that each defect and then each requirement is about, or an empty string.
+    #[serde(skip)]
+    pub(crate) subjects: Vec<String>,
     /// The finding behind each of the report's defects.
     #[serde(skip)]
     pub(crate) findings: Vec<Finding>,

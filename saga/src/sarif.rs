@@ -1,83 +1,168 @@
 //! Writes reports in SARIF 2.1.0, the format that code review tools import.
 
+mod location;
+mod rules;
+
 use std::{collections::BTreeMap, fmt::Write};
 
-use coordinator_workflow::FindingKind;
+use location::File;
+use rules::Rule;
 use serde_json::{Value, json};
 
-use crate::{Error, FindingReport, MachineReport, Report, Verdict};
+use crate::{
+    Error, FindingReport, MachineReport, MachineReview, Question, Report, Review, Verdict,
+};
 
-/// The id, level and description of a kind of result.
-type Rule = (String, &'static str, &'static str);
+const SCHEMA: &str =
+    "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json";
 
 /// Formats the report or error of each file as one SARIF log. Paths should be relative to the root of the repository.
 ///
 /// A defect has the level `error`, and a requirement has the level `note`. A state machine that is not a saga is also a
 /// `note`. An invalid definition or an inconclusive search is a `warning`, and marks the invocation as unsuccessful.
+///
+/// A report has no source and no questions, so each region is a whole line, and a fingerprint changes with its message.
+/// [`SarifLog`] has neither limitation.
 pub fn sarif(files: &[(&str, Result<&Report, &Error>)]) -> String {
-    let mut log = Log::default();
+    let mut log = SarifLog::default();
     for (path, outcome) in files {
+        let file = File::new(path, None);
         match outcome {
-            Ok(report) => report.machines.iter().for_each(|it| log.add_machine(path, it)),
-            Err(error) => log.add_unchecked(Verdict::Invalid, path, error.line, &error.message),
+            Ok(report) => {
+                for machine in &report.machines {
+                    log.add_verdict(&file, machine);
+                    log.add_findings(&file, machine, &[]);
+                }
+            }
+            Err(error) => log.add_error(path, None, error),
         }
     }
-    let rules = log.rules.iter().map(|(id, (level, text))| {
-        json!({ "id": id, "shortDescription": { "text": text }, "defaultConfiguration": { "level": level } })
-    });
-    let driver = json!({
-        "name": "Coordinator",
-        "version": env!("CARGO_PKG_VERSION"),
-        "rules": rules.collect::<Vec<_>>(),
-    });
-    let run = json!({
-        "tool": { "driver": driver },
-        "invocations": [{ "executionSuccessful": !log.is_incomplete }],
-        "results": log.results,
-    });
-    let schema = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json";
-    format!("{:#}\n", json!({ "$schema": schema, "version": "2.1.0", "runs": [run] }))
+    log.finish()
 }
 
-#[derive(Default)]
-struct Log {
-    rules: BTreeMap<String, (&'static str, &'static str)>,
+/// A SARIF log of any number of files, with the fields that GitHub's code scanning requires.
+///
+/// The levels are those of [`sarif`]. An open question is a `warning`, and leaves the invocation successful. A
+/// fingerprint depends on the path, the state machine, the rule and the name of the state, but not on the layout.
+#[derive(Clone, Debug, Default)]
+pub struct SarifLog {
+    rules: BTreeMap<String, Rule>,
     results: Vec<Value>,
+    /// The number of results with each hash.
+    hashes: BTreeMap<u32, usize>,
     is_incomplete: bool,
 }
 
-impl Log {
-    fn add_machine(&mut self, path: &str, machine: &MachineReport) {
-        let summary = format!("{}: {}", machine.name, machine.summary);
-        self.add_unchecked(machine.verdict, path, machine.line, &summary);
-        for finding in machine.defects.iter().chain(&machine.requirements) {
-            self.add(rule(finding.kind), path, finding.line, &message(finding));
+/// A result, before it is located in its file.
+struct Entry<'a> {
+    rule: Rule,
+    level: &'static str,
+    text: String,
+    line: u32,
+    /// The column, or 0 if it is unknown.
+    column: u32,
+    machine: &'a str,
+    /// The state, claim or message that tells the result from others of its rule.
+    subject: &'a str,
+}
+
+impl SarifLog {
+    /// Adds the results of a file. The path should be relative to the root of the repository.
+    pub fn add_review(&mut self, path: &str, source: &str, review: &Review) {
+        let file = File::new(path, Some(source));
+        for MachineReview { report, questions, subjects, stopped_early, .. } in &review.machines {
+            if *stopped_early || questions.is_empty() {
+                self.add_verdict(&file, report);
+            }
+            self.add_findings(&file, report, subjects);
+            for question in questions {
+                self.add_question(&file, &report.name, question);
+            }
         }
     }
 
-    fn add_unchecked(&mut self, verdict: Verdict, path: &str, line: u32, text: &str) {
-        let (id, level, description) = match verdict {
-            Verdict::Passed | Verdict::Defects => return,
-            Verdict::Inconclusive => ("inconclusive", "warning", "The search stopped early"),
-            Verdict::Invalid => ("invalid", "warning", "The definition cannot be checked"),
-            Verdict::NotASaga => ("not-a-saga", "note", "The workflow does not look like a saga"),
-        };
-        self.is_incomplete |= verdict != Verdict::NotASaga;
-        self.add((id.into(), level, description), path, line, &escape(text));
+    /// Adds a file that could not be checked, with its text if that could be read.
+    pub fn add_error(&mut self, path: &str, source: Option<&str>, error: &Error) {
+        self.is_incomplete = true;
+        let entry = Entry::new(rules::invalid(), escape(&error.message), error.line);
+        self.add(&File::new(path, source), Entry { column: error.column, ..entry });
     }
 
-    fn add(&mut self, (id, level, description): Rule, path: &str, line: u32, text: &str) {
+    /// Returns the log as JSON.
+    pub fn finish(self) -> String {
+        let driver = json!({
+            "name": "Coordinator",
+            "version": env!("CARGO_PKG_VERSION"),
+            "rules": self.rules.values().map(Rule::to_json).collect::<Vec<_>>(),
+        });
+        let run = json!({
+            "tool": { "driver": driver },
+            "invocations": [{ "executionSuccessful": !self.is_incomplete }],
+            "columnKind": "utf16CodeUnits",
+            "results": self.results,
+        });
+        format!("{:#}\n", json!({ "$schema": SCHEMA, "version": "2.1.0", "runs": [run] }))
+    }
+
+    /// Adds a result for a state machine that has neither passed nor failed.
+    fn add_verdict(&mut self, file: &File<'_>, machine: &MachineReport) {
+        let rule = match machine.verdict {
+            Verdict::Passed | Verdict::Defects => return,
+            Verdict::Inconclusive => rules::inconclusive(),
+            Verdict::Invalid => rules::invalid(),
+            Verdict::NotASaga => rules::not_a_saga(),
+        };
+        self.is_incomplete |= machine.verdict != Verdict::NotASaga;
+        let text = escape(&format!("{}: {}", machine.name, machine.summary));
+        self.add(file, Entry { machine: &machine.name, ..Entry::new(rule, text, machine.line) });
+    }
+
+    fn add_findings(&mut self, file: &File<'_>, machine: &MachineReport, subjects: &[String]) {
+        let defects = machine.defects.iter().map(|it| (it, "error"));
+        let requirements = machine.requirements.iter().map(|it| (it, "note"));
+        for (index, (finding, level)) in defects.chain(requirements).enumerate() {
+            let entry = Entry::new(rules::of_finding(finding.kind), message(finding), finding.line);
+            let subject = subjects.get(index).unwrap_or(&finding.message);
+            self.add(file, Entry { level, machine: &machine.name, subject, ..entry });
+        }
+    }
+
+    fn add_question(&mut self, file: &File<'_>, machine: &str, question: &Question) {
+        let Question { claim, text, reason, line, consequence } = question;
+        let mut text = format!("{text}\nReason: {reason}.");
+        if let Some(consequence) = consequence {
+            _ = write!(text, "\n{consequence}.");
+        }
+        let key = crate::assumptions::scalar(claim);
+        _ = write!(text, "\nAnswer in the assumptions file, for {machine}: `{key}: yes` or `no`.");
+        let entry = Entry::new(rules::open_question(), escape(&text), *line);
+        self.add(file, Entry { machine, subject: claim, ..entry });
+    }
+
+    fn add(&mut self, file: &File<'_>, entry: Entry<'_>) {
+        let Entry { rule, level, text, line, column, machine, subject } = entry;
+        let hash = crc32fast::hash([&file.uri, machine, &rule.id, subject].join("\0").as_bytes());
+        // The count keeps results distinct even if their hashes collide.
+        let count = self.hashes.entry(hash).and_modify(|it| *it += 1).or_insert(1);
         let location = json!({
-            "artifactLocation": { "uri": uri(path) },
-            "region": { "startLine": line.max(1) },
+            "artifactLocation": { "uri": file.uri },
+            "region": file.region(line, column, subject),
         });
         self.results.push(json!({
-            "ruleId": id,
+            "ruleId": rule.id,
             "level": level,
             "message": { "text": text },
             "locations": [{ "physicalLocation": location }],
+            // GitHub ignores every other key.
+            "partialFingerprints": { "primaryLocationLineHash": format!("{hash:08x}:{count}") },
         }));
-        self.rules.insert(id, (level, description));
+        self.rules.insert(rule.id.clone(), rule);
+    }
+}
+
+impl Entry<'_> {
+    const fn new(rule: Rule, text: String, line: u32) -> Self {
+        Self { level: rule.level, rule, text, line, column: 0, machine: "", subject: "" }
     }
 }
 
@@ -102,47 +187,4 @@ fn message(finding: &FindingReport) -> String {
 /// Escapes square brackets, with which a step's name could otherwise form a link (section 3.11.6).
 fn escape(text: &str) -> String {
     text.replace('\\', "\\\\").replace('[', "\\[").replace(']', "\\]")
-}
-
-fn uri(path: &str) -> String {
-    let path = path.replace('\\', "/");
-    let has_drive = matches!(path.as_bytes(), [b'A'..=b'Z' | b'a'..=b'z', b':', b'/', ..]);
-    let (mut uri, rest) = match path.strip_prefix('/') {
-        Some(rest) => ("file:///".into(), rest),
-        None if has_drive => (format!("file:///{}", &path[..2]), &path[2..]),
-        None => (String::new(), path.trim_start_matches("./")),
-    };
-    for byte in rest.bytes() {
-        if byte.is_ascii_alphanumeric() || b"-._~/".contains(&byte) {
-            uri.push(byte.into());
-        } else {
-            _ = write!(uri, "%{byte:02X}");
-        }
-    }
-    uri
-}
-
-fn rule(kind: FindingKind) -> Rule {
-    let description = match kind {
-        FindingKind::UncaughtError => "An error is not caught",
-        FindingKind::SkippedCompensation => "A handler does not compensate every step",
-        FindingKind::IgnoredFailure => "The saga succeeds although a step has failed",
-        FindingKind::NoCompensation => "A step has no compensation",
-        FindingKind::FailedCompensation => "A failed compensation is not retried or handed over",
-        FindingKind::UnknownPivot => "The saga gives up while the result of its pivot is unknown",
-        FindingKind::FailureAfterPivot => "The saga gives up after its pivot",
-        FindingKind::UncompensatedBranch => "A branch ends the saga without compensating",
-        FindingKind::Deadline => "The deadline ends the saga without compensating",
-        FindingKind::Cancellation => "A cancellation ends the saga without compensating",
-        FindingKind::NoTimeout => "A task has no timeout",
-        FindingKind::EndlessLoop => "The saga can loop forever",
-        FindingKind::NotIdempotent => "A task that is not idempotent is repeated",
-        FindingKind::MustBeIdempotent => "A task must be idempotent",
-        FindingKind::MustTolerateNothingToUndo => "A compensation must accept nothing to undo",
-        FindingKind::MustRejectLateRequest => "A service must reject a late request",
-        FindingKind::MustSucceed => "A task must succeed in the end",
-        _ => "The saga can end half done",
-    };
-    let id = json!(kind).as_str().unwrap_or_default().into();
-    (id, if kind.is_defect() { "error" } else { "note" }, description)
 }

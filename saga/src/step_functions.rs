@@ -40,6 +40,12 @@ pub(crate) fn detect(root: &Node) -> bool {
     template::is_definition(root) || template::is_template(root)
 }
 
+/// Returns the name of each state machine of a document, with the path of its definition if that is in another file.
+pub(crate) fn locations(root: &Node) -> Vec<(String, Option<String>)> {
+    let sources = template::sources(root).unwrap_or_default();
+    sources.iter().map(|it| (it.name.clone(), it.location().map(String::from))).collect()
+}
+
 /// Imports every state machine of a document.
 pub(crate) fn import(root: &Node, saved: &Assumptions) -> Result<Vec<Imported>, Error> {
     // The caller reports that there are too many.

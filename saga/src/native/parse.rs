@@ -25,7 +25,7 @@ const SAGA_KEYS: &[&str] = &[
     "$schema",
 ];
 const POLICY_KEYS: &[&str] = &["timeout", "retries", "idempotent"];
-const STEP_KEYS: &[&str] = &[
+pub(crate) const STEP_KEYS: &[&str] = &[
     "service",
     "after",
     "compensation",

@@ -16,6 +16,7 @@ pub struct Checker {
     /// The results of the current machine's readings before the current one.
     results: Vec<SearchResult>,
     search: Option<Search>,
+    reached_memory_limit: bool,
 }
 
 impl Checker {
@@ -32,6 +33,7 @@ impl Checker {
             reviews: Vec::new(),
             results: Vec::new(),
             search: None,
+            reached_memory_limit: false,
         })
     }
 
@@ -46,6 +48,7 @@ impl Checker {
             reviews: Vec::new(),
             results: Vec::new(),
             search: None,
+            reached_memory_limit: false,
         }
     }
 
@@ -65,6 +68,7 @@ impl Checker {
         let machines = self.document.machines.drain(..).zip(self.answers.drain(..));
         (self.document.machines, self.answers) = machines.filter(|(it, _)| it.name == name).unzip();
         (self.reviews, self.results, self.search) = (Vec::new(), Vec::new(), None);
+        self.reached_memory_limit = false;
     }
 
     /// Follows up to `moves` more moves, and returns whether the check has ended.
@@ -76,7 +80,11 @@ impl Checker {
             return self.reviews.len() == self.document.machines.len();
         };
         if self.search.get_or_insert_with(|| self.settings.search(workflow)).advance(moves) {
-            self.results.extend(self.search.take().map(|it| it.result()));
+            let is_full = self.bytes() > self.settings.bounds.bytes;
+            let result = self.search.take().map(|it| it.result());
+            self.reached_memory_limit |=
+                is_full && result.as_ref().is_some_and(|it| !it.is_complete);
+            self.results.extend(result);
         }
         false
     }
@@ -96,6 +104,11 @@ impl Checker {
     pub fn states(&self) -> u32 {
         let earlier = self.results.iter().map(|it| it.states);
         earlier.chain(self.search.as_ref().map(Search::states)).fold(0, u32::saturating_add)
+    }
+
+    /// Returns whether a search has stopped early because of its memory limit.
+    pub const fn reached_memory_limit(&self) -> bool {
+        self.reached_memory_limit
     }
 
     /// Returns the approximate memory in use, in bytes.

@@ -47,6 +47,9 @@ pub(crate) fn conclude(
     review.readings = results.len();
     review.evidence =
         Evidence::new(workflow, (&review.findings, &requirements), results, is_defect);
+    let subject =
+        |it: &Finding| it.state.map_or("", |it| causes::original(&workflow.state(it).name)).into();
+    review.subjects = review.findings.iter().chain(&requirements).map(subject).collect();
 
     let describe = |it: &Finding| FindingReport::new(format, workflow, it, machine);
     let report = &mut review.report;
@@ -55,6 +58,7 @@ pub(crate) fn conclude(
     report.states = results.iter().map(|it| it.states).fold(0, u32::saturating_add);
     report.bounds.splice(..0, stated_bounds(workflow, settings));
     let is_complete = is_searched && results.iter().all(|it| it.is_complete);
+    review.stopped_early = !is_complete;
     let is_open = workflow.has_more_alternatives() || !outcomes.iter().all(Outcome::is_sound);
     let (verdict, summary, headline) = match (report.defects.len(), is_complete) {
         (0, false) => {
@@ -109,6 +113,8 @@ fn unsearched(machine: &Machine) -> MachineReview {
         headline: headline.into(),
         questions: Vec::new(),
         services: Vec::new(),
+        stopped_early: machine.workflow().is_some(),
+        subjects: Vec::new(),
         readings: 0,
         fixes: Vec::new(),
         findings: Vec::new(),

@@ -166,6 +166,18 @@ impl<'a> Source<'a> {
         [node.get("DefinitionSubstitutions"), inline()].into_iter().find_map(|it| it?.get(name))
     }
 
+    /// Returns the path of the definition, if the template names another file.
+    pub(super) fn location(&self) -> Option<&'a str> {
+        let node = match self.place {
+            Place::Properties(node) if let Some(uri) = node.get("DefinitionUri") => {
+                return uri.as_str();
+            }
+            Place::Properties(node) => node.get("definition").unwrap_or(node),
+            Place::Definition(node) => node,
+        };
+        node.as_str().filter(|it| it.starts_with("${file(")).map(file_name)
+    }
+
     /// Returns the definition, with the lines of the file.
     pub(super) fn definition(&self) -> Result<Cow<'a, Node>, Error> {
         let node = match self.place {

@@ -2,14 +2,17 @@
 #![cfg(test)]
 
 mod assumptions;
+mod discovery;
 mod fixes;
 mod fuzz;
+mod markdown;
 mod native;
 mod native_errors;
 mod native_fixes;
 mod privacy;
 mod reader;
 mod report;
+mod sarif;
 mod schema;
 mod seata;
 mod seata_endings;

@@ -1,0 +1,113 @@
+//! Tells definitions from the other YAML and JSON files of a repository.
+
+use crate::{
+    decode,
+    error::printable,
+    native, seata, step_functions, unsupported,
+    yaml::{self, Entry, Node},
+};
+
+/// Words that mark a file that cannot be parsed as a definition.
+const MARKERS: [&str; 9] = [
+    "StartAt",
+    "StartState",
+    "ServiceTask",
+    "::StateMachine",
+    "stateMachines",
+    "\"States\"",
+    "\nStates:",
+    "\"compensation\"",
+    "compensation:",
+];
+
+/// The kind of a file that was found in a folder.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Contents {
+    /// A definition, or a template with a state machine. It may have errors.
+    #[non_exhaustive]
+    Definition {
+        /// The name of each state machine that another file defines, and the path of that file as it is written.
+        references: Vec<(String, String)>,
+    },
+    /// A file in an unknown format that seems to have a definition somewhere inside.
+    Embedded,
+    /// Any other file.
+    Other,
+}
+
+/// Returns whether a file is meant to be a definition. A definition with a syntax error still counts as one.
+///
+/// ```
+/// use coordinator_saga::{Contents, contents};
+///
+/// assert_eq!(contents(b"steps: [{ run: make }]"), Contents::Other);
+/// assert!(matches!(contents(b"{ \"StartAt\": "), Contents::Definition { .. }));
+/// ```
+pub fn contents(bytes: &[u8]) -> Contents {
+    // Without its NULs, damaged UTF-16 still shows the markers.
+    let lossy = || String::from_utf8_lossy(bytes).replace('\0', "");
+    let text = decode(bytes).unwrap_or_else(|_| lossy());
+    let Ok(roots) = yaml::parse(&text) else {
+        let has = |words: [&str; 2]| words.iter().any(|it| text.contains(it));
+        let is_marked = MARKERS.iter().any(|it| text.contains(it))
+            || (has(["steps:", "\"steps\""]) && has(["version: 1", "\"version\": 1"]));
+        let references = Vec::new();
+        return if is_marked { Contents::Definition { references } } else { Contents::Other };
+    };
+    if roots.iter().any(is_definition) {
+        let locations = roots.iter().flat_map(step_functions::locations);
+        let references = locations.filter_map(|(name, path)| Some((printable(&name), path?)));
+        Contents::Definition { references: references.collect() }
+    } else if text.contains("States") && (text.contains("StartAt") || text.contains("StartState")) {
+        Contents::Embedded
+    } else {
+        Contents::Other
+    }
+}
+
+fn is_definition(root: &Node) -> bool {
+    // Other data has a key `States` too, so that alone is not enough.
+    let is_step_functions = match root.get("States") {
+        Some(_) => root.get("StartAt").is_some(),
+        None => !step_functions::locations(root).is_empty(),
+    };
+    is_step_functions
+        || has_tasks(root)
+        || seata::detect(root)
+        || unsupported::by_keys(root).is_some()
+        || (native::detect(root) && is_saga_file(root))
+}
+
+fn entries(node: &Node) -> &[Entry] {
+    node.as_mapping().unwrap_or_default()
+}
+
+fn value<'a>(node: &'a Node, key: &str) -> Option<&'a Node> {
+    entries(node).iter().find(|it| it.key.eq_ignore_ascii_case(key)).map(|it| &it.value)
+}
+
+/// Recognises a definition whose start is missing, or whose keys have the wrong case.
+fn has_tasks(root: &Node) -> bool {
+    let is_task = |state: &Entry| {
+        let kind = value(&state.value, "Type").and_then(Node::as_str);
+        matches!(kind, Some("Task" | "ServiceTask" | "Parallel" | "Map"))
+    };
+    value(root, "States").is_some_and(|it| entries(it).iter().any(is_task))
+}
+
+/// Tells a saga file from the pipelines of build services, which have `steps` too.
+fn is_saga_file(root: &Node) -> bool {
+    let steps = root.get("steps");
+    let named: Vec<&Node> = steps.into_iter().flat_map(entries).map(|it| &it.value).collect();
+    let listed = steps.and_then(Node::as_sequence).unwrap_or_default();
+    let has_own_key =
+        |step: &Node| ["compensation", "pivot"].iter().any(|it| step.get(it).is_some());
+    let has_only_known_keys = |step: &&Node| {
+        step.as_mapping()
+            .is_some_and(|it| it.iter().all(|it| native::STEP_KEYS.contains(&&*it.key)))
+    };
+    root.get("version").and_then(Node::as_str) == Some("1")
+        || named.iter().copied().chain(listed).any(has_own_key)
+        || (!named.is_empty() && named.iter().all(has_only_known_keys))
+}

@@ -1,0 +1,60 @@
+//! Telling definitions from other files.
+
+use coordinator_saga::{Contents, TEMPLATES, contents};
+
+fn references(source: &[u8]) -> Option<Vec<(String, String)>> {
+    let Contents::Definition { references, .. } = contents(source) else { return None };
+    Some(references)
+}
+
+#[test]
+fn a_damaged_definition_is_still_a_definition() {
+    for template in TEMPLATES {
+        let source = template.source;
+        let utf16 = source.encode_utf16().flat_map(u16::to_le_bytes).chain([0]).collect();
+        let damaged = format!("{source}\n]: [").into_bytes();
+        for bytes in [source.into(), damaged, [b"\xff", source.as_bytes()].concat(), utf16] {
+            assert_eq!(references(&bytes), Some(Vec::new()), "{}", template.id);
+        }
+    }
+    for source in [
+        "steps: { A: { timeout: 5s } }",
+        "steps: [{ name: A, compensation: B }]",
+        "version: 1\nstesp: {}",
+        "States: { A: { Type: Task } }",
+        "startAt: A\nstates: { A: { type: Task } }",
+        "Resources: { A: { Type: 'AWS::Serverless::StateMachine' } }",
+    ] {
+        assert!(references(source.as_bytes()).is_some(), "{source}");
+    }
+}
+
+#[test]
+fn other_files_are_not_definitions() {
+    for source in [
+        "",
+        r#"{ "name": "shop", "version": "1.0.0", "scripts": {} }"#,
+        r#"{ "States": ["Ohio"] }"#,
+        "on: push\njobs: { test: { steps: [{ run: make }] } }",
+        "steps: [{ name: docker, args: [build], timeout: 60s }]",
+        "version: '1.0'\nsteps: { build: { image: node } }",
+        "version: 1\nmachines: { A: { B: { role: compensation, undoes: [C] } } }",
+        "Resources: { A: { Type: 'AWS::S3::Bucket' } }",
+        "service: shop\nprovider: { name: aws }",
+        "{{- if .Values.enabled }}\nkind: Service\n{{- end }}",
+    ] {
+        assert_eq!(contents(source.as_bytes()), Contents::Other, "{source}");
+    }
+    assert_eq!(contents(b"spec: { body: { StartAt: A, States: {} } }"), Contents::Embedded);
+}
+
+#[test]
+fn a_template_names_the_files_that_define_its_machines() {
+    for source in [
+        "Resources: { A: { Type: 'AWS::Serverless::StateMachine', Properties: { DefinitionUri: a.json } } }",
+        "stepFunctions: { stateMachines: { A: { definition: '${file(a.json)}' } } }",
+        "stepFunctions: { stateMachines: { A: '${file(a.json)}' } }",
+    ] {
+        assert_eq!(references(source.as_bytes()), Some(vec![("A".into(), "a.json".into())]));
+    }
+}
