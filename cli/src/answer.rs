@@ -67,6 +67,11 @@ impl Problem {
     pub(crate) fn several(sentences: impl Iterator<Item = String>) -> Self {
         Self(sentences.collect())
     }
+
+    /// Returns the messages as one line, without the name of the program.
+    pub(crate) fn text(&self) -> String {
+        self.0.join("; ")
+    }
 }
 
 impl From<Unplayable> for Problem {

@@ -1,6 +1,8 @@
 //! `coordinator saga`: commands for saga files, and for Step Functions and Seata definitions.
 
 mod check;
+mod files;
+mod fix;
 mod run;
 mod script;
 mod source;
@@ -12,7 +14,7 @@ use coordinator_core::{
     scenario::{Link, Scenario},
     workflow::Bounds,
 };
-use coordinator_saga::{TEMPLATES, Template};
+use coordinator_saga::{Settings, TEMPLATES, Template};
 
 use crate::{
     answer::{Answer, Problem},
@@ -28,6 +30,7 @@ const MAX_SUGGESTIONS: usize = 20;
 pub(crate) fn saga(command: &args::Saga, base: &BaseUrl) -> Result<Answer, Problem> {
     match command {
         args::Saga::Check(args) => check::check(args, base),
+        args::Saga::Fix(args) => fix::fix(args),
         args::Saga::Run(args) => run::run(args, base),
         args::Saga::New(args) => new(args),
     }
@@ -45,13 +48,15 @@ fn new(args: &args::New) -> Result<Answer, Problem> {
     output::create_or_print(args.output.as_deref(), template.source)
 }
 
-impl From<&args::Bounds> for Bounds {
+impl From<&args::Bounds> for Settings {
     fn from(args: &args::Bounds) -> Self {
-        Self {
+        let mut settings = Self::from(Bounds {
             steps: args.step_failures,
             compensations: args.compensation_failures,
             bytes: u64::from(args.memory) << 20,
-        }
+        });
+        (settings.outage, settings.strict) = (!args.no_outage, args.strict);
+        settings
     }
 }
 

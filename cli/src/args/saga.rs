@@ -6,21 +6,46 @@ use clap::{Args as Arguments, Subcommand};
 
 use super::{FINE_OR_BAD, number};
 
+/// The default of both bounds on failures.
+const FAILURES: u8 = 1;
+/// The default memory limit, in MiB.
+const MEMORY: u32 = 2048;
+
 const CHECK: &str = "\
 Tries every failure within the bounds, in every order, and reports each way in which the saga can end half done. \
-Defects are mistakes in FILE, and fail the check. Requirements are assumptions about the services, and do not. To \
-play a finding, pass its number to `saga run --finding`.
+Defects are mistakes in the definition, and fail the check. Requirements are assumptions about the services, and do \
+not. To play a finding, pass its number to `saga run --finding`. To apply the diffs, use `saga fix`.
 
 A Step Functions definition does not say which task undoes which, so the command infers this and prints its \
-assumptions. To correct them, use --save-assumptions and edit the file that it writes.
+assumptions. If the evidence is weak and the result depends on it, the command asks a question. To answer it or to \
+correct an assumption, use --save-assumptions and edit the file that it writes.
 
-JSON: format, machines (array of {name, line, verdict, summary, bounds, assumptions, defects, requirements, \
-states}). verdict is passed, defects, inconclusive, not-a-saga or invalid. Each defect and requirement is {kind, \
-line, message, fix, failures, depends_on, run, link}; link is null if the run is too long for one.
+A folder is searched for YAML and JSON files that look like definitions, except in hidden folders and node_modules. \
+A folder without any is an error. Each file uses its own FILE.assumptions.yaml. --machine, --assumptions and \
+--save-assumptions need a single file.
 
-Exit status: 0 if there are no defects, 1 if there are, 2 for invalid input (explained on standard error), 3 if the \
-search is inconclusive or the workflow is not a saga. If FILE has several state machines, each is checked, and the \
-status is the first of 2, 1, 3 and 0 that any of them has.";
+JSON: format, machines (array of {name, line, verdict, summary, bounds, assumptions, defects, requirements, states, \
+headline, questions, fixes, services, readings, stopped_early}). verdict is passed, defects, inconclusive, not-a-saga \
+or invalid. Each defect and requirement is {kind, line, message, fix, failures, depends_on, run, link}; link is null \
+if the run is too long for one. A question is {claim, text, reason, line, consequence}, a fix is {title, defects, \
+requirements, diff, remaining}, and a service is {service, requirements}; their defects and requirements are indices \
+from 0. For several paths or a folder: files (array of {file, status, error, format, machines}), where error is null \
+or {file, line, column, message}.
+
+Exit status: 0 if there are no defects, 1 if a defect is certain, 2 for invalid input (explained on standard error), \
+3 if the result depends on a question, the search stopped early or the workflow is not a saga. Every state machine of \
+every file is checked, and the status is the first of 2, 1, 3 and 0 that any of them has.";
+
+const FIX: &str = "\
+Applies fixes until none is left, and prints them as one diff for `git apply` or `patch -p1`. Each fix was checked to \
+remove a finding without adding a defect. A report on standard error lists the fixes, the steps that they leave to \
+you, and the defects and questions that remain.
+
+With --write, the command replaces FILE in one step and prints the report instead of the diff. The file keeps its \
+comments, formatting, encoding and permissions. If FILE is a link, its target is replaced.
+
+Exit status: that of `saga check` for FILE as the command leaves it. Without --write, a file with a defect therefore \
+gives 1 even if the diff fixes it.";
 
 const RUN: &str = "\
 Plays one run. Without options, every task succeeds and each choice takes the branch that completes the saga.
@@ -52,6 +77,8 @@ Exit status: 0 on success, 1 if the saga ends half done, repeats an effect or ne
 pub(crate) enum Saga {
     /// Finds the failures that leave a saga half done.
     Check(Check),
+    /// Prints or applies the edits that fix a saga.
+    Fix(Fix),
     /// Plays one run of a saga, with the failures that you choose.
     Run(Run),
     /// Prints a template to start from.
@@ -63,6 +90,13 @@ pub(crate) enum Saga {
 pub(crate) struct Source {
     /// A saga file, a Step Functions definition or template, or a Seata definition; - for standard input.
     pub(crate) file: String,
+    #[command(flatten)]
+    pub(crate) selection: Selection,
+}
+
+/// The part of a file to read, and the assumptions about it.
+#[derive(Debug, Arguments)]
+pub(crate) struct Selection {
     /// Uses only this state machine of FILE.
     #[arg(long, value_name = "NAME")]
     pub(crate) machine: Option<String>,
@@ -71,28 +105,59 @@ pub(crate) struct Source {
     pub(crate) assumptions: Option<String>,
 }
 
-/// The bounds of a search.
+/// The bounds of a search, and how it judges an outage.
 #[derive(Debug, Arguments)]
 pub(crate) struct Bounds {
     /// The number of forward tasks that may fail, each on any number of attempts.
-    #[arg(long, value_name = "N", default_value = "1", value_parser = count)]
+    #[arg(long, value_name = "N", default_value_t = FAILURES, value_parser = count)]
     pub(crate) step_failures: u8,
     /// The number of attempts that may fail among the compensations.
-    #[arg(long, value_name = "N", default_value = "1", value_parser = count)]
+    #[arg(long, value_name = "N", default_value_t = FAILURES, value_parser = count)]
     pub(crate) compensation_failures: u8,
     /// The memory limit for each search, in MiB.
-    #[arg(long, value_name = "MB", default_value = "2048", value_parser = number)]
+    #[arg(long, value_name = "MB", default_value_t = MEMORY, value_parser = number)]
     pub(crate) memory: u32,
+    /// Leaves out the runs in which a compensation fails on every attempt.
+    #[arg(long)]
+    pub(crate) no_outage: bool,
+    /// Makes it a defect if a compensation keeps failing and the saga alerts no one.
+    #[arg(long)]
+    pub(crate) strict: bool,
+}
+
+impl Bounds {
+    /// Returns the flags that differ from their defaults.
+    pub(crate) fn flags(&self) -> impl Iterator<Item = String> + use<> {
+        let Self {
+            step_failures: steps,
+            compensation_failures: compensations,
+            memory,
+            no_outage,
+            strict,
+        } = *self;
+        let flags = [
+            (steps != FAILURES).then(|| format!("--step-failures {steps}")),
+            (compensations != FAILURES).then(|| format!("--compensation-failures {compensations}")),
+            (memory != MEMORY).then(|| format!("--memory {memory}")),
+            no_outage.then(|| "--no-outage".into()),
+            strict.then(|| "--strict".into()),
+        ];
+        flags.into_iter().flatten()
+    }
 }
 
 #[derive(Debug, Arguments)]
 #[command(allow_negative_numbers = true, after_help = CHECK)]
 pub(crate) struct Check {
+    /// Saga files, Step Functions definitions or templates, Seata definitions, or folders of them; - for standard
+    /// input.
+    #[arg(value_name = "FILE", required = true)]
+    pub(crate) paths: Vec<String>,
     #[command(flatten)]
-    pub(crate) source: Source,
+    pub(crate) selection: Selection,
     #[command(flatten)]
     pub(crate) bounds: Bounds,
-    /// Writes the inferred assumptions to the file of assumptions, which must not exist.
+    /// Writes the inferred assumptions and the open questions to the file of assumptions, which must not exist.
     #[arg(long)]
     pub(crate) save_assumptions: bool,
     /// Prints JSON.
@@ -101,6 +166,18 @@ pub(crate) struct Check {
     /// Prints SARIF 2.1.0, for code review tools.
     #[arg(long, conflicts_with = "json")]
     pub(crate) sarif: bool,
+}
+
+#[derive(Debug, Arguments)]
+#[command(allow_negative_numbers = true, after_help = FIX)]
+pub(crate) struct Fix {
+    #[command(flatten)]
+    pub(crate) source: Source,
+    #[command(flatten)]
+    pub(crate) bounds: Bounds,
+    /// Applies the diff to FILE instead of printing it.
+    #[arg(long)]
+    pub(crate) write: bool,
 }
 
 #[derive(Debug, Arguments)]

@@ -1,118 +1,141 @@
-//! `coordinator saga check`: searches the failures of each saga in a file.
+//! `coordinator saga check`: searches the failures of each saga in some files and folders.
+
+mod json;
+mod save;
 
 use std::path::Path;
 
-use coordinator_core::{
-    simulate::workflow_scenario,
-    workflow::{Bounds, Search},
-};
-use coordinator_saga::{
-    Assumptions, Document, Machine, MachineReport, Model, Report, Verdict, sarif,
-};
+use coordinator_core::simulate::workflow_scenario;
+use coordinator_saga::{Document, Review, SarifLog, Settings, Verdict, suggest_fixes};
 
 use super::{
-    link, problem,
-    source::{Source, located},
-    text::Text,
+    files::{self, Found},
+    link,
+    source::{Failure, Source, errors, search},
+    text::{Text, summary},
 };
 use crate::{
-    answer::{Answer, Problem, Status, json, tell},
+    answer::{Answer, Problem, Status, tell},
     args::saga as args,
     base_url::BaseUrl,
-    output::create,
-    progress,
 };
 
-/// The number of moves that a search follows between updates of the progress line.
-const SLICE: u32 = 10_000;
+pub(super) const MEMORY_ADVICE: &str =
+    "a search reached its memory limit: raise --memory, or allow fewer failures";
 
-/// Like [`coordinator_saga::check`], but shows the progress on a terminal.
-fn search(document: &Document, bounds: Bounds) -> Report {
-    let mut line = progress::on_terminal();
-    let report = |machine: &Machine| {
-        let result = machine.workflow().map(|workflow| {
-            let mut search = Search::new(workflow.clone(), bounds);
-            while !search.advance(SLICE) {
-                line.show("Searching", (search.states().into(), search.bytes()), Vec::new);
-            }
-            search.result()
-        });
-        MachineReport::new(document.format, machine, bounds, result.as_ref())
-    };
-    Report { format: document.format, machines: document.machines.iter().map(report).collect() }
+/// A file that was checked.
+pub(super) struct Checked<'a> {
+    source: Source<'a>,
+    pub(super) review: Review,
+    reached_memory_limit: bool,
 }
+
+/// A path, and the result of checking it.
+pub(super) type Outcome<'a> = (&'a str, Result<Checked<'a>, Failure>);
 
 pub(super) fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
-    let file = args.source.file.as_str();
-    let source = if args.save_assumptions {
-        Source::without_assumptions(&args.source)?
-    } else {
-        Source::new(&args.source)?
-    };
-    let whole = match source.parse() {
-        Ok(document) => document,
-        Err(error) if args.sarif => {
-            tell(&located(file, &error).to_string());
-            let text = sarif(&[(file, Err(&error))]);
+    match &args.paths[..] {
+        [file] if file == "-" || !Path::new(file).is_dir() => one(file, args, base),
+        _ => several(args, base),
+    }
+}
+
+fn one(file: &str, args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
+    let checked = match check_file(file, &[], args, base) {
+        Ok(checked) => checked,
+        Err(failure @ Failure::Invalid { .. }) if args.sarif => {
+            tell(&failure.problem().to_string());
+            let text = sarif(&[(file, Err(failure))]);
             return Ok(Answer { text, note: None, status: Status::BadInput });
         }
-        Err(error) => return Err(located(file, &error)),
+        Err(failure) => return Err(failure.into()),
     };
-    let document = source.select(whole.clone())?;
-    let saved =
-        args.save_assumptions.then(|| save_assumptions(&source, &whole, file)).transpose()?;
-    let mut report = search(&document, (&args.bounds).into());
-    add_links(&mut report, &document, base);
-    for machine in &document.machines {
-        if let Model::Invalid(error) = &machine.model {
-            tell(&located(file, error).to_string());
-        }
-    }
+    let saved = checked.source.saved_in.iter().filter(|_| args.save_assumptions);
+    let notes = saved.map(|path| format!("saved the assumptions in `{path}`"));
+    let notes: Vec<_> =
+        notes.chain(checked.reached_memory_limit.then(|| MEMORY_ADVICE.into())).collect();
+    let note = (!notes.is_empty()).then(|| notes.join("; "));
+    let status = status(&checked.review);
     let text = if args.json {
-        json(&report)
+        json::one(&checked.review)
     } else if args.sarif {
-        sarif(&[(file, Ok(&report))])
+        sarif(&[(file, Ok(checked))])
     } else {
-        let assumptions = saved.as_deref().or(source.saved_in.as_deref());
-        Text { file, assumptions }.report(&report)
+        text(&checked, args)
     };
-    let is_cut_off = report.machines.iter().any(|it| it.verdict == Verdict::Inconclusive);
-    let advice = "a search reached its memory limit: raise --memory, or allow fewer failures";
-    let note = saved.map(|path| format!("saved the assumptions in `{path}`"));
-    let note = note.or_else(|| is_cut_off.then(|| advice.into()));
-    Ok(Answer { text, note, status: status(&report) })
+    Ok(Answer { text, note, status })
 }
 
-/// Writes the assumptions about every state machine to a new file, and returns its path.
-fn save_assumptions(
-    source: &Source<'_>,
-    document: &Document,
-    file: &str,
-) -> Result<String, Problem> {
-    let assumptions = Assumptions::of(document);
-    if assumptions.is_empty() {
-        let error = document.machines.iter().find_map(|machine| match &machine.model {
-            Model::Invalid(error) => Some(located(file, error)),
-            Model::Saga(_) | Model::NotASaga(_) => None,
-        });
-        return Err(error.unwrap_or_else(|| {
-            problem(format_args!("`{file}` needs no assumptions: remove --save-assumptions"))
-        }));
+fn several(args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
+    let for_one_file = [
+        (args.selection.machine.is_some(), "--machine"),
+        (args.selection.assumptions.is_some(), "--assumptions"),
+        (args.save_assumptions, "--save-assumptions"),
+    ];
+    if let Some((_, flag)) = for_one_file.into_iter().find(|it| it.0) {
+        return Err(Problem::new(format_args!("{flag} needs one file, not several or a folder")));
     }
-    let path = source.assumptions_path().filter(|path| path != "-");
-    let path = path.ok_or_else(|| Problem::new("use --assumptions to name the file to write"))?;
-    if Path::new(&path).exists() {
-        return Err(problem(format_args!(
-            "`{path}` already exists: edit it and remove --save-assumptions, or delete it to start again"
-        )));
+    let found = files::find(&args.paths)?;
+    let mut outcomes: Vec<Outcome<'_>> = Vec::new();
+    for Found { path, elsewhere, problem } in &found {
+        let outcome = match problem {
+            Some(problem) => Err(super::problem(problem).into()),
+            None => check_file(path, elsewhere, args, base),
+        };
+        match &outcome {
+            Ok(checked) if checked.review.machines.is_empty() => continue,
+            Ok(_) => {}
+            Err(failure) => tell(&failure.problem().to_string()),
+        }
+        outcomes.push((path, outcome));
     }
-    create(Path::new(&path), &assumptions.to_yaml())?;
-    Ok(path)
+    if outcomes.is_empty() {
+        return Err(Problem::new(
+            "found only templates that refer to each other, and no definition",
+        ));
+    }
+    let checked = || outcomes.iter().filter_map(|it| it.1.as_ref().ok());
+    let text = if args.json {
+        json::several(&outcomes)
+    } else if args.sarif {
+        sarif(&outcomes)
+    } else {
+        summary::around(&outcomes, checked().map(|it| text(it, args)))
+    };
+    let note = checked().any(|it| it.reached_memory_limit).then(|| MEMORY_ADVICE.into());
+    Ok(Answer { text, note, status: most_serious(outcomes.iter().map(status_of)) })
 }
 
-fn add_links(report: &mut Report, document: &Document, base: &BaseUrl) {
-    for (report, machine) in report.machines.iter_mut().zip(&document.machines) {
-        let Some(workflow) = machine.workflow() else { continue };
+/// Checks a file, apart from the state machines that are checked `elsewhere`, and prints the errors of the invalid ones.
+fn check_file<'a>(
+    file: &'a str,
+    elsewhere: &[String],
+    args: &'a args::Check,
+    base: &BaseUrl,
+) -> Result<Checked<'a>, Failure> {
+    let settings = Settings::from(&args.bounds);
+    let source = if args.save_assumptions {
+        save::assumptions(file, &args.selection, settings)?
+    } else {
+        Source::new(file, &args.selection)?
+    };
+    let mut checker = source.checker(settings)?;
+    let mut review = search(&mut checker);
+    // SARIF has no place for a diff that code review tools would show.
+    if !args.sarif {
+        suggest_fixes(&source.text, &source.saved, settings, &mut review);
+    }
+    let mut document = checker.document().clone();
+    document.machines.retain(|it| !elsewhere.contains(&it.name));
+    review.machines.retain(|it| !elsewhere.contains(&it.report.name));
+    add_links(&mut review, &document, base);
+    errors(file, &document).for_each(|error| tell(&error.to_string()));
+    Ok(Checked { source, review, reached_memory_limit: checker.reached_memory_limit() })
+}
+
+fn add_links(review: &mut Review, document: &Document, base: &BaseUrl) {
+    for (review, machine) in review.machines.iter_mut().zip(&document.machines) {
+        let (Some(workflow), report) = (machine.workflow(), &mut review.report) else { continue };
         for finding in report.defects.iter_mut().chain(&mut report.requirements) {
             let scenario = workflow_scenario(workflow, &finding.run).ok();
             finding.link = scenario.and_then(|scenario| link(scenario, base));
@@ -120,14 +143,44 @@ fn add_links(report: &mut Report, document: &Document, base: &BaseUrl) {
     }
 }
 
-/// Returns the most serious status of any state machine. A file passes only if all of them do.
-fn status(report: &Report) -> Status {
-    let any = |verdict| report.machines.iter().any(|it| it.verdict == verdict);
-    if any(Verdict::Invalid) {
-        Status::BadInput
-    } else if any(Verdict::Defects) {
-        Status::Failed
-    } else {
-        Status::inconclusive_if(report.machines.iter().any(|it| it.verdict != Verdict::Passed))
+fn text(Checked { source, review, .. }: &Checked<'_>, args: &args::Check) -> String {
+    Text::new(source, &args.selection, &args.bounds).review(review)
+}
+
+fn sarif(outcomes: &[Outcome<'_>]) -> String {
+    let mut log = SarifLog::default();
+    for (path, outcome) in outcomes {
+        match outcome {
+            Ok(checked) => log.add_review(path, &checked.source.text, &checked.review),
+            Err(Failure::Invalid { file, text, error }) => {
+                log.add_error(file, text.as_deref(), error);
+            }
+            Err(failure) => log.add_error(path, None, &failure.error()),
+        }
     }
+    log.finish()
+}
+
+/// Returns the most serious status of any state machine. A file passes only if all of them do.
+pub(super) fn status(review: &Review) -> Status {
+    most_serious(review.machines.iter().map(|it| match it.report.verdict {
+        Verdict::Passed => Status::Fine,
+        Verdict::Defects => Status::Failed,
+        Verdict::Inconclusive | Verdict::NotASaga => Status::Inconclusive,
+        Verdict::Invalid => Status::BadInput,
+    }))
+}
+
+pub(super) fn status_of((_, outcome): &Outcome<'_>) -> Status {
+    outcome.as_ref().map_or(Status::BadInput, |it| status(&it.review))
+}
+
+fn most_serious(statuses: impl Iterator<Item = Status>) -> Status {
+    let rank = |status: &Status| match status {
+        Status::Fine => 0,
+        Status::Inconclusive => 1,
+        Status::Failed => 2,
+        Status::BadInput => 3,
+    };
+    statuses.max_by_key(rank).unwrap_or(Status::BadInput)
 }

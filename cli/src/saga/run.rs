@@ -4,13 +4,14 @@ use std::fmt::Write;
 
 use coordinator_core::{
     simulate::workflow_scenario,
-    workflow::{Ending, Event, Run, Search, TaskSet, Workflow},
+    workflow::{Ending, Event, Run, TaskSet, Workflow},
 };
+use coordinator_saga::Review;
 use serde::Serialize;
 
 use super::{
     link, problem, script,
-    source::{Source, located, only_workflow},
+    source::{Source, only_workflow, search},
     text::plain,
 };
 use crate::{
@@ -39,11 +40,12 @@ struct Report<'a> {
 }
 
 pub(super) fn run(args: &args::Run, base: &BaseUrl) -> Result<Answer, Problem> {
-    let (file, source) = (&args.source.file, Source::new(&args.source)?);
-    let document = source.select(source.parse().map_err(|error| located(file, &error))?)?;
+    let args::Source { file, selection } = &args.source;
+    let mut checker = Source::new(file, selection)?.checker((&args.bounds).into())?;
+    let document = checker.document().clone();
     let mut workflow = only_workflow(file, &document)?;
     let run = match args.finding {
-        Some(number) => finding(number, &args.bounds, &workflow)?,
+        Some(number) => finding(number, search(&mut checker))?,
         None => script::run(args, document.format, &mut workflow)?,
     };
     let mut report = Report::new(&workflow, &run, &document.machines[0].notes);
@@ -66,8 +68,10 @@ pub(super) fn run(args: &args::Run, base: &BaseUrl) -> Result<Answer, Problem> {
 }
 
 /// Returns the run of a finding. Findings are numbered from 1, as `saga check` prints them.
-fn finding(number: u32, bounds: &args::Bounds, workflow: &Workflow) -> Result<Run, Problem> {
-    let findings = Search::new(workflow.clone(), bounds.into()).finish().findings;
+fn finding(number: u32, review: Review) -> Result<Run, Problem> {
+    let reports = review.machines.into_iter().map(|it| it.report);
+    let findings: Vec<_> =
+        reports.flat_map(|it| it.defects.into_iter().chain(it.requirements)).collect();
     let count = findings.len();
     let finding = (1..).zip(findings).find(|it| it.0 == number);
     finding.map(|it| it.1.run).ok_or_else(|| {

@@ -3,66 +3,149 @@
 use std::path::Path;
 
 use coordinator_core::workflow::Workflow;
-use coordinator_saga::{Assumptions, Document, Error, MAX_BYTES, Model, decode, read};
+use coordinator_saga::{
+    Assumptions, Checker, Document, Error, MAX_BYTES, Model, Review, Settings, decode,
+};
 
 use super::{problem, text::plain, unknown};
-use crate::{answer::Problem, args::saga as args, input};
+use crate::{answer::Problem, args::saga as args, input, progress};
+
+/// The number of moves that a search follows between updates of the progress line.
+const SLICE: u32 = 10_000;
 
 /// The text of a definition, and the saved assumptions about it.
 pub(super) struct Source<'a> {
-    args: &'a args::Source,
-    bytes: Vec<u8>,
-    saved: Assumptions,
+    pub(super) file: &'a str,
+    selection: &'a args::Selection,
+    pub(super) bytes: Vec<u8>,
+    pub(super) text: String,
+    pub(super) saved: Assumptions,
     /// The file that `saved` was read from.
     pub(super) saved_in: Option<String>,
 }
 
+/// The reason why a file was not checked.
+pub(super) enum Failure {
+    /// A file cannot be read, or a flag does not fit it.
+    Unreadable(Problem),
+    /// A definition or its assumptions have an error. `text` is that of `file`, if it could be decoded.
+    Invalid { file: String, text: Option<String>, error: Error },
+}
+
+impl Failure {
+    /// Returns the error, with 0 as its line if it has no place in a file.
+    pub(super) fn error(&self) -> Error {
+        match self {
+            Self::Unreadable(problem) => Error::new(0, 0, problem.text()),
+            Self::Invalid { error, .. } => error.clone(),
+        }
+    }
+
+    pub(super) fn problem(&self) -> Problem {
+        match self {
+            Self::Unreadable(unreadable) => problem(unreadable.text()),
+            Self::Invalid { file, error, .. } => located(file, error),
+        }
+    }
+}
+
+impl From<Problem> for Failure {
+    fn from(problem: Problem) -> Self {
+        Self::Unreadable(problem)
+    }
+}
+
+impl From<Failure> for Problem {
+    fn from(failure: Failure) -> Self {
+        failure.problem()
+    }
+}
+
+fn read(file: &str) -> Result<(Vec<u8>, String), Failure> {
+    let bytes = input::bytes(file, MAX_BYTES as u64)?;
+    let invalid = |error| Failure::Invalid { file: file.into(), text: None, error };
+    let text = decode(&bytes).map_err(invalid)?;
+    Ok((bytes, text))
+}
+
 impl<'a> Source<'a> {
     /// Reads a definition and its assumptions.
-    pub(super) fn new(args: &'a args::Source) -> Result<Self, Problem> {
-        if args.assumptions.as_deref() == Some("-") {
-            return Err(Problem::new("--assumptions needs a file, not standard input"));
+    pub(super) fn new(file: &'a str, selection: &'a args::Selection) -> Result<Self, Failure> {
+        if selection.assumptions.as_deref() == Some("-") {
+            return Err(Problem::new("--assumptions needs a file, not standard input").into());
         }
-        let mut source = Self::without_assumptions(args)?;
-        let exists = |path: &String| args.assumptions.is_some() || Path::new(path).exists();
-        if let Some(path) = source.assumptions_path().filter(exists) {
-            let text = decode(&input::bytes(&path, MAX_BYTES as u64)?);
-            let saved = text.and_then(|text| Assumptions::parse(&text));
-            source.saved = saved.map_err(|error| located(&path, &error))?;
-            source.saved_in = Some(path);
+        let mut source = Self::without_assumptions(file, selection)?;
+        let exists = |path: &String| selection.assumptions.is_some() || Path::new(path).exists();
+        if let Some(file) = source.assumptions_path().filter(exists) {
+            let (_, text) = read(&file)?;
+            match Assumptions::parse(&text) {
+                Ok(saved) => (source.saved, source.saved_in) = (saved, Some(file)),
+                Err(error) => return Err(Failure::Invalid { file, text: Some(text), error }),
+            }
         }
         Ok(source)
     }
 
     /// Reads only the definition.
-    pub(super) fn without_assumptions(args: &'a args::Source) -> Result<Self, Problem> {
-        let bytes = input::bytes(&args.file, MAX_BYTES as u64)?;
-        Ok(Self { args, bytes, saved: Assumptions::default(), saved_in: None })
+    pub(super) fn without_assumptions(
+        file: &'a str,
+        selection: &'a args::Selection,
+    ) -> Result<Self, Failure> {
+        let (bytes, text) = read(file)?;
+        Ok(Self { file, selection, bytes, text, saved: Assumptions::default(), saved_in: None })
     }
 
     /// Returns the path of the assumptions file, which need not exist. Standard input has no default.
     pub(super) fn assumptions_path(&self) -> Option<String> {
-        let args::Source { file, assumptions, .. } = self.args;
-        assumptions
-            .clone()
-            .or_else(|| (file != "-").then(|| format!("{file}{}", Assumptions::SUFFIX)))
+        let beside = || (self.file != "-").then(|| format!("{}{}", self.file, Assumptions::SUFFIX));
+        self.selection.assumptions.clone().or_else(beside)
     }
 
-    pub(super) fn parse(&self) -> Result<Document, Error> {
-        read(&decode(&self.bytes)?, &self.saved)
-    }
-
-    /// Removes the state machines that `--machine` does not select.
-    pub(super) fn select(&self, mut document: Document) -> Result<Document, Problem> {
-        if let Some(name) = &self.args.machine {
-            let names = || document.machines.iter().map(|it| it.name.as_str());
-            if names().all(|it| it != name) {
-                return Err(unknown("state machine", name, names()));
-            }
-            document.machines.retain(|it| it.name == *name);
+    /// Prepares the check of the state machines that `--machine` selects.
+    pub(super) fn checker(&self, settings: Settings) -> Result<Checker, Failure> {
+        let mut checker = self.checker_of_all(settings)?;
+        if let Some(name) = &self.selection.machine {
+            checker.select(name);
         }
-        Ok(document)
+        Ok(checker)
     }
+
+    /// Prepares the check of every state machine. The one that `--machine` names must be among them.
+    pub(super) fn checker_of_all(&self, settings: Settings) -> Result<Checker, Failure> {
+        let invalid = |error| Failure::Invalid {
+            file: self.file.into(),
+            text: Some(self.text.clone()),
+            error,
+        };
+        let checker = Checker::new(&self.text, &self.saved, settings).map_err(invalid)?;
+        let names = || checker.document().machines.iter().map(|it| it.name.as_str());
+        if let Some(name) = &self.selection.machine
+            && names().all(|it| it != name)
+        {
+            return Err(unknown("state machine", name, names()).into());
+        }
+        Ok(checker)
+    }
+}
+
+/// Runs a check to its end, and shows its progress on a terminal.
+pub(super) fn search(checker: &mut Checker) -> Review {
+    let mut line = progress::on_terminal();
+    while !checker.advance(SLICE) {
+        line.show("Searching", (checker.states().into(), checker.bytes()), Vec::new);
+    }
+    checker.review()
+}
+
+/// Returns the errors of the invalid state machines of a document.
+pub(super) fn errors<'a>(
+    file: &'a str,
+    document: &'a Document,
+) -> impl Iterator<Item = Problem> + 'a {
+    document.machines.iter().filter_map(|machine| match &machine.model {
+        Model::Invalid(error) => Some(located(file, error)),
+        Model::Saga(_) | Model::NotASaga(_) => None,
+    })
 }
 
 /// Returns the workflow of a document that must have exactly one.

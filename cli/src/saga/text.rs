@@ -1,17 +1,30 @@
 //! The text format of `saga check`.
 
+pub(super) mod summary;
+
 use coordinator_core::report::grouped;
-use coordinator_saga::{Assumption, AssumptionRow, FindingReport, MachineReport, Report, Verdict};
+use coordinator_saga::{
+    AssumptionRow, FindingReport, Fix, MachineReport, MachineReview, Review, Verdict,
+};
+use serde_json::Value;
+
+use super::source::Source;
+use crate::args::saga::{Bounds, Selection};
 
 /// The width beyond which a cell no longer widens its column.
 const MAX_COLUMN: usize = 40;
+/// The number of characters that are shown of a line of a diff. A minified file is a single line.
+const MAX_DIFF_LINE: usize = 240;
+
+/// Lines that belong together.
+type Paragraph = Vec<String>;
 
 /// Escapes the characters with which a name could control the terminal, start a line or reorder text.
 pub(super) fn plain(text: &str) -> String {
     let mut plain = String::new();
     for letter in text.chars() {
         let is_layout = matches!(letter, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
-        if letter.is_control() || is_layout {
+        if (letter.is_control() && letter != '\t') || is_layout {
             plain.extend(letter.escape_unicode());
         } else {
             plain.push(letter);
@@ -20,51 +33,108 @@ pub(super) fn plain(text: &str) -> String {
     plain
 }
 
-/// The files that a report refers to.
-pub(super) struct Text<'a> {
-    pub(super) file: &'a str,
-    /// The file of assumptions, if there is one.
-    pub(super) assumptions: Option<&'a str>,
+/// Escapes the lines of paragraphs, and separates the paragraphs that have any.
+pub(super) fn join(paragraphs: &[Paragraph]) -> String {
+    let lines = |lines: &Paragraph| lines.iter().map(|it| plain(it) + "\n").collect();
+    paragraphs.iter().filter(|it| !it.is_empty()).map(lines).collect::<Vec<String>>().join("\n")
 }
 
-impl Text<'_> {
-    /// Formats a report. The errors of invalid state machines belong on standard error, and are left out.
-    pub(super) fn report(&self, report: &Report) -> String {
-        let valid = report.machines.iter().filter(|it| it.verdict != Verdict::Invalid);
-        let mut paragraphs: Vec<Vec<String>> = valid.flat_map(|it| self.machine(it)).collect();
-        if report.machines.len() > 1 {
-            paragraphs.push(overview(report));
+/// Puts a heading above some lines, unless there are none.
+pub(super) fn section(heading: &str, lines: impl IntoIterator<Item = String>) -> Paragraph {
+    let lines: Paragraph = [heading.into()].into_iter().chain(lines).collect();
+    if lines.len() > 1 { lines } else { Vec::new() }
+}
+
+pub(super) fn count(number: usize, singular: &str, plural: &str) -> String {
+    format!("{number} {}", if number == 1 { singular } else { plural })
+}
+
+/// The files and the command line that a report refers to.
+pub(super) struct Text<'a> {
+    file: &'a str,
+    /// The file of assumptions, if there is one.
+    assumptions: Option<&'a str>,
+    /// The arguments with which `saga fix` sees the same findings.
+    arguments: String,
+}
+
+impl<'a> Text<'a> {
+    pub(super) fn new(source: &'a Source<'_>, selection: &Selection, bounds: &Bounds) -> Self {
+        let file = match source.file {
+            "-" => "FILE".into(),
+            file if file.starts_with('-') => word(&format!("./{file}")),
+            file => word(file),
+        };
+        let named = [("--machine", &selection.machine), ("--assumptions", &selection.assumptions)];
+        let named = named
+            .into_iter()
+            .filter_map(|(flag, it)| Some(format!("{flag}={}", word(it.as_ref()?))));
+        let arguments: Vec<String> =
+            [file].into_iter().chain(named).chain(bounds.flags()).collect();
+        Self {
+            file: source.file,
+            assumptions: source.saved_in.as_deref(),
+            arguments: arguments.join(" "),
         }
-        let join = |lines: &Vec<String>| lines.iter().map(|it| plain(it) + "\n").collect();
-        paragraphs.iter().map(join).collect::<Vec<String>>().join("\n")
     }
 
-    fn machine(&self, machine: &MachineReport) -> Vec<Vec<String>> {
-        let MachineReport { name, line, summary, defects, requirements, .. } = machine;
-        let mut paragraphs = vec![vec![format!("{}:{line}: {name}: {summary}.", self.file)]];
-        paragraphs.extend((1..).zip(defects).map(|(number, it)| self.defect(number, it)));
-        if !requirements.is_empty() {
-            let heading = "Requirements on the services, which do not fail the check:".into();
-            let lines = (defects.len() + 1..).zip(requirements).map(|(number, it)| {
-                format!("{}:{}: requirement {number}: {}.", self.file, it.line, it.message)
-            });
-            paragraphs.push([heading].into_iter().chain(lines).collect());
+    /// Formats a review. The errors of invalid state machines belong on standard error, and are left out.
+    pub(super) fn review(&self, review: &Review) -> String {
+        let valid = review.machines.iter().filter(|it| it.report.verdict != Verdict::Invalid);
+        let mut paragraphs: Vec<Paragraph> = valid.flat_map(|it| self.machine(it)).collect();
+        if review.machines.len() > 1 {
+            paragraphs.push(summary::machines(review));
         }
-        if !machine.assumptions.is_empty() {
-            paragraphs.push(self.assumptions(&machine.assumptions));
+        join(&paragraphs)
+    }
+
+    fn machine(&self, review: &MachineReview) -> Vec<Paragraph> {
+        let report = &review.report;
+        let mut paragraphs = vec![self.answer(review)];
+        for (indices, edit) in review.defect_groups() {
+            let defect =
+                |index: &usize| self.defect(index + 1, &report.defects[*index], edit.is_none());
+            paragraphs.push(indices.iter().flat_map(defect).collect());
+            paragraphs.extend(edit.map(|it| fix(review, it)));
         }
-        if !machine.bounds.is_empty() {
-            let heading = match machine.states {
-                0 => "Notes:".into(),
-                states => format!("Bounds ({} states searched):", grouped(states.into())),
-            };
-            let lines = machine.bounds.iter().map(|it| format!("  {it}."));
-            paragraphs.push([heading].into_iter().chain(lines).collect());
-        }
+        let (of_requirements, of_defects): (Vec<&Fix>, Vec<&Fix>) =
+            review.fixes.iter().partition(|it| it.defects.is_empty());
+        let how_to_apply = || {
+            let command = format!("coordinator saga fix {} --write", self.arguments);
+            vec![format!("To apply the fixes: {command}")]
+        };
+        paragraphs.extend((!of_defects.is_empty()).then(how_to_apply));
+        paragraphs.extend(self.questions(review));
+        paragraphs.push(self.requirements(review));
+        paragraphs.extend(of_requirements.iter().map(|it| fix(review, it)));
+        paragraphs
+            .extend((of_defects.is_empty() && !of_requirements.is_empty()).then(how_to_apply));
+        paragraphs.push(self.assumptions(&report.assumptions));
+        let heading = match report.states {
+            0 => "Notes:".into(),
+            states => format!("Bounds ({} states searched):", grouped(states.into())),
+        };
+        paragraphs.push(section(&heading, report.bounds.iter().map(|it| format!("  {it}."))));
         paragraphs
     }
 
-    fn defect(&self, number: usize, defect: &FindingReport) -> Vec<String> {
+    /// Returns the conclusion about a state machine, and its reason where that says more.
+    pub(super) fn answer(&self, review: &MachineReview) -> Paragraph {
+        let MachineReport { name, line, summary, verdict, .. } = &review.report;
+        let first = |text: &str| format!("{}:{line}: {name}: {text}.", self.file);
+        match verdict {
+            Verdict::Passed => vec![first(summary)],
+            Verdict::Defects if !review.stopped_early => vec![first(&review.headline)],
+            _ => vec![first(&review.headline), format!("  {summary}.")],
+        }
+    }
+
+    pub(super) fn defect(
+        &self,
+        number: usize,
+        defect: &FindingReport,
+        has_advice: bool,
+    ) -> Paragraph {
         let FindingReport { line, message, fix, failures, depends_on, link, .. } = defect;
         let mut lines = vec![format!("{}:{line}: defect {number}: {message}.", self.file)];
         let mut add = |label: &str, text: &str| lines.push(format!("  {label:6}{text}"));
@@ -81,15 +151,67 @@ impl Text<'_> {
                 &format!("Depends on a Choice, whose conditions are not evaluated: {choices}."),
             );
         }
-        add("Fix:", &format!("{fix}."));
+        if has_advice {
+            add("Fix:", &format!("{fix}."));
+        }
         match link {
             Some(link) => add("Run:", link),
-            None => add("Run:", &format!("too long for a link; use `saga run --finding {number}`")),
+            None => add("Run:", &format!("use `saga run --finding {number}`")),
         }
         lines
     }
 
-    fn assumptions(&self, rows: &[AssumptionRow]) -> Vec<String> {
+    pub(super) fn questions(&self, review: &MachineReview) -> Vec<Paragraph> {
+        let mut paragraphs = Vec::new();
+        for (number, question) in (1..).zip(&review.questions) {
+            let mut lines = vec![
+                format!("{}:{}: question {number}: {}", self.file, question.line, question.text),
+                format!("  {}.", question.reason),
+            ];
+            lines.extend(question.consequence.iter().map(|it| format!("  {it}.")));
+            paragraphs.push(lines);
+        }
+        if paragraphs.is_empty() {
+            return paragraphs;
+        }
+        let heading = match self.assumptions {
+            Some(path) => {
+                format!("To answer, put this in {path}, and keep one word of `yes or no`:")
+            }
+            None => {
+                "To answer, use --save-assumptions, and keep one word of `yes or no` in its file:"
+                    .into()
+            }
+        };
+        // A JSON string is a YAML key, whatever it contains.
+        let keys = ["  answers:".into(), format!("    {}:", Value::from(&*review.report.name))];
+        let answers = review
+            .questions
+            .iter()
+            .map(|it| format!("      {}: yes or no", Value::from(&*it.claim)));
+        paragraphs.push(section(&heading, keys.into_iter().chain(answers)));
+        paragraphs
+    }
+
+    fn requirements(&self, review: &MachineReview) -> Paragraph {
+        let report = &review.report;
+        let requirement = |index: &usize| {
+            let FindingReport { line, message, .. } = &report.requirements[*index];
+            let number = report.defects.len() + index + 1;
+            format!("    {}:{line}: requirement {number}: {message}.", self.file)
+        };
+        let lines = review.services.iter().flat_map(|group| {
+            [format!("  {}", group.service)]
+                .into_iter()
+                .chain(group.requirements.iter().map(requirement))
+        });
+        section("Requirements on the services, which do not fail the check:", lines)
+    }
+
+    fn assumptions(&self, rows: &[AssumptionRow]) -> Paragraph {
+        if rows.is_empty() {
+            return Vec::new();
+        }
         let heading = match self.assumptions {
             Some(path) => format!("Assumptions (to correct them, edit {path}):"),
             None => {
@@ -99,43 +221,30 @@ impl Text<'_> {
         let cells = |row: &AssumptionRow| {
             let source =
                 if row.is_inferred { format!("inferred: {}", row.reason) } else { "saved".into() };
-            [row.line.to_string(), row.task.clone(), role(&row.assumption), source]
+            [row.line.to_string(), row.task.clone(), row.assumption.to_string(), source]
         };
         let header = ["line", "task", "role", "source"].map(String::from);
         let rows: Vec<_> = [header].into_iter().chain(rows.iter().map(cells)).collect();
-        [heading].into_iter().chain(table(&rows)).collect()
+        section(&heading, table(&rows))
     }
 }
 
-fn role(assumption: &Assumption) -> String {
-    let Assumption { role, undoes, idempotent, refusals, result_checked } = assumption;
-    let mut parts = vec![match &undoes[..] {
-        [] => role.id().into(),
-        steps => format!("undoes {}", steps.join(", ")),
-    }];
-    parts.extend(idempotent.map(|it| if it { "idempotent" } else { "not idempotent" }.into()));
-    parts.extend((!refusals.is_empty()).then(|| format!("refuses with {}", refusals.join(", "))));
-    parts.extend(result_checked.then(|| "result is checked".into()));
-    parts.join("; ")
+fn fix(review: &MachineReview, fix: &Fix) -> Paragraph {
+    let title = format!("Fix for {}: {}.", review.fixed_by(fix), fix.title);
+    let line = |line: &str| match line.char_indices().nth(MAX_DIFF_LINE) {
+        Some((end, _)) => format!("  {}…", &line[..end]),
+        None => format!("  {line}"),
+    };
+    let remaining = fix.remaining.iter().map(|it| format!("  Left to do: {it}."));
+    [title].into_iter().chain(fix.diff.lines().map(line)).chain(remaining).collect()
 }
 
-/// Lists the verdict of each state machine.
-fn overview(report: &Report) -> Vec<String> {
-    let cells = |machine: &MachineReport| {
-        let verdict = match machine.verdict {
-            Verdict::Passed => "passed",
-            Verdict::Defects => "has defects",
-            Verdict::Inconclusive => "inconclusive",
-            Verdict::NotASaga => "not checked: not a saga",
-            Verdict::Invalid => "not checked: invalid",
-        };
-        [machine.name.clone(), verdict.into()]
-    };
-    let rows: Vec<_> = report.machines.iter().map(cells).collect();
-    ["State machines (use --machine to select one):".into()]
-        .into_iter()
-        .chain(table(&rows))
-        .collect()
+/// Quotes an argument for a POSIX shell, if it needs that.
+fn word(text: &str) -> String {
+    if text.chars().all(|it| it.is_alphanumeric() || "_-./:".contains(it)) {
+        return text.into();
+    }
+    format!("'{}'", text.replace('\'', r"'\''"))
 }
 
 fn table<const N: usize>(rows: &[[String; N]]) -> Vec<String> {

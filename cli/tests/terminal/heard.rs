@@ -2,7 +2,7 @@
 
 use std::{
     io::Write,
-    process::{Command, Stdio},
+    process::{Command, Output, Stdio},
 };
 
 use serde_json::Value;
@@ -42,11 +42,16 @@ pub(crate) fn say_with(args: &[&str], input: &str) -> Heard {
         .expect("the program starts");
     // It may have ended without reading.
     let _ = child.stdin.take().expect("it is piped").write_all(input.as_bytes());
-    let output = child.wait_with_output().expect("it ends");
-    Heard {
-        status: output.status.code().expect("no signal ends it"),
-        out: String::from_utf8(output.stdout).expect("it writes UTF-8"),
-        err: String::from_utf8(output.stderr).expect("it writes UTF-8"),
+    child.wait_with_output().expect("it ends").into()
+}
+
+impl From<Output> for Heard {
+    fn from(output: Output) -> Self {
+        Self {
+            status: output.status.code().expect("no signal ends it"),
+            out: String::from_utf8(output.stdout).expect("it writes UTF-8"),
+            err: String::from_utf8(output.stderr).expect("it writes UTF-8"),
+        }
     }
 }
 

@@ -2,14 +2,20 @@
 #![cfg(test)] // Lets Clippy accept `unwrap` in helpers.
 
 mod bad_input;
+mod files;
+mod fix;
+mod questions;
 mod run;
 
-use std::{fs, path::Path};
+use std::{
+    fs,
+    path::{Path, PathBuf},
+};
 
 use coordinator_core::scenario::Link;
 use serde_json::{Value, json};
 
-use crate::heard::{Heard, say, say_with};
+use crate::heard::{Heard, program, say, say_with};
 
 /// A Step Functions saga with one defect: the timeout of `ShipOrder`, on line 10, is not caught.
 const ORDER: &str = "\
@@ -25,6 +31,7 @@ States:
   ShipOrder:
     Type: Task
     Resource: arn:aws:lambda:eu-west-1:123456789012:function:secret-function
+    TimeoutSeconds: 30
     Retry: [{ ErrorEquals: [Busy, Overloaded], MaxAttempts: 2 }]
     Catch: [{ ErrorEquals: [States.TaskFailed], Next: CancelShipOrder }]
     End: true
@@ -89,6 +96,24 @@ fn path(test: &str, name: &str) -> String {
     folder.join(name).to_str().unwrap().into()
 }
 
+/// Writes files to a new folder, and returns that folder.
+fn folder(test: &str, files: &[(&str, &str)]) -> PathBuf {
+    let folder = PathBuf::from(path(test, ""));
+    for (name, text) in files {
+        let file = folder.join(name);
+        fs::create_dir_all(file.parent().unwrap()).unwrap();
+        fs::write(file, text).unwrap();
+    }
+    folder
+}
+
+/// Runs `saga ARGUMENTS` in a folder.
+fn saga_in(folder: &Path, arguments: &str) -> Heard {
+    let mut program = program();
+    program.current_dir(folder).arg("saga").args(shlex::split(arguments).unwrap());
+    program.output().unwrap().into()
+}
+
 #[track_caller]
 fn assert_has(text: &str, parts: &[&str]) {
     for part in parts {
@@ -127,14 +152,17 @@ fn a_defect_has_its_line_failures_fix_and_run() {
     let expected = [
         "-:10: defect 1: ChargeCard",
         "the timeout of ShipOrder is not caught.\n  When: ShipOrder times out",
-        "\n  Fix:  ",
+        "\nFix for defect 1",
+        "\n  @@ -",
+        "To apply the fixes: coordinator saga fix FILE --write",
+        "\n  Payment\n    -:4: requirement ",
         "\n  Run:  http://127.0.0.1:8080/#/play/",
         ": requirement 2: ",
         "undoes ChargeCard",
         "at most 1 forward task fails",
     ];
     assert_has(&heard.out, &expected);
-    assert!(!heard.out.contains("Depends on a Choice"));
+    assert!(!heard.out.contains("Depends on a Choice") && !heard.out.contains("  Fix:"));
     assert_eq!(heard.err, "");
 }
 
@@ -142,7 +170,7 @@ fn a_defect_has_its_line_failures_fix_and_run() {
 fn requirements_do_not_fail_the_check() {
     let heard = saga("check", "", &fixed()).exits(0);
     assert_has(&heard.out, &["requirement 1: ", "ShipOrder is retried, so it must be idempotent"]);
-    assert!(!heard.out.contains("defect"), "{}", heard.out);
+    assert!(!heard.out.contains(": defect "), "{}", heard.out);
 }
 
 #[test]

@@ -9,9 +9,9 @@ use crate::heard::say;
 fn errors_name_the_file_and_the_line() {
     let duplicate = ORDER.replace("    End: true", "    End: true\n    End: true");
     let bpmn = "<?xml version=\"1.0\"?>\n<bpmn:definitions xmlns:bpmn=\"http://www.omg.org/spec/BPMN/20100524/MODEL\"/>";
-    for command in ["check", "run"] {
+    for command in ["check", "fix", "run"] {
         saga(command, "", &broken()).is_refused_with(&["-:9:", "Nowhere"]);
-        saga(command, "", &duplicate).is_refused_with(&["-:16:", "`End`"]);
+        saga(command, "", &duplicate).is_refused_with(&["-:17:", "`End`"]);
         saga(command, "", bpmn).is_refused_with(&["BPMN"]);
         saga(command, "", "").is_refused_with(&["empty"]);
         saga(command, "", &"[".repeat(100_000)).is_refused_with(&["-:1"]);

@@ -1,0 +1,95 @@
+//! The JSON format of `saga check`. Its fields are stable, so it leaves out the internal ones of a review.
+
+use coordinator_saga::{
+    Error, Fix, Format, MachineReport, MachineReview, Question, Review, ServiceRequirements,
+};
+use serde::Serialize;
+
+use super::{Outcome, status_of};
+use crate::{answer::json, saga::source::Failure};
+
+#[derive(Serialize)]
+struct Files<'a> {
+    files: Vec<Entry<'a>>,
+}
+
+#[derive(Serialize)]
+struct Entry<'a> {
+    file: &'a str,
+    status: u8,
+    error: Option<FileError<'a>>,
+    #[serde(flatten)]
+    report: Report<'a>,
+}
+
+#[derive(Serialize)]
+struct FileError<'a> {
+    /// The definition, or its assumptions.
+    file: &'a str,
+    #[serde(flatten)]
+    error: Error,
+}
+
+#[derive(Default, Serialize)]
+struct Report<'a> {
+    format: Option<Format>,
+    machines: Vec<Machine<'a>>,
+}
+
+#[derive(Serialize)]
+struct Machine<'a> {
+    #[serde(flatten)]
+    report: &'a MachineReport,
+    headline: &'a str,
+    questions: &'a [Question],
+    fixes: Vec<Edit<'a>>,
+    services: &'a [ServiceRequirements],
+    readings: usize,
+    stopped_early: bool,
+}
+
+#[derive(Serialize)]
+struct Edit<'a> {
+    title: &'a str,
+    defects: &'a [usize],
+    requirements: &'a [usize],
+    diff: &'a str,
+    remaining: Option<&'a str>,
+}
+
+pub(super) fn one(review: &Review) -> String {
+    json(&report(review))
+}
+
+pub(super) fn several(outcomes: &[Outcome<'_>]) -> String {
+    json(&Files { files: outcomes.iter().map(file).collect() })
+}
+
+fn file<'a>(outcome @ (path, result): &'a Outcome<'_>) -> Entry<'a> {
+    let error = result.as_ref().err().map(|failure| match failure {
+        Failure::Invalid { file, .. } => FileError { file, error: failure.error() },
+        Failure::Unreadable(_) => FileError { file: path, error: failure.error() },
+    });
+    let report = result.as_ref().map(|it| report(&it.review)).unwrap_or_default();
+    Entry { file: path, status: status_of(outcome) as u8, error, report }
+}
+
+fn report(review: &Review) -> Report<'_> {
+    Report { format: Some(review.format), machines: review.machines.iter().map(machine).collect() }
+}
+
+fn machine(review: &MachineReview) -> Machine<'_> {
+    Machine {
+        report: &review.report,
+        headline: &review.headline,
+        questions: &review.questions,
+        fixes: review.fixes.iter().map(edit).collect(),
+        services: &review.services,
+        readings: review.readings,
+        stopped_early: review.stopped_early,
+    }
+}
+
+fn edit(Fix { title, defects, requirements, diff, remaining, .. }: &Fix) -> Edit<'_> {
+    Edit { title, defects, requirements, diff, remaining: remaining.as_deref() }
+}

@@ -1,0 +1,104 @@
+//! `coordinator saga fix`: prints or applies the edits that remove the findings of a file.
+
+mod encoding;
+mod patch;
+mod replace;
+
+use std::io::{self, IsTerminal};
+
+use coordinator_saga::{Fixed, MAX_BYTES, Settings, Verdict, fix_all};
+use encoding::Encoding;
+
+use super::{
+    check::{MEMORY_ADVICE, status},
+    problem,
+    source::{Source, errors, located, search},
+    text::{Text, count, join, plain, section},
+};
+use crate::{
+    answer::{Answer, Problem, tell},
+    args::saga as args,
+};
+
+pub(super) fn fix(args: &args::Fix) -> Result<Answer, Problem> {
+    let args::Source { file, selection } = &args.source;
+    if args.write && file == "-" {
+        return Err(Problem::new("--write needs a file, not standard input"));
+    }
+    let (source, settings) = (Source::new(file, selection)?, Settings::from(&args.bounds));
+    let mut checker = source.checker(settings)?;
+    let invalid: Vec<Problem> = errors(file, checker.document()).collect();
+    if invalid.len() == checker.document().machines.len() {
+        return Err(Problem::several(invalid.iter().map(Problem::text)));
+    }
+    for error in invalid {
+        tell(&error.to_string());
+    }
+    let before = search(&mut checker);
+    let fixed = fix_all(&source.text, &source.saved, settings, selection.machine.as_deref());
+    let fixed = fixed.map_err(|error| located(file, &error))?;
+    let encoding = Encoding::of(&source.bytes, &source.text);
+    let encoding =
+        encoding.ok_or_else(|| problem(format_args!("cannot keep the encoding of `{file}`")))?;
+    let (report, is_changed) = (report(&source, args, &fixed), fixed.source != source.text);
+    let note = checker.reached_memory_limit().then(|| MEMORY_ADVICE.into());
+    if args.write {
+        if is_changed {
+            write(&source, &encoding.encode(&fixed.source))?;
+        }
+        return Ok(Answer { text: report, note, status: status(&fixed.review) });
+    }
+    tell(&report);
+    let mut text =
+        patch::patch(file, &encoding.in_patch(&source.text), &encoding.in_patch(&fixed.source));
+    if io::stdout().is_terminal() {
+        text = text.lines().map(|it| plain(it) + "\n").collect();
+    }
+    let advice = if file == "-" {
+        "nothing was changed: name a file, and add --write"
+    } else if encoding.is_utf8() {
+        "nothing was changed: add --write to apply this diff"
+    } else {
+        "nothing was changed: add --write to apply this diff, because `patch` cannot edit UTF-16"
+    };
+    Ok(Answer { text, note: is_changed.then(|| advice.into()).or(note), status: status(&before) })
+}
+
+fn write(Source { file, bytes: before, .. }: &Source<'_>, after: &[u8]) -> Result<(), Problem> {
+    let written = if after.len() > MAX_BYTES {
+        Err(io::Error::other("it would become too large to check"))
+    } else {
+        replace::replace(file.as_ref(), before, after)
+    };
+    written.map_err(|why| problem(format_args!("cannot write `{file}`, which is unchanged: {why}")))
+}
+
+/// Describes the fixes, the steps that they leave to the user, and the check of the edited file.
+fn report(source: &Source<'_>, args: &args::Fix, fixed: &Fixed) -> String {
+    let (file, number) = (source.file, count(fixed.applied.len(), "fix", "fixes"));
+    let first = match (fixed.applied.len(), args.write) {
+        (0, _) => format!("There is no fix to apply to {file}."),
+        (_, true) => format!("Applied {number} to {file}:"),
+        (_, false) => format!("Found {number} for {file}:"),
+    };
+    let titles = fixed.applied.iter().map(|it| format!("  {}.", it.title));
+    let mut steps: Vec<String> = Vec::new();
+    for step in fixed.applied.iter().flat_map(|it| &it.remaining).map(|it| format!("  {it}.")) {
+        if !steps.contains(&step) {
+            steps.push(step);
+        }
+    }
+    let mut paragraphs =
+        vec![[first].into_iter().chain(titles).collect(), section("Left to do:", steps)];
+    let text = Text::new(source, &args.source.selection, &args.bounds);
+    let valid = fixed.review.machines.iter().filter(|it| it.report.verdict != Verdict::Invalid);
+    for (index, machine) in valid.enumerate() {
+        let heading = (index == 0 && !fixed.applied.is_empty()).then(|| "The edited file:".into());
+        paragraphs.push(heading.into_iter().chain(text.answer(machine)).collect());
+        paragraphs.extend(
+            (1..).zip(&machine.report.defects).map(|(number, it)| text.defect(number, it, true)),
+        );
+        paragraphs.extend(text.questions(machine));
+    }
+    join(&paragraphs)
+}

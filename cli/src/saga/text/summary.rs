@@ -1,0 +1,70 @@
+//! The summaries of several state machines and of several files.
+
+use coordinator_saga::{Review, Verdict};
+
+use super::{Paragraph, count, join, section, table};
+use crate::{
+    answer::Status,
+    saga::check::{Outcome, status, status_of},
+};
+
+/// Lists the verdict of each state machine.
+pub(super) fn machines(review: &Review) -> Paragraph {
+    let rows = review.machines.iter().map(|machine| {
+        let verdict = match machine.report.verdict {
+            Verdict::Passed => "passed",
+            Verdict::Defects => "has defects",
+            Verdict::Inconclusive => "inconclusive",
+            Verdict::NotASaga => "not checked: not a saga",
+            Verdict::Invalid => "not checked: invalid",
+        };
+        [machine.report.name.clone(), verdict.into()]
+    });
+    section("State machines (use --machine to select one):", table(&rows.collect::<Vec<_>>()))
+}
+
+/// Puts the totals before the reports of several files, and one line for each file after them.
+pub(in crate::saga) fn around(
+    outcomes: &[Outcome<'_>],
+    reports: impl Iterator<Item = String>,
+) -> String {
+    let totals = [
+        (Status::Failed, "with defects"),
+        (Status::BadInput, "with errors"),
+        (Status::Inconclusive, "inconclusive"),
+        (Status::Fine, "passed"),
+    ];
+    let totals = totals.into_iter().filter_map(|(status, label)| {
+        let files = outcomes.iter().filter(|it| status_of(it) == status).count();
+        (files > 0).then(|| format!("{files} {label}"))
+    });
+    let files = count(outcomes.len(), "file", "files");
+    let first = format!("Checked {files}: {}.\n", totals.collect::<Vec<_>>().join(", "));
+    let rows = outcomes.iter().map(|(path, outcome)| {
+        [outcome.as_ref().map_or_else(|_| "error".into(), |it| result(&it.review)), (*path).into()]
+    });
+    let last = join(&[section("Files:", table(&rows.collect::<Vec<_>>()))]);
+    let reports = reports.filter(|it| !it.is_empty());
+    [first].into_iter().chain(reports).chain([last]).collect::<Vec<_>>().join("\n")
+}
+
+fn result(review: &Review) -> String {
+    if status(review) == Status::Fine {
+        return "passed".into();
+    }
+    let machines = || review.machines.iter();
+    let defects: usize = machines().map(|it| it.report.defects.len()).sum();
+    let questions: usize = machines().map(|it| it.questions.len()).sum();
+    let has = |verdict| machines().any(|it| it.report.verdict == verdict);
+    let is_unexplained = machines().any(|it| {
+        it.report.verdict == Verdict::Inconclusive && (it.stopped_early || it.questions.is_empty())
+    });
+    let parts = [
+        has(Verdict::Invalid).then(|| "error".into()),
+        (defects > 0).then(|| count(defects, "defect", "defects")),
+        (questions > 0).then(|| count(questions, "question", "questions")),
+        is_unexplained.then(|| "inconclusive".into()),
+        has(Verdict::NotASaga).then(|| "not a saga".into()),
+    ];
+    parts.into_iter().flatten().collect::<Vec<String>>().join(", ")
+}

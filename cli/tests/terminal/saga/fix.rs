@@ -1,0 +1,106 @@
+//! `coordinator saga fix`.
+
+use std::{fs, process::Command};
+
+use super::{ORDER, REPORT, assert_has, folder, saga, saga_in, template};
+
+/// Returns what `--write` makes of a source.
+fn written(test: &str, source: &str) -> String {
+    let folder = folder(test, &[("a.yaml", source)]);
+    saga_in(&folder, "fix a.yaml --write").exits(0);
+    fs::read_to_string(folder.join("a.yaml")).unwrap()
+}
+
+#[test]
+fn only_write_changes_the_file_and_the_status() {
+    let source = format!("# A comment.\n{ORDER}");
+    let folder = folder("fix", &[("a.yaml", &source)]);
+    let read = || fs::read_to_string(folder.join("a.yaml")).unwrap();
+    let heard = saga_in(&folder, "fix a.yaml").exits(1);
+    assert!(heard.out.starts_with("--- a/a.yaml\n+++ b/a.yaml\n@@ "), "{}", heard.out);
+    assert_has(&heard.err, &["Found ", "The edited file:", "add --write"]);
+    assert_eq!(read(), source);
+
+    assert_has(&saga_in(&folder, "fix a.yaml --write").exits(0).out, &["Applied "]);
+    assert!(read().starts_with("# A comment.\n") && read() != source);
+    saga_in(&folder, "check a.yaml").exits(0);
+    assert_eq!(saga_in(&folder, "fix a.yaml").exits(0).out, "");
+    assert_eq!(fs::read_dir(&folder).unwrap().count(), 1);
+    saga("fix", "--write", ORDER).is_refused_with(&["needs a file"]);
+}
+
+#[test]
+fn git_applies_the_diff() {
+    let windows = format!("\u{feff}{}", ORDER.replace('\n', "\r\n"));
+    for (name, source) in [("a.yaml", ORDER.trim_end()), ("my sagas/é.yaml", &windows)] {
+        let folder = folder("patch", &[(name, source)]);
+        fs::write(folder.join("diff"), saga_in(&folder, &format!("fix './{name}'")).exits(1).out)
+            .unwrap();
+        let mut git = Command::new("git");
+        git.current_dir(&folder).env("GIT_CEILING_DIRECTORIES", env!("CARGO_TARGET_TMPDIR"));
+        let output = git.args(["-c", "core.autocrlf=false", "apply", "diff"]).output().unwrap();
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+        assert_eq!(
+            fs::read_to_string(folder.join(name)).unwrap(),
+            written("patch-written", source)
+        );
+    }
+}
+
+#[test]
+fn a_file_keeps_its_encoding() {
+    let (expected, folder) = (written("encoding-written", ORDER), folder("encoding", &[]));
+    let encodings: [fn(&str) -> Vec<u8>; 3] = [
+        |text| text.into(),
+        |text| text.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+        |text| text.encode_utf16().flat_map(u16::to_be_bytes).collect(),
+    ];
+    for (encode, mark) in encodings.into_iter().zip(["\u{feff}", "\u{feff}", ""]) {
+        fs::write(folder.join("a.yaml"), encode(&format!("{mark}{ORDER}"))).unwrap();
+        saga_in(&folder, "fix a.yaml --write").exits(0);
+        assert_eq!(fs::read(folder.join("a.yaml")).unwrap(), encode(&format!("{mark}{expected}")));
+    }
+}
+
+#[cfg(unix)]
+#[test]
+fn a_link_and_the_permissions_are_kept() {
+    use std::os::unix::fs::{PermissionsExt, symlink};
+
+    let folder = folder("fix-link", &[("real/a.yaml", ORDER)]);
+    let (link, target) = (folder.join("link.yaml"), folder.join("real/a.yaml"));
+    symlink("real/a.yaml", &link).unwrap();
+    fs::set_permissions(&target, fs::Permissions::from_mode(0o444)).unwrap();
+    saga_in(&folder, "fix link.yaml --write").is_refused_with(&["unchanged", "read-only"]);
+    assert_eq!(fs::read_to_string(&target).unwrap(), ORDER);
+
+    fs::set_permissions(&target, fs::Permissions::from_mode(0o750)).unwrap();
+    saga_in(&folder, "fix link.yaml --write").exits(0);
+    assert!(link.is_symlink());
+    assert_ne!(fs::read_to_string(&target).unwrap(), ORDER);
+    assert_eq!(fs::metadata(&target).unwrap().permissions().mode() & 0o777, 0o750);
+}
+
+#[test]
+fn what_cannot_be_fixed_does_not_pass() {
+    let deadline = format!("TimeoutSeconds: 5\n{ORDER}");
+    let folder = folder("unfixed", &[("a.yaml", &deadline), ("b.yaml", REPORT)]);
+    for file in ["a.yaml", "b.yaml"] {
+        let heard = saga_in(&folder, &format!("fix {file} --write"));
+        let check = saga_in(&folder, &format!("check {file}")).exits(heard.status);
+        assert_ne!(heard.status, 0);
+        assert_has(&heard.out, &[check.out.lines().next().unwrap()]);
+    }
+}
+
+#[test]
+fn only_the_selected_machine_is_fixed() {
+    let folder = folder("fix-machine", &[("a.yaml", &template(&[ORDER, ORDER]))]);
+    assert_has(
+        &saga_in(&folder, "check a.yaml --machine M1").out,
+        &["a.yaml --machine=M1 --write"],
+    );
+    saga_in(&folder, "fix a.yaml --machine=M1 --write").exits(0);
+    saga_in(&folder, "check a.yaml --machine M1").exits(0);
+    saga_in(&folder, "check a.yaml --machine M0").exits(1);
+}

@@ -1,0 +1,82 @@
+//! Open questions, and the flags about outages.
+
+use std::fs;
+
+use super::{assert_has, findings, fixed, folder, saga, saga_in};
+
+/// A saga that is sound only if `Beta` undoes `Alpha`, which nothing in it settles.
+const UNCLEAR: &str = "\
+StartAt: Alpha
+States:
+  Alpha:
+    Type: Task
+    Resource: arn:aws:lambda:eu-west-1:123456789012:function:one
+    Catch: [{ ErrorEquals: [States.ALL], ResultPath: null, Next: Beta }]
+    End: true
+  Beta:
+    Type: Task
+    Resource: arn:aws:lambda:eu-west-1:123456789012:function:two
+    Retry: [{ ErrorEquals: [States.ALL] }]
+    Next: Failed
+  Failed: { Type: Fail }
+";
+
+#[test]
+fn a_question_is_inconclusive_but_is_not_blamed_on_memory() {
+    let heard = saga("check", "", UNCLEAR).exits(3);
+    assert_has(heard.out.lines().next().unwrap(), &["The verdict depends on"]);
+    assert_has(&heard.out, &[": question 1: Does ", "--save-assumptions"]);
+    assert_eq!(heard.err, "");
+    assert_has(&saga("check", "--memory 0", UNCLEAR).exits(3).err, &["memory limit"]);
+    assert_has(&saga("fix", "", UNCLEAR).exits(3).err, &[": question 1: Does "]);
+    assert_has(&saga("check", "--sarif", UNCLEAR).exits(3).out, &["open-question"]);
+}
+
+#[test]
+fn a_saved_question_stays_open_until_it_is_answered() {
+    let folder = folder("questions", &[("a.yaml", UNCLEAR)]);
+    let beside = folder.join("a.yaml.assumptions.yaml");
+    let first = saga_in(&folder, "check a.yaml --save-assumptions --json").exits(3).json();
+    let again = saga_in(&folder, "check a.yaml --json").exits(3).json();
+    assert_eq!(again["machines"][0]["questions"], first["machines"][0]["questions"]);
+    let saved = fs::read_to_string(&beside).unwrap();
+    fs::write(&beside, saved.replace("# \"", "\"").replace("yes or no", "yes")).unwrap();
+    saga_in(&folder, "check a.yaml").exits(0);
+}
+
+#[test]
+fn the_printed_answers_can_be_pasted() {
+    let text = saga("check", "", UNCLEAR).out;
+    let lines = text.lines().skip_while(|it| *it != "  answers:").take_while(|it| !it.is_empty());
+    let answers =
+        lines.map(|it| it[2..].replace("yes or no", "yes")).collect::<Vec<_>>().join("\n");
+    let saved = format!("version: 1\n{answers}");
+    let folder = folder("pasted", &[("a.yaml", UNCLEAR), ("a.yaml.assumptions.yaml", &saved)]);
+    saga_in(&folder, "check a.yaml").exits(0);
+}
+
+#[test]
+fn the_flags_decide_whether_an_outage_counts() {
+    let source = fixed();
+    assert_has(
+        saga("check", "", &source).exits(0).out.lines().next().unwrap(),
+        &["must be alerted"],
+    );
+    assert_has(
+        &saga("check", "--strict", &source).exits(1).out,
+        &["saga fix FILE --strict --write"],
+    );
+    assert!(!saga("check", "--strict --no-outage", &source).exits(0).out.contains("alerted"));
+}
+
+#[test]
+fn the_flags_number_the_findings_alike_in_a_check_and_a_run() {
+    for flags in ["--strict", "--no-outage"] {
+        let findings = findings(&saga("check", &format!("{flags} --json"), &fixed()).json());
+        assert!(findings.len() > 1);
+        for (number, finding) in (1..).zip(&findings) {
+            let run = saga("run", &format!("{flags} --finding {number} --json"), &fixed()).json();
+            assert_eq!(run["failures"], finding["failures"]);
+        }
+    }
+}
