@@ -61,14 +61,7 @@ pub(crate) fn conclude(
     review.stopped_early = !is_complete;
     let is_open = workflow.has_more_alternatives() || !outcomes.iter().all(Outcome::is_sound);
     let (verdict, summary, headline) = match (report.defects.len(), is_complete) {
-        (0, false) => {
-            let summary = "Inconclusive: the search found no certain defect, but stopped before it had tried every run";
-            (
-                Verdict::Inconclusive,
-                summary.into(),
-                "The check stopped before it had tried every run".into(),
-            )
-        }
+        (0, false) => unfinished(),
         (0, true) if is_open => undecided(workflow, review.questions.len(), &outcomes),
         (0, true) => passed(workflow, &requirements),
         (defects, _) => {
@@ -120,6 +113,12 @@ fn unsearched(machine: &Machine) -> MachineReview {
         findings: Vec::new(),
         evidence: Evidence::default(),
     }
+}
+
+fn unfinished() -> (Verdict, String, String) {
+    let summary = "Inconclusive: the search found no certain defect, but stopped before it had tried every run";
+    let headline = "The check stopped before it had tried every run";
+    (Verdict::Inconclusive, summary.into(), headline.into())
 }
 
 fn undecided(

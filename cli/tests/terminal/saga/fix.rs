@@ -83,8 +83,9 @@ fn a_link_and_the_permissions_are_kept() {
 
 #[test]
 fn what_cannot_be_fixed_does_not_pass() {
-    let deadline = format!("TimeoutSeconds: 5\n{ORDER}");
-    let folder = folder("unfixed", &[("a.yaml", &deadline), ("b.yaml", REPORT)]);
+    let repeated = "version: 1\ndefaults: { timeout: 5s, retries: 2 }\n\
+        steps: { Hold: { idempotent: false, compensation: Release } }";
+    let folder = folder("unfixed", &[("a.yaml", repeated), ("b.yaml", REPORT)]);
     for file in ["a.yaml", "b.yaml"] {
         let heard = saga_in(&folder, &format!("fix {file} --write"));
         let check = saga_in(&folder, &format!("check {file}")).exits(heard.status);
