@@ -48,7 +48,7 @@ struct Confirmed {
 #[test]
 #[ignore = "long: `cargo xtask test` runs it"]
 fn the_reference_takes_no_pruned_branch_and_lacks_each_lost_input() {
-    let (seeds, mut confirmed) = (Vec::from_iter(seeds()), Confirmed::default());
+    let (seeds, mut confirmed) = (seeds().collect::<Vec<_>>(), Confirmed::default());
     for seeds in seeds.chunks(BATCH) {
         let cases: Vec<Case> = seeds.iter().flat_map(|it| cases(&mut Random(*it))).collect();
         let runs: Vec<Vec<Visit>> = node("data.mjs", &cases);
@@ -98,7 +98,11 @@ fn follow(
         let (name, error) = (&visit.state, visit.error.as_deref());
         if raises(state, RUNTIME) {
             confirmed.lost_inputs += 1;
-            return (error == Some(RUNTIME)).then_some(()).ok_or(format!("{name} has its input"));
+            return if error == Some(RUNTIME) {
+                Ok(())
+            } else {
+                Err(format!("{name} has its input"))
+            };
         }
         confirmed.copies += usize::from(state.name != *name);
         let exits = exits(&state.kind, error).into_iter().map(|it| workflow.state(it));
