@@ -2,7 +2,8 @@
 
 use coordinator_core::simulate::workflow_scenario;
 use coordinator_saga::{
-    Assumptions, Document, Error, TEMPLATES, check, decode, read, sarif, workflow::Bounds,
+    Assumptions, Document, Error, Report, Settings, TEMPLATES, decode, fix_all, read, review,
+    sarif, workflow::Bounds,
 };
 use serde_json::Value;
 
@@ -15,15 +16,25 @@ pub(crate) const TARGET: Target = Target { name: "sagas", run, seeds, sources: &
 const SEARCH_BYTES: u64 = 20_000;
 
 fn run(input: &[u8]) -> bool {
-    let document = match import(input) {
-        Ok(document) => document,
+    let (source, saved, document) = match import(input) {
+        Ok(imported) => imported,
         Err(error) => {
             check_message(&error.message);
             return false;
         }
     };
     check_round_trip(&Assumptions::of(&document));
-    let report = check(&document, Bounds { bytes: SEARCH_BYTES, ..Bounds::default() });
+    let settings = Settings::from(Bounds { bytes: SEARCH_BYTES, ..Bounds::default() });
+    let review = review(&source, &saved, settings).expect("the file has opened before");
+    for question in review.machines.iter().flat_map(|it| &it.questions) {
+        check_message(&question.text);
+        check_message(&question.reason);
+    }
+    let text = saved.to_yaml_with_questions(&review);
+    assert_eq!(Assumptions::parse(&text).as_ref(), Ok(&saved), "{text}");
+    let fixed = fix_all(&source, &saved, settings, None).expect("the file has opened before");
+    read(&fixed.source, &saved).expect("a fixed file opens");
+    let report = Report::from(review);
     serde_json::from_str::<Value>(&sarif(&[("file", Ok(&report))])).expect("SARIF is JSON");
     for (machine, report) in document.machines.iter().zip(&report.machines) {
         check_message(&report.summary);
@@ -41,13 +52,15 @@ fn run(input: &[u8]) -> bool {
     true
 }
 
-fn import(input: &[u8]) -> Result<Document, Error> {
-    let Some((definition, saved)) = split_once(input, SEPARATOR) else {
-        return read(&decode(input)?, &Assumptions::default());
+fn import(input: &[u8]) -> Result<(String, Assumptions, Document), Error> {
+    let (definition, saved) = match split_once(input, SEPARATOR) {
+        Some((definition, saved)) => (definition, Assumptions::parse(&decode(saved)?)?),
+        None => (input, Assumptions::default()),
     };
-    let saved = Assumptions::parse(&decode(saved)?)?;
     check_round_trip(&saved);
-    read(&decode(definition)?, &saved)
+    let source = decode(definition)?;
+    let document = read(&source, &saved)?;
+    Ok((source, saved, document))
 }
 
 fn check_round_trip(assumptions: &Assumptions) {
@@ -70,7 +83,7 @@ fn seeds() -> Vec<Vec<u8>> {
     sources.extend(samples::files("tests/fuzz/seeds/sagas", "yaml"));
     let mut seeds = Vec::new();
     for source in sources {
-        let Ok(document) = import(source.as_bytes()) else { continue };
+        let Ok((.., document)) = import(source.as_bytes()) else { continue };
         let inferred = Assumptions::of(&document);
         if !inferred.is_empty() {
             seeds.push([source.as_bytes(), inferred.to_yaml().as_bytes()].join(SEPARATOR));
