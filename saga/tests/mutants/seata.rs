@@ -1,0 +1,128 @@
+//! Seata definitions. Each edit breaks the saga by construction.
+
+use serde_json::{Value, json};
+
+use crate::{
+    Case, Truth,
+    names::{self, Label, Style, Work},
+    one_of_each,
+    random::Random,
+};
+
+const TRIGGER: Label = ("compensation trigger", "iniciar reversión");
+const DONE: Label = ("done", "hecho");
+const FAILED: Label = ("saga failed", "saga fallida");
+const THROWABLE: &str = "$Exception{java.lang.Throwable}";
+/// A key that sorts before [`THROWABLE`], so that its entry of `Status` applies first.
+const TRANSPORT: &str = "$Exception{com.alibaba.dubbo.rpc.RpcException}";
+
+struct Saga {
+    style: Style,
+    works: Vec<Work>,
+}
+
+pub(crate) fn cases(random: &mut Random, style: Style) -> (Case, Vec<Case>) {
+    let saga = Saga { style, works: names::works(random, style) };
+    let sound = saga.definition();
+    let case = |edit, definition: &Value, truth| Case {
+        edit,
+        source: format!("{definition:#}"),
+        truth,
+        facts: (0..saga.works.len()).map(|it| format!("{} has an effect", saga.step(it))).collect(),
+    };
+    let edits = (0..saga.works.len()).flat_map(|it| saga.edits(&sound, it));
+    let mutants = one_of_each(random, edits).into_iter().map(|(edit, (path, value))| {
+        let mut mutant = sound.clone();
+        let (key, parents) = path.split_last().unwrap();
+        let parent = parents.iter().fold(&mut mutant, |node, key| &mut node[key]);
+        parent[key] = value;
+        parent.as_object_mut().unwrap().retain(|_, it| !it.is_null());
+        case(edit, &mutant, Truth::Broken)
+    });
+    (case("none", &sound, Truth::Sound), mutants.collect())
+}
+
+/// The keys that lead to a value, and its replacement. Null removes it.
+type Change = (Vec<String>, Value);
+
+impl Saga {
+    fn step(&self, index: usize) -> String {
+        self.style.state(self.works.get(index).map_or(DONE, |it| it[0]))
+    }
+
+    fn undo(&self, index: usize) -> String {
+        self.style.state(self.works[index][1])
+    }
+
+    fn definition(&self) -> Value {
+        let [trigger, done, failed] = [TRIGGER, DONE, FAILED].map(|it| self.style.state(it));
+        let mut states = json!({
+            &trigger: { "Type": "CompensationTrigger", "Next": failed },
+            done: { "Type": "Succeed" },
+            &failed: { "Type": "Fail", "ErrorCode": "FAILED" },
+        });
+        for (index, work) in self.works.iter().enumerate() {
+            let [mut step, undo] = work.map(|label| {
+                let (service, method) = (self.style.store(*work), self.style.function(label));
+                json!({
+                    "Type": "ServiceTask", "ServiceName": service, "ServiceMethod": method,
+                    "Input": ["$.[businessKey]"],
+                })
+            });
+            step["CompensateState"] = json!(self.undo(index));
+            step["Output"] = json!({ format!("result{index}"): "$.#root" });
+            step["Status"] =
+                json!({ "#root == true": "SU", "#root == false": "FA", THROWABLE: "UN" });
+            step["Catch"] = catch("java.lang.Throwable", &trigger);
+            step["Next"] = json!(choice(index));
+            let (test, next) = (format!("[result{index}] == true"), self.step(index + 1));
+            let rules = json!([{ "Expression": test, "Next": next }]);
+            states[choice(index)] =
+                json!({ "Type": "Choice", "Choices": rules, "Default": trigger });
+            states[self.step(index)] = step;
+            states[self.undo(index)] = undo;
+        }
+        json!({ "Name": "Generated", "StartState": self.step(0), "States": states })
+    }
+
+    fn edits(&self, sound: &Value, index: usize) -> Vec<(&'static str, Change)> {
+        let [trigger, done, failed] = [TRIGGER, DONE, FAILED].map(|it| self.style.state(it));
+        let (step, undo, choice) = (self.step(index), self.undo(index), choice(index));
+        let set = |keys: &[&str], value: Value| {
+            (["States"].iter().chain(keys).map(ToString::to_string).collect(), value)
+        };
+        let other = self.undo((index + 1) % self.works.len());
+        let method = sound["States"][&step]["ServiceMethod"].clone();
+        let caught = |class, next: &str| set(&[&step, "Catch"], catch(class, next));
+        let mut edits = vec![
+            ("drop a catcher", set(&[&step, "Catch"], Value::Null)),
+            ("narrow a catcher", caught("java.lang.IllegalStateException", &trigger)),
+            ("redirect a catcher", caught("java.lang.Throwable", &failed)),
+            ("redirect a catcher", caught("java.lang.Throwable", &self.step(index + 1))),
+            ("remove a compensation", set(&[&step, "CompensateState"], Value::Null)),
+            ("call another compensation", set(&[&step, "CompensateState"], json!(other))),
+            ("call the step again", set(&[&undo, "ServiceMethod"], method)),
+            ("clear any exception", set(&[&step, "Status", THROWABLE], json!("FA"))),
+            ("clear a transport error", set(&[&step, "Status", TRANSPORT], json!("FA"))),
+            ("clear a null result", set(&[&step, "Status", "#root == null"], json!("FA"))),
+            ("ignore a refusal", set(&[&step, "Next"], json!(self.step(index + 1)))),
+            ("do not wait for a step", set(&[&step, "IsAsync"], json!(true))),
+            ("do not wait for a compensation", set(&[&undo, "IsAsync"], json!(true))),
+            ("drop the retries", (vec!["IsPersist".into()], json!(false))),
+        ];
+        // The refusal of the first step leaves nothing to undo.
+        if index > 0 {
+            edits.push(("give up without a rollback", set(&[&choice, "Default"], json!(failed))));
+            edits.push(("give up with success", set(&[&choice, "Default"], json!(done))));
+        }
+        edits
+    }
+}
+
+fn choice(index: usize) -> String {
+    format!("Choice{index}")
+}
+
+fn catch(class: &str, next: &str) -> Value {
+    json!([{ "Exceptions": [class], "Next": next }])
+}
