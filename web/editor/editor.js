@@ -3,7 +3,7 @@
 import { history, isolateHistory } from '@codemirror/commands';
 import { bracketMatching, indentOnInput } from '@codemirror/language';
 import { setDiagnostics } from '@codemirror/lint';
-import { Compartment, EditorState } from '@codemirror/state';
+import { Compartment, EditorState, Transaction } from '@codemirror/state';
 import { EditorView, highlightSpecialChars, lineNumbers, tooltips } from '@codemirror/view';
 import { keys } from './keys.js';
 import { languageBasics, loadLanguage } from './languages.js';
@@ -15,6 +15,7 @@ import { theme } from './theme.js';
  * @property {string} text
  * @property {import('./languages.js').Language} language
  * @property {boolean} readOnly
+ * @property {boolean} keepsHistory Whether another text is a step that the user can undo.
  * @property {string} label The accessible name.
  * @property {import('./marks.js').Token[]} tokens
  * @property {import('./marks.js').Problem[]} problems
@@ -57,7 +58,8 @@ class CodeEditor {
   }
 
   /**
-   * Shows a source. If its text or settings are not the editor's own, the undo history starts again.
+   * Shows a source. If its text or settings are not the editor's own, the undo history starts again, unless the
+   * source keeps it.
    * @param {string} json A {@link Source}.
    */
   setSource(json) {
@@ -67,8 +69,10 @@ class CodeEditor {
     const isCurrent = settings === this.#settings && text === this.#view.state.doc.toString();
     if (!isCurrent) {
       if (settings === this.#settings && this.#unrendered.has(text)) return;
+      const isStep = source.keepsHistory && settings === this.#settings;
       this.#settings = settings;
-      this.#open(source);
+      if (isStep) this.#adopt(text);
+      else this.#open(source);
     }
     const { state } = this.#view;
     const found = diagnostics(state.doc, source.problems);
@@ -153,6 +157,20 @@ class CodeEditor {
     this.#hint.remove();
   }
 
+  /**
+   * Replaces only the part of the text that differs, which keeps the caret and the scroll position.
+   * @param {string} text
+   */
+  #adopt(text) {
+    const old = this.#view.state.doc.toString();
+    const most = Math.min(old.length, text.length);
+    let [from, end] = [0, 0];
+    while (from < most && old[from] === text[from]) from += 1;
+    while (from + end < most && old.at(-1 - end) === text.at(-1 - end)) end += 1;
+    const changes = { from, to: old.length - end, insert: text.slice(from, text.length - end) };
+    this.#view.dispatch({ changes, annotations: [isolateHistory.of('full'), Transaction.remote.of(true)] });
+  }
+
   /** @param {Source} source */
   #open(source) {
     this.#view.setState(EditorState.create({ doc: source.text, extensions: this.#extensions(source) }));
@@ -188,8 +206,8 @@ class CodeEditor {
         'aria-describedby': this.#hint.id,
         'data-opens-links': '',
       }),
-      EditorView.updateListener.of(({ docChanged, state }) => {
-        if (!docChanged) return;
+      EditorView.updateListener.of(({ docChanged, state, transactions }) => {
+        if (!docChanged || transactions.some((it) => it.annotation(Transaction.remote))) return;
         const text = state.doc.toString();
         this.#unrendered.add(text);
         this.#onChange(text);

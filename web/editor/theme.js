@@ -52,6 +52,19 @@ export const theme = EditorView.theme({
     color: 'var(--surface)',
     font: '600 13px/20px var(--font)',
   },
+  // The preview of a fix. The signs take the place of a line's padding.
+  '.cm-line.removes': { color: 'var(--ink-soft)', textDecoration: 'line-through' },
+  '.cm-line.removes::before': { content: '"−"', display: 'inline-block', width: '1ch', marginLeft: '-1ch', color: 'var(--violation)' },
+  '.cm-line.adds::after': {
+    content: 'attr(data-adds)',
+    // Unlike a block, an inline block does not inherit the line through a removed line.
+    display: 'inline-block',
+    width: 'calc(100% + 1ch + var(--gap-4))',
+    margin: '0 calc(-1 * var(--gap-4)) 0 -1ch',
+    background: 'var(--commit-soft)',
+    color: 'var(--ink)',
+    verticalAlign: 'top',
+  },
   '.acts': { background: 'var(--accent-soft)' },
   '.to-edit': { background: 'var(--doubt-soft)' },
   '.number-acts': bar('--accent'),

@@ -109,7 +109,7 @@ impl JobQueue {
                 Weighing::new(&link, settings).map(|it| Work::Writes(Box::new(it)))
             }
             Request::Batch { link, rates, seeds } => batch(&link, rates, seeds.0..seeds.1),
-            Request::Saga { input, bounds } => match SagaCheck::new(&input, bounds) {
+            Request::Saga { input, settings } => match SagaCheck::new(input, settings) {
                 Ok(check) => Ok(Work::Saga(Box::new(check))),
                 Err(error) => return Some((ticket, error.reply(true))),
             },

@@ -14,7 +14,6 @@ use coordinator_core::{
         BoundReport, CaseReport, CellReport, CheckReport, NoteReport, PropertyReport, SearchReport,
         SearchResult, ShrinkReport,
     },
-    workflow::Bounds,
 };
 use coordinator_learn::{
     blocks::Check,
@@ -28,7 +27,7 @@ use wasm_bindgen::{JsCast as _, JsValue};
 use crate::saga;
 
 /// The message format version. Increment it whenever [`Request`], [`Reply`] or the link format changes.
-pub const VERSION: u32 = 21;
+pub const VERSION: u32 = 22;
 
 /// The convention by which Compare counts costs, in single runs and in a [`Request::Batch`].
 pub const CONVENTION: Convention = Convention::RStar;
@@ -122,8 +121,8 @@ pub enum Request {
     Saga {
         /// The saga.
         input: saga::Input,
-        /// The failures to inject.
-        bounds: Bounds,
+        /// The failures to inject, and how to judge them.
+        settings: coordinator_saga::Settings,
     },
 }
 

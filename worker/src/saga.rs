@@ -1,10 +1,13 @@
-//! Imports a saga definition and searches its state machines, one slice at a time.
+//! Checks a saga definition one slice at a time, and then looks for fixes.
 
 use coordinator_core::{
     scenario::Link,
-    workflow::{Bounds, Definition, Search},
+    workflow::{Definition, FindingKind},
 };
-use coordinator_saga::{Assumptions, Document, Error, Format, Machine, MachineReport, Model, read};
+use coordinator_saga::{
+    Assumptions, Attachment, Checker, Error, Machine, MachineReview, Review, Settings, Verdict,
+    suggest_fixes,
+};
 use serde::{Deserialize, Serialize};
 
 use crate::messages::Reply;
@@ -22,8 +25,13 @@ pub enum Input {
         /// The text of its assumptions file, or nothing.
         assumptions: String,
     },
-    /// The model in a run, encoded by [`Link::code`].
-    Link(String),
+    /// The model in a run.
+    Link {
+        /// The run, encoded by [`Link::code`].
+        code: String,
+        /// The encoded [`Attachment`], if the link has one.
+        attachment: Option<String>,
+    },
 }
 
 /// The result of a check so far.
@@ -31,12 +39,14 @@ pub enum Input {
 pub enum Answer {
     /// The input was read.
     Read {
-        /// The format, or `None` for a link.
-        format: Option<Format>,
-        /// The parsed assumptions file.
+        /// The results. A state machine is inconclusive while its search is pending.
+        review: Review,
+        /// The parsed assumptions file, or the answers in a link.
         saved: Assumptions,
-        /// The state machines, in the order of the file.
+        /// The model of each of the review's state machines.
         machines: Vec<MachineResult>,
+        /// Whether the verdicts are final, and another reply will add the fixes.
+        is_fixing: bool,
     },
     /// The definition cannot be read.
     BadDefinition(Error),
@@ -44,13 +54,13 @@ pub enum Answer {
     BadAssumptions(Error),
 }
 
-/// The model of one state machine and its result.
+/// The model of one state machine.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MachineResult {
     /// The model, if the state machine is a valid saga.
     pub definition: Option<Definition>,
-    /// The result. It is inconclusive while the search is pending.
-    pub report: MachineReport,
+    /// The encoded [`Attachment`] for a link to the model.
+    pub attachment: Option<String>,
     /// Whether the search of this machine has yet to end.
     pub is_pending: bool,
 }
@@ -61,151 +71,199 @@ impl Answer {
     }
 }
 
+/// The origin of a model.
+enum Origin {
+    Source(String),
+    Link(Option<Attachment>),
+}
+
 /// A check in progress.
 pub(crate) struct SagaCheck {
-    document: Document,
-    has_source: bool,
+    checker: Checker,
+    origin: Origin,
     saved: Assumptions,
-    bounds: Bounds,
-    /// The reports of the machines before the current one.
-    reports: Vec<MachineReport>,
-    search: Option<Search>,
-    /// The number of reports that the page has, once it has the models.
+    settings: Settings,
+    /// The final verdicts, once the page has them without their fixes.
+    unfixed: Option<Review>,
+    /// The number of checked machines that the page knows of, once it has the models.
     sent: Option<usize>,
 }
 
 impl SagaCheck {
-    pub(crate) fn new(input: &Input, bounds: Bounds) -> Result<Self, Answer> {
-        let saved = match input {
-            Input::File { assumptions, .. } if !assumptions.is_empty() => {
-                Assumptions::parse(assumptions).map_err(Answer::BadAssumptions)?
+    pub(crate) fn new(input: Input, settings: Settings) -> Result<Self, Answer> {
+        let mut saved = Assumptions::default();
+        let (checker, origin) = match input {
+            Input::File { source, assumptions } => {
+                if !assumptions.is_empty() {
+                    saved = Assumptions::parse(&assumptions).map_err(Answer::BadAssumptions)?;
+                }
+                (Checker::new(&source, &saved, settings), Origin::Source(source))
             }
-            _ => Assumptions::default(),
+            Input::Link { code, attachment } => {
+                let attachment = attachment.as_deref().map(Attachment::decode).transpose();
+                let attachment = attachment.map_err(Answer::BadDefinition)?;
+                let checker = of_link(&code, attachment.as_ref(), settings);
+                (checker.map_err(|why| Error::new(0, 0, why)), Origin::Link(attachment))
+            }
         };
-        let document = match input {
-            Input::File { source, .. } => read(source, &saved),
-            Input::Link(code) => of_link(code).map_err(|why| Error::new(0, 0, why)),
-        };
-        Ok(Self {
-            document: document.map_err(Answer::BadDefinition)?,
-            has_source: matches!(input, Input::File { .. }),
-            saved,
-            bounds,
-            reports: Vec::new(),
-            search: None,
-            sent: None,
-        })
-    }
-
-    /// Searches one slice. Returns the final reply once every machine has a report.
-    pub(crate) fn advance(&mut self) -> Option<Reply> {
-        let Some(machine) = self.document.machines.get(self.reports.len()) else {
-            return Some(self.reply(true));
-        };
-        if let Some(workflow) = machine.workflow() {
-            let search =
-                self.search.get_or_insert_with(|| Search::new(workflow.clone(), self.bounds));
-            if !search.advance(SLICE) {
-                return None;
+        let checker = checker.map_err(Answer::BadDefinition)?;
+        if let (Origin::Link(Some(attachment)), [machine]) =
+            (&origin, &checker.document().machines[..])
+        {
+            for (claim, answer) in attachment.answers() {
+                saved.set_answer(&machine.name, claim, Some(answer));
             }
         }
-        self.end_search();
-        None
+        Ok(Self { checker, origin, saved, settings, unfixed: None, sent: None })
+    }
+
+    /// Searches one slice. Returns a reply when the verdicts are final, and another when their fixes are known.
+    pub(crate) fn advance(&mut self) -> Option<Reply> {
+        if let (Some(mut review), Origin::Source(source)) = (self.unfixed.take(), &self.origin) {
+            suggest_fixes(source, &self.saved, self.settings, &mut review);
+            return Some(self.reply(review, true));
+        }
+        if !self.checker.advance(SLICE) {
+            return None;
+        }
+        let review = self.review();
+        let has_findings = |it: &MachineReview| {
+            !it.report.defects.is_empty() || !it.report.requirements.is_empty()
+        };
+        if matches!(self.origin, Origin::Source(_)) && review.machines.iter().any(has_findings) {
+            self.unfixed = Some(review.clone());
+        }
+        Some(self.reply(review, self.unfixed.is_none()))
     }
 
     /// Returns the number of states of the current search.
     pub(crate) fn states(&self) -> u32 {
-        self.search.as_ref().map_or(0, Search::states)
+        self.checker.states()
     }
 
     /// Returns the results so far, unless the page has them.
     pub(crate) fn news(&mut self) -> Option<Reply> {
-        let count = self.reports.len();
-        (self.sent.replace(count) != Some(count)).then(|| self.reply(false))
+        let count = self.checker.checked();
+        (self.sent.replace(count) != Some(count)).then(|| self.reply(self.review(), false))
     }
 
     /// Returns the final reply of a check that was stopped. It includes the findings of the current search.
-    pub(crate) fn stopped(mut self) -> Reply {
-        self.end_search();
-        self.reply(true)
+    pub(crate) fn stopped(self) -> Reply {
+        self.reply(self.review(), true)
     }
 
-    fn end_search(&mut self) {
-        let result = self.search.take().map(|search| search.result());
-        let Document { format, machines } = &self.document;
-        let machine = machines.get(self.reports.len());
-        self.reports.extend(
-            machine.map(|it| MachineReport::new(*format, it, self.bounds, result.as_ref())),
-        );
+    fn review(&self) -> Review {
+        let mut review = self.checker.review();
+        for machine in &mut review.machines {
+            match &self.origin {
+                Origin::Source(_) => {}
+                Origin::Link(Some(attachment)) => attachment.qualify(machine, self.settings),
+                Origin::Link(None) => qualify_bare(machine),
+            }
+        }
+        review
     }
 
-    fn reply(&self, ended: bool) -> Reply {
-        let Document { format, machines } = &self.document;
-        let result = |(index, machine): (usize, &Machine)| {
-            let report = self.reports.get(index).cloned();
+    fn reply(&self, review: Review, ended: bool) -> Reply {
+        let result = |(index, (machine, result)): (usize, (&Machine, &MachineReview))| {
+            let attachment = machine.workflow().and_then(|it| match &self.origin {
+                Origin::Source(_) => {
+                    Some(Attachment::new(review.format, it, result, &self.saved, self.settings))
+                }
+                Origin::Link(attachment) => attachment.clone(),
+            });
             MachineResult {
                 definition: machine.workflow().map(|it| it.definition().clone()),
-                is_pending: !ended && report.is_none() && machine.workflow().is_some(),
-                report: report
-                    .unwrap_or_else(|| MachineReport::new(*format, machine, self.bounds, None)),
+                attachment: attachment.as_ref().map(Attachment::encode),
+                is_pending: !ended
+                    && index >= self.checker.checked()
+                    && machine.workflow().is_some(),
             }
         };
-        let machines = machines.iter().enumerate().map(result).collect();
-        let format = self.has_source.then_some(*format);
-        Answer::Read { format, saved: self.saved.clone(), machines }.reply(ended)
+        let machines = self.checker.document().machines.iter().zip(&review.machines);
+        let machines = machines.enumerate().map(result).collect();
+        let is_fixing = !ended && self.unfixed.is_some();
+        Answer::Read { review, saved: self.saved.clone(), machines, is_fixing }.reply(ended)
     }
 }
 
-/// Returns a document with the model of a link. Its format is arbitrary, so its suggested fixes do not apply.
-fn of_link(code: &str) -> Result<Document, String> {
+/// Prepares the check of the model in a link.
+fn of_link(
+    code: &str,
+    attachment: Option<&Attachment>,
+    settings: Settings,
+) -> Result<Checker, String> {
     let link = Link::parse(code).map_err(|why| why.to_string())?;
     let workflow = link.scenario.program.as_ref().and_then(|program| program.workflow());
-    let workflow = workflow.ok_or("the link does not contain a saga")?;
-    let machine = Machine {
-        name: workflow.definition().name.clone(),
-        line: 0,
-        model: Model::Saga(workflow.clone()),
-        assumptions: Vec::new(),
-        notes: vec![
-            "The model in the link includes its author's assumptions and the bounds of its import"
-                .into(),
-        ],
-    };
-    Ok(Document { format: Format::Saga, machines: vec![machine] })
+    let workflow = workflow.ok_or("the link does not contain a saga")?.clone();
+    let notes = vec![
+        "The model in the link includes its author's assumptions and the bounds of its import"
+            .into(),
+    ];
+    Ok(match attachment {
+        Some(attachment) => attachment.checker(workflow, notes, settings),
+        None => Checker::of_workflow(workflow, notes, settings),
+    })
+}
+
+/// Adapts the review of a link without an attachment, whose format and open questions are unknown.
+fn qualify_bare(review: &mut MachineReview) {
+    let report = &mut review.report;
+    let alerts = report.requirements.iter_mut().filter(|it| it.kind == FindingKind::MustAlert);
+    for finding in report.defects.iter_mut().chain(alerts) {
+        finding.fix = "Open the definition itself to get advice".into();
+    }
+    if report.verdict == Verdict::Passed {
+        review.headline = "No defect found, but this link omits its assumptions".into();
+    }
 }
 
 #[cfg(test)]
 mod tests {
-    use coordinator_saga::{TEMPLATES, Verdict};
+    use coordinator_saga::TEMPLATES;
 
     use super::*;
 
-    fn check(assumptions: &str) -> Result<SagaCheck, Answer> {
-        let input =
-            Input::File { source: TEMPLATES[0].source.into(), assumptions: assumptions.into() };
-        SagaCheck::new(&input, Bounds::default())
+    fn check(template: usize, assumptions: &str) -> Result<SagaCheck, Answer> {
+        let source = TEMPLATES[template].source.into();
+        SagaCheck::new(Input::File { source, assumptions: assumptions.into() }, Settings::default())
     }
 
-    fn verdict(reply: Option<Reply>) -> (Verdict, bool) {
+    fn next(check: &mut SagaCheck) -> Option<Reply> {
+        core::iter::repeat_with(|| check.advance()).flatten().next()
+    }
+
+    /// Returns the verdict, whether it is pending, and whether fixes will follow.
+    fn verdict(reply: Option<Reply>) -> (Verdict, bool, bool) {
         let Some(Reply::Saga { json, .. }) = reply else { panic!("{reply:?}") };
-        let Ok(Answer::Read { machines, .. }) = serde_json::from_str(&json) else {
+        let Ok(Answer::Read { review, machines, is_fixing, .. }) = serde_json::from_str(&json)
+        else {
             panic!("{json}")
         };
-        (machines[0].report.verdict, machines[0].is_pending)
+        (review.machines[0].report.verdict, machines[0].is_pending, is_fixing)
     }
 
     #[test]
     fn only_a_finished_search_passes() {
-        let mut whole = check("").unwrap();
-        assert_eq!(verdict(whole.news()), (Verdict::Inconclusive, true));
+        let mut whole = check(0, "").unwrap();
+        assert_eq!(verdict(whole.news()), (Verdict::Inconclusive, true, false));
         assert_eq!(whole.news(), None);
-        let last = core::iter::repeat_with(|| whole.advance()).flatten().next();
-        assert_eq!(verdict(last), (Verdict::Passed, false));
-        assert_eq!(verdict(Some(check("").unwrap().stopped())), (Verdict::Inconclusive, false));
+        assert_eq!(verdict(next(&mut whole)).0, Verdict::Passed);
+        let stopped = check(0, "").unwrap().stopped();
+        assert_eq!(verdict(Some(stopped)), (Verdict::Inconclusive, false, false));
+    }
+
+    #[test]
+    fn the_verdict_does_not_wait_for_the_fixes() {
+        let mut check = check(1, "").unwrap();
+        assert_eq!(verdict(next(&mut check)), (Verdict::Defects, false, true));
+        let last = check.advance();
+        assert!(last.as_ref().is_some_and(Reply::is_last));
+        assert_eq!(verdict(last), (Verdict::Defects, false, false));
     }
 
     #[test]
     fn unreadable_assumptions_are_not_ignored() {
-        assert!(matches!(check("version: 9"), Err(Answer::BadAssumptions(_))));
+        assert!(matches!(check(0, "version: 9"), Err(Answer::BadAssumptions(_))));
     }
 }

@@ -59,6 +59,7 @@ pub fn parse(fragment: &str) -> Opened {
         };
         return Slot::parse(name).map_or_else(unknown, Opened::Program);
     }
+    let (fragment, attachment) = saga::split_attachment(fragment);
     let text = fragment.trim_start_matches('#');
     let run = match fragment.strip_prefix(LAB_ROUTE) {
         Some(code) => code.into(),
@@ -77,7 +78,9 @@ pub fn parse(fragment: &str) -> Opened {
         return Opened::Text(template.source.into());
     }
     match playable(&run) {
-        Ok(link) if is_workflow(&link.scenario) => Opened::Saga(saga::Content::Run(link.into())),
+        Ok(link) if is_workflow(&link.scenario) => {
+            Opened::Saga(saga::Content::Run(link.into(), attachment))
+        }
         Ok(link) if is_recording(&link.scenario) => Opened::Recording(Box::new(link)),
         Ok(link) if link.scenario.program.is_some() => Opened::Run(Box::new(link)),
         Ok(link) => Opened::Unreadable(format!(

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use coordinator_core::scenario::Link;
+use coordinator_saga::Attachment;
 
 use super::{LAB_PAGE, SAGA_ROUTE};
 
@@ -13,8 +14,8 @@ pub enum Content {
     Saved,
     /// The template with this id, which may not exist.
     Template(String),
-    /// A run, which includes the model but not its source.
-    Run(Rc<Link>),
+    /// A run, which includes the model but not its source, and the encoded [`Attachment`] if the URL has one.
+    Run(Rc<Link>, Option<Rc<str>>),
 }
 
 /// Returns the root-relative URL that opens the user's own file.
@@ -25,6 +26,18 @@ pub fn home() -> String {
 /// Returns the root-relative URL that opens a template.
 pub fn of_template(id: &str) -> String {
     format!("{}/{id}", home())
+}
+
+/// Returns the root-relative URL of a run and its encoded attachment, or `None` if the run is too long.
+pub(crate) fn of_run(link: &Link, attachment: Option<&str>) -> Option<String> {
+    let query = attachment.map(|it| format!("{}{it}", Attachment::QUERY));
+    Some(super::lab::of(link)? + &query.unwrap_or_default())
+}
+
+/// Splits a fragment into its run and its encoded attachment.
+pub(super) fn split_attachment(fragment: &str) -> (&str, Option<Rc<str>>) {
+    let parts = fragment.split_once(Attachment::QUERY);
+    parts.map_or((fragment, None), |(run, attachment)| (run, Some(attachment.into())))
 }
 
 /// Parses a fragment. Returns `None` if it has another route.

@@ -61,6 +61,12 @@ pub(super) struct CodeEditorProps {
     /// The lines that a search annotated.
     #[prop_or_default]
     pub(super) remarks: Vec<u32>,
+    /// More annotations: a line, its class in the editor's theme, and the text that the class displays.
+    #[prop_or_default]
+    pub(super) lines: Vec<(u32, &'static str, Option<String>)>,
+    /// Whether a new `text` is a step that the user can undo, instead of clearing the undo history.
+    #[prop_or_default]
+    pub(super) keeps_history: bool,
     /// The errors and warnings of a Lab source.
     #[prop_or_default]
     pub(super) problems: Rc<[Diagnostic]>,
@@ -87,7 +93,8 @@ pub(super) fn CodeEditor(props: &CodeEditorProps) -> Html {
         SourceMarkKind::NeverRan => (mark.line, "never-ran", Some(mark.text.clone())),
         _ => (mark.line, "is-cause", None),
     });
-    let lines: Vec<_> = lines.map(|(line, class)| (line, class, None)).chain(marks).collect();
+    let lines = lines.map(|(line, class)| (line, class, None)).chain(marks);
+    let lines: Vec<_> = lines.chain(props.lines.iter().cloned()).collect();
     use_effect_with((props.run, props.cause), |(_, cause)| {
         if let Some(line) = *cause {
             with_editor(|editor| editor.centre(line));

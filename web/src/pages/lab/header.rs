@@ -8,6 +8,7 @@ use yew::prelude::*;
 use super::{
     choice,
     frame::{Command, FrameProps},
+    sagas,
 };
 use crate::{
     hooks::use_address,
@@ -38,7 +39,7 @@ pub(super) fn top_bar(
     let run = view.exported.clone().or_else(|| Some(view.player.as_ref()?.state.run.clone()));
     let play = match run.clone().filter(|run| lab::is_workflow(run.scenario())) {
         Some(run) => html! { <RunLink {run} /> },
-        None if view.view == choice::VIEW => {
+        None if [choice::VIEW, sagas::VIEW].contains(&view.view) => {
             html! { <a href={entry_url(Screen::Play)}>{ "Play" }</a> }
         }
         None => play_link(),
@@ -46,7 +47,7 @@ pub(super) fn top_bar(
     let tools = html! {
         <Share {run} link={view.link.clone()} worker={worker.clone()} send={view.send.clone()} />
     };
-    let here = if view.view == "saga-view" { SAGA } else { "Lab" };
+    let here = if view.view == sagas::VIEW { SAGA } else { "Lab" };
     html! {
         <>
             { header(entries(here, play), tools, theme, on_theme) }

@@ -1,18 +1,22 @@
-//! The Lab's view for saga definitions: the source, its findings, the step graph and a run.
+//! The page Check my saga: the source of a definition, its findings, the step graph and a run.
 
+mod annotations;
 mod assumptions;
 mod check;
+mod details;
 mod findings;
 mod graph;
+mod headline;
 mod hooks;
 mod keys;
 mod opening;
 mod played;
 mod run_pane;
+mod start;
 mod state;
 mod toolbar;
-mod verdict;
 
+use coordinator_saga::Format;
 use yew::prelude::*;
 
 use super::{
@@ -26,13 +30,16 @@ use crate::{
     platform::page,
     routes::{self, lab::Opened},
 };
-use assumptions::AssumptionTable;
+use annotations::Annotations;
 use findings::Findings;
 pub(super) use opening::use_dropped_saga;
 use opening::{DropZone, Dropped};
 use played::Played;
+use start::Start;
 use state::{Action, Pane, State};
 
+/// The class of the view.
+pub(super) const VIEW: &str = "saga-view";
 /// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("sagas/sagas.css");
 
@@ -52,70 +59,72 @@ pub(super) fn Sagas(props: &SagasProps) -> Html {
         if let Opened::Saga(content) = routes::lab::parse(&page::fragment()) {
             state.open(content);
         }
+        state.refocus = 0;
         state
     });
-    let (send, player) = use_frame(&state, state.played.as_ref().map(|it| &it.state));
+    let (is_starting, has_source) = (state.front == Pane::Start, state.shared.is_none());
+    let watched = state.played.as_ref().filter(|_| state.front == Pane::Run);
+    let (send, player) = use_frame(&state, watched.map(|it| &it.state));
     let on_stop = hooks::use_check(&state);
+    let annotations = use_memo(state.check.clone(), |check| Annotations::new(check));
     hooks::use_address(&state);
-    hooks::use_revealed_line(&state);
+    hooks::use_refocus(&state);
+    hooks::use_revealed_line(&state, annotations.focus);
     let dispatch = use_callback(state.dispatcher(), |action, state| state.dispatch(action));
     let on_change = use_callback(dispatch.clone(), |text, to| to.emit(Action::Type(text)));
     let on_select = use_callback(dispatch.clone(), |id, to| to.emit(Action::ShowState(id)));
     let layout = classes!(
         "saga-parts",
-        state.shared.is_some().then_some("is-shared"),
+        (!has_source).then_some("is-shared"),
         state.check.is_stale().then_some("is-stale"),
     );
-    let panes = Pane::ALL.into_iter().filter(|it| *it != Pane::Source || state.shared.is_none());
+    let panes = [Pane::Findings, Pane::Source, Pane::Steps].into_iter();
+    let panes = panes.filter(|it| *it != Pane::Source || has_source);
     let tabs: Vec<_> =
         panes.map(|it| (it.name(), it == state.front, on(&state, Action::Front(it)))).collect();
+    let title = if is_starting { "Check my saga".into() } else { state.title() };
+    let exported = state.played.as_ref().filter(|_| !is_starting).map(Played::exported);
     let shared = state.clone();
     html! {
-        <Frame view="saga-view" style={STYLE} title={state.title()} {layout} front={state.front.name()}
-            player={player.clone()} exported={state.played.as_ref().map(Played::exported)}
-            link={move |()| shared.share()} send={send.clone()}>
+        <Frame view={VIEW} style={STYLE} {title} {layout} front={state.front.name()}
+            player={player.clone()} {exported} link={move |()| shared.share()} send={send.clone()}>
             <div class="saga-bar">
-                { toolbar::text_bar(&state, &dispatch) }
+                { toolbar::view(&state, &dispatch) }
                 { files_menu::unreadable(&state.saved, &send) }
                 { frame::notice(state.notice.as_deref(), toolbar::remedy(&state), &send) }
-                { frame::pane_tabs(&tabs) }
+                if !is_starting && state.front != Pane::Run {
+                    { frame::pane_tabs(&tabs) }
+                }
             </div>
-            if state.shared.is_none() {
-                { source_pane(&state, &dispatch, on_change) }
+            if is_starting {
+                <Start open={(!state.draft.is_blank()).then(|| state.draft.name.clone())} dispatch={dispatch.clone()} />
+            } else {
+                <Findings check={state.check.clone()} settings={state.settings} detail={state.detail}
+                    draft={has_source.then(|| state.draft.clone())} dispatch={dispatch.clone()} {on_stop}
+                    has_other_run={state.played.as_ref().is_some_and(|it| it.path().is_none())} />
+                if has_source {
+                    { source_pane(&state, &annotations, on_change) }
+                }
+                if state.front == Pane::Run {
+                    { run_pane::run(&state, player.as_ref()) }
+                }
+                { run_pane::steps(&state, player.as_ref().map(|it| &*it.at), on_select, &send) }
             }
-            <Findings check={state.check.clone()} bounds={state.bounds} has_source={state.shared.is_none()}
-                is_run_outside={state.played.as_ref().is_some_and(Played::is_unreported_violation)}
-                dispatch={dispatch.clone()} {on_stop} />
-            { run_pane::steps(&state, player.as_ref().map(|it| &*it.at), on_select) }
-            { run_pane::run(&state, player.as_ref()) }
             <DropZone {dispatch} dropped={props.dropped.clone()} />
         </Frame>
     }
 }
 
-/// Renders the editor and the assumptions. The editor stays mounted, so that it keeps its undo history.
-fn source_pane(state: &Store, dispatch: &Callback<Action>, on_change: Callback<String>) -> Html {
-    let tab = |name, shows| {
-        (name, state.shows_assumptions == shows, on(state, Action::ShowAssumptions(shows)))
-    };
-    let draft = &state.draft;
+/// Renders the editor. It stays mounted while another pane is in front, so that it keeps its undo history.
+fn source_pane(state: &State, annotations: &Annotations, on_change: Callback<String>) -> Html {
     let error =
         state.check.error().map(|(line, message)| (line, AttrValue::from(message.to_owned())));
-    let machine = state.check.machine().filter(|_| !state.check.is_stale());
-    let remarks: Vec<u32> =
-        machine.iter().flat_map(|it| &it.report.defects).map(|it| it.line).collect();
     html! {
         <section class="saga-source" aria-label="Editor">
-            { frame::tabs("Input", &[tab("Definition", false), tab("Assumptions", true)]) }
-            <div class="saga-editor" hidden={state.shows_assumptions}>
-                <CodeEditor key={state.opened} language={Language::Yaml} text={draft.source.clone()}
-                    label="Saga definition" to_edit={state.marked_line()} {error} {on_change}
-                    remarks={remarks.into_iter().filter(|line| *line > 0).collect::<Vec<_>>()} />
+            <CodeEditor key={state.opened} language={Language::Yaml} text={state.draft.source.clone()}
+                label="Saga definition" lines={annotations.lines.clone()} keeps_history=true {error} {on_change} />
+            if state.check.review.as_ref().is_none_or(|it| it.format == Format::Saga) {
                 { keys::view() }
-            </div>
-            if state.shows_assumptions {
-                <AssumptionTable check={state.check.clone()} file={draft.assumptions_name()}
-                    has_saved={!draft.assumptions.is_empty()} dispatch={dispatch.clone()} />
             }
         </section>
     }

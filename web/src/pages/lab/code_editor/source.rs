@@ -22,6 +22,7 @@ pub(super) struct Source {
     text: Rc<str>,
     language: Language,
     read_only: bool,
+    keeps_history: bool,
     label: AttrValue,
     problems: Rc<[Diagnostic]>,
     error: Option<(u32, AttrValue)>,
@@ -34,6 +35,7 @@ struct SourceJson<'a> {
     text: &'a str,
     language: Language,
     read_only: bool,
+    keeps_history: bool,
     label: &'a str,
     tokens: Vec<(u32, u32, &'static str)>,
     problems: Vec<Problem<'a>>,
@@ -52,6 +54,7 @@ impl Source {
             text: props.text.clone(),
             language: props.language,
             read_only: props.read_only,
+            keeps_history: props.keeps_history,
             label: props.label.clone(),
             problems: props.problems.clone(),
             error: props.error.clone(),
@@ -59,7 +62,7 @@ impl Source {
     }
 
     pub(super) fn to_json(&self) -> String {
-        let Self { text, language, read_only, label, problems, error } = self;
+        let Self { text, language, read_only, keeps_history, label, problems, error } = self;
         let offsets = Offsets::new(text);
         let at = |byte: u32| offsets.at(byte as usize);
         let tokens = if *language == Language::Lab { classes(text) } else { Vec::new() };
@@ -84,6 +87,7 @@ impl Source {
             text,
             language: *language,
             read_only: *read_only,
+            keeps_history: *keeps_history,
             label,
             tokens: tokens.collect(),
             problems: ranges.chain(line).collect(),

@@ -1,75 +1,60 @@
 //! The editable table of assumptions.
 
-use std::rc::Rc;
-
-use coordinator_saga::{Assumption, AssumptionRow, Format, TaskRole};
+use coordinator_saga::{Assumption, AssumptionRow, TaskRole};
 use yew::prelude::*;
 
-use super::{check::Check, emit, findings::prose, state::Action};
-use crate::{pages::lab::files_menu::download, widgets::controls::field::SelectField};
+use super::{emit, findings::prose, state::Action};
+use crate::widgets::controls::field::SelectField;
 
+const UNCERTAIN: &str = "Uncertain";
 const IDEMPOTENCE: [(Option<bool>, &str); 3] =
     [(None, "Unknown"), (Some(true), "Yes"), (Some(false), "No")];
 
-#[derive(PartialEq, Properties)]
-pub(super) struct AssumptionTableProps {
-    pub(super) check: Rc<Check>,
-    /// The name of the assumptions file.
-    pub(super) file: String,
-    /// Whether the user has changed or loaded any assumptions.
-    pub(super) has_saved: bool,
-    pub(super) dispatch: Callback<Action>,
-}
-
-/// Renders the assumptions about the selected state machine.
-#[component]
-pub(super) fn AssumptionTable(props: &AssumptionTableProps) -> Html {
-    let AssumptionTableProps { check, file, has_saved, dispatch } = props;
-    let rows = check.machine().map_or(&[][..], |it| &it.report.assumptions);
-    let about = match (rows.is_empty(), check.format) {
-        (false, _) => {
-            "The definition does not say which task undoes which, so this was inferred. \
-             Correct any row, and the saga is checked again."
-        }
-        (true, Some(Format::Saga)) => {
-            "A saga file declares the role of every step, so nothing is inferred."
-        }
-        (true, _) => "The assumptions appear here once the definition can be read.",
-    };
-    let download = {
-        let (check, file) = (check.clone(), file.clone());
-        dispatch.reform(move |_: MouseEvent| {
-            download(&file, &check.all_assumptions().unwrap_or_default()).into()
-        })
-    };
+/// Renders the assumptions. Without `dispatch`, they cannot be changed.
+pub(super) fn table(rows: &[AssumptionRow], dispatch: Option<&Callback<Action>>) -> Html {
     html! {
-        <div class="saga-assumptions">
-            <p>{ about }</p>
-            if !rows.is_empty() {
-                <table aria-label="Assumptions">
-                    <thead><tr>for name in ["Task", "Role", "Idempotent"] { <th scope="col">{ name }</th> }</tr></thead>
-                    for (index, row) in rows.iter().enumerate() {
-                        { Editor { index, row, rows, dispatch }.view() }
-                    }
-                </table>
-                <p class="about">{ "Keep " }<code>{ file }</code>
-                    { " beside your definition, where the CLI reads it. To load it here, drop it on the page." }</p>
+        <table class="saga-assumptions" aria-label="Assumptions">
+            <thead><tr>for name in ["Task", "Role", "Idempotent"] { <th scope="col">{ name }</th> }</tr></thead>
+            for (index, row) in rows.iter().enumerate() {
+                { dispatch.map_or_else(|| read_only(row), |dispatch| Editor { index, row, rows, dispatch }.view()) }
             }
-            <div class="actions">
-                if !rows.is_empty() {
-                    <button type="button" onclick={download}>{ "Save the assumptions" }</button>
-                }
-                if *has_saved {
-                    <button type="button" onclick={emit(dispatch, Action::ResetAssumptions)}>
-                        { "Reset to inferred" }
-                    </button>
-                }
-            </div>
-        </div>
+        </table>
     }
 }
 
-/// The controls of one row.
+fn read_only(row: &AssumptionRow) -> Html {
+    let Assumption { role, undoes, idempotent, refusals, .. } = &row.assumption;
+    let role = match role {
+        _ if row.is_uncertain() => UNCERTAIN.into(),
+        TaskRole::Compensation => format!("Undoes {}", undoes.join(", ")),
+        _ => role_name(*role).into(),
+    };
+    let idempotent = IDEMPOTENCE.iter().find(|it| it.0 == *idempotent).map(|it| it.1);
+    html! {
+        <tbody>
+            <tr><th scope="row">{ breakable(&row.task) }</th><td>{ role }</td><td>{ idempotent }</td></tr>
+            <tr><td colspan="3">{ refused_with(refusals) }{ reason(row) }</td></tr>
+        </tbody>
+    }
+}
+
+fn refused_with(errors: &[String]) -> Html {
+    html! {
+        if !errors.is_empty() {
+            <p>{ "Has no effect if it raises " }<b>{ errors.join(", ") }</b></p>
+        }
+    }
+}
+
+fn reason(row: &AssumptionRow) -> Html {
+    html! {
+        if !row.reason.is_empty() {
+            <p class="about">{ prose(&row.reason) }</p>
+        }
+    }
+}
+
+/// The controls of one row. Any change saves the whole row, so an uncertain one offers only a choice of its role.
 struct Editor<'a> {
     index: usize,
     row: &'a AssumptionRow,
@@ -79,8 +64,9 @@ struct Editor<'a> {
 
 impl Editor<'_> {
     fn view(&self) -> Html {
-        let AssumptionRow { task, line, assumption, reason, is_inferred } = self.row;
-        let onclick = emit(self.dispatch, Action::ShowLine(*line));
+        let AssumptionRow { task, line, assumption, is_inferred, .. } = self.row;
+        let (onclick, is_known) =
+            (emit(self.dispatch, Action::ShowLine(*line)), !self.row.is_uncertain());
         html! {
             <tbody key={task.clone()} class={(!is_inferred).then_some("is-changed")}>
                 <tr>
@@ -88,17 +74,13 @@ impl Editor<'_> {
                         { breakable(task) }
                     </button></th>
                     <td>{ self.role() }</td>
-                    <td>{ self.idempotence() }</td>
+                    <td>{ is_known.then(|| self.idempotence()) }</td>
                 </tr>
                 <tr>
                     <td colspan="3">
-                        if assumption.role == TaskRole::Compensation {
-                            { self.undoes() }
-                        }
-                        { self.refusals() }
-                        if !reason.is_empty() {
-                            <p class="about">{ prose(reason) }</p>
-                        }
+                        { (is_known && assumption.role == TaskRole::Compensation).then(|| self.undoes()) }
+                        { is_known.then(|| self.refusals()) }
+                        { reason(self.row) }
                     </td>
                 </tr>
             </tbody>
@@ -137,24 +119,32 @@ impl Editor<'_> {
         steps.map(|it| &it.task).filter(|task| **task != self.row.task)
     }
 
+    /// Renders the choice of a role. A new compensation is chosen together with a step, so that none is guessed.
     fn role(&self) -> Html {
-        let AssumptionRow { assumption, .. } = self.row;
-        // A compensation must undo something. It starts with a step that has no compensation yet.
-        let is_undone =
-            |step: &&String| self.rows.iter().any(|it| it.assumption.undoes.contains(step));
-        let first = self.steps().min_by_key(is_undone).cloned();
-        let is_possible = |role: &TaskRole| {
-            *role != TaskRole::Compensation || first.is_some() || *role == assumption.role
+        let (own, is_known) = (&self.row.assumption, !self.row.is_uncertain());
+        let is_compensation = is_known && own.role == TaskRole::Compensation;
+        let roles =
+            TaskRole::ALL.into_iter().filter(|it| *it != TaskRole::Compensation || is_compensation);
+        let mut all: Vec<(TaskRole, Option<String>)> = roles.map(|it| (it, None)).collect();
+        let steps = self.steps().filter(|_| !is_compensation);
+        all.extend(steps.map(|it| (TaskRole::Compensation, Some(it.clone()))));
+        let label = |(role, step): &(TaskRole, Option<String>)| -> AttrValue {
+            step.as_ref()
+                .map_or_else(|| role_name(*role).into(), |it| format!("Undoes {it}").into())
         };
-        let roles: Vec<TaskRole> = TaskRole::ALL.into_iter().filter(is_possible).collect();
-        let choices = roles.iter().map(|role| role_name(*role).into()).collect();
-        let chosen = roles.iter().position(|role| *role == assumption.role);
-        let onchange = self.change(move |it, index: usize| {
-            it.role = roles.get(index).copied().unwrap_or(it.role);
-            it.undoes =
-                first.iter().filter(|_| it.role == TaskRole::Compensation).cloned().collect();
+        let choices =
+            (!is_known).then(|| UNCERTAIN.into()).into_iter().chain(all.iter().map(label));
+        let choices: Vec<AttrValue> = choices.collect();
+        let chosen = all.iter().position(|it| is_known && it.0 == own.role);
+        let change = self.change(|it, (role, step): (TaskRole, Option<String>)| {
+            if role != TaskRole::Compensation || step.is_some() {
+                (it.role, it.undoes) = (role, step.into_iter().collect());
+            }
         });
-        self.select("Role", choices, chosen, onchange)
+        let onchange = change.filter_reform(move |index: usize| {
+            all.get(index.checked_sub(usize::from(!is_known))?).cloned()
+        });
+        self.select("Role", choices, chosen, Callback::from(move |index| _ = onchange.emit(index)))
     }
 
     fn idempotence(&self) -> Html {
@@ -175,9 +165,7 @@ impl Editor<'_> {
         let onchange = self.change(|it, _: Event| it.result_checked = !it.result_checked);
         html! {
             <>
-                if !refusals.is_empty() {
-                    <p>{ "Has no effect if it raises " }<b>{ refusals.join(", ") }</b></p>
-                }
+                { refused_with(refusals) }
                 if *result_checked || (role.is_step() && !self.row.is_inferred) {
                     <label class="tick">
                         <input type="checkbox" checked={*result_checked} {onchange} />

@@ -1,10 +1,11 @@
 //! The result of the latest check, and the selected state machine and finding.
 
-use std::rc::Rc;
+use std::{mem, rc::Rc};
 
 use coordinator_core::workflow::{FindingKind, Workflow};
 use coordinator_saga::{
-    Assumption, Assumptions, Error, FindingReport, Format, MachineReport, Verdict,
+    Assumption, Assumptions, Error, FindingReport, Fix, MachineReport, MachineReview, Review,
+    Verdict,
 };
 use coordinator_worker::{
     messages::{Reply, Unread},
@@ -17,19 +18,55 @@ use crate::platform::worker;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Machine {
     pub(super) workflow: Option<Rc<Workflow>>,
-    pub(super) report: MachineReport,
+    pub(super) review: MachineReview,
+    /// The encoded attachment of a link to this machine. A link that came without one has none.
+    pub(super) attachment: Option<String>,
     pub(super) is_pending: bool,
 }
 
 impl Machine {
-    fn new(MachineResult { definition, report, is_pending }: MachineResult) -> Self {
+    fn new((result, review): (MachineResult, &MachineReview)) -> Self {
+        let MachineResult { definition, attachment, is_pending } = result;
         let workflow = definition.and_then(|it| Workflow::new(it).ok()).map(Rc::new);
-        Self { workflow, report, is_pending }
+        Self { workflow, review: review.clone(), attachment, is_pending }
+    }
+
+    pub(super) const fn report(&self) -> &MachineReport {
+        &self.review.report
     }
 
     /// Returns the defects and then the requirements. A finding is identified by its position here.
     pub(super) fn findings(&self) -> impl Iterator<Item = &FindingReport> {
-        self.report.defects.iter().chain(&self.report.requirements)
+        self.report().defects.iter().chain(&self.report().requirements)
+    }
+
+    pub(super) const fn is_defect(&self, finding: usize) -> bool {
+        finding < self.report().defects.len()
+    }
+
+    /// Returns the edit that removes a finding.
+    pub(super) fn fix(&self, finding: usize) -> Option<&Fix> {
+        let requirement = finding.checked_sub(self.report().defects.len());
+        self.review.fixes.iter().find(|fix| {
+            requirement
+                .map_or_else(|| fix.defects.contains(&finding), |it| fix.requirements.contains(&it))
+        })
+    }
+
+    /// Returns the findings whose runs end half done, in groups that one edit fixes.
+    pub(super) fn cards(&self) -> Vec<Vec<usize>> {
+        let mut cards: Vec<Vec<usize>> = Vec::new();
+        for (index, finding) in self.findings().enumerate() {
+            if !self.is_defect(index) && finding.kind != FindingKind::MustAlert {
+                continue;
+            }
+            let fix = self.fix(index);
+            match cards.iter_mut().find(|it| fix.is_some() && self.fix(it[0]) == fix) {
+                Some(card) => card.push(index),
+                None => cards.push(vec![index]),
+            }
+        }
+        cards
     }
 
     fn key(&self, finding: &FindingReport) -> FindingKey {
@@ -67,16 +104,18 @@ pub(super) enum Problem {
 /// The latest result, which is kept on screen while a later revision is checked.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Check {
-    /// The number of changes to the input and the bounds.
+    /// The number of changes to the input and the settings.
     pub(super) revision: u32,
     /// The revision that the result belongs to.
     answered: Option<u32>,
     /// The number of states of the search in progress.
     pub(super) states: u32,
     pub(super) problem: Option<Problem>,
-    pub(super) format: Option<Format>,
+    pub(super) review: Option<Rc<Review>>,
+    /// Whether the worker is still looking for fixes.
+    pub(super) is_fixing: bool,
     /// The parsed assumptions of the open draft, if they are known.
-    saved: Option<Rc<Assumptions>>,
+    pub(super) saved: Option<Rc<Assumptions>>,
     pub(super) machines: Vec<Rc<Machine>>,
     /// The name of the selected machine. It outlasts a syntax error.
     selected: Option<String>,
@@ -97,8 +136,8 @@ impl Check {
 
     /// Returns the selected machine, or else the one that most needs attention.
     pub(super) fn machine(&self) -> Option<&Rc<Machine>> {
-        let rank = |machine: &&Rc<Machine>| match machine.report.verdict {
-            _ if self.selected.as_ref() == Some(&machine.report.name) => 0,
+        let rank = |machine: &&Rc<Machine>| match machine.report().verdict {
+            _ if self.selected.as_ref() == Some(&machine.report().name) => 0,
             Verdict::Defects => 1,
             Verdict::Invalid => 2,
             Verdict::Inconclusive => 3,
@@ -109,7 +148,7 @@ impl Check {
     }
 
     pub(super) fn select_machine(&mut self, index: usize) {
-        self.selected = self.machines.get(index).map(|it| it.report.name.clone());
+        self.selected = self.machines.get(index).map(|it| it.report().name.clone());
     }
 
     pub(super) fn selected_finding(&self) -> Option<&FindingReport> {
@@ -125,32 +164,44 @@ impl Check {
         let error = if let Some(Problem::Definition(error)) = &self.problem {
             (error.line, &*error.message)
         } else {
-            let report = &self.machine().filter(|it| it.report.verdict == Verdict::Invalid)?.report;
+            let report =
+                Some(self.machine()?.report()).filter(|it| it.verdict == Verdict::Invalid)?;
             (report.line, &*report.summary)
         };
         (error.0 > 0 && !self.is_stale()).then_some(error)
     }
 
-    /// Takes a reply about the current revision. Returns whether the selected machine has a new result.
+    /// Returns the selected machine, if its result is final and belongs to the current input.
+    pub(super) fn current(&self) -> Option<&Rc<Machine>> {
+        self.machine().filter(|it| !it.is_pending && !self.is_stale())
+    }
+
+    /// Takes a reply about the current revision. Returns whether the selected machine has new findings.
     pub(super) fn hear(&mut self, answer: worker::Answer) -> bool {
-        let (answer, ended) = match answer {
+        let answer = match answer {
             Ok(Reply::Progress(figures)) => {
                 self.states = figures.states;
                 return false;
             }
-            Ok(Reply::Saga { json, ended }) => {
-                (serde_json::from_str(&json).map_err(|_| Unread::Garbled.to_string()), ended)
+            Ok(Reply::Saga { json, .. }) => {
+                serde_json::from_str(&json).map_err(|_| Unread::Garbled.to_string())
             }
-            Ok(Reply::Failed(why)) | Err(why) => (Err(why), true),
-            Ok(_) => (Err(Unread::Garbled.to_string()), true),
+            Ok(Reply::Failed(why)) | Err(why) => Err(why),
+            Ok(_) => Err(Unread::Garbled.to_string()),
         };
+        // The verdict stands even if the search for fixes fails.
+        if mem::take(&mut self.is_fixing) && answer.is_err() && !self.is_stale() {
+            return false;
+        }
         let before = self.machine().filter(|_| !self.is_stale()).cloned();
         self.answered = Some(self.revision);
-        (self.machines, self.format, self.states) = (Vec::new(), None, 0);
+        (self.machines, self.review, self.states) = (Vec::new(), None, 0);
         self.problem = match answer {
-            Ok(Answer::Read { format, saved, machines }) => {
-                (self.format, self.saved) = (format, Some(saved.into()));
-                self.machines = machines.into_iter().map(Machine::new).map(Rc::new).collect();
+            Ok(Answer::Read { review, saved, machines, is_fixing }) => {
+                let machines = machines.into_iter().zip(&review.machines);
+                self.machines = machines.map(Machine::new).map(Rc::new).collect();
+                (self.review, self.saved) = (Some(review.into()), Some(saved.into()));
+                self.is_fixing = is_fixing;
                 None
             }
             Ok(Answer::BadDefinition(error)) => Some(Problem::Definition(error)),
@@ -158,34 +209,43 @@ impl Check {
             Err(why) => Some(Problem::Worker(why)),
         };
         // Fixing the last defect of a machine must not switch to another one.
-        if ended && let Some(machine) = self.machine() {
-            self.selected = Some(machine.report.name.clone());
+        if let Some(machine) = self.machine().filter(|_| !self.is_searching()) {
+            self.selected = Some(machine.report().name.clone());
         }
-        before.is_none() || before.as_ref() != self.machine()
+        before.zip(self.machine()).is_none_or(|(before, now)| {
+            (before.report(), before.is_pending) != (now.report(), now.is_pending)
+        })
+    }
+
+    /// Returns whether the search of any machine has yet to end.
+    pub(super) fn is_searching(&self) -> bool {
+        self.machines.iter().any(|it| it.is_pending)
     }
 
     /// Changes an assumption about the selected machine, and returns the new text of the assumptions file.
     pub(super) fn assume(&mut self, task: &str, assumption: Assumption) -> Option<String> {
-        let name = self.machine()?.report.name.clone();
+        let name = self.machine()?.report().name.clone();
         let saved = Rc::make_mut(self.saved.as_mut()?);
         saved.set(&name, task, assumption.clone());
         // The table shows the change at once, so that a second change builds on it.
-        let machine = self.machines.iter_mut().find(|it| it.report.name == name)?;
-        let rows = &mut Rc::make_mut(machine).report.assumptions;
+        let machine = self.machines.iter_mut().find(|it| it.report().name == name)?;
+        let rows = &mut Rc::make_mut(machine).review.report.assumptions;
         let row = rows.iter_mut().find(|row| row.task == task)?;
         (row.assumption, row.is_inferred) = (assumption, false);
         Some(saved.to_yaml())
     }
 
-    /// Returns the text of an assumptions file with every assumption, whether inferred or not.
-    pub(super) fn all_assumptions(&self) -> Option<String> {
-        let mut all = Assumptions::clone(self.saved.as_ref()?);
-        for Machine { report, .. } in self.machines.iter().map(Rc::as_ref) {
-            for row in &report.assumptions {
-                all.set(&report.name, &row.task, row.assumption.clone());
-            }
-        }
-        Some(all.to_yaml())
+    /// Saves or removes an answer about the selected machine, and returns the new text of the assumptions file.
+    pub(super) fn answer(&mut self, claim: &str, answer: Option<bool>) -> Option<String> {
+        let name = self.machine()?.report().name.clone();
+        let saved = Rc::make_mut(self.saved.as_mut()?);
+        saved.set_answer(&name, claim, answer);
+        Some(if saved.is_empty() { String::new() } else { saved.to_yaml() })
+    }
+
+    /// Returns an assumptions file with what the user has saved, and the open questions as comments.
+    pub(super) fn assumptions_file(&self) -> Option<String> {
+        Some(self.saved.as_ref()?.to_yaml_with_questions(self.review.as_ref()?))
     }
 }
 

@@ -1,119 +1,272 @@
-//! The verdict, the defects and the requirements.
+//! The cards of the findings, and the next question.
 
 use std::rc::Rc;
 
-use coordinator_core::workflow::Bounds;
-use coordinator_saga::FindingReport;
+use coordinator_saga::{FindingReport, Fix, Question, Settings, Verdict};
 use yew::prelude::*;
 
 use super::{
-    check::Check,
-    emit,
-    state::{Action, Pane},
-    verdict,
+    check::{Check, Machine, Problem},
+    details, emit, played,
+    state::{Action, Detail, Pane},
 };
-use crate::run::model::labels;
-
-/// The number of requirements up to which their list starts expanded.
-const FEW_REQUIREMENTS: usize = 12;
+use crate::{pages::lab::saved::Draft, run::model::labels, widgets::controls::field::SelectField};
 
 #[derive(PartialEq, Properties)]
 pub(super) struct FindingsProps {
     pub(super) check: Rc<Check>,
-    pub(super) bounds: Bounds,
-    /// Whether the editor shows the source that lines and fixes refer to.
-    pub(super) has_source: bool,
-    /// Whether the run on screen has a violation that the check has not reported.
-    pub(super) is_run_outside: bool,
+    pub(super) settings: Settings,
+    pub(super) detail: Option<Detail>,
+    /// The draft that lines and fixes refer to. A link has none.
+    pub(super) draft: Option<Draft>,
+    /// Whether the selected run is not one of the check's.
+    pub(super) has_other_run: bool,
     pub(super) dispatch: Callback<Action>,
     pub(super) on_stop: Callback<MouseEvent>,
+}
+
+impl FindingsProps {
+    pub(super) fn button(&self, name: &str, class: &'static str, action: Action) -> Html {
+        html! { <button type="button" {class} onclick={emit(&self.dispatch, action)}>{ name }</button> }
+    }
+
+    /// Renders the button that selects a line in the editor, or only the number if there is no source.
+    fn line(&self, line: u32) -> Html {
+        let label = format!("Line {line}");
+        match line {
+            0 => html! {},
+            _ if self.draft.is_some() => {
+                self.button(&label, "plain saga-line", Action::ShowLine(line))
+            }
+            _ => html! { <span class="saga-line">{ label }</span> },
+        }
+    }
 }
 
 /// Renders the result of the check.
 #[component]
 pub(super) fn Findings(props: &FindingsProps) -> Html {
-    let FindingsProps { check, bounds, dispatch, on_stop, .. } = props;
-    let (defects, requirements) = check
-        .machine()
-        .map_or((&[][..], &[][..]), |it| (&it.report.defects[..], &it.report.requirements[..]));
-    let entry = |(index, it)| finding(props, index, it);
+    let FindingsProps { check, dispatch, on_stop, .. } = props;
+    let machine = check.machine().filter(|it| !it.is_pending);
     html! {
         <section class="saga-findings" aria-label="Findings" tabindex="0">
-            { verdict::machines(check, dispatch) }
-            <div class="verdict" role="status">{ verdict::headline(props) }</div>
-            { verdict::progress(check, on_stop) }
-            <div class="saga-results" inert={check.is_stale()}>
-                { verdict::assumptions(check, dispatch) }
-                if !defects.is_empty() {
-                    <ol class="saga-defects" aria-label="Defects">{ for defects.iter().enumerate().map(entry) }</ol>
-                }
-                { verdict::notes(check) }
-                if !requirements.is_empty() {
-                    <details class="saga-requirements" open={defects.is_empty() && requirements.len() <= FEW_REQUIREMENTS}>
-                        <summary>{ format!("Requirements on the services ({})", requirements.len()) }</summary>
-                        <p class="about">{ "The definition cannot guarantee these, so they do not fail the check." }</p>
-                        <ul>{ for (defects.len()..).zip(requirements).map(entry) }</ul>
-                    </details>
-                }
-                if check.finding.is_some() {
-                    <button type="button" class="plain" onclick={watch(dispatch, None)}>{ "Play the run without failures" }</button>
-                }
-            </div>
-            { verdict::bounds(*bounds, dispatch) }
+            { machines(check, dispatch) }
+            if !check.is_stale() && check.is_searching() {
+                <p class="saga-card saga-progress">
+                    <span>{ format!("Searching: {} states", labels::grouped(check.states.into())) }</span>
+                    <button type="button" onclick={on_stop}>{ "Stop" }</button>
+                </p>
+            }
+            { problem(props) }
+            if props.detail.is_none() {
+                <div class="saga-results" inert={check.is_stale()}>{ machine.map(|it| results(props, it)) }</div>
+            }
+            { details::view(props) }
         </section>
     }
 }
 
-/// Renders a finding. Only the selected one shows its run and its fix.
-fn finding(props: &FindingsProps, index: usize, finding: &FindingReport) -> Html {
-    let FindingReport { message, line, failures, depends_on, fix, .. } = finding;
-    let is_selected = props.check.finding == Some(index);
-    let onclick = emit(&props.dispatch, Action::SelectFinding(Some(index)));
+/// Renders the selector of state machines, if the file has several.
+fn machines(check: &Check, dispatch: &Callback<Action>) -> Html {
+    if check.machines.len() < 2 {
+        return html! {};
+    }
+    let label = |it: &Rc<Machine>| {
+        let result = match it.report().verdict {
+            _ if it.is_pending || check.is_stale() => "checking".into(),
+            Verdict::Passed => "passed".into(),
+            Verdict::Defects => labels::count(it.report().defects.len(), "defect", "defects"),
+            Verdict::Inconclusive => "inconclusive".into(),
+            Verdict::NotASaga => "not a saga".into(),
+            Verdict::Invalid => "error".into(),
+        };
+        AttrValue::from(format!("{}: {result}", it.report().name))
+    };
+    let choices: Vec<AttrValue> = check.machines.iter().map(label).collect();
+    let chosen = check.machines.iter().position(|it| Some(it) == check.machine()).unwrap_or(0);
+    let passed = check.machines.iter().filter(|it| it.report().verdict == Verdict::Passed).count();
     html! {
-        <li class={classes!("saga-finding", is_selected.then_some("is-selected"))}>
-            <button type="button" class="saga-message" aria-pressed={is_selected.to_string()} {onclick}>
-                { format!("{message}.") }
-                if !depends_on.is_empty() {
-                    { " " }<small>{ "Depends on a Choice" }</small>
+        <div class="asked saga-machines">
+            <label for="saga-machine">
+                { "State machine" }
+                if !check.is_stale() {
+                    { format!(" ({passed} of {} passed)", choices.len()) }
                 }
-            </button>
-            { line_button(props, *line) }
-            if is_selected {
-                <div class="saga-detail">
-                    if !failures.is_empty() {
-                        <p><b>{ "Run: " }</b>{ failures.join("; ") }{ "." }</p>
-                    }
-                    if !depends_on.is_empty() {
-                        <p>{ format!("The conditions of {} were not evaluated. The run is possible only if your data can take this path.", depends_on.join(", ")) }</p>
-                    }
-                    if props.has_source && !fix.is_empty() {
-                        <p><b>{ "Fix: " }</b>{ prose(fix) }</p>
-                    }
-                    <button type="button" class="saga-watch" onclick={watch(&props.dispatch, Some(index))}>{ "Watch this run" }</button>
-                </div>
+            </label>
+            <SelectField id="saga-machine" {choices} {chosen} onchange={dispatch.reform(Action::SelectMachine)} />
+        </div>
+    }
+}
+
+fn message(class: &'static str, text: &str, actions: &Html) -> Html {
+    html! { <div class={classes!("saga-card", class)}><p>{ prose(text) }</p><div class="saga-actions">{ actions.clone() }</div></div> }
+}
+
+/// Renders the reason why there is no result.
+fn problem(props: &FindingsProps) -> Html {
+    match &props.check.problem {
+        None => html! {},
+        Some(Problem::Definition(it)) => message("is-error", &it.message, &props.line(it.line)),
+        Some(Problem::Assumptions(it)) => {
+            let place = if it.line > 0 { format!("Line {}: ", it.line) } else { String::new() };
+            let discard = props.button("Discard these assumptions", "", Action::ResetAssumptions);
+            message("is-error", &(place + &it.message), &discard)
+        }
+        Some(Problem::Worker(why)) => {
+            message("is-error", why, &props.button("Check again", "", Action::Retry))
+        }
+    }
+}
+
+fn results(props: &FindingsProps, machine: &Machine) -> Html {
+    let (report, questions, cards) = (machine.report(), &machine.review.questions, machine.cards());
+    let calm = || props.button("Watch a run without failures", "", Action::Watch(None));
+    let summary = match report.verdict {
+        Verdict::Invalid => message("is-error", &report.summary, &props.line(report.line)),
+        Verdict::NotASaga => {
+            let edit =
+                props.button("Edit the assumptions", "", Action::ShowDetail(Some(Detail::Scope)));
+            message("", &report.summary, &edit)
+        }
+        Verdict::Inconclusive if questions.is_empty() => {
+            message("", &report.summary, &props.button("Check again", "", Action::Retry))
+        }
+        Verdict::Passed if cards.is_empty() => message(
+            "",
+            &format!("{}. {}", report.summary, details::bounds(props.settings)),
+            &calm(),
+        ),
+        // The summary says more than the headline only if the search was incomplete.
+        Verdict::Defects if report.summary.contains(';') => message("", &report.summary, &html! {}),
+        Verdict::Passed | Verdict::Inconclusive | Verdict::Defects => html! {},
+    };
+    let whose = if props.draft.is_some() {
+        "The run that you have changed"
+    } else {
+        "The run in this link"
+    };
+    let other =
+        format!("{whose} is not among the findings, and may be outside the bounds of the check");
+    html! {
+        <>
+            if props.has_other_run {
+                { message("", &other, &props.button("Watch that run", "", Action::Front(Pane::Run))) }
             }
+            { summary }
+            if !cards.is_empty() {
+                <ol aria-label="Findings">{ for cards.iter().map(|it| card(props, machine, it)) }</ol>
+            }
+            { questions.first().map(|it| question(props, it, questions.len())) }
+        </>
+    }
+}
+
+/// Renders the findings that one edit fixes. Only the selected one shows its run and its fix.
+pub(super) fn card(props: &FindingsProps, machine: &Machine, findings: &[usize]) -> Html {
+    let selected = props.check.finding.filter(|it| findings.contains(it));
+    let title = |(place, index): (usize, &usize)| {
+        let finding = machine.findings().nth(*index)?;
+        let onclick = emit(&props.dispatch, Action::SelectFinding(*index));
+        let is_selected = selected == Some(*index);
+        Some(html! {
+            <>
+                if place == 1 {
+                    <p class="about">{ "The same edit also fixes:" }</p>
+                }
+                <button type="button" class="saga-message" aria-pressed={is_selected.to_string()} {onclick}>
+                    { format!("{}.", finding.message) }
+                </button>
+                { is_selected.then(|| cause(finding)) }
+            </>
+        })
+    };
+    let class = classes!(
+        "saga-card",
+        "saga-finding",
+        findings.iter().any(|it| machine.is_defect(*it)).then_some("is-defect"),
+        selected.map(|_| "is-selected"),
+    );
+    let finding = selected.zip(props.check.selected_finding());
+    html! {
+        <li {class}>
+            { for findings.iter().enumerate().filter_map(title) }
+            { finding.map(|(index, finding)| remedy(props, index, finding, machine.fix(index))) }
         </li>
     }
 }
 
-/// Returns a callback that plays a run and brings the player to the front.
-fn watch(dispatch: &Callback<Action>, finding: Option<usize>) -> Callback<MouseEvent> {
-    let dispatch = dispatch.clone();
-    Callback::from(move |_| {
-        dispatch.emit(Action::SelectFinding(finding));
-        dispatch.emit(Action::Front(Pane::Run));
-    })
+fn cause(finding: &FindingReport) -> Html {
+    let choices = finding.depends_on.join(", ");
+    html! {
+        <>
+            if !finding.failures.is_empty() {
+                <p><b>{ "When: " }</b>{ played::failures(&finding.failures) }</p>
+            }
+            if !choices.is_empty() {
+                <p class="about">
+                    { format!("The conditions of {choices} were not evaluated. The run is possible only if your data can take this path.") }
+                </p>
+            }
+        </>
+    }
 }
 
-/// Renders the button that selects a line in the editor, or only the number if there is no source.
-pub(super) fn line_button(props: &FindingsProps, line: u32) -> Html {
-    let label = format!("Line {line}");
-    match line {
-        0 => html! {},
-        _ if props.has_source => html! {
-            <button type="button" class="plain saga-line" onclick={emit(&props.dispatch, Action::ShowLine(line))}>{ label }</button>
-        },
-        _ => html! { <span class="saga-line">{ label }</span> },
+/// Renders the edit or the advice for a finding, and its buttons.
+fn remedy(props: &FindingsProps, index: usize, finding: &FindingReport, fix: Option<&Fix>) -> Html {
+    html! {
+        <>
+            <p><b>{ "Fix: " }</b>{ prose(fix.map_or(&finding.fix, |it| &it.title)) }</p>
+            if let Some(remaining) = fix.and_then(|it| it.remaining.as_ref()) {
+                <p><b>{ "Left for you to do: " }</b>{ prose(remaining) }</p>
+            }
+            <div class="saga-actions">
+                if fix.is_some() {
+                    { props.button("Apply fix", "primary", Action::ApplyFix(index)) }
+                } else if props.check.is_fixing {
+                    <button type="button" disabled=true>{ "Looking for an edit…" }</button>
+                }
+                { props.button("Watch this run", "", Action::Watch(Some(index))) }
+                { props.line(finding.line) }
+            </div>
+            { fix.map(|it| diff(&it.diff)) }
+        </>
+    }
+}
+
+/// Renders a diff as text, for screen readers and for screens that do not show the editor beside it.
+fn diff(hunks: &str) -> Html {
+    let line = |text: &str| match text.chars().next() {
+        Some('+') => html! { <ins>{ text }</ins> },
+        Some('-') => html! { <del>{ text }</del> },
+        _ => html! { <span>{ text }</span> },
+    };
+    html! { <details class="saga-diff"><summary>{ "Show the diff" }</summary><pre>{ for hunks.lines().map(line) }</pre></details> }
+}
+
+fn question(props: &FindingsProps, question: &Question, count: usize) -> Html {
+    let answer =
+        |name, answer| props.button(name, "", Action::Answer(question.claim.clone(), Some(answer)));
+    let title =
+        if count == 1 { "One question".into() } else { format!("The first of {count} questions") };
+    html! {
+        <div class="saga-card saga-question" role="group" aria-label="Question">
+            <h2>{ title }</h2>
+            <p class="saga-asked">{ &question.text }</p>
+            <p>
+                if !question.reason.is_empty() {
+                    { prose(&question.reason) }{ " " }
+                }
+                { question.consequence.as_deref().map(prose) }
+            </p>
+            <div class="saga-actions">
+                if props.draft.is_some() {
+                    { answer("Yes", true) }{ answer("No", false) }
+                } else {
+                    <p>{ "An answer needs the definition, which the link does not have." }</p>
+                }
+                { props.line(question.line) }
+            </div>
+        </div>
     }
 }
 

@@ -1,5 +1,6 @@
 //! Draws a workflow as a graph of its steps, and highlights the path of a run.
 
+pub(super) mod export;
 #[cfg(test)]
 mod fixtures;
 mod grid;
@@ -41,7 +42,7 @@ pub(super) struct Props {
     pub(super) on_select: Callback<StateId>,
 }
 
-/// The step graph. It keeps its size, and scrolls if its pane is smaller.
+/// The step graph. It shrinks a little to fit its pane, and then scrolls.
 #[component]
 pub(super) fn Graph(props: &Props) -> Html {
     let inputs = (props.workflow.clone(), props.run.clone(), props.outcome.clone());
@@ -52,11 +53,14 @@ pub(super) fn Graph(props: &Props) -> Html {
     let pane = use_node_ref();
     let first_failure = || layout.figures.iter().find(|it| is_failing(it));
     let focus = layout.figures.iter().find(|it| Some(it.node) == current).or_else(first_failure);
-    use_effect_with((pane.clone(), focus.map(|it| it.rect)), |(pane, rect)| {
-        if let (Some(pane), Some(rect)) = (pane.cast::<Element>(), rect) {
-            reveal(&pane, *rect);
-        }
-    });
+    use_effect_with(
+        (pane.clone(), focus.map(|it| it.rect), layout.width),
+        |(pane, rect, width)| {
+            if let (Some(pane), Some(rect)) = (pane.cast::<Element>(), rect) {
+                reveal(&pane, *rect, *width);
+            }
+        },
+    );
     let has_run = layout.figures.iter().any(|it| it.is_visited);
     let (width, height) = (layout.width.to_string(), layout.height.to_string());
     let figure = |it: &Figure| figure(it, Some(it.node) == current, &props.on_select);
@@ -65,7 +69,7 @@ pub(super) fn Graph(props: &Props) -> Html {
             <style>{ STYLE }</style>
             <div class="step-graph-pane" ref={pane}>
                 <svg role="group" aria-label={format!("Steps of {}", props.workflow.definition().name)}
-                    viewBox={format!("0 0 {width} {height}")} {width} {height}>
+                    viewBox={format!("0 0 {width} {height}")} style={format!("min-width:{}px", layout.width * 4 / 5)} {width} {height}>
                     <g aria-hidden="true">{ for layout.arrows.iter().map(arrow) }</g>
                     { for layout.figures.iter().map(figure) }
                 </svg>
@@ -80,9 +84,11 @@ fn is_failing(figure: &Figure) -> bool {
 }
 
 /// Centres a rectangle in the pane unless it is in view. `scrollIntoView` would also scroll the page.
-fn reveal(pane: &Element, rect: Rect) {
+fn reveal(pane: &Element, rect: Rect, width: usize) {
+    let drawn = pane.first_element_child().and_then(|it| usize::try_from(it.client_width()).ok());
     let scroll = |start: usize, size: usize, scrolled: i32, room: i32| {
-        let [start, size]: [i32; 2] = [start, size].map(bounded);
+        let [start, size]: [i32; 2] =
+            [start, size].map(|it| bounded(it * drawn.unwrap_or(width) / width.max(1)));
         let is_in_view = scrolled <= start && start + size <= scrolled + room;
         if is_in_view { scrolled } else { start - (room - size) / 2 }
     };

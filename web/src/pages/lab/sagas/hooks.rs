@@ -4,11 +4,14 @@ use coordinator_worker::messages::Request;
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
-use super::{Store, dispatching, state::Action};
+use super::{
+    Store, dispatching,
+    state::{Action, Pane},
+};
 use crate::{
     hooks::{use_hash_change::use_hash_change, use_job::LongJob},
     pages::lab::code_editor,
-    platform::page,
+    platform::{focus, page},
     routes::{self, lab::Opened, saga::Content},
 };
 
@@ -23,7 +26,7 @@ pub(super) fn use_check(state: &Store) -> Callback<MouseEvent> {
     let (now, started) = (state.clone(), (*job).clone());
     use_effect_with(revision, move |_| {
         let timer = Timeout::new(if now.is_typing { REST_MS } else { 0 }, move || {
-            let request = Request::Saga { input: now.input(), bounds: now.bounds };
+            let request = Request::Saga { input: now.input(), settings: now.settings };
             started.start(
                 &request,
                 dispatching(&now, move |it| Action::Heard(revision, Box::new(it))),
@@ -48,19 +51,33 @@ pub(super) fn use_address(state: &Store) {
     use_effect_with((state.shared.is_some(), state.check.revision), move |(is_shared, _)| {
         match (!is_shared).then(|| routes::lab::parse(&page::fragment())) {
             Some(Opened::Saga(Content::Template(_))) => url.replace(&routes::saga::home()),
-            Some(Opened::Saga(Content::Run(_))) => url.push(&routes::saga::home()),
+            Some(Opened::Saga(Content::Run(..))) => url.push(&routes::saga::home()),
             _ => {}
         }
     });
 }
 
-/// Scrolls the editor to the line of the selected finding or the error. This moves the caret, so edits never do it.
+/// Moves the focus to the visible pane after an action that has removed the focused control.
 #[hook]
-pub(super) fn use_revealed_line(state: &Store) {
-    let error = state.check.error().map(|(line, _)| line);
-    let line = state.marked_line().or(error).filter(|_| !state.is_typing);
+pub(super) fn use_refocus(state: &Store) {
+    let selector = match state.front {
+        Pane::Start => "#saga-paste",
+        Pane::Run => ".saga-back",
+        Pane::Source | Pane::Findings | Pane::Steps => ".saga-findings",
+    };
+    use_effect_with(state.refocus, move |count| {
+        if *count > 0 {
+            focus::give_first(selector);
+        }
+    });
+}
+
+/// Scrolls the editor to a line. This moves the caret, so edits never do it.
+#[hook]
+pub(super) fn use_revealed_line(state: &Store, line: Option<u32>) {
+    let line = line.filter(|_| !state.is_typing);
     // A hidden editor cannot scroll, so this is repeated when it appears.
-    use_effect_with((line, state.front, state.shows_assumptions), |(line, ..)| {
+    use_effect_with((line, state.front), |(line, _)| {
         line.map(code_editor::reveal);
     });
     // After the effect above, and once the editor is visible and can take the focus.

@@ -4,10 +4,10 @@ use std::{cell::RefCell, rc::Rc};
 
 use gloo_events::{EventListener, EventListenerOptions, EventListenerPhase};
 use wasm_bindgen::JsCast as _;
-use web_sys::{ClipboardEvent, DataTransfer, Element, File};
+use web_sys::{ClipboardEvent, DataTransfer, Element, File, HtmlTextAreaElement};
 use yew::prelude::*;
 
-use super::state::Action;
+use super::{start::PASTE_BOX, state::Action};
 use crate::{
     hooks::use_pasted_link::follow,
     pages::lab::{files_menu::files_of, frame::Command, saved::Draft},
@@ -73,7 +73,8 @@ fn open_transfer(event: &Event, transfer: &DataTransfer, dispatch: &Callback<Act
         return true;
     }
     let text = transfer.get_data("text/plain").unwrap_or_default();
-    if is_for_a_field(event) || text.trim().is_empty() {
+    let is_whole = is_definition(&text) || routes::is_link(text.trim());
+    if text.trim().is_empty() || is_for_a_field(event) && !(is_whole && is_for_empty_box(event)) {
         return false;
     }
     match text.find('#').filter(|_| routes::is_link(text.trim())) {
@@ -103,6 +104,12 @@ fn is_for_a_field(event: &Event) -> bool {
     let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
     let fields = "input:not([type=range], [type=file]), textarea, [contenteditable]";
     target.is_some_and(|it| it.closest(fields).ok().flatten().is_some())
+}
+
+/// Returns whether an event is for the paste box, while the user has typed nothing into it.
+fn is_for_empty_box(event: &Event) -> bool {
+    let field = event.target_dyn_into::<HtmlTextAreaElement>();
+    field.is_some_and(|it| it.id() == PASTE_BOX && it.value().trim().is_empty())
 }
 
 fn transfer_of(event: &Event) -> Option<DataTransfer> {

@@ -5,9 +5,9 @@ use std::rc::Rc;
 use coordinator_core::{
     scenario::{Link, MAX_TITLE, Scenario},
     simulate::workflow_scenario,
-    workflow::{Bounds, Outcome, Run, TaskId, Workflow},
+    workflow::{FailureKind, Kind, Outcome, Role, Run, TaskId, Workflow},
 };
-use coordinator_saga::FindingReport;
+use coordinator_saga::{FindingReport, Settings};
 use serde::Deserialize;
 use yew::Reducible as _;
 
@@ -15,7 +15,7 @@ use crate::{
     pages::lab::{saved::MAX_FAILURES, state::shown_at},
     platform::media::reduced_motion,
     run::{
-        model::{labels, markers::MarkerKind, run::Run as Simulated},
+        model::{markers::MarkerKind, run::Run as Simulated},
         store::{Action as RunAction, State as RunState},
     },
 };
@@ -37,17 +37,9 @@ impl Path {
     pub(super) fn new(workflow: &Workflow, run: Run) -> Result<Self, String> {
         let scenario = workflow_scenario(workflow, &run);
         let scenario = scenario.map_err(|why| format!("This run cannot be played: {why}."))?;
-        let failures = run.describe(workflow);
-        let caption =
-            if failures.is_empty() { "No task fails".into() } else { failures.join("; ") };
+        let caption = failures(&run.describe(workflow));
         let outcome = run.outcome(workflow).into();
-        Ok(Self {
-            run: run.into(),
-            outcome,
-            scenario,
-            caption: labels::sentence(&caption),
-            titled: None,
-        })
+        Ok(Self { run: run.into(), outcome, scenario, caption, titled: None })
     }
 
     /// Makes a finding the title of the exported run.
@@ -59,6 +51,17 @@ impl Path {
         });
         Self { titled, ..self }
     }
+}
+
+/// Joins the failures of a run into a sentence, without the error names that only repeat the kind of failure.
+pub(super) fn failures(all: &[String]) -> String {
+    let mut text = if all.is_empty() { "No task fails".into() } else { all.join(", then ") };
+    for (phrase, error) in
+        [("refused", "Refused"), ("effect", "Error"), ("effect", "Timeout"), ("late", "Timeout")]
+    {
+        text = text.replace(&format!("{phrase} ({error})"), phrase);
+    }
+    text + "."
 }
 
 fn shortened(title: &str) -> String {
@@ -80,27 +83,49 @@ struct Decisions {
     failures: Vec<(TaskId, u16, u8)>,
 }
 
-/// Returns the default bounds, raised as far as possible to cover the failed tasks of a run.
-pub(super) fn covering_bounds(scenario: &Scenario) -> Bounds {
-    let least = Bounds::default();
-    let raised = scenario.program.as_ref().and_then(|program| {
-        let workflow = program.workflow()?;
-        let text: ModelText = serde_json::from_str(program.text()).ok()?;
-        let tasks = text.decisions.failures.into_iter().map(|(task, ..)| task);
-        // A link may name a task that does not exist.
-        let tasks = tasks.filter(|it| usize::from(it.0) < workflow.definition().tasks.len());
-        let (mut steps, recovery): (Vec<_>, Vec<_>) =
-            tasks.partition(|it| workflow.is_forward(*it));
-        steps.sort_unstable_by_key(|task| task.0);
-        steps.dedup();
-        let raise = |least: u8, count: usize| {
-            // Any larger count is reduced to the maximum anyway.
-            u8::try_from(count).unwrap_or(u8::MAX).max(least).min(MAX_FAILURES)
-        };
-        let compensations = raise(least.compensations, recovery.len());
-        Some(Bounds { steps: raise(least.steps, steps.len()), compensations, ..least })
-    });
-    raised.unwrap_or(least)
+/// Raises the bounds as far as possible to cover the failed tasks of a run.
+pub(super) fn covering(mut settings: Settings, scenario: &Scenario) -> Settings {
+    let (steps, attempts) = failure_counts(scenario, settings.outage).unwrap_or_default();
+    // Any larger count is reduced to the maximum anyway.
+    let raise =
+        |least: u8, count| u8::try_from(count).unwrap_or(u8::MAX).max(least).min(MAX_FAILURES);
+    settings.bounds.steps = raise(settings.bounds.steps, steps);
+    settings.bounds.compensations = raise(settings.bounds.compensations, attempts);
+    settings
+}
+
+/// Counts the failing steps of a run, and the failed attempts of its recovery. One outage may count as one attempt.
+fn failure_counts(scenario: &Scenario, has_outage: bool) -> Option<(usize, usize)> {
+    let program = scenario.program.as_ref()?;
+    let workflow = program.workflow()?;
+    let mut failures = serde_json::from_str::<ModelText>(program.text()).ok()?.decisions.failures;
+    // A link may name a task that does not exist.
+    failures.retain(|it| usize::from(it.0.0) < workflow.definition().tasks.len());
+    failures.sort_unstable_by_key(|it| it.0.0);
+    let (steps, recovery): (Vec<_>, Vec<_>) = failures
+        .chunk_by(|one, other| one.0 == other.0)
+        .partition(|it| workflow.is_forward(it[0].0));
+    let outages = recovery.iter().filter(|it| has_outage && is_outage(workflow, it));
+    let uncounted = outages.map(|it| it.len() - 1).max().unwrap_or(0);
+    Some((steps.len(), recovery.iter().map(|it| it.len()).sum::<usize>() - uncounted))
+}
+
+/// Returns whether the failures of one task are those of a compensation that is unavailable until its retries run out.
+fn is_outage(workflow: &Workflow, failures: &[(TaskId, u16, u8)]) -> bool {
+    let [(id, _, index), ..] = *failures else { return false };
+    let (task, state) = (workflow.task(id), workflow.state(workflow.caller(id)));
+    let (Some(failure), Kind::Task { retry, .. }) =
+        (task.failures.get(usize::from(index)), &state.kind)
+    else {
+        return false;
+    };
+    let rule = retry
+        .iter()
+        .find(|it| failure.error.as_ref().is_some_and(|error| it.errors.contains(error)));
+    matches!(task.role, Role::Compensation(_))
+        && matches!(failure.kind, FailureKind::Failed | FailureKind::TimedOut)
+        && failures.iter().all(|it| it.2 == index)
+        && rule.map_or(Some(0), |it| it.retries).is_some_and(|it| failures.len() > usize::from(it))
 }
 
 /// A run in the player.
@@ -162,7 +187,7 @@ impl Played {
             (None, Some(_)) => {
                 "You have changed this run, so it may be outside the bounds of the check."
             }
-            (None, None) => "The run from the link. It may be outside the bounds of the check.",
+            (None, None) => "This run may be outside the bounds of the check.",
         }
     }
 }

@@ -3,17 +3,31 @@
 use coordinator_core::{analysis::workflow_progress::visited, workflow::StateId};
 use yew::prelude::*;
 
-use super::{Store, graph::Graph, state::State};
+use super::{
+    Store,
+    graph::{Graph, export},
+    on,
+    state::{Action, Pane, State},
+};
 use crate::{
     pages::lab::{
-        frame::{Player, run_pane},
-        run_view::{Maps, RunView},
+        frame::{Command, Player},
+        run_view::RunView,
     },
-    run::model::at_cursor::AtCursor,
+    run::{
+        model::at_cursor::AtCursor,
+        store::{Action as RunAction, Dispatch},
+    },
+    widgets::controls::saving,
 };
 
-/// Renders the step graph. It shows the selected path only while the run on screen follows it.
-pub(super) fn steps(state: &State, at: Option<&AtCursor>, on_select: Callback<StateId>) -> Html {
+/// Renders the step graph. It shows the selected path only while the run follows it.
+pub(super) fn steps(
+    state: &State,
+    at: Option<&AtCursor>,
+    on_select: Callback<StateId>,
+    send: &Callback<Command>,
+) -> Html {
     let path = state.played.as_ref().and_then(|played| played.path());
     let current = at.filter(|at| at.cursor < at.run.end());
     let current = current.and_then(|at| visited(&at.run.trace, at.cursor).pop());
@@ -22,6 +36,7 @@ pub(super) fn steps(state: &State, at: Option<&AtCursor>, on_select: Callback<St
             if let Some(workflow) = state.workflow() {
                 <Graph {workflow} outcome={path.map(|it| it.outcome.clone())} run={path.map(|it| it.run.clone())}
                     {current} {on_select} />
+                { downloads(&state.title(), send) }
             } else {
                 <p class="placeholder">{ "The steps of the saga appear here." }</p>
             }
@@ -29,16 +44,48 @@ pub(super) fn steps(state: &State, at: Option<&AtCursor>, on_select: Callback<St
     }
 }
 
-/// Renders the run below the failures that it has.
-pub(super) fn run(state: &Store, player: Option<&Player>) -> Html {
-    let content = state.played.as_ref().zip(player).map(|(played, player)| {
-        html! {
-            <>
-                <p class="saga-run-title" title={played.caption().to_owned()}>{ played.caption() }</p>
-                <RunView player={player.clone()} maps={Maps::Worker} />
-            </>
+/// Renders the buttons that download the graph.
+fn downloads(name: &str, send: &Callback<Command>) -> Html {
+    let send = send.clone();
+    let dispatch = Dispatch::Pane(Callback::from(move |action| {
+        if let RunAction::Say(message) | RunAction::Complain(message) = action {
+            send.emit(Command::Say(message));
         }
-    });
-    let placeholder = state.unplayable.as_deref().unwrap_or("A run of the saga plays here.");
-    run_pane("saga-run".into(), content, placeholder)
+    }));
+    let button = |format: &'static str, save: Callback<Result<String, String>>| {
+        let onclick = save.reform(|_| export::svg().ok_or_else(|| "the graph is not drawn".into()));
+        html! { <button type="button" class="plain" aria-label={format!("Save the graph as {format}")} {onclick}>{ format }</button> }
+    };
+    html! {
+        <p class="saga-export">
+            { "Save the graph as" }
+            { button("SVG", saving::text(format!("{name}.svg"), "image/svg+xml", &dispatch)) }
+            { button("PNG", saving::pixels(format!("{name}.png"), &dispatch)) }
+        </p>
+    }
+}
+
+/// Renders the run below its finding and its failures. It has no crash map, because the orchestrator does not crash.
+pub(super) fn run(state: &Store, player: Option<&Player>) -> Html {
+    let played = state.played.as_ref();
+    let finding =
+        state.check.selected_finding().filter(|_| played.is_none_or(|it| it.path().is_some()));
+    html! {
+        <section class="saga-run" aria-label="Run">
+            <div class="saga-run-title">
+                <button type="button" class="saga-back" onclick={on(state, Action::Front(Pane::Findings))}>
+                    { "Back to the findings" }
+                </button>
+                <p>
+                    { finding.map(|it| html! { <b>{ format!("{}. ", it.message) }</b> }) }
+                    { played.map(|it| html! { <span>{ it.caption() }</span> }) }
+                </p>
+            </div>
+            if let Some(player) = player {
+                <RunView player={player.clone()} />
+            } else {
+                <p class="placeholder">{ state.unplayable.as_deref().unwrap_or("There is no run to play.") }</p>
+            }
+        </section>
+    }
 }

@@ -1,5 +1,6 @@
 //! The state of the saga view, and its reducer.
 
+mod editing;
 mod opening;
 #[cfg(test)]
 mod tests;
@@ -8,9 +9,9 @@ use std::{mem, rc::Rc};
 
 use coordinator_core::{
     scenario::Link,
-    workflow::{Bounds, Script, StateId, Workflow},
+    workflow::{Script, StateId, Workflow},
 };
-use coordinator_saga::Assumption;
+use coordinator_saga::{Assumption, Settings};
 use coordinator_worker::saga::Input;
 use yew::Reducible;
 
@@ -24,16 +25,18 @@ use crate::{
         saved::{Draft, Location, SavedDocument, Storage},
     },
     platform::worker::Answer,
-    routes::{self, Screen, saga::Content},
-    run::model::labels,
+    routes::{self, saga::Content},
+    run::{model::labels, store::Action as RunAction},
 };
 
 /// The number of runs that the run of a link is compared with.
 const MAX_COMPARED: usize = 40;
 
-/// A pane. Narrow screens show one at a time.
+/// A pane. Narrow screens show one at a time, and wide ones show the run in place of the source and the findings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Pane {
+    /// The paste box and the examples, which fill the page.
+    Start,
     Source,
     Findings,
     Steps,
@@ -41,10 +44,9 @@ pub(super) enum Pane {
 }
 
 impl Pane {
-    pub(super) const ALL: [Self; 4] = [Self::Source, Self::Findings, Self::Steps, Self::Run];
-
     pub(super) const fn name(self) -> &'static str {
         match self {
+            Self::Start => "Start",
             Self::Source => "Source",
             Self::Findings => "Findings",
             Self::Steps => "Steps",
@@ -53,11 +55,29 @@ impl Pane {
     }
 }
 
+/// Content that takes the place of the findings.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Detail {
+    Requirements,
+    /// The assumptions, the answers and the bounds.
+    Scope,
+}
+
+/// A link that is shown instead of the user's draft.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Shared {
+    pub(super) link: Rc<Link>,
+    /// The encoded attachment, if the link has a valid one.
+    pub(super) attachment: Option<Rc<str>>,
+}
+
 /// A remedy that a notice offers.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Offer {
     /// Opens the draft that was replaced.
     Undo(Draft),
+    /// Restores the name and the source from before a fix. Any other edit withdraws this offer.
+    UndoFix(Draft),
     /// Discards the assumptions that were kept.
     Reset,
 }
@@ -80,17 +100,23 @@ pub(super) enum Action {
     Assume(String, Assumption),
     /// Goes back to the inferred assumptions.
     ResetAssumptions,
-    SetBounds(Bounds),
+    /// Saves the answer to the question with this claim, or removes it.
+    Answer(String, Option<bool>),
+    /// Applies the edit that removes a finding.
+    ApplyFix(usize),
+    UndoFix,
+    Configure(Settings),
     /// Checks the same input again.
     Retry,
     /// Takes the worker's reply about a revision.
     Heard(u32, Box<Answer>),
     SelectMachine(usize),
-    /// Plays a finding, or else the run without failures.
-    SelectFinding(Option<usize>),
+    SelectFinding(usize),
+    /// Plays the run of a finding, or else the run without failures.
+    Watch(Option<usize>),
     ShowLine(u32),
     ShowState(StateId),
-    ShowAssumptions(bool),
+    ShowDetail(Option<Detail>),
     Front(Pane),
     Frame(Command),
 }
@@ -109,9 +135,8 @@ pub(super) struct State {
     pub(super) draft: Draft,
     /// The number of drafts opened before this one.
     pub(super) opened: u32,
-    /// The link that is shown instead of the user's draft.
-    pub(super) shared: Option<Rc<Link>>,
-    pub(super) bounds: Bounds,
+    pub(super) shared: Option<Shared>,
+    pub(super) settings: Settings,
     pub(super) check: Rc<Check>,
     pub(super) played: Option<Played>,
     /// The reason why the selected run is not in the player.
@@ -121,7 +146,9 @@ pub(super) struct State {
     /// The number of requests to select a line in the editor, and the last such line.
     pub(super) jump: (u32, u32),
     pub(super) front: Pane,
-    pub(super) shows_assumptions: bool,
+    pub(super) detail: Option<Detail>,
+    /// The number of actions that have removed the control which caused them.
+    pub(super) refocus: u32,
     pub(super) notice: Option<Rc<str>>,
     pub(super) offer: Option<Offer>,
     /// The finding to select again after an edit. It outlasts a syntax error.
@@ -132,9 +159,11 @@ impl State {
     /// Restores the last visit.
     pub(super) fn load(storage: &'static dyn Storage) -> Self {
         let mut saved = SavedDocument::open(storage, Location::Saga);
+        let draft = Draft::from_text(saved.text());
         Self {
-            bounds: *saved.metadata.bounds.get_or_insert_default(),
-            draft: Draft::from_text(saved.text()),
+            settings: *saved.metadata.settings.get_or_insert_default(),
+            front: if draft.is_blank() { Pane::Start } else { Pane::Findings },
+            draft,
             opened: 0,
             saved,
             shared: None,
@@ -143,8 +172,8 @@ impl State {
             unplayable: None,
             is_typing: false,
             jump: (0, 0),
-            front: Pane::Findings,
-            shows_assumptions: false,
+            detail: None,
+            refocus: 0,
             notice: None,
             offer: None,
             followed: None,
@@ -152,7 +181,7 @@ impl State {
     }
 
     pub(super) fn title(&self) -> String {
-        let program = self.shared.as_ref().and_then(|link| link.scenario.program.as_ref());
+        let program = self.shared.as_ref().and_then(|it| it.link.scenario.program.as_ref());
         program.map_or(&*self.draft.name, |it| it.name()).into()
     }
 
@@ -161,32 +190,36 @@ impl State {
         let Draft { source, assumptions, .. } = &self.draft;
         let file =
             || Input::File { source: source.to_string(), assumptions: assumptions.to_string() };
-        self.shared.as_ref().map_or_else(file, |link| Input::Link(link.code()))
+        self.shared.as_ref().map_or_else(file, |it| Input::Link {
+            code: it.link.code(),
+            attachment: it.attachment.as_deref().map(String::from),
+        })
     }
 
     pub(super) fn workflow(&self) -> Option<Rc<Workflow>> {
         self.check.machine()?.workflow.clone()
     }
 
-    /// Returns the line of the selected finding, if it refers to the current source.
-    pub(super) fn marked_line(&self) -> Option<u32> {
-        let line = self.check.selected_finding()?.line;
-        (line > 0 && !self.check.is_stale()).then_some(line)
+    /// Returns whether the selected run goes wrong although the check has not reported it.
+    pub(super) fn is_run_outside(&self) -> bool {
+        self.played.as_ref().is_some_and(Played::is_unreported_violation)
     }
 
     /// Returns the URL to share and its confirmation, or the reason that there is none.
     pub(super) fn share(&self) -> Result<(String, &'static str), &'static str> {
-        let played = self.played.as_ref().ok_or("There is no run to share yet.")?;
-        if self.check.is_stale() {
-            return Err("The run is out of date. Wait for the check to finish, then share it.");
-        }
-        // Without a step, the link plays from the start.
-        let url = routes::lab::of(&Link { cursor: None, ..played.state.link() });
+        let played = self.played.as_ref().filter(|_| self.front != Pane::Start);
+        let played = played.ok_or("There is no run to share yet.")?;
+        let machine = self.check.current();
+        let machine = machine
+            .ok_or("The run is out of date. Wait for the check to finish, then share it.")?;
+        let link = Link { cursor: None, ..played.state.link() };
+        let url = routes::saga::of_run(&link, machine.attachment.as_deref());
         let url = url
             .ok_or("This saga is too large for a link. Download the run as a JSON file instead.")?;
         Ok((
             url,
-            "The link opens this run. It contains the names of steps, services and errors, but not your file.",
+            "The link opens these findings, their advice and your assumptions. \
+             It contains the names of steps, services and errors, but not your file.",
         ))
     }
 
@@ -237,11 +270,11 @@ impl State {
         self.followed = self.check.selected_key();
     }
 
-    /// Shows the finding that was selected before, or else the first defect, or else the run without failures.
+    /// Shows the finding that was selected before, or else the first card, or else the run without failures.
     fn show_machine(&mut self) {
-        let has_defect = self.check.machine().is_some_and(|it| !it.report.defects.is_empty());
+        let first = self.check.machine().and_then(|it| it.cards().first().map(|card| card[0]));
         let same = self.followed.as_ref().and_then(|key| self.check.machine()?.position(key));
-        self.play(same.or_else(|| has_defect.then_some(0)));
+        self.play(same.or(first));
         self.followed = self.followed.take().or_else(|| self.check.selected_key());
     }
 
@@ -263,23 +296,50 @@ impl State {
         match run.and_then(|run| Path::new(workflow, run)) {
             Ok(path) => {
                 let path = path.titled(self.check.selected_finding());
-                self.played.insert(Played::of_path(path, before.as_ref())).start(!self.is_typing);
+                self.played.insert(Played::of_path(path, before.as_ref())).start(false);
             }
             Err(why) => self.unplayable = Some(why.into()),
         }
     }
 
+    fn select(&mut self, finding: Option<usize>) {
+        self.is_typing = false;
+        self.play(finding);
+        self.followed = self.check.selected_key();
+    }
+
+    fn show(&mut self, pane: Pane) {
+        if pane == Pane::Start && self.shared.is_some() {
+            self.restart();
+        }
+        let is_tab = |it| matches!(it, Pane::Source | Pane::Findings | Pane::Steps);
+        if !is_tab(mem::replace(&mut self.front, pane)) || !is_tab(pane) {
+            self.refocus();
+        }
+        if let Some(played) = &mut self.played {
+            played.apply(RunAction::Pause);
+            if pane == Pane::Run {
+                played.apply(RunAction::Seek(0));
+                played.start(true);
+            }
+        }
+    }
+
+    const fn refocus(&mut self) {
+        self.refocus = self.refocus.wrapping_add(1);
+    }
+
     fn show_line(&mut self, line: u32) {
         if line > 0 && self.shared.is_none() {
-            (self.front, self.shows_assumptions) = (Pane::Source, false);
+            self.front = Pane::Source;
             self.jump = (self.jump.0.wrapping_add(1), line);
         }
     }
 
-    fn set_bounds(&mut self, bounds: Bounds) {
-        self.bounds = bounds;
+    fn configure(&mut self, settings: Settings) {
+        self.settings = settings;
         if self.shared.is_none() {
-            self.saved.metadata.bounds = Some(bounds);
+            self.saved.metadata.settings = Some(settings);
             self.saved.save();
         }
         self.revise(false);
@@ -292,16 +352,13 @@ impl State {
             Action::OpenFiles { definition, assumptions } => {
                 self.open_files(definition, assumptions);
             }
-            Action::Type(text) => self.saved.edit(&text, self.saved.now()),
-            Action::Assume(task, assumption) => {
-                if let Some(text) = Rc::make_mut(&mut self.check).assume(&task, assumption) {
-                    self.draft.assumptions = text.into();
-                    self.saved.set(self.draft.to_text());
-                    self.revise(true);
-                }
-            }
+            Action::Type(text) => self.edit(&text),
+            Action::Assume(task, assumption) => self.assume(|it| it.assume(&task, assumption)),
+            Action::Answer(claim, answer) => self.answer(&claim, answer),
+            Action::ApplyFix(finding) => self.apply_fix(finding),
+            Action::UndoFix => self.undo_fix(),
             Action::ResetAssumptions => self.open_files(None, Some("".into())),
-            Action::SetBounds(bounds) => self.set_bounds(bounds),
+            Action::Configure(settings) => self.configure(settings),
             Action::Retry => self.revise(false),
             Action::Heard(revision, answer) if revision == self.check.revision => {
                 self.hear(*answer);
@@ -312,10 +369,10 @@ impl State {
                 (self.is_typing, self.followed) = (false, None);
                 self.show_machine();
             }
-            Action::SelectFinding(finding) => {
-                self.is_typing = false;
-                self.play(finding);
-                self.followed = self.check.selected_key();
+            Action::SelectFinding(finding) => self.select(Some(finding)),
+            Action::Watch(finding) => {
+                self.select(finding);
+                self.show(Pane::Run);
             }
             Action::ShowLine(line) => self.show_line(line),
             Action::ShowState(id) => {
@@ -324,10 +381,11 @@ impl State {
                     workflow.as_ref().and_then(|it| it.definition().states.get(usize::from(id.0)));
                 self.show_line(state.map_or(0, |it| it.line));
             }
-            Action::ShowAssumptions(shows) => {
-                (self.shows_assumptions, self.front) = (shows, Pane::Source);
+            Action::ShowDetail(detail) => {
+                self.detail = detail;
+                self.refocus();
             }
-            Action::Front(pane) => self.front = pane,
+            Action::Front(pane) => self.show(pane),
             Action::Frame(command) => self.obey(command),
         }
     }
@@ -335,15 +393,14 @@ impl State {
     fn obey(&mut self, command: Command) {
         match command {
             Command::Run(action) => self.played.iter_mut().for_each(|it| it.apply(action.clone())),
-            Command::Show(Screen::Play) => self.front = Pane::Run,
-            Command::Show(_) => self.front = Pane::Findings,
+            Command::Show(_) => {}
             Command::Say(words) => (self.notice, self.offer) = (Some(words), None),
             Command::Hush => (self.notice, self.offer) = (None, None),
             Command::Refresh => self.saved.refresh(),
         }
     }
 
-    /// Applies an action, and checks the saved text again if this or another tab has edited it.
+    /// Applies an action, and checks the saved text again if another tab has edited it.
     fn update(&mut self, action: Action) {
         let before = self.saved.text().clone();
         self.apply(action);
@@ -351,9 +408,13 @@ impl State {
             let old = mem::replace(&mut self.draft, Draft::from_text(self.saved.text()));
             if old != self.draft && self.shared.is_none() {
                 // The results hold the parsed assumptions, which the next change would write over another tab's.
-                if old.name != self.draft.name || old.assumptions != self.draft.assumptions {
+                if old.name != self.draft.name
+                    || old.assumptions != self.draft.assumptions
+                    || old.is_blank()
+                {
                     self.restart();
                 }
+                self.offer.take_if(|it| matches!(it, Offer::UndoFix(_)));
                 self.revise(true);
             }
         }

@@ -1,4 +1,4 @@
-//! The toolbar and its Files menu.
+//! The top of the page: the headline, the open file, the buttons and the notice.
 
 use std::rc::Rc;
 
@@ -6,50 +6,107 @@ use coordinator_saga::TEMPLATES;
 use yew::prelude::*;
 
 use super::{
-    Store, emit, on,
+    Store, emit,
+    headline::{self, Tone},
+    on,
     opening::open_files,
-    state::{Action, Offer},
+    state::{Action, Offer, Pane, State},
 };
 use crate::{
     pages::lab::{
         files_menu::{self, item},
-        languages::{self, Entry},
+        frame::Command,
         saved::Draft,
         versions::Versions,
     },
+    platform::clipboard,
     routes,
     run::model::labels,
+    widgets::controls::icon::{Icon, icon},
 };
 
-/// Renders the toolbar.
-pub(super) fn text_bar(state: &Store, dispatch: &Callback<Action>) -> Html {
-    let (is_shared, opener) = (state.shared.is_some(), dispatch.clone());
-    let onchange = files_menu::on_files(move |all| open_files(all, &opener));
+/// Renders the headline and the buttons.
+pub(super) fn view(state: &Store, dispatch: &Callback<Action>) -> Html {
+    let (is_starting, versions) = (state.front == Pane::Start, state.saved.versions.clone());
+    let open = (state.shared.is_none() && !state.draft.is_blank()).then(|| state.draft.clone());
+    let is_ready = state.check.current().is_some() && !state.check.is_searching();
     html! {
-        <div class="text-bar">
-            { files_menu::button() }
-            { languages::selector(Entry::Saga) }
-            <label class="saga-open">
-                { "Open a file" }
-                <input type="file" class="visually-hidden" multiple=true {onchange} />
-            </label>
-            <strong>{ state.title() }</strong>
-            <Menu versions={state.saved.versions.clone()} open={(!is_shared).then(|| state.draft.clone())}
-                dispatch={dispatch.clone()} />
-            if is_shared {
-                <p class="saga-privacy">
-                    { "This link contains a model and a run, but not their source. " }
-                    <a href={routes::saga::home()}>{ "Back to my saga" }</a>
-                </p>
-            } else if let Some(failure) = files_menu::failure(&state.saved) {
-                <p class="saga-privacy error" role="alert">{ failure }</p>
-            } else {
-                <p class="saga-privacy">
-                    <span>{ "Drop or paste a saga, Step Functions or Seata file. " }</span>
-                    { "Your file stays in this browser." }
-                </p>
+        <div class="saga-head">
+            <div class="saga-title">
+                if is_starting {
+                    <h1>{ "Can your saga end half done?" }</h1>
+                    <p>{ "Try every failure of its steps, and get a fix for each defect. The file stays in your browser." }</p>
+                } else {
+                    <div role="status">{ answer(state) }</div>
+                    <p>{ origin(state) }</p>
+                }
+                if let Some(failure) = files_menu::failure(&state.saved).filter(|_| state.shared.is_none()) {
+                    <p class="error" role="alert">{ failure }</p>
+                }
+            </div>
+            if !is_starting || !versions.all().is_empty() {
+                <div class="saga-actions">
+                    { files_menu::button() }
+                    <Menu {versions} {open} dispatch={dispatch.clone()} />
+                    if !is_starting {
+                        { file_picker("Open another file", dispatch) }
+                        <button type="button" disabled={!is_ready} onclick={copy_report(state, dispatch)}>{ "Copy report" }</button>
+                    }
+                </div>
             }
         </div>
+    }
+}
+
+fn answer(state: &State) -> Html {
+    let (tone, text) = headline::of(state);
+    let (class, shape) = match tone {
+        Tone::Pending => ("pending", Icon::Open),
+        Tone::Passed => ("none", Icon::Check),
+        Tone::Open => ("limit", Icon::Warning),
+        Tone::Failed => ("found", Icon::Cross),
+    };
+    html! { <h1 class={classes!("answer", class)}>{ icon(shape) }<span>{ text }</span></h1> }
+}
+
+/// Names the file or the link, and its format.
+fn origin(state: &State) -> Html {
+    let is_known = state.shared.as_ref().is_none_or(|it| it.attachment.is_some());
+    let review = state.check.review.as_ref().filter(|_| is_known);
+    let format = review.map(|it| format!(", {}", it.format.name())).unwrap_or_default();
+    let name = format!("{}{format}. ", state.title());
+    html! {
+        if state.shared.is_some() {
+            <span class="tag">{ "Shared link" }</span>{ name }{ "The link has no source. " }
+            <a href={routes::saga::home()}>{ "Back to my saga" }</a>
+        } else if state.draft.is_example() {
+            <span class="tag doubt">{ "Example" }</span>{ name }
+        } else {
+            { name }{ "The file stays in your browser." }
+        }
+    }
+}
+
+/// Returns the callback that copies the report, or downloads it if the browser blocks the clipboard.
+fn copy_report(state: &Store, dispatch: &Callback<Action>) -> Callback<MouseEvent> {
+    let (state, dispatch) = (state.clone(), dispatch.clone());
+    Callback::from(move |_| {
+        let Some(report) = headline::report(&state) else { return };
+        let (text, file) = (report.clone(), format!("{}.md", state.title()));
+        let copied = Command::Say("Copied the report as Markdown.".into());
+        let done = move |is_done| {
+            if is_done { copied.clone() } else { files_menu::download(&file, &text) }
+        };
+        clipboard::copy(&report, dispatch.reform(move |is_done| done(is_done).into()));
+    })
+}
+
+/// Renders the control that opens a definition, its assumptions, or both.
+pub(super) fn file_picker(name: &'static str, dispatch: &Callback<Action>) -> Html {
+    let dispatch = dispatch.clone();
+    let onchange = files_menu::on_files(move |all| open_files(all, &dispatch));
+    html! {
+        <label class="saga-open">{ name }<input type="file" class="visually-hidden" multiple=true {onchange} /></label>
     }
 }
 
@@ -57,6 +114,7 @@ pub(super) fn text_bar(state: &Store, dispatch: &Callback<Action>) -> Html {
 pub(super) fn remedy(state: &Store) -> Option<Html> {
     let (name, action) = match state.offer.clone()? {
         Offer::Undo(draft) => ("Undo", Action::Replace(draft)),
+        Offer::UndoFix(_) => ("Undo", Action::UndoFix),
         Offer::Reset => ("Reset them", Action::ResetAssumptions),
     };
     Some(html! { <button type="button" onclick={on(state, action)}>{ name }</button> })
@@ -65,7 +123,7 @@ pub(super) fn remedy(state: &Store) -> Option<Html> {
 #[derive(PartialEq, Properties)]
 struct MenuProps {
     versions: Rc<Versions>,
-    /// The draft in the editor, or `None` while a shared link is shown.
+    /// The draft in the editor, if there is one.
     open: Option<Draft>,
     dispatch: Callback<Action>,
 }
@@ -81,7 +139,7 @@ fn Menu(props: &MenuProps) -> Html {
     let on_open = dispatch.reform(|text: Rc<str>| Action::Replace(Draft::from_text(&text)));
     // Decoding ten files after every keystroke would slow down typing.
     let earlier = use_memo(versions.clone(), |all| files_menu::versions(all, name, &on_open));
-    let templates = TEMPLATES.iter().map(|it| {
+    let examples = TEMPLATES.iter().map(|it| {
         item(it.name, it.file_name, emit(dispatch, Action::Replace(Draft::of_template(it))))
     });
     let save = open.clone().map(|Draft { name, source, .. }| {
@@ -90,16 +148,13 @@ fn Menu(props: &MenuProps) -> Html {
     });
     files_menu::menu(html! {
         <>
-            <h2>{ "New from a template" }</h2>
-            <ul>{ for templates }</ul>
-            if let Some(save) = save {
-                <h2>{ "Your computer" }</h2>
-                <ul>{ save }</ul>
-                <p class="about">
-                    { "To check the file in a terminal or in CI, run " }
-                    <code>{ "coordinator saga check" }</code>{ " on it." }
-                </p>
-            }
+            <h2>{ "Your definition" }</h2>
+            <ul>{ item("Paste another definition", "", emit(dispatch, Action::Front(Pane::Start))) }{ save }</ul>
+            <p class="about">
+                { "To check a file in a terminal or in CI, run " }<code>{ "coordinator saga check" }</code>{ " on it." }
+            </p>
+            <h2>{ "Examples" }</h2>
+            <ul>{ for examples }</ul>
             { (*earlier).clone() }
         </>
     })

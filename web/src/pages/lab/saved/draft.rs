@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use coordinator_core::workflow::Bounds;
-use coordinator_saga::{Assumptions, TEMPLATES, Template};
+use coordinator_saga::{Assumptions, Settings, TEMPLATES, Template};
 use serde::{Deserialize, Serialize};
 
 /// The largest number of failures that a bound can be set to.
@@ -29,6 +29,11 @@ struct Stored {
     /// The bounds on failing steps and compensations. Earlier versions have none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     bounds: Option<[u8; 2]>,
+    /// The other settings, which are stored only if they differ from the defaults.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    outage: Option<bool>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    strict: Option<bool>,
 }
 
 impl Draft {
@@ -39,10 +44,7 @@ impl Draft {
 
     /// Creates a draft from text that has no file name.
     pub(in crate::pages::lab) fn unnamed(source: &str) -> Self {
-        Self::new(
-            if source.trim_start().starts_with('{') { "saga.json" } else { "saga.yaml" },
-            source,
-        )
+        Self::new(default_name(source), source)
     }
 
     pub(in crate::pages::lab) fn of_template(template: &Template) -> Self {
@@ -54,29 +56,53 @@ impl Draft {
         Self::decode(text).0
     }
 
-    /// Returns the stored form without bounds, which is also that of a backup.
+    /// Returns the stored form without settings, which is also that of a backup.
     pub(in crate::pages::lab) fn to_text(&self) -> Rc<str> {
         self.encode(None).into()
     }
 
-    /// Reads a stored draft and its bounds. Text in any other form becomes the source, so that it is not lost.
-    pub(super) fn decode(text: &str) -> (Self, Option<Bounds>) {
-        let Ok(Stored { name, source, assumptions, bounds }) = serde_json::from_str(text) else {
+    /// Reads a stored draft and its settings. Text in any other form becomes the source, so that it is not lost.
+    pub(super) fn decode(text: &str) -> (Self, Option<Settings>) {
+        let Ok(Stored { name, source, assumptions, bounds, outage, strict }) =
+            serde_json::from_str(text)
+        else {
             return (Self::unnamed(text), None);
         };
-        let bounds = bounds.map(|bounds| {
+        let settings = bounds.map(|bounds| {
             let [steps, compensations] = bounds.map(|it| it.min(MAX_FAILURES));
-            Bounds { steps, compensations, ..Bounds::default() }
+            let mut settings = Settings::from(Bounds { steps, compensations, ..Bounds::default() });
+            (settings.outage, settings.strict) = (outage != Some(false), strict == Some(true));
+            settings
         });
-        (Self { assumptions: assumptions.into(), ..Self::new(&name, &source) }, bounds)
+        (Self { assumptions: assumptions.into(), ..Self::new(&name, &source) }, settings)
     }
 
-    pub(super) fn encode(&self, bounds: Option<Bounds>) -> String {
+    pub(super) fn encode(&self, settings: Option<Settings>) -> String {
         let [name, source, assumptions] =
             [&self.name, &self.source, &self.assumptions].map(ToString::to_string);
-        let bounds = bounds.map(|it| [it.steps, it.compensations]);
-        serde_json::to_string(&Stored { name, source, assumptions, bounds })
+        let bounds = settings.map(|it| [it.bounds.steps, it.bounds.compensations]);
+        let outage = settings.map(|it| it.outage).filter(|it| !it);
+        let strict = settings.map(|it| it.strict).filter(|it| *it);
+        serde_json::to_string(&Stored { name, source, assumptions, bounds, outage, strict })
             .expect("strings serialise")
+    }
+
+    /// Returns whether there is no definition yet.
+    pub(in crate::pages::lab) fn is_blank(&self) -> bool {
+        self.source.trim().is_empty()
+    }
+
+    /// Returns whether the source is an unchanged example.
+    pub(in crate::pages::lab) fn is_example(&self) -> bool {
+        TEMPLATES.iter().any(|it| *it.source == *self.source)
+    }
+
+    /// Returns the file name after an edit. An example gives up its name, and a default name follows the syntax.
+    pub(in crate::pages::lab) fn name_after(&self, source: &str) -> Rc<str> {
+        let is_example =
+            TEMPLATES.iter().any(|it| *it.file_name == *self.name) && self.is_example();
+        let is_unnamed = *self.name == *default_name(&self.source);
+        if is_example || is_unnamed { default_name(source).into() } else { self.name.clone() }
     }
 
     /// Returns the name under which the CLI looks for the assumptions.
@@ -86,8 +112,10 @@ impl Draft {
 
     /// Returns whether the draft contains nothing of the user's.
     pub(super) fn is_disposable(&self) -> bool {
-        self.assumptions.is_empty()
-            && (self.source.trim().is_empty()
-                || TEMPLATES.iter().any(|it| *it.source == *self.source))
+        self.assumptions.is_empty() && (self.is_blank() || self.is_example())
     }
+}
+
+fn default_name(source: &str) -> &'static str {
+    if source.trim_start().starts_with('{') { "saga.json" } else { "saga.yaml" }
 }

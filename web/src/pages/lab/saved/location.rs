@@ -2,8 +2,9 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{lab, workflow::Bounds};
+use coordinator_core::lab;
 use coordinator_learn::solution::{Backup, MAX_SOURCE, Slot, Solution};
+use coordinator_saga::Settings;
 
 use super::{Draft, storage::Storage};
 use crate::{
@@ -35,8 +36,8 @@ pub(in crate::pages::lab) enum Location {
 pub(in crate::pages::lab) struct Metadata {
     /// Whether a program has passed its task.
     pub(in crate::pages::lab) passed: bool,
-    /// The bounds that the user has chosen for sagas.
-    pub(in crate::pages::lab) bounds: Option<Bounds>,
+    /// The settings that the user has chosen for sagas.
+    pub(in crate::pages::lab) settings: Option<Settings>,
     /// The time of the last edit, in milliseconds since the Unix epoch.
     pub(super) edited: f64,
 }
@@ -45,7 +46,7 @@ impl Metadata {
     pub(super) fn merged(self, stored: Self) -> Self {
         Self {
             passed: self.passed || stored.passed,
-            bounds: self.bounds.or(stored.bounds),
+            settings: self.settings.or(stored.settings),
             ..stored
         }
     }
@@ -92,8 +93,7 @@ impl Location {
     pub(in crate::pages::lab) fn starter(&self) -> Rc<str> {
         match self {
             Self::Lab => lab::TEMPLATES[0].source.into(),
-            // This template has a defect, so that a first visit shows a finding.
-            Self::Saga => Draft::of_template(&coordinator_saga::TEMPLATES[1]).to_text(),
+            Self::Saga => Draft::unnamed("").to_text(),
             Self::Stage(_) | Self::Program(_) => "".into(),
         }
     }
@@ -168,9 +168,9 @@ impl Location {
                 (own, source.filter(|_| differ))
             };
         } else if *self == Self::Saga
-            && let Some((draft, bounds)) = storage.read(SAGA).as_deref().map(Draft::decode)
+            && let Some((draft, settings)) = storage.read(SAGA).as_deref().map(Draft::decode)
         {
-            (record.text, record.metadata.bounds) = (Some(draft.to_text()), bounds);
+            (record.text, record.metadata.settings) = (Some(draft.to_text()), settings);
         }
         record
     }
@@ -195,7 +195,7 @@ impl Location {
             entries.push((self.backups_key(), versions.all().first().map(|_| versions.to_json())));
         }
         if *self == Self::Saga {
-            entries.push(entry(SAGA, &Draft::from_text(text).encode(metadata.bounds)));
+            entries.push(entry(SAGA, &Draft::from_text(text).encode(metadata.settings)));
             return storage.write_all(&entries);
         }
         let last = Self::last_in_lab(storage);
@@ -225,7 +225,7 @@ impl From<Solution> for Record {
         Self {
             text: Some(source.into()),
             backups: Backups { data: None, versions },
-            metadata: Metadata { passed, bounds: None, edited: edited as f64 },
+            metadata: Metadata { passed, settings: None, edited: edited as f64 },
             ..Self::default()
         }
     }

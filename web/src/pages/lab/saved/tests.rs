@@ -357,8 +357,8 @@ fn released_data_is_read_whole_and_written_in_the_same_format() {
     Site(storage, Location::Lab).tab_with("mine");
     assert_eq!(Site(storage, Location::Stage("one".into())).stored(), ["a", "b"]);
 
-    let (draft, bounds) =
+    let (draft, settings) =
         Draft::decode(r#"{"name":"","source":"a\r\n","assumptions":"","bounds":[200,1]}"#);
-    assert_eq!((&*draft.source, bounds.unwrap().steps), ("a\n", MAX_FAILURES));
+    assert_eq!((&*draft.source, settings.unwrap().bounds.steps), ("a\n", MAX_FAILURES));
     assert_eq!(&*Draft::from_text("{\"name\": 1").source, "{\"name\": 1");
 }

@@ -2,15 +2,17 @@
 
 use std::{mem, rc::Rc};
 
-use coordinator_saga::TEMPLATES;
+use coordinator_core::scenario::Link;
+use coordinator_saga::{Attachment, Settings, TEMPLATES};
 
-use super::{Offer, Pane, State};
+use super::{Detail, Offer, Pane, Shared, State};
 use crate::{
     pages::lab::{
-        sagas::played::{Played, covering_bounds},
+        sagas::played::{Played, covering},
         saved::Draft,
     },
     routes::saga::Content,
+    run::model::labels,
 };
 
 impl State {
@@ -24,19 +26,29 @@ impl State {
                 }
                 self.restart();
                 self.notice = Some(
-                    format!(
-                        "There is no saga template called “{id}”. Choose one from the Files menu."
-                    )
-                    .into(),
+                    format!("There is no example called “{id}”. Choose one from the Files menu.")
+                        .into(),
                 );
             }
-            Content::Run(link) => {
-                self.restart();
-                self.played = Some(Played::of_link(&link));
-                self.bounds = covering_bounds(&link.scenario);
-                self.shared = Some(link);
-            }
+            Content::Run(link, attachment) => self.open_link(link, attachment),
         }
+    }
+
+    /// Opens the findings of a link, or its run if it names a step. A damaged attachment is reported and left out.
+    fn open_link(&mut self, link: Rc<Link>, mut attachment: Option<Rc<str>>) {
+        self.restart();
+        let mut settings = Settings::default();
+        match attachment.as_deref().map(Attachment::decode) {
+            Some(Ok(decoded)) => settings = decoded.settings(),
+            Some(Err(why)) => {
+                (self.notice, attachment) = (Some(labels::sentence(&why.message).into()), None);
+            }
+            None => {}
+        }
+        self.played = Some(Played::of_link(&link));
+        self.settings = covering(settings, &link.scenario);
+        self.front = if link.cursor.is_some() { Pane::Run } else { Pane::Findings };
+        self.shared = Some(Shared { link, attachment });
     }
 
     /// Opens a draft. If it replaces a definition of the user's, a notice offers to undo that.
@@ -47,6 +59,8 @@ impl State {
         let is_other = previous.name != draft.name || previous.source != draft.source;
         self.opened = self.opened.wrapping_add(1);
         self.restart();
+        self.front = Pane::Findings;
+        self.refocus();
         if is_other && has_backup {
             let name = &previous.name;
             let words = format!("Replaced {name}. Its text is under Files, Earlier versions.");
@@ -56,15 +70,15 @@ impl State {
 
     pub(super) fn open_files(&mut self, definition: Option<Draft>, assumptions: Option<Rc<str>>) {
         let open = &self.draft;
-        let shows_assumptions = definition.is_none();
+        let detail = definition.is_none().then_some(Detail::Scope);
         let draft = definition.unwrap_or_else(|| open.clone());
-        // A new copy of the open file keeps its assumptions.
-        let keeps =
-            assumptions.is_none() && draft.name == open.name && !open.assumptions.is_empty();
+        // A new copy of the open file keeps its assumptions, and so does a file that follows them.
+        let is_own = draft.name == open.name || open.is_blank();
+        let keeps = assumptions.is_none() && is_own && !open.assumptions.is_empty();
         let assumptions =
             if keeps { open.assumptions.clone() } else { assumptions.unwrap_or_default() };
         self.replace(&Draft { assumptions, ..draft });
-        self.shows_assumptions = shows_assumptions;
+        self.detail = detail;
         if keeps {
             let replaced = self.notice.as_deref().unwrap_or_default();
             let words = format!("{replaced} Kept your assumptions for this file name.");
@@ -74,10 +88,11 @@ impl State {
 
     /// Discards the results, because another saga has been opened.
     pub(super) fn restart(&mut self) {
-        (self.check, self.bounds) =
-            (self.check.next().into(), self.saved.metadata.bounds.unwrap_or_default());
+        (self.check, self.settings) =
+            (self.check.next().into(), self.saved.metadata.settings.unwrap_or_default());
         (self.shared, self.played, self.unplayable, self.followed) = (None, None, None, None);
         (self.notice, self.offer) = (None, None);
-        (self.is_typing, self.shows_assumptions, self.front) = (false, false, Pane::Findings);
+        (self.is_typing, self.detail) = (false, None);
+        self.front = if self.draft.is_blank() { Pane::Start } else { Pane::Findings };
     }
 }

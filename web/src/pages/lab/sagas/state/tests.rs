@@ -1,14 +1,17 @@
 #![cfg(test)]
 
 use coordinator_core::scenario::MAX_TITLE;
-use coordinator_saga::{Assumptions, Verdict, check, read};
-use coordinator_worker::{
-    messages::Reply,
-    saga::{Answer as SagaAnswer, MachineResult},
-};
+use coordinator_saga::{TEMPLATES, TaskRole, Verdict};
+use coordinator_worker::{JobQueue, messages::Request};
 
 use super::*;
-use crate::pages::lab::saved::Memory;
+use crate::{
+    pages::lab::{
+        sagas::headline::{self, Tone},
+        saved::Memory,
+    },
+    routes::lab::Opened,
+};
 
 /// A saga that is safe until two attempts at a compensation fail.
 const FRAGILE: &str = "version: 1
@@ -18,47 +21,160 @@ steps:
   Pay: { compensation: Refund }
 ";
 
-fn higher() -> Bounds {
-    Bounds { compensations: 2, ..Bounds::default() }
+/// A saga that is sound only if `Frob` has no effect.
+const OPEN: &str = r#"{"StartAt": "Frob", "States": {
+  "Frob": {"Type": "Task", "Resource": "${Frob}", "TimeoutSeconds": 5, "Next": "ReserveStock"},
+  "ReserveStock": {"Type": "Task", "Resource": "${Reserve}", "TimeoutSeconds": 5, "End": true,
+    "Catch": [{"ErrorEquals": ["States.ALL"], "ResultPath": null, "Next": "ReleaseStock"}]},
+  "ReleaseStock": {"Type": "Task", "Resource": "${Release}", "TimeoutSeconds": 5, "Next": "Failed",
+    "Retry": [{"ErrorEquals": ["States.ALL"]}]},
+  "Failed": {"Type": "Fail"}}}"#;
+
+fn without_outage(compensations: u8) -> Settings {
+    let mut settings = Settings::default();
+    (settings.bounds.compensations, settings.outage) = (compensations, false);
+    settings
 }
 
-/// Answers in place of the worker.
-fn answer(state: &mut State, source: &str) {
-    let saved = Assumptions::default();
-    let answer = read(source, &saved).map_or_else(SagaAnswer::BadDefinition, |document| {
-        let definition = document.machines[0].workflow().map(|it| it.definition().clone());
-        let report = check(&document, state.bounds).machines.remove(0);
-        let machines = vec![MachineResult { definition, report, is_pending: false }];
-        SagaAnswer::Read { format: Some(document.format), saved, machines }
-    });
-    let reply = Reply::Saga { json: serde_json::to_string(&answer).unwrap(), ended: true };
-    state.update(Action::Heard(state.check.revision, Box::new(Ok(reply))));
+/// Runs the worker's check of the current revision.
+fn answer(state: &mut State) {
+    let mut queue = JobQueue::default();
+    let request = Request::Saga { input: state.input(), settings: state.settings };
+    let mut replies = Vec::from_iter(queue.hear(1, request, 0.0));
+    while !queue.is_idle() {
+        replies.extend(queue.work(|| 0.0));
+    }
+    for (_, reply) in replies {
+        state.update(Action::Heard(state.check.revision, Box::new(Ok(reply))));
+    }
+}
+
+fn perform(state: &mut State, action: Action) {
+    state.update(action);
+    answer(state);
 }
 
 fn type_in(state: &mut State, source: &str) {
-    state.update(Action::Type(source.into()));
-    answer(state, source);
+    perform(state, Action::Type(source.into()));
+}
+
+fn opened(source: &str) -> State {
+    let mut state = State::load(Memory::new());
+    perform(&mut state, Action::Replace(Draft::unnamed(source)));
+    state
 }
 
 fn with_defects(storage: &'static Memory) -> State {
     let mut state = State::load(storage);
-    state.update(Action::SetBounds(higher()));
-    type_in(&mut state, FRAGILE);
+    state.update(Action::Configure(without_outage(2)));
+    perform(&mut state, Action::Replace(Draft::unnamed(FRAGILE)));
     state
 }
 
+/// Opens a shared URL in another browser.
+fn received(url: &str) -> State {
+    let fragment = &url[url.find('#').unwrap()..];
+    let Opened::Saga(content) = routes::lab::parse(fragment) else { panic!("{url}") };
+    let mut state = State::load(Memory::new());
+    perform(&mut state, Action::Open(content));
+    state
+}
+
+fn without_attachment(url: &str) -> &str {
+    url.split('?').next().unwrap()
+}
+
 fn verdict(state: &State) -> Verdict {
-    state.check.machine().unwrap().report.verdict
+    state.check.machine().unwrap().report().verdict
 }
 
 #[test]
-fn the_bounds_survive_a_reload_and_another_tab_checks_the_new_source() {
+fn the_settings_survive_a_reload_and_another_tab_checks_the_new_source() {
     let storage = Memory::new();
     let mut idle = State::load(storage);
+    assert_eq!(idle.front, Pane::Start);
     assert_eq!(verdict(&with_defects(storage)), Verdict::Defects);
-    assert_eq!(State::load(storage).bounds, higher());
+    assert_eq!(State::load(storage).settings, without_outage(2));
     idle.update(Command::Refresh.into());
-    assert_eq!((&*idle.draft.source, idle.check.revision), (FRAGILE, 1));
+    assert_eq!((&*idle.draft.source, idle.front), (FRAGILE, Pane::Findings));
+    assert!(idle.check.revision > 0);
+}
+
+#[test]
+fn an_edited_example_loses_its_name_but_a_file_keeps_it() {
+    let mut state = State::load(Memory::new());
+    state.update(Action::Replace(Draft::of_template(&TEMPLATES[1])));
+    for (source, name) in [("", "saga.yaml"), (OPEN, "saga.json")] {
+        state.update(Action::Type(source.into()));
+        assert_eq!((&*state.draft.name, state.front), (name, Pane::Findings));
+        assert_eq!(Draft::from_text(state.saved.text()), state.draft);
+    }
+    state.update(Action::Replace(Draft::new(TEMPLATES[1].file_name, FRAGILE)));
+    state.update(Action::Type(OPEN.into()));
+    assert_eq!(&*state.draft.name, TEMPLATES[1].file_name);
+}
+
+#[test]
+fn a_fix_can_be_undone_and_applies_only_to_its_own_source() {
+    let source = TEMPLATES[1].source;
+    let mut state = opened(source);
+    let mut edited = state.clone();
+    perform(&mut state, Action::ApplyFix(0));
+    assert_eq!(verdict(&state), Verdict::Passed);
+    let mut typed = state.clone();
+    state.update(Action::UndoFix);
+    assert_eq!(&*state.draft.source, source);
+
+    edited.update(Action::Type(FRAGILE.into()));
+    edited.update(Action::ApplyFix(0));
+    typed.update(Action::Type(FRAGILE.into()));
+    typed.update(Action::UndoFix);
+    assert_eq!([&*edited.draft.source, &*typed.draft.source], [FRAGILE; 2]);
+}
+
+#[test]
+fn only_what_the_user_states_is_saved() {
+    let mut state = opened(OPEN);
+    let claim = state.check.machine().unwrap().review.questions[0].claim.clone();
+    perform(&mut state, Action::Assume("ReserveStock".into(), TaskRole::Step.into()));
+    let file = state.check.assumptions_file().unwrap();
+    assert!(file.lines().all(|it| !it.contains("Frob") || it.trim().starts_with('#')), "{file}");
+    assert_eq!(verdict(&state), Verdict::Inconclusive);
+    for (given, expected) in [
+        (Some(true), Verdict::Defects),
+        (None, Verdict::Inconclusive),
+        (Some(false), Verdict::Passed),
+    ] {
+        perform(&mut state, Action::Answer(claim.clone(), given));
+        let mut other = opened(OPEN);
+        let assumptions = state.check.assumptions_file().map(Rc::from);
+        perform(&mut other, Action::OpenFiles { definition: None, assumptions });
+        assert_eq!([verdict(&state), verdict(&other)], [expected; 2]);
+    }
+}
+
+#[test]
+fn a_link_under_an_open_question_is_never_a_plain_pass() {
+    let url = opened(OPEN).share().unwrap().0;
+    assert_eq!(verdict(&received(&url)), Verdict::Inconclusive);
+    for url in [&url, &url[..url.len() - 20], without_attachment(&url)] {
+        let mut state = received(url);
+        let mut calm = Settings::default();
+        calm.bounds.steps = 0;
+        perform(&mut state, Action::Configure(calm));
+        assert_eq!(headline::of(&state).0, Tone::Open, "{url}");
+    }
+    assert!(received(&url[..url.len() - 20]).notice.unwrap().contains("damaged"));
+}
+
+#[test]
+fn an_outage_in_a_link_counts_as_one_attempt() {
+    let state = opened(&FRAGILE.replace("retries: 1", "retries: 4"));
+    let other = received(without_attachment(&state.share().unwrap().0));
+    assert_eq!(other.settings, Settings::default());
+    let message = |it: &State| it.check.selected_finding().unwrap().message.clone();
+    assert_eq!(message(&other), message(&state));
+    assert!(message(&other).contains("keeps failing"));
 }
 
 #[test]
@@ -79,28 +195,24 @@ fn results_are_discarded_when_another_tab_changes_the_file_or_its_assumptions() 
 fn a_link_is_checked_with_bounds_that_cover_its_run() {
     let mut state = with_defects(Memory::new());
     let link = Link::new(state.played.as_ref().unwrap().exported().scenario().clone());
-    state.update(Action::SetBounds(Bounds::default()));
-    state.update(Action::Open(Content::Run(link.into())));
-    assert_eq!(state.bounds, higher());
+    perform(&mut state, Action::Configure(without_outage(1)));
+    let url = routes::saga::of_run(&link, state.check.machine().unwrap().attachment.as_deref());
+    let other = received(&url.unwrap());
+    assert_eq!((other.settings, other.check.finding), (without_outage(2), Some(0)));
+    assert!(!other.is_run_outside());
 
-    let mut lowered = state.clone();
-    lowered.update(Action::SetBounds(Bounds::default()));
-    answer(&mut lowered, FRAGILE);
-    assert_eq!(verdict(&lowered), Verdict::Passed);
-    assert!(lowered.played.unwrap().is_unreported_violation());
-
-    answer(&mut state, FRAGILE);
-    assert_eq!(state.check.finding, Some(0));
-    assert!(!state.played.as_ref().unwrap().is_unreported_violation());
-    state.update(Action::SetBounds(Bounds { steps: 3, ..higher() }));
+    state.update(Action::Open(Content::Run(link.into(), None)));
+    perform(&mut state, Action::Configure(without_outage(0)));
+    assert_eq!(verdict(&state), Verdict::Passed);
+    assert!(headline::report(&state).unwrap().contains("but this run goes wrong"));
     state.update(Action::Open(Content::Saved));
-    assert_eq!(state.bounds, Bounds::default());
+    assert_eq!(state.settings, without_outage(1));
 }
 
 #[test]
 fn an_edit_keeps_the_selected_finding() {
     let mut state = with_defects(Memory::new());
-    state.update(Action::SelectFinding(Some(1)));
+    state.update(Action::SelectFinding(1));
     let before = state.check.selected_finding().unwrap().clone();
     type_in(&mut state, "steps: [");
     // This changes the message, but not the state at fault.

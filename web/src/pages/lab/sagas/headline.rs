@@ -1,0 +1,50 @@
+//! The answer at the top of the page, and the report that repeats it.
+
+use coordinator_saga::{Review, Verdict, markdown};
+
+use super::{check::Problem, state::State};
+
+/// The conclusion of a check that passes, while the selected run does not.
+const OUTSIDE: &str = "No defect within the bounds, but this run goes wrong";
+
+/// The meaning of a headline.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Tone {
+    Pending,
+    Passed,
+    /// Neither a plain pass nor a failure.
+    Open,
+    Failed,
+}
+
+/// Returns the headline. It is a pass only for a complete search of the current input that leaves nothing open.
+pub(super) fn of(state: &State) -> (Tone, &str) {
+    let check = &state.check;
+    let machine = match (check.problem.as_ref().filter(|_| !check.is_stale()), check.current()) {
+        (Some(Problem::Definition(_)), _) => return (Tone::Failed, "The file cannot be checked"),
+        (Some(Problem::Assumptions(_)), _) => {
+            return (Tone::Failed, "The assumptions file cannot be read");
+        }
+        (Some(Problem::Worker(_)), _) => return (Tone::Failed, "The check failed"),
+        (None, None) => return (Tone::Pending, "Checking…"),
+        (None, Some(machine)) => machine,
+    };
+    let tone = match machine.report().verdict {
+        Verdict::Passed if state.is_run_outside() => return (Tone::Open, OUTSIDE),
+        Verdict::Passed if machine.cards().is_empty() && machine.attachment.is_some() => {
+            Tone::Passed
+        }
+        Verdict::Passed | Verdict::Inconclusive | Verdict::NotASaga => Tone::Open,
+        Verdict::Defects | Verdict::Invalid => Tone::Failed,
+    };
+    (tone, &machine.review.headline)
+}
+
+/// Returns the report as Markdown, once every search has ended.
+pub(super) fn report(state: &State) -> Option<String> {
+    let selected = state.check.current().filter(|_| !state.check.is_searching())?;
+    let mut review = Review::clone(state.check.review.as_ref()?);
+    let shown = review.machines.iter_mut().find(|it| it.report.name == selected.report().name)?;
+    shown.headline = of(state).1.into();
+    Some(markdown(if state.shared.is_some() { "" } else { &state.draft.name }, &review))
+}

@@ -1,0 +1,68 @@
+//! The first screen: a paste box and the examples.
+
+use std::rc::Rc;
+
+use coordinator_saga::{TEMPLATES, Template};
+use web_sys::HtmlTextAreaElement;
+use yew::prelude::*;
+
+use super::{
+    emit,
+    state::{Action, Pane},
+    toolbar,
+};
+use crate::pages::lab::{frame::Command, saved::Draft};
+
+/// The id of the paste box.
+pub(super) const PASTE_BOX: &str = "saga-paste";
+
+#[derive(PartialEq, Properties)]
+pub(super) struct StartProps {
+    /// The name of the definition that is open, if there is one.
+    pub(super) open: Option<Rc<str>>,
+    pub(super) dispatch: Callback<Action>,
+}
+
+/// Renders the first screen. A whole definition that is pasted into the empty box opens at once.
+#[component]
+pub(super) fn Start(StartProps { open, dispatch }: &StartProps) -> Html {
+    let field = use_node_ref();
+    let onsubmit = {
+        let field = field.clone();
+        dispatch.reform(move |event: SubmitEvent| {
+            event.prevent_default();
+            let text = field.cast::<HtmlTextAreaElement>().map(|it| it.value()).unwrap_or_default();
+            if text.trim().is_empty() {
+                return Command::Say(
+                    "Paste a definition first, or open a file or an example.".into(),
+                )
+                .into();
+            }
+            Action::Replace(Draft::unnamed(&text))
+        })
+    };
+    let example = |it: &Template| {
+        let onclick = emit(dispatch, Action::Replace(Draft::of_template(it)));
+        html! { <li><button type="button" {onclick}><b>{ it.name }</b><small>{ it.file_name }</small></button></li> }
+    };
+    html! {
+        <div class="saga-start">
+            <form {onsubmit}>
+                <label for={PASTE_BOX}>{ "Paste an AWS Step Functions definition, a Seata state machine or a saga file" }</label>
+                <textarea id={PASTE_BOX} ref={field} spellcheck="false" autocapitalize="off"
+                    placeholder="Paste JSON or YAML here, or drop a file anywhere on the page." />
+                <div class="saga-actions">
+                    <button class="primary">{ "Check" }</button>
+                    { toolbar::file_picker("Open a file", dispatch) }
+                    if let Some(name) = open {
+                        <button type="button" class="plain" onclick={emit(dispatch, Action::Front(Pane::Findings))}>
+                            { format!("Back to {name}") }
+                        </button>
+                    }
+                </div>
+            </form>
+            <h2 id="saga-examples">{ "Or try an example" }</h2>
+            <ul aria-labelledby="saga-examples">{ for TEMPLATES.iter().map(example) }</ul>
+        </div>
+    }
+}

@@ -1,0 +1,70 @@
+//! Changes the source and the assumptions of the open draft.
+
+use std::rc::Rc;
+
+use super::{Offer, State};
+use crate::pages::lab::{sagas::check::Check, saved::Draft};
+
+impl State {
+    /// Applies an edit in the editor.
+    pub(super) fn edit(&mut self, source: &str) {
+        self.set_source(self.draft.name_after(source), source);
+        self.revise(true);
+    }
+
+    fn set_source(&mut self, name: Rc<str>, source: &str) {
+        self.saved.edit(source, self.saved.now());
+        if name != self.draft.name {
+            self.saved
+                .set(Draft { name: name.clone(), ..Draft::from_text(self.saved.text()) }.to_text());
+        }
+        (self.draft.name, self.draft.source) = (name, source.into());
+        self.offer.take_if(|it| matches!(it, Offer::UndoFix(_)));
+    }
+
+    /// Applies the fix of a finding, unless the result that offers it is out of date.
+    pub(super) fn apply_fix(&mut self, finding: usize) {
+        // Another tab may have changed the source.
+        self.saved.refresh();
+        let before = Draft::from_text(self.saved.text());
+        let machine =
+            self.check.current().filter(|_| self.shared.is_none() && before == self.draft);
+        let Some(fix) = machine.and_then(|it| it.fix(finding)).cloned() else { return };
+        let Some(source) = fix.apply(&before.source) else { return };
+        self.set_source(before.name_after(&source), &source);
+        self.revise(false);
+        self.refocus();
+        let remaining = fix.remaining.map(|it| format!(" Left for you to do: {it}."));
+        let words = format!("Applied: {}.{}", fix.title, remaining.unwrap_or_default());
+        self.notice = Some(words.replace('`', "").into());
+        (self.offer, self.followed) = (Some(Offer::UndoFix(before)), None);
+    }
+
+    pub(super) fn undo_fix(&mut self) {
+        if let Some(Offer::UndoFix(before)) = self.offer.take().filter(|_| self.shared.is_none()) {
+            self.set_source(before.name, &before.source);
+            self.revise(false);
+            self.refocus();
+            (self.notice, self.followed) = (None, None);
+        }
+    }
+
+    /// Saves the assumptions file that `change` returns.
+    pub(super) fn assume(&mut self, change: impl FnOnce(&mut Check) -> Option<String>) {
+        if self.shared.is_none()
+            && let Some(text) = change(Rc::make_mut(&mut self.check))
+        {
+            self.draft.assumptions = text.into();
+            self.saved.set(self.draft.to_text());
+            self.revise(false);
+        }
+    }
+
+    pub(super) fn answer(&mut self, claim: &str, answer: Option<bool>) {
+        self.assume(|check| check.answer(claim, answer));
+        // Only the control of a saved answer outlasts the change.
+        if self.detail.is_none() || answer.is_none() {
+            self.refocus();
+        }
+    }
+}
