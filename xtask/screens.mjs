@@ -119,6 +119,9 @@ const SCENES = [
     await page.getByRole('button', { name: 'Check', exact: true }).last().click();
     await page.getByRole('button', { name: 'Show a hint' }).click();
   }],
+  ['my-saga-start', 'lab.html#/saga', (page) => page.locator('.saga-start').waitFor()],
+  ['my-saga', 'lab.html#/saga/step-functions', (page) => button(page, 'Apply fix').waitFor()],
+  ['my-saga-run', 'lab.html#/saga/step-functions', (page) => button(page, 'Watch this run').click()],
   ['lab-from-a-link', 'lab.html#/lab/3pc'],
   ['check', '#/check/2pc-commit'],
   ['check-found', '#/check/2pc-commit', search],

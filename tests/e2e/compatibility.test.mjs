@@ -9,6 +9,7 @@ import { block } from './harness/learn.mjs';
 import { eventually } from './harness/patience.mjs';
 import { button, card, fragment, library, stage } from './harness/play.mjs';
 import { file, restoreBackup, run, showsSource } from './harness/programs.mjs';
+import { DEFECTS, cards, verdict } from './harness/saga.mjs';
 import { DIST, suite } from './harness/suite.mjs';
 
 const read = (path) => readFileSync(new URL(path, import.meta.url));
@@ -133,15 +134,15 @@ suite('data saved by e5ffda5', (test) => {
 suite('data saved by fe747e2b', (test) => {
   const { links, sources } = latest;
   const text = (name) => read(`../compatibility/fe747e2b/${name}`).toString();
-  const findings = (page) => page.getByRole('region', { name: 'Findings' });
   const TASK = 'lab.html#/program/task/1/javascript';
   const PROGRAM = 'lab.html#/program/javascript';
 
   test('saga, recording, answer and check links open', async ({ page, url }) => {
     await page.goto(`${url}lab.html#/saga/parallel`);
-    await findings(page).getByRole('status').getByText(/^Found/).waitFor();
+    await verdict(page, DEFECTS);
     await page.goto(url + links.saga);
-    await page.getByRole('list', { name: 'Defects' }).getByRole('button', { name: /ChargeCard|ReserveStock/, pressed: true }).waitFor();
+    await page.getByText('Shared link').waitFor();
+    await cards(page).getByRole('button', { name: /ChargeCard|ReserveStock/, pressed: true }).waitFor();
 
     await page.goto(url + links.recording);
     await showsSource(page, sources[PROGRAM]);
@@ -162,8 +163,8 @@ suite('data saved by fe747e2b', (test) => {
     await page.goto(`${url}lab.html#/lab/new`);
     await page.getByRole('link', { name: 'My saga', exact: true }).click();
     await showsSource(page, text('sagas/shop.asl.json'));
+    await button(page, 'What was checked').click();
     await becomes(() => page.getByLabel('Failing compensations').inputValue(), '2');
-    await button(page, 'Assumptions').click();
     await becomes(() => page.getByLabel('Role: Login').inputValue(), 'No effect');
     await button(page, 'Files').click();
     await button(page, 'Save as shop.asl.json').waitFor();

@@ -41,7 +41,7 @@ suite('the Lab in two tabs', (test) => {
 
   for (const [name, address, key] of [
     ['a stage', 'lab.html#/stage/collect-votes', 'coordinator-lab'],
-    ['a saga', 'lab.html#/saga', 'coordinator-saga'],
+    ['a saga', 'lab.html#/saga/order', 'coordinator-saga'],
   ]) {
     test(`${name} follows the other tab, and an edit that it has missed becomes a backup`, async ({ page, open, url }) => {
       await open(address);

@@ -83,7 +83,8 @@ suite('work in the Lab', (test) => {
 
     await setSource(page, 'unsaved');
     await open('lab.html#/saga');
-    await page.getByLabel('Language').selectOption('Lab language');
+    await page.getByRole('heading', { name: 'Can your saga end half done?' }).waitFor();
+    await open('lab.html#/lab/');
     await hasSource(page, /^unsaved$/);
   }, STILL);
 

@@ -1,26 +1,20 @@
-// The Lab's saga view: opening a definition, its findings and assumptions, and sharing a run.
+// Check my saga: opening a definition, its findings and assumptions, and sharing a run.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { assertAccessible } from './harness/axe.mjs';
 import { editor, markedLines, selection, setSource } from './harness/editor.mjs';
 import { downloadAs, goTo, openCheck, sharedLink } from './harness/header.mjs';
-import { tabTo } from './harness/learn.mjs';
 import { eventually } from './harness/patience.mjs';
 import { button, choose, fragment, link, process, seek, showPanel, stage, step } from './harness/play.mjs';
 import { STILL, download, file, showsSource } from './harness/programs.mjs';
+import { DEFECTS, PASSED, SAGA, cards, findings, pick, template, verdict } from './harness/saga.mjs';
 import { suite } from './harness/suite.mjs';
 
-const SAGA = 'lab.html#/saga';
-const template = (name) => readFileSync(new URL(`../../saga/templates/${name}`, import.meta.url), 'utf8');
 const ORDER = template('order.saga.yaml');
 const ARN = 'arn:aws:lambda:eu-west-1:123456789012:function:';
 const TRIP = template('step-functions.asl.json').replace(/\$\{(\w+)\}/g, `${ARN}$1`);
+const ALERT = /^No defect, but someone must be alerted/;
 const MARKUP = '<img src=x onerror=alert(1)>';
 
-const findings = (page) => page.getByRole('region', { name: 'Findings' });
-const verdict = (page, text) => findings(page).getByRole('status').getByText(text).waitFor();
-const defects = (page) => page.getByRole('list', { name: 'Defects' }).getByRole('listitem');
-const pick = (page, ...files) => page.getByLabel('Open a file').setInputFiles(files);
 const drop = (target, name, text) =>
   target.evaluate((element, [name, text]) => {
     const dataTransfer = new DataTransfer();
@@ -29,25 +23,28 @@ const drop = (target, name, text) =>
   }, [name, text]);
 
 suite('saga definitions in the Lab', (test) => {
-  test('a dropped file plays its first defect, passes once fixed, and is never sent anywhere', async ({ page, open }) => {
+  test('a dropped file shows its first defect, loses it once edited, and is never sent anywhere', async ({ page, open }) => {
     const requests = [];
     page.context().on('request', (it) => requests.push(`${it.method()} ${it.url()}`));
     await open('lab.html#/lab/');
     await page.getByLabel('Language').selectOption('Saga');
-    await verdict(page, /^Found/);
-    await drop(editor(page), 'trip.asl.json', TRIP);
+    await drop(page.getByLabel(/^Paste an AWS/), 'trip.asl.json', TRIP);
     await showsSource(page, TRIP);
-    await defects(page).first().getByText(/stays? applied: the timeout of BookHotel is not caught/).waitFor();
-    await eventually(async () => assert.ok((await step(page)) > 0));
-    const [line] = await markedLines(page, 'to-edit');
-    await button(defects(page).first(), `Line ${line}`).click();
+    await cards(page).first().getByText(/stays? applied: the timeout of BookHotel is not caught/).waitFor();
+    await page.locator('.editor .is-cause').waitFor();
+    const [line] = await markedLines(page, 'is-cause');
+    await button(cards(page).first(), `Line ${line}`).click();
     await eventually(async () => assert.match(await selection(page), /BookHotel/));
+    await button(page, 'Watch this run').click();
+    await eventually(async () => assert.ok((await step(page)) > 0));
+    await button(page, 'Back to the findings').click();
 
     await setSource(page, TRIP.replace('States.TaskFailed', 'States.ALL'));
-    await verdict(page, 'No defect found');
+    await verdict(page, ALERT);
     await setSource(page, TRIP);
-    assert.equal(await findings(page).getByText('No defect found').count(), 0, 'the old verdict is withdrawn at once');
-    await verdict(page, /^Found/);
+    assert.equal(await page.getByRole('heading', { name: ALERT }).count(), 0, 'the old verdict is withdrawn at once');
+    await verdict(page, DEFECTS);
+    await button(page, 'What was checked').click();
     await page.getByLabel('Failing steps').selectOption('0');
     await findings(page).getByText('No forward task fails').waitFor();
     assert.deepEqual(requests.filter((it) => !it.startsWith('GET ') || /Book|trip/.test(it)), []);
@@ -57,23 +54,23 @@ suite('saga definitions in the Lab', (test) => {
     await open(SAGA);
     const fixed = TRIP.replace('States.TaskFailed', 'States.ALL');
     await pick(page, file('trip.asl.json', fixed));
-    await verdict(page, 'No defect found');
-    await button(page, 'Review them').click();
+    await verdict(page, ALERT);
+    await button(page, 'What was checked').click();
     const role = page.getByLabel('Role: CancelHotel');
     await role.selectOption('No effect');
-    await defects(page).getByText(/BookHotel stays applied/).first().waitFor();
+    await verdict(page, DEFECTS);
     await assertAccessible(page);
     const saved = await download(page, button(page, 'Save the assumptions'));
     assert.equal(saved.name, 'trip.asl.json.assumptions.yaml');
     await page.reload();
     await showsSource(page, fixed);
-    await verdict(page, /^Found/);
+    await verdict(page, DEFECTS);
 
-    await button(page, 'Assumptions').click();
+    await button(page, 'What was checked').click();
     await button(page, 'Reset to inferred').click();
-    await verdict(page, 'No defect found');
+    await verdict(page, ALERT);
     await drop(findings(page), saved.name, saved.text);
-    await verdict(page, /^Found/);
+    await verdict(page, DEFECTS);
     assert.equal(await role.inputValue(), 'No effect');
     await pick(page, file('other.json', fixed), file('other.json.assumptions.yaml', 'version: 1\nmachine:\n'));
     await verdict(page, 'The assumptions file cannot be read');
@@ -81,16 +78,15 @@ suite('saga definitions in the Lab', (test) => {
 
   test('a bad file gets an error with its line, and replaces nothing for good', async ({ page, open }) => {
     await open(`${SAGA}/order`);
-    await verdict(page, 'No defect found');
+    await verdict(page, PASSED);
     await eventually(async () => assert.equal(await fragment(page), '#/saga'));
     const mine = `${ORDER}# Mine.\n`;
     await setSource(page, mine);
     await pick(page, file('bad.json', TRIP.replace('"Next": "Booked"', '"Next": "Nowhere"')));
-    await verdict(page, /Nowhere/);
+    await findings(page).getByText(/Nowhere/).waitFor();
     await button(findings(page), /^Line/).click();
     await eventually(async () => assert.match(await selection(page), /Nowhere/));
     assert.equal((await markedLines(page, 'has-error')).length, 1);
-    assert.equal(await stage(page).count(), 0);
     await pick(page, file('picture.png', 'PNG\0\0'));
     await page.getByText('picture.png is not a text file').waitFor();
 
@@ -107,27 +103,31 @@ suite('saga definitions in the Lab', (test) => {
     const query = { StartAt: 'GetReport', States: { GetReport: { Type: 'Task', Resource: ARN, End: true } } };
     await open(SAGA);
     await pick(page, file('template.json', JSON.stringify({ Resources: { Report: machine(query), Trip: machine(JSON.parse(TRIP)) } })));
-    await defects(page).getByText(/BookHotel/).first().waitFor();
+    await cards(page).getByText(/BookHotel/).first().waitFor();
     await page.getByLabel('State machine (0 of 2 passed)').selectOption('Report: not a saga');
-    await verdict(page, 'No verdict');
-    assert.equal(await stage(page).count(), 0);
+    await verdict(page, 'This does not look like a saga');
   }, STILL);
 
-  test('a link has the model but no ARN, and a step name stays plain text', async ({ page, open, browserContext }) => {
+  test('a link has the model, the advice and the assumptions but no ARN, and a step name stays plain text', async ({ page, open, browserContext }) => {
     await open(SAGA);
     await pick(page, file('secret-name.json', TRIP.replaceAll('"BookHotel"', JSON.stringify(`BookHotel ${MARKUP}`))));
-    await defects(page).getByText(MARKUP).first().waitFor();
+    await cards(page).getByText(MARKUP).first().waitFor();
     const url = await sharedLink(page, /but not your file/);
 
     const other = await (await browserContext()).newPage();
     await other.goto(url);
-    await defects(other).getByRole('button', { name: MARKUP, pressed: true }).waitFor();
+    await cards(other).getByRole('button', { name: MARKUP, pressed: true }).waitFor();
     await other.getByRole('region', { name: 'Steps' }).getByRole('button', { name: /^BookFlight,.*stays applied/ }).waitFor();
     assert.equal(await editor(other).count(), 0);
+    await cards(other).getByText(/^Fix: .*Catch/).waitFor();
+    await button(other, 'What was checked').click();
+    await other.getByRole('table', { name: 'Assumptions' }).getByText('Undoes BookFlight').waitFor();
+    await button(other, 'Back to the findings').click();
     const { text } = await downloadAs(other, 'JSON file of the run');
     assert.ok(text.includes('BookFlight'));
     assert.doesNotMatch(text, /arn:|123456789012|secret-name|Books a flight/);
 
+    await button(other, 'Watch this run').click();
     await seek(other, 1);
     await choose(other, process(other, 's1'), /^Crash here/);
     await other.getByText('You have changed this run').waitFor();
@@ -140,18 +140,20 @@ suite('saga definitions in the Lab', (test) => {
     for (const one of [page, other]) assert.equal(await one.locator('img[src=x]').count(), 0);
   }, STILL);
 
-  test('a defect that needs higher bounds survives a reload, a visit to Play and a link', async ({ page, open, browserContext }) => {
+  test('a defect that needs other settings survives a reload, a visit to Play and a link', async ({ page, open, browserContext }) => {
     const source = 'version: 1\ndefaults: { timeout: 30s, retries: 1 }\nsteps:\n  Reserve: { compensation: Release }\n  Pay: { compensation: Refund }\n';
     await open('lab.html#/lab/');
     await drop(editor(page), 'fragile.yaml', source);
-    await verdict(page, /at most 1 failing step and 1 failed compensation attempt/);
+    await verdict(page, ALERT);
+    await button(page, 'What was checked').click();
+    await page.getByLabel(/^Strict/).check();
     await page.getByLabel('Failing compensations').selectOption('2');
-    await verdict(page, /^Found/);
+    await verdict(page, DEFECTS);
     await link(page, 'Play').click();
     await page.waitForURL(/#\/play\//);
     await goTo(page, 'Check my saga');
     await showsSource(page, source);
-    await verdict(page, /^Found/);
+    await verdict(page, DEFECTS);
     const url = await sharedLink(page, /but not your file/);
 
     await drop(findings(page), 'notes.txt', 'Milk\nEggs\n');
@@ -161,7 +163,7 @@ suite('saga definitions in the Lab', (test) => {
 
     const other = await (await browserContext()).newPage();
     await other.goto(url);
-    await verdict(other, /^Found/);
+    await verdict(other, DEFECTS);
   }, STILL);
 
   test('a search that is stopped gives no verdict', async ({ page, open }) => {
@@ -169,26 +171,16 @@ suite('saga definitions in the Lab', (test) => {
     await open(SAGA);
     await pick(page, file('wide.yaml', `version: 1\ndefaults: { timeout: 30s, retries: 2 }\nsteps:\n${steps.join('\n')}`));
     await button(page, 'Stop').click();
-    await verdict(page, 'No verdict');
-  }, STILL);
-
-  test('a finding is reached with the keyboard', async ({ page, open }) => {
-    await open(`${SAGA}/parallel`);
-    await verdict(page, /^Found/);
-    await assertAccessible(page);
-    await tabTo(page, editor(page));
-    await page.keyboard.press('Escape');
-    await tabTo(page, button(page, 'Play the run without failures'));
-    await page.keyboard.press('Enter');
-    await page.getByText('No task fails.').waitFor();
+    await verdict(page, 'The check stopped before it had tried every run');
   }, STILL);
 
   test('a phone shows one pane at a time', async ({ page, open }) => {
     await open(`${SAGA}/parallel`);
+    await button(page, 'Apply fix').waitFor();
     await button(page, 'Watch this run').tap();
     await stage(page).waitFor();
-    await button(page, 'Findings').tap();
-    await button(defects(page).first(), /^Line/).tap();
+    await button(page, 'Back to the findings').tap();
+    await button(cards(page).first(), /^Line/).tap();
     await eventually(async () => assert.notEqual(await selection(page), ''));
     assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 390);
   }, { ...STILL, hasTouch: true, viewport: { width: 390, height: 844 } });

@@ -4,7 +4,7 @@ import { suite } from './harness/suite.mjs';
 
 async function follow(page) {
   await page.getByRole('link', { name: 'Check your own saga' }).last().click();
-  await page.getByRole('group', { name: /^Steps of / }).waitFor();
+  await page.getByRole('heading', { name: 'Can your saga end half done?' }).waitFor();
 }
 
 suite('the saga checker', (test) => {

@@ -75,6 +75,7 @@ describe('cargo xtask serve', () => {
     await button(page, 'Check').click();
     await sees(page, 'No property can be violated');
   });
+  visit('a saga is checked', 'lab.html#/saga/parallel', (page) => sees(page, 'This saga can end half done'));
   visit('a Learn task is interactive', 'learn/tasks/three-phase-commit.html', (page) =>
     page.locator('[data-block][data-live]').first().waitFor());
   visit('an embedded run opens', 'embed.html#/embed/2pc-commit', (page) =>

@@ -26,7 +26,7 @@ export async function measureSagas(launch, url) {
 async function measureSaga(browser, url, saga) {
   const page = await browser.newPage({ viewport: VIEWPORT, serviceWorkers: 'block' });
   page.setDefaultTimeout(PATIENCE_MS);
-  await page.goto(`${url}lab.html#/saga`);
+  await page.goto(`${url}lab.html#/saga/order`);
   await page.locator('.step-graph').waitFor();
   await verdict(page, '');
   const times = [];
@@ -34,10 +34,10 @@ async function measureSaga(browser, url, saga) {
     const name = `Round ${round}`;
     const file = { name: `round-${round}.saga.yaml`, mimeType: 'text/yaml', buffer: Buffer.from(source(name, saga)) };
     const start = performance.now();
-    await page.getByLabel('Open a file').setInputFiles(file);
+    await page.getByLabel('Open another file').setInputFiles(file);
     const answer = await verdict(page, name);
     times.push(performance.now() - start);
-    if (answer !== 'No defect found') throw new Error(`${saga.what}: ${answer}`);
+    if (!/^No (defect|run)/.test(answer)) throw new Error(`${saga.what}: ${answer}`);
   }
   const row = (what, measured, goal, unit) => ({
     what: `a saga of ${saga.what}: ${what}`,
@@ -56,7 +56,7 @@ async function measureSaga(browser, url, saga) {
 /** Waits for a verdict beside the graph of a saga whose name starts with `name`, and returns it. */
 async function verdict(page, name) {
   const answer = await page.waitForFunction(
-    (graph) => document.querySelector(graph) && document.querySelector('.saga-findings .answer:not(.pending)')?.textContent,
+    (graph) => document.querySelector(graph) && document.querySelector('.saga-title .answer:not(.pending)')?.textContent,
     `.step-graph [aria-label^="Steps of ${name}"]`,
   );
   return answer.jsonValue();

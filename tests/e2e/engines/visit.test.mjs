@@ -77,6 +77,7 @@ for (const { name, start } of ENGINES) {
       })));
     });
     screen('the protocols are compared', 'compare.html', () => visit.sees('Blocks at 24 of 39 moments'));
+    screen('a saga gets a fix', 'lab.html#/saga/step-functions', () => visit.sees('Apply fix'));
     screen('the Lab checks a program', 'lab.html#/lab/', async () => {
       await visit.sees('protocol "Two-phase commit"');
       await visit.click('button', 'Check');

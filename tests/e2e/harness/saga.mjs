@@ -1,0 +1,31 @@
+// Opens definitions in Check my saga, and reads its results.
+import { readFileSync } from 'node:fs';
+
+/** @typedef {import('playwright-core').Page} Page */
+
+export const SAGA = 'lab.html#/saga';
+export const DEFECTS = /^This saga can end half done/;
+export const PASSED = 'No run of this saga ends half done';
+
+/** @param {string} name */
+export const template = (name) => readFileSync(new URL(`../../../saga/templates/${name}`, import.meta.url), 'utf8');
+
+/** @param {Page} page */
+export const findings = (page) => page.getByRole('region', { name: 'Findings' });
+
+/** @param {Page} page */
+export const cards = (page) => page.getByRole('list', { name: 'Findings' }).getByRole('listitem');
+
+/**
+ * Waits for a headline.
+ * @param {Page} page
+ * @param {string | RegExp} name
+ */
+export const verdict = (page, name) => page.getByRole('heading', { level: 1, name }).waitFor();
+
+/**
+ * Opens files with the file picker.
+ * @param {Page} page
+ * @param {...{name: string, mimeType: string, buffer: Buffer}} files
+ */
+export const pick = (page, ...files) => page.getByLabel(/^Open (a|another) file/).setInputFiles(files);
