@@ -146,6 +146,18 @@ fn a_refusal_is_not_sent_to_its_own_compensation() {
 }
 
 #[test]
+fn a_refusal_of_dynamodb_is_caught_under_its_full_name() {
+    let mut reserve = step("ChargeCard", "Failed");
+    reserve["Resource"] = json!("arn:aws:states:::dynamodb:updateItem");
+    reserve["Retry"] =
+        json!([{ "ErrorEquals": ["ConditionalCheckFailedException"], "MaxAttempts": 0 }]);
+    let states = assert_fixed(&order(json!({ "ReserveStock": reserve })));
+    let rule = &states["ReserveStock"]["Catch"][0];
+    assert_eq!(rule["ErrorEquals"][1], "DynamoDB.ConditionalCheckFailedException");
+    assert_eq!(rule["Next"], "Failed");
+}
+
+#[test]
 fn the_fix_for_a_branch_goes_on_its_parallel_state() {
     let branches = ["ReserveStock", "ChargeCard"]
         .map(|name| branch(name, task("", json!({ "TimeoutSeconds": 5 }))));

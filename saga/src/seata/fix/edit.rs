@@ -16,11 +16,8 @@ use crate::{
 pub(crate) fn edit(root: &mut Node, case: &Case<'_>) -> Option<Change> {
     let state = case.finding.state.filter(|_| case.attempt == 0)?;
     let states = root.get_mut("States")?;
-    if states
-        .as_mapping()?
-        .iter()
-        .any(|it| it.value.get("style").is_some() || it.value.get("edge").is_some())
-    {
+    let is_drawn = |it: &Entry| it.value.get("style").is_some() || it.value.get("edge").is_some();
+    if states.as_mapping()?.iter().any(is_drawn) {
         return None;
     }
     let name = source_name(case.workflow, state);

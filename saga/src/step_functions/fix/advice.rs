@@ -10,24 +10,21 @@ use super::{
     handover::ALERT,
 };
 use crate::{
-    AssumptionRow, privacy,
+    AssumptionRow, error, privacy,
     step_functions::errors::{ALL, GAVE_UP, TASK_FAILED},
 };
 
 const KEEP_INPUT: &str = "`\"ResultPath\": \"$.error\"` in JSONPath, or `\"Output\": \"{% $states.input %}\"` in JSONata";
+const DEADLINE: &str = "Remove the top-level TimeoutSeconds, because no Catch can handle it, and give each task its \
+    own. Or raise it above the sum of all task timeouts, waits and retries. \
+    An Express workflow always ends after 300 seconds";
 
 /// Returns a change to the definition, or to a service, that removes a finding.
 pub(crate) fn fix(workflow: &Workflow, rows: &[AssumptionRow], finding: &Finding) -> String {
     let graph = Graph { workflow, rows };
     let Some(state) = finding.state else {
-        return if finding.kind == FindingKind::Deadline {
-            "Remove the top-level TimeoutSeconds, because no Catch can handle it, and give each task its own. \
-             Or raise it above the sum of all task timeouts, waits and retries. \
-             An Express workflow always ends after 300 seconds"
-        } else {
-            "Add a Choice that leaves the loop"
-        }
-        .into();
+        let is_deadline = finding.kind == FindingKind::Deadline;
+        return if is_deadline { DEADLINE } else { "Add a Choice that leaves the loop" }.into();
     };
     let (name, steps) = (graph.name(state), graph.list(finding.applied));
     match finding.kind {
@@ -226,24 +223,26 @@ impl Graph<'_> {
         if !is_refused {
             text.push_str(&self.spare(state, &refusals));
         }
-        let task = self.workflow.callee(state);
+        text + &self.assumption_hint(finding, state)
+    }
+
+    /// Returns a sentence about the assumption that would remove a finding, if one is plausible.
+    fn assumption_hint(&self, finding: &Finding, state: StateId) -> String {
+        let Some(task) = self.workflow.callee(state) else { return String::new() };
         let is_named = |it: &String| it != TASK_FAILED && !it.ends_with("Timeout");
-        if task.is_some_and(|it| finding.missing == TaskSet::one(it)) {
-            let missing = self.list(finding.missing);
-            text = format!(
-                "{text}. If the saga is complete without {missing}, use the role `optional` in the assumptions"
-            );
-        } else if task.is_some_and(|it| self.workflow.task(it).is_check) {
-            text = format!(
-                "{text}. If the saga is complete without `{name}`, use the role `optional` in the assumptions"
-            );
-        } else if task.is_some_and(|it| finding.applied == TaskSet::one(it))
+        if finding.missing == TaskSet::one(task) || self.workflow.task(task).is_check {
+            let name = self.name(state);
+            format!(
+                ". If the saga is complete without `{name}`, use the role `optional` in the assumptions"
+            )
+        } else if finding.applied == TaskSet::one(task)
             && finding.handler.is_some()
             && finding.errors.iter().any(is_named)
         {
-            text += ". If an error always means that nothing happened, list it under `refusals` in the assumptions";
+            ". If an error always means that nothing happened, list it under `refusals` in the assumptions".into()
+        } else {
+            String::new()
         }
-        text
     }
 
     /// Returns the errors that mean that a step has had no effect.
@@ -260,7 +259,7 @@ impl Graph<'_> {
         }
         // Advice can be shared in a link.
         let name = |it: &&str| {
-            if privacy::is_private(it) { "a hidden error".into() } else { crate::error::quoted(it) }
+            if privacy::is_private(it) { "a hidden error".into() } else { error::quoted(it) }
         };
         let names = refusals.iter().map(name).collect::<Vec<_>>().join(" and ");
         let outer = self.outermost(state);

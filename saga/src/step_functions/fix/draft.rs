@@ -7,7 +7,7 @@ use crate::{
     step_functions::{
         errors::{self, ALL},
         parse,
-        resource::canonical,
+        resource::{Resource, canonical},
         syntax::{Body, StateMachine},
     },
     yaml::{
@@ -16,6 +16,7 @@ use crate::{
     },
 };
 
+const CONDITION_FAILED: &str = "ConditionalCheckFailedException";
 /// The keys that usually end a state.
 const LAST_KEYS: [&str; 3] = ["Catch", "Next", "End"];
 
@@ -146,9 +147,15 @@ impl<'a> Draft<'a> {
 
     /// Returns the errors that mean that a step has had no effect.
     pub(super) fn refusals(&self, step: usize) -> BTreeSet<String> {
-        let own = self.machine.states[step].task().and_then(|it| it.resource.refusal());
+        let resource = self.machine.states[step].task().map(|it| &it.resource);
         let assumed = self.assumption(step).into_iter().flat_map(|it| it.refusals.clone());
-        assumed.chain(own).collect()
+        let mut all: BTreeSet<String> =
+            assumed.chain(resource.and_then(Resource::refusal)).collect();
+        // DynamoDB's errors arrive with a prefix, which definitions often leave out.
+        let is_bare = all.iter().eq([CONDITION_FAILED])
+            && resource.is_some_and(|it| it.service == "dynamodb");
+        all.extend(is_bare.then(|| format!("DynamoDB.{CONDITION_FAILED}")));
+        all
     }
 
     pub(super) fn is_jsonata(&self, id: Option<usize>) -> bool {
