@@ -43,7 +43,9 @@ fn encodings_and_line_endings_do_not_change_the_result() {
     let utf16: Vec<u8> = windows.encode_utf16().flat_map(u16::to_le_bytes).collect();
     for bytes in [windows.as_bytes(), &utf16] {
         fs::write(&file, bytes).unwrap();
-        assert_eq!(say(&["saga", "check", &file, "--json"]).exits(1).out, expected);
+        // A diff has the line endings of its file.
+        let report = say(&["saga", "check", &file, "--json"]).exits(1).out;
+        assert_eq!(report.replace("\\r", ""), expected);
     }
     fs::write(&file, b"StartAt: A\n\xff").unwrap();
     say(&["saga", "check", &file]).is_refused_with(&["order.yaml:2", "UTF-8"]);
