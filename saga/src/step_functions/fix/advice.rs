@@ -47,7 +47,8 @@ pub(crate) fn fix(workflow: &Workflow, rows: &[AssumptionRow], finding: &Finding
         FindingKind::NotAwaited => format!(
             "Make `{name}` wait for its work: end the Resource of a job with `.sync`, invoke a function without \
              `\"InvocationType\": \"Event\"`, or send a task token with `.waitForTaskToken`. \
-             An Express workflow cannot wait for a job or a token"
+             An Express workflow cannot wait for a job or a token. \
+             After `startSyncExecution`, test the `Status` of the result in a Choice"
         ),
         FindingKind::EndlessLoop => format!(
             "Count the iterations of the loop through `{name}`, and add a rule to its Choice that leads to the \

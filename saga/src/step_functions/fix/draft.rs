@@ -80,11 +80,16 @@ pub(super) fn retrier() -> Node {
     map([("ErrorEquals", list([string(ALL)])), ("MaxAttempts", literal("3"))])
 }
 
-/// Adds the field that keeps the input to a catcher, unless that already decides its output.
+/// Returns whether a catcher passes on the error and nothing else.
+pub(super) fn drops_input(rule: &Node) -> bool {
+    let is_error = |it: &Node| canonical(it).replace(' ', "") == "{%$states.errorOutput%}";
+    rule.get("Output").is_none_or(is_error)
+        && rule.get("ResultPath").is_none_or(|it| it.as_str() == Some("$"))
+}
+
+/// Adds the field that keeps the input to a catcher, unless that builds an output of its own.
 fn add_keeper(rule: &mut Node, keeper: Option<(&str, Node)>) {
-    let is_decided = rule.get("Output").is_some()
-        || rule.get("ResultPath").is_some_and(|it| it.as_str() != Some("$"));
-    if let Some((key, value)) = keeper.filter(|_| !is_decided) {
+    if let Some((key, value)) = keeper.filter(|_| drops_input(rule)) {
         rule.set_before(key, value, &["Next"]);
     }
 }

@@ -4,7 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use coordinator_workflow::{Event, FindingKind, Kind, StateId};
 
-use super::{draft::Draft, handover::NAME_TOPIC, rollback::Goal};
+use super::{
+    draft::{Draft, drops_input},
+    handover::NAME_TOPIC,
+    rollback::Goal,
+};
 use crate::{
     TaskRole,
     fix::{Case, Change, blame::source_name},
@@ -146,9 +150,8 @@ impl Editor<'_> {
         let (machine, errors) = (&self.draft.machine, &self.case.finding.errors);
         let mut catchers = Vec::new();
         for (place, state) in machine.states.iter().enumerate() {
-            for (index, catcher) in
-                state.catch.iter().enumerate().filter(|(_, it)| it.replaces_input)
-            {
+            let rules = state.catch.iter().zip(self.draft.nodes[place].items("Catch")).enumerate();
+            for (index, (catcher, _)) in rules.filter(|(_, (_, it))| drops_input(it)) {
                 let is_own = machine.scopes(id).any(|it| it == place)
                     && errors.iter().any(|it| self.draft.catcher(place, it) == Some(index));
                 catchers.extend((is_own || self.case.attempt > 1).then_some((
