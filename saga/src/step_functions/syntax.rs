@@ -44,6 +44,7 @@ pub(super) enum Origin {
 }
 
 #[derive(Clone)]
+#[expect(clippy::large_enum_variant, reason = "most states are tasks")]
 pub(super) enum Body {
     Task(Task),
     /// A Pass, Succeed or Wait state. An unknown wait is infinite.
