@@ -92,10 +92,10 @@ suite('saga definitions in the Lab', (test) => {
 
     await page.reload();
     await button(page, 'Files').click();
-    await page.getByRole('button', { name: /^order\.saga\.yaml, / }).click();
+    await page.getByRole('button', { name: /^saga\.yaml, / }).click();
     await showsSource(page, mine);
     await button(page, 'Files').click();
-    assert.deepEqual(await download(page, button(page, 'Save as order.saga.yaml')), { name: 'order.saga.yaml', text: mine });
+    assert.deepEqual(await download(page, button(page, 'Save as saga.yaml')), { name: 'saga.yaml', text: mine });
   }, STILL);
 
   test('each state machine of a file has its own result', async ({ page, open }) => {
