@@ -1,7 +1,7 @@
 //! The part of a review that a link carries beside its model.
 //!
 //! The recipient checks the model again, so an attachment can qualify a verdict but never make it a pass. It holds no
-//! advice, only the format, from which the same advice is derived.
+//! advice, only the format and the assumptions, from which the same advice is derived.
 
 mod hiding;
 
@@ -135,15 +135,14 @@ impl Attachment {
         self.answers.iter().map(|(claim, answer)| (&**claim, *answer))
     }
 
-    /// Prepares the check of the link's model, with advice for its format. Pass each result to [`Self::qualify`].
+    /// Prepares the check of the link's model, with its assumptions and advice. Pass each result to [`Self::qualify`].
     pub fn checker(&self, workflow: Workflow, notes: Vec<String>, settings: Settings) -> Checker {
-        Checker::of_workflow(workflow, notes, settings).with_format(self.format)
+        Checker::of_workflow(workflow, notes, settings).with_import(self.format, &self.rows)
     }
 
-    /// Adds the assumptions and questions to the review of the link's model, which was checked with `settings`, and
+    /// Adds the open questions to the review of the link's model, which was checked with `settings`, and
     /// withdraws the conclusions that depend on a reading which the link lacks.
     pub fn qualify(&self, review: &mut MachineReview, settings: Settings) {
-        review.report.assumptions.clone_from(&self.rows);
         review.questions.clone_from(&self.questions);
         let notes = &mut review.report.bounds;
         notes.extend(self.is_abridged.then(|| "The link had no room for the assumptions".into()));

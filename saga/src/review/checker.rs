@@ -52,9 +52,12 @@ impl Checker {
         }
     }
 
-    /// Sets the format for which the findings give advice.
-    pub(crate) const fn with_format(mut self, format: Format) -> Self {
+    /// Sets the format and the assumptions from which the findings derive their advice.
+    pub(crate) fn with_import(mut self, format: Format, rows: &[crate::AssumptionRow]) -> Self {
         self.document.format = format;
+        for machine in &mut self.document.machines {
+            machine.assumptions = rows.into();
+        }
         self
     }
 
