@@ -2,6 +2,7 @@
 
 mod editing;
 mod opening;
+mod selection;
 #[cfg(test)]
 mod tests;
 
@@ -9,7 +10,7 @@ use std::{mem, rc::Rc};
 
 use coordinator_core::{
     scenario::Link,
-    workflow::{Script, StateId, Workflow},
+    workflow::{StateId, Workflow},
 };
 use coordinator_saga::{Assumption, Settings};
 use coordinator_worker::saga::Input;
@@ -17,7 +18,7 @@ use yew::Reducible;
 
 use super::{
     check::{Check, FindingKey},
-    played::{Path, Played},
+    played::Played,
 };
 use crate::{
     pages::lab::{
@@ -26,11 +27,8 @@ use crate::{
     },
     platform::worker::Answer,
     routes::{self, saga::Content},
-    run::{model::labels, store::Action as RunAction},
+    run::store::Action as RunAction,
 };
-
-/// The number of runs that the run of a link is compared with.
-const MAX_COMPARED: usize = 40;
 
 /// A pane. Narrow screens show one at a time, and wide ones show the run in place of the source and the findings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -240,72 +238,6 @@ impl State {
             return self.recognise_shared_run();
         }
         self.show_machine();
-    }
-
-    /// Selects the finding that the run of a link plays, if there is one.
-    fn recognise_shared_run(&mut self) {
-        let (Some(machine), Some(played)) = (self.check.machine().cloned(), &mut self.played)
-        else {
-            return;
-        };
-        let Some(workflow) = machine.workflow.as_ref().filter(|_| !machine.is_pending) else {
-            return;
-        };
-        let findings =
-            machine.findings().enumerate().map(|(index, it)| (Some(index), it.run.clone()));
-        let calm = Script::default().run(workflow).ok().map(|run| (None, run));
-        // Each comparison simulates a run.
-        let mut runs = calm.into_iter().chain(findings).take(MAX_COMPARED);
-        let found = runs.find_map(|(index, run)| {
-            let path = Path::new(workflow, run).ok()?;
-            path.scenario.plays_as(played.state.run.scenario()).then_some((index, path))
-        });
-        let (index, path) = found.unzip();
-        Rc::make_mut(&mut self.check).finding = index.flatten();
-        played.origin = path.map(|mut path| {
-            // The link may have a title.
-            path.scenario.clone_from(played.state.run.scenario());
-            path.titled(self.check.selected_finding()).into()
-        });
-        self.followed = self.check.selected_key();
-    }
-
-    /// Shows the finding that was selected before, or else the first card, or else the run without failures.
-    fn show_machine(&mut self) {
-        let first = self.check.machine().and_then(|it| it.cards().first().map(|card| card[0]));
-        let same = self.followed.as_ref().and_then(|key| self.check.machine()?.position(key));
-        self.play(same.or(first));
-        self.followed = self.followed.take().or_else(|| self.check.selected_key());
-    }
-
-    fn play(&mut self, finding: Option<usize>) {
-        Rc::make_mut(&mut self.check).finding = finding;
-        let (before, machine) = (self.played.take(), self.check.machine());
-        self.unplayable = None;
-        let Some(workflow) =
-            machine.filter(|it| !it.is_pending).and_then(|it| it.workflow.as_ref())
-        else {
-            return;
-        };
-        let run = match self.check.selected_finding() {
-            Some(finding) => Ok(finding.run.clone()),
-            None => {
-                Script::default().run(workflow).map_err(|why| labels::sentence(&why.to_string()))
-            }
-        };
-        match run.and_then(|run| Path::new(workflow, run)) {
-            Ok(path) => {
-                let path = path.titled(self.check.selected_finding());
-                self.played.insert(Played::of_path(path, before.as_ref())).start(false);
-            }
-            Err(why) => self.unplayable = Some(why.into()),
-        }
-    }
-
-    fn select(&mut self, finding: Option<usize>) {
-        self.is_typing = false;
-        self.play(finding);
-        self.followed = self.check.selected_key();
     }
 
     fn show(&mut self, pane: Pane) {
