@@ -86,9 +86,10 @@ struct Decisions {
 /// Raises the bounds as far as possible to cover the failed tasks of a run.
 pub(super) fn covering(mut settings: Settings, scenario: &Scenario) -> Settings {
     let (steps, attempts) = failure_counts(scenario, settings.outage).unwrap_or_default();
-    // Any larger count is reduced to the maximum anyway.
-    let raise =
-        |least: u8, count| u8::try_from(count).unwrap_or(u8::MAX).max(least).min(MAX_FAILURES);
+    let raise = |least: u8, count: usize| {
+        // Any larger count is reduced to the maximum anyway.
+        u8::try_from(count).unwrap_or(u8::MAX).max(least).min(MAX_FAILURES)
+    };
     settings.bounds.steps = raise(settings.bounds.steps, steps);
     settings.bounds.compensations = raise(settings.bounds.compensations, attempts);
     settings
