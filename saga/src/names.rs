@@ -102,7 +102,10 @@ impl Name {
         };
         let clause = (1..words.len()).find(is_clause);
         words.truncate(clause.unwrap_or(words.len()));
-        let verb = words.iter().find(|word| is_verb(word)).cloned();
+        let is_credit_check =
+            |index: usize| words[index..].starts_with(&["credit".into(), "check".into()]);
+        let verb = (0..words.len()).find(|it| is_verb(&words[*it]) && !is_credit_check(*it));
+        let verb = verb.map(|it| words[it].clone());
         let stem: Vec<String> = words.iter().filter(|it| !is_in(FILLERS, it)).cloned().collect();
         let undone = stem.iter().filter(|it| !is_in(UNDO, it)).cloned().collect();
         let (subject, follows_failure) = (subject(&stem, verb.as_ref()), clause.is_some());

@@ -84,6 +84,11 @@ impl Doubt {
         Self::new(task, &format!("{name} can fail later"), &question, false)
     }
 
+    pub(crate) fn needs_input(task @ (name, _): Place<'_>) -> Self {
+        let question = format!("Does {name} need more than the error to know what to undo?");
+        Self::new(task, &format!("{name} needs its input"), &question, false)
+    }
+
     pub(crate) fn ends(state @ (name, _): Place<'_>) -> Self {
         let question = format!("Does the wait at {name} always end within a limited time?");
         Self::new(state, &format!("{name} always ends"), &question, true)

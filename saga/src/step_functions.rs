@@ -10,6 +10,7 @@ mod errors;
 mod fields;
 mod fix;
 mod functions;
+mod loops;
 mod lower;
 mod parse;
 mod resource;
@@ -61,7 +62,7 @@ pub(crate) fn import(root: &Node, saved: &Assumptions) -> Result<Vec<Imported>, 
 fn readings(root: &Node, source: &Source<'_>, saved: &Assumptions) -> Result<Imported, Error> {
     let mut common = Vec::new();
     let machine = state_machine(root, source, &mut common)?;
-    let names = roles::names(&machine);
+    let (names, loops) = (roles::names(&machine), loops::loops(&machine));
     Ok(import::readings((&source.name, source.line), saved, |reading, result| {
         let roles = Roles::new(&machine, &names, &|task| saved.get(&source.name, task), reading);
         result.assumptions = roles.table(&machine);
@@ -69,8 +70,11 @@ fn readings(root: &Node, source: &Source<'_>, saved: &Assumptions) -> Result<Imp
         if let Some(reason) = roles.why_not_a_saga().filter(|_| reading.is_first()) {
             return Ok(Model::NotASaga(reason.into()));
         }
-        let (waits, mut notes) = (Waits::new(&machine, &roles, reading), common.clone());
+        let (waits, mut notes) = (Waits::new(&machine, &loops, &roles, reading), common.clone());
         let definition = lower::definition(&source.name, &machine, (&roles, &waits), &mut notes)?;
+        if !reading.is_first() {
+            return privacy::workflow(definition, &mut notes).map(Model::Saga);
+        }
         notes.extend(choices::early_endings(&machine, &roles));
         notes.extend(roles.notes(&machine));
         notes.push(

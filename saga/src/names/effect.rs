@@ -28,7 +28,7 @@ impl Name {
         !self.is_query()
             && !self.is_notification()
             && !self.keeps_books()
-            && (self.is_money() || (!is_vague && lists.into_iter().any(acts)))
+            && ((self.is_money() && self.has_verb()) || (!is_vague && lists.into_iter().any(acts)))
     }
 
     /// Returns whether the name says that its task records the progress of the saga.
@@ -71,10 +71,11 @@ impl Name {
         self.is_for_customer() || self.has(MESSAGES)
     }
 
-    /// Returns whether the name is that of an alert, or of a notification about a failure.
+    /// Returns whether the name is that of a message to staff, or about a failure.
     pub(crate) fn raises_alarm(&self) -> bool {
-        self.has("alert alarm page ops admin support team")
-            || (self.has(NOTIFY) && self.is_negative())
+        // `OrderFailed` is also published after a rollback that succeeds, but `RefundFailed` is not.
+        let is_failure = self.has("fail failed failure error") || self.follows_failure;
+        self.has("page team") || (is_failure && (self.has(NOTIFY) || self.has(UNDO)))
     }
 
     /// Returns whether the name has a word that is neither in a step's name nor in a list.

@@ -75,11 +75,6 @@ impl Name {
         self.has_verb() && self.verb == other.verb
     }
 
-    /// Returns whether the names have the same verb, or both take money.
-    pub(crate) fn does_work_of(&self, step: &Self) -> bool {
-        self.has_verb_of(step) || (self.is_money() && step.is_money())
-    }
-
     /// Returns whether another name has all the words of this one.
     pub(crate) fn is_part_of(&self, other: &Self) -> bool {
         self.shared_words(other) == self.stem.len()

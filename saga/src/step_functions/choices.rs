@@ -16,7 +16,7 @@ use crate::{
 
 /// Words that suggest that a value says whether a request was granted.
 const STATUS: &str = "status success successful succeeded ok error failed failure approved declined \
-    accepted rejected reserved paid booked charged confirmed available outcome stage state code";
+    accepted rejected reserved paid booked charged confirmed available outcome";
 
 /// Returns the Choice that runs straight after a task and at no other time.
 pub(super) fn following(machine: &StateMachine, task: usize) -> Option<(usize, &Choice)> {
@@ -54,15 +54,17 @@ pub(super) fn tests_result(machine: &StateMachine, roles: &Roles, step: usize) -
         return false;
     };
     let is_status = |input: &String| {
-        let is_whole = ["result", "body"].iter().any(|it| input.to_lowercase().ends_with(it));
+        let is_whole = ["result", "body", ".stage", ".state"]
+            .iter()
+            .any(|it| input.to_lowercase().ends_with(it));
         task.results.iter().any(|it| input.contains(it))
             && (is_whole || Name::new(input).has(STATUS))
     };
     let gives_up = choice.targets.iter().any(|it| !roles.forward.contains(it))
         || !early_targets(machine, roles, choice).is_empty();
     roles.forward.contains(&step)
-        && !choice.inputs.is_empty()
-        && choice.inputs.iter().all(is_status)
+        && choice.inputs.iter().any(|it| !it.is_empty())
+        && choice.inputs.iter().flatten().all(is_status)
         && gives_up
 }
 
@@ -105,8 +107,9 @@ fn remainder(machine: &StateMachine, id: usize, next: Option<usize>) -> States {
 pub(super) fn abandoning(machine: &StateMachine, roles: &Roles, reading: &Reading<'_>) -> Exits {
     let is_idle = |id: usize| roles.role(id).is_none_or(|it| it == TaskRole::NoEffect);
     let steps = || roles.forward.iter().copied().filter(|it| roles.is_step(*it));
+    let after_step: States = steps().flat_map(|it| machine.after(it)).collect();
     let mut exits = Exits::new();
-    for &id in &roles.forward {
+    for &id in roles.forward.intersection(&after_step) {
         let state = &machine.states[id];
         let Body::Choice(choice) = &state.body else { continue };
         // The exit of a loop skips only further iterations.
@@ -114,9 +117,7 @@ pub(super) fn abandoning(machine: &StateMachine, roles: &Roles, reading: &Readin
             let later = machine.onward(*target);
             !later.contains(&id) && steps().any(|it| later.contains(&it))
         };
-        if !choice.targets.iter().any(does_more)
-            || !steps().any(|it| machine.after(it).contains(&id))
-        {
+        if !choice.targets.iter().any(does_more) {
             continue;
         }
         for target in early_targets(machine, roles, choice) {

@@ -20,7 +20,7 @@ use super::{
 use crate::yaml::Node;
 
 /// The maximum number of combinations of a state and an input. With more, each state is analysed once.
-const MAX_VISITS: usize = 10_000;
+const MAX_VISITS: usize = 5_000;
 /// The maximum number of copies of states. With more, each state is analysed once.
 const MAX_COPIES: usize = 60;
 
@@ -194,7 +194,7 @@ fn lost_input(reader: &State, next: usize) -> State {
         retry: Vec::new(),
         catch: Vec::new(),
         origin: Origin::LostInput,
-        changes: Vec::new(),
+        writes: Vec::new(),
     }
 }
 
@@ -202,6 +202,8 @@ fn lost_input(reader: &State, next: usize) -> State {
 fn redirect(state: &mut State, targets: &[Option<usize>], may_miss: bool) {
     let branches = match &mut state.body {
         Body::Choice(choice) => {
+            let mut possible = targets.iter();
+            choice.inputs.retain(|_| possible.next().is_some_and(Option::is_some));
             choice.targets = targets.iter().flatten().copied().collect();
             choice.is_partial = (choice.is_partial && may_miss) || choice.targets.is_empty();
             return;

@@ -3,7 +3,7 @@
 use super::{
     errors::ALL,
     resource::{Resource, canonical, text},
-    syntax::{ErrorName, Retrier, Task, Tolerance},
+    syntax::{ErrorName, Retrier, Task, Tolerance, Write},
     template::function,
 };
 use crate::{Error, error::quoted, yaml::Node};
@@ -136,26 +136,29 @@ pub(super) fn task(node: &Node, name: &str) -> Result<Task, Error> {
     })
 }
 
-/// Returns the prefixes of the paths and variables that a state or one of its choice rules sets to a computed value.
-pub(super) fn changes(state: &Node) -> Vec<String> {
+/// Returns the paths and variables that a state or one of its choice rules sets.
+pub(super) fn writes(state: &Node) -> Vec<Write> {
     let is_varying = |node: &Node| canonical(node).contains('$');
     let is_work =
         matches!(state.get("Type").and_then(Node::as_str), Some("Task" | "Parallel" | "Map"));
     let rules = state.get("Choices").and_then(Node::as_sequence).unwrap_or_default();
-    let mut changes = Vec::new();
+    let mut writes = Vec::new();
     for node in [state].into_iter().chain(rules) {
         let assigned = node.get("Assign").and_then(Node::as_mapping).unwrap_or_default().iter();
-        let assigned = assigned.filter(|it| is_varying(&it.value));
-        changes.extend(assigned.map(|it| format!("${}", it.key.trim_end_matches(".$"))));
-        let template = node.get("Output").or_else(|| node.get("Parameters"));
-        if is_work || template.is_some_and(is_varying) {
-            match node.get("ResultPath").map(Node::as_str) {
-                None | Some(Some("$")) => changes.extend(["$.", "$states.input"].map(String::from)),
-                Some(path) => changes.extend(path.map(String::from)),
-            }
-        }
+        writes.extend(assigned.map(|it| Write {
+            path: format!("${}", it.key.trim_end_matches(".$")),
+            is_computed: is_varying(&it.value),
+        }));
+        let value = ["Output", "Parameters", "Result"].into_iter().find_map(|it| node.get(it));
+        let paths = match node.get("ResultPath").map(Node::as_str) {
+            _ if !is_work && value.is_none() => Vec::new(),
+            None | Some(Some("$")) => vec!["$.", "$states.input"],
+            Some(path) => Vec::from_iter(path),
+        };
+        let is_computed = is_work || value.is_some_and(is_varying);
+        writes.extend(paths.into_iter().map(|it| Write { path: it.into(), is_computed }));
     }
-    changes
+    writes
 }
 
 /// Returns a text that is equal for two Fail states if a caller cannot tell them apart.

@@ -254,11 +254,7 @@ impl Lowering<'_> {
         let state = &self.machine.states[*id];
         let next = self.follow(instance, state.next);
         let retry = state.retry.iter().map(retrier).collect();
-        let catcher = |it: &syntax::Catcher| Catcher {
-            errors: errors::matched(&it.errors),
-            next: self.id(it.next, path),
-        };
-        let catch = state.catch.iter().map(catcher).collect();
+        let catch = state.catch.iter().map(|it| self.catcher(it, path)).collect();
         let kind = match &state.body {
             _ if state.origin == Origin::LostInput => Kind::Fail { error: RUNTIME.into() },
             Body::Pass { .. } if self.waits.of(*id) == Wait::Unlimited => {
@@ -276,6 +272,16 @@ impl Lowering<'_> {
             Body::Fail(error, _) => self.raise(*id, error),
         };
         State { name: self.name(instance), line: state.line, kind }
+    }
+
+    fn catcher(&mut self, catcher: &syntax::Catcher, path: &[u8]) -> Catcher {
+        let next = if catcher.replaces_input && self.roles.needing_input.contains(&catcher.next) {
+            let name = format!("{} lacks its input", self.machine.states[catcher.next].name);
+            self.add(name, Kind::Fail { error: RUNTIME.into() })
+        } else {
+            self.id(catcher.next, path)
+        };
+        Catcher { errors: errors::matched(&catcher.errors), next }
     }
 
     fn choice(&mut self, instance: &Instance, choice: &Choice) -> Kind {

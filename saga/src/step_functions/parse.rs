@@ -207,7 +207,7 @@ impl<'a> Parser<'a, '_> {
             retry,
             catch,
             origin,
-            changes: fields::changes(node),
+            writes: fields::writes(node),
         })
     }
 
@@ -270,7 +270,9 @@ impl<'a> Parser<'a, '_> {
         for rule in rules {
             let next = literal(rule, "a choice rule")?.require("Next", "a choice rule")?;
             targets.push(self.target(next, "`Next`", branch)?);
-            fields::inputs(rule, &mut inputs);
+            let mut own = Vec::new();
+            fields::inputs(rule, &mut own);
+            inputs.push(own);
         }
         let default = entry.value.get("Default").map(|it| self.target(it, "`Default`", branch));
         let mut is_partial = default.is_none();

@@ -29,6 +29,10 @@ pub(super) struct Resource {
     pub(super) arguments: Option<String>,
     /// Whether the callee gets the whole input or the name of the state, and so can tell equal calls apart.
     pub(super) passes_context: bool,
+    /// Whether the definition says that the whole input is the payload.
+    pub(super) passes_input: bool,
+    /// The arguments that do not come from the input.
+    pub(super) constants: Vec<String>,
     /// The arguments that name a resource by a constant, such as `Bucket`.
     identifiers: BTreeMap<String, String>,
     /// For a DynamoDB write with a condition, whether it uses the SDK integration.
@@ -81,10 +85,18 @@ pub(crate) fn canonical(node: &Node) -> String {
     }
 }
 
+fn constants(node: &Node) -> Vec<String> {
+    let Some(entries) = node.as_mapping() else {
+        return Vec::from_iter(Some(canonical(node)).filter(|it| !it.contains("{%")));
+    };
+    let fixed = entries.iter().filter(|it| !it.key.ends_with(".$"));
+    fixed.flat_map(|it| constants(&it.value)).collect()
+}
+
 fn identifiers(arguments: Option<&Node>) -> BTreeMap<String, String> {
     let entries = arguments.and_then(Node::as_mapping).unwrap_or_default().iter();
     let names = entries.filter(|it| {
-        ["Name", "Id", "Arn", "Bucket", "Key"].iter().any(|end| it.key.ends_with(end))
+        ["Name", "Id", "Arn", "Url", "Bucket", "Key"].iter().any(|end| it.key.ends_with(end))
     });
     names
         .map(|it| (it.key.clone(), canonical(&it.value)))
@@ -117,10 +129,14 @@ impl Resource {
             "states" | "sfn" => (argument("StateMachineArn"), argument("Input")),
             _ => (None, arguments),
         };
+        let constants = payload.map(constants).unwrap_or_default();
         let payload = payload.map(canonical);
         let context = ["State.Name", ": $,", ": $}", "$states.input %}"];
         Self {
             service: service.into(),
+            constants,
+            passes_input: argument("Payload.$").and_then(Node::as_str) == Some("$")
+                || payload.as_ref().is_some_and(|it| it.replace(' ', "") == "{%$states.input%}"),
             identifiers: identifiers(arguments),
             function: function.map(canonical),
             table: argument("TableName").map(text),
@@ -170,12 +186,12 @@ impl Resource {
         action.is_query() || action.has("scan head") || self.action == "batchGetItem"
     }
 
-    /// Returns whether the API action changes something that stays changed.
+    /// Returns whether the API action changes something that stays changed. A POST may also be a query.
     pub(super) fn writes(&self) -> bool {
         let action = Name::new(&self.action);
         !self.is_message()
             && !["cloudwatch", "cloudwatchlogs"].contains(&&*self.service)
-            && (action.writes() || action.has("put update write post patch attach modify"))
+            && (action.writes() || action.has("put update write patch attach modify"))
             && !self.reads()
     }
 
@@ -215,6 +231,12 @@ impl Resource {
             _ => return None,
         };
         Some(own.split(' ').chain(["SdkHttpMetadata", "SdkResponseMetadata"]))
+    }
+
+    /// Returns the name of the topic or the queue.
+    pub(super) fn destination(&self) -> Name {
+        let text = self.identifiers.get("TopicArn").or_else(|| self.identifiers.get("QueueUrl"));
+        Name::new(text.map_or("", |it| it.rsplit('/').next().unwrap_or(it)))
     }
 
     /// Returns the name of the function without its region and account.
@@ -282,6 +304,18 @@ impl Row {
                 .values
                 .iter()
                 .any(|(name, own)| row.values.get(name).is_some_and(|it| field(it) != field(own)))
+    }
+
+    /// Returns whether this update leaves alone every attribute that an earlier request has written.
+    pub(super) fn is_beside(&self, earlier: &Self) -> bool {
+        let mut written = earlier
+            .changed
+            .iter()
+            .chain(earlier.values.keys().filter(|_| !earlier.has_key))
+            .peekable();
+        !self.changed.is_empty()
+            && written.peek().is_some()
+            && written.all(|it| !self.changed.contains(it.trim_end_matches(".$")))
     }
 
     /// Returns whether this update sets every attribute that an earlier one has set, to a value of its own.

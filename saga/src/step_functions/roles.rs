@@ -21,7 +21,7 @@ use crate::{
     Assumption, AssumptionRow, Error, TaskRole,
     error::{quoted, suggestion},
     names::Name,
-    readings::Reading,
+    readings::{Doubt, Reading},
 };
 
 const SAVED: &str = "The saved assumptions say so";
@@ -38,6 +38,8 @@ pub(super) struct Roles {
     pub(super) forward: States,
     /// The branches that give up although they are on such a path.
     pub(super) abandoned: Exits,
+    /// The compensations that pass their whole input on, and cannot work if that is only an error.
+    pub(super) needing_input: States,
 }
 
 /// Returns the name that describes each state. That is its function's name if only that is clear.
@@ -69,7 +71,26 @@ impl Roles {
         let own = |(id, _): (usize, _)| Some((id, saved(&machine.states[id].name)?));
         let declared = machine.tasks().filter_map(own).collect();
         let roles = Inference::run(machine, names, declared, reading);
-        Self { abandoned: choices::abandoning(machine, &roles, reading), ..roles }
+        let needs_input = |id: &usize| {
+            let state = &machine.states[*id];
+            let passes_input = state.task().is_some_and(|it| it.resource.passes_input);
+            let doubt = Doubt::needs_input(state.place())
+                .because("A catcher replaces the input that it passes on");
+            passes_input && reading.ask(doubt)
+        };
+        let needing_input =
+            roles.after_replaced_input(machine).into_iter().filter(needs_input).collect();
+        Self { abandoned: choices::abandoning(machine, &roles, reading), needing_input, ..roles }
+    }
+
+    /// Returns the compensations that a catcher leads to with only the error.
+    fn after_replaced_input(&self, machine: &StateMachine) -> States {
+        let catchers =
+            machine.states.iter().flat_map(|it| &it.catch).filter(|it| it.replaces_input);
+        catchers
+            .map(|it| it.next)
+            .filter(|it| self.role(*it) == Some(TaskRole::Compensation))
+            .collect()
     }
 
     pub(super) fn role(&self, id: usize) -> Option<TaskRole> {
@@ -127,13 +148,12 @@ impl Roles {
                 quoted(&row.task)
             )
         });
-        let catchers =
-            machine.states.iter().flat_map(|it| &it.catch).filter(|it| it.replaces_input);
-        let takes_all = |id: &usize| {
-            self.role(*id) == Some(TaskRole::Compensation)
-                && machine.states[*id].task().is_some_and(|it| it.resource.passes_context)
+        let is_bare = |id: &usize| {
+            let resource = machine.states[*id].task().map(|it| &it.resource);
+            resource.is_some_and(|it| it.arguments.is_none() && !it.passes_input)
         };
-        let starved: States = catchers.map(|it| it.next).filter(takes_all).collect();
+        let starved: States =
+            self.after_replaced_input(machine).into_iter().filter(is_bare).collect();
         let names: Vec<String> =
             starved.iter().map(|it| quoted(&machine.states[*it].name)).collect();
         let note = (!names.is_empty()).then(|| {

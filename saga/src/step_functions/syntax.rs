@@ -29,8 +29,16 @@ pub(super) struct State {
     pub(super) retry: Vec<Retrier>,
     pub(super) catch: Vec<Catcher>,
     pub(super) origin: Origin,
-    /// The prefixes of the paths and variables that the state sets to a computed value.
-    pub(super) changes: Vec<String>,
+    pub(super) writes: Vec<Write>,
+}
+
+/// A path or a variable that a state sets.
+#[derive(Clone)]
+pub(super) struct Write {
+    /// The start of the references to it.
+    pub(super) path: String,
+    /// Whether the value is not a constant.
+    pub(super) is_computed: bool,
 }
 
 /// The reason why a state exists.
@@ -89,8 +97,8 @@ pub(super) struct Choice {
     pub(super) targets: Vec<usize>,
     /// Whether no rule may match.
     pub(super) is_partial: bool,
-    /// The paths and expressions that the rules read.
-    pub(super) inputs: Vec<String>,
+    /// The paths and expressions that each rule reads.
+    pub(super) inputs: Vec<Vec<String>>,
     /// Whether a rule tests if a number or a time is less or greater than another.
     pub(super) compares_order: bool,
 }

@@ -4,23 +4,18 @@ use std::collections::BTreeMap;
 
 use super::{
     choices,
+    loops::{Limit, Loop},
     resource::Pattern,
     roles::Roles,
     syntax::{Body, StateMachine, States, Task},
 };
 use crate::{
     TaskRole,
-    names::Name,
     readings::{Doubt, Reading},
 };
 
 /// The error that ends an execution which polls until it reaches a quota. No rule matches it.
 pub(crate) const HISTORY_FULL: &str = "History quota reached";
-/// The words in the paths that count attempts or measure elapsed time.
-const LIMITS: &str = "attempt retry retrie trie count counter limit max exceeded timeout timed expired deadline \
-    elapsed remaining iteration iterator";
-/// Parts of the paths and functions that read the clock.
-const CLOCKS: &str = "enteredtime starttime millis";
 /// The services whose jobs have no time limit unless their owner sets one.
 const UNLIMITED_JOBS: [&str; 5] = ["states", "ecs", "batch", "eks", "elasticmapreduce"];
 
@@ -38,15 +33,18 @@ pub(super) enum Wait {
 pub(super) struct Waits(BTreeMap<usize, Wait>);
 
 impl Waits {
-    pub(super) fn new(machine: &StateMachine, roles: &Roles, reading: &Reading<'_>) -> Self {
-        let context = Context { machine, roles, reading };
+    pub(super) fn new(
+        machine: &StateMachine,
+        loops: &[Loop],
+        roles: &Roles,
+        reading: &Reading<'_>,
+    ) -> Self {
+        let context = Context { machine, loops, roles, reading };
+        let endless: States = loops.iter().filter_map(|it| context.endless(it)).collect();
         let wait = |id: usize| match &machine.states[id].body {
             Body::Task(task) if context.can_hang(id, task) => Wait::Unlimited,
             Body::Task(task) if context.is_unawaited(id, task) => Wait::TooShort,
-            Body::Pass { seconds } if *seconds > 0.0 && context.polls_forever(id, false) => {
-                Wait::Unlimited
-            }
-            Body::Choice(_) if context.spins(id) => Wait::Unlimited,
+            _ if endless.contains(&id) => Wait::Unlimited,
             _ => Wait::Proper,
         };
         Self((0..machine.states.len()).map(|id| (id, wait(id))).collect())
@@ -59,6 +57,7 @@ impl Waits {
 
 struct Context<'a> {
     machine: &'a StateMachine,
+    loops: &'a [Loop],
     roles: &'a Roles,
     reading: &'a Reading<'a>,
 }
@@ -102,7 +101,8 @@ impl Context<'_> {
         // A loop or a callback later on may wait for the result instead.
         let follows_up = |other: usize| {
             let is_callback = |it: &Task| it.resource.pattern == Pattern::Callback;
-            machine.states[other].task().is_some_and(is_callback) || !self.cycle(other).is_empty()
+            machine.states[other].task().is_some_and(is_callback)
+                || self.loops.iter().any(|it| it.states.contains(&other))
         };
         let waits =
             |states: States| states.into_iter().any(|it| !self.roles.is_step(it) && follows_up(it));
@@ -122,70 +122,27 @@ impl Context<'_> {
         }
     }
 
-    /// Returns the states of the loops through a state that need no error.
-    fn cycle(&self, id: usize) -> States {
-        let machine = self.machine;
-        let from = |start: usize| {
-            machine.reach(machine.states[start].successors().to_vec(), |_, it| {
-                it.successors().to_vec()
-            })
-        };
-        let later = from(id);
-        if later.contains(&id) {
-            later.into_iter().filter(|it| from(*it).contains(&id)).collect()
-        } else {
-            States::new()
-        }
-    }
-
-    /// Returns whether a Choice is the first of a loop that only queries, without a pause, and may never end.
-    fn spins(&self, id: usize) -> bool {
-        let cycle = self.cycle(id);
+    /// Returns the state that stands for a loop which may never end: its first Wait state, or else the first Choice
+    /// of a loop that only queries.
+    fn endless(&self, Loop { states, limit }: &Loop) -> Option<usize> {
         let body = |id: &usize| &self.machine.states[*id].body;
         let only_polls = |id: &usize| match body(id) {
             Body::Task(_) => self.roles.role(*id) == Some(TaskRole::NoEffect),
-            Body::Pass { seconds } => *seconds <= 0.0,
-            body => matches!(body, Body::Choice(_)),
+            body => matches!(body, Body::Choice(_) | Body::Pass { .. }),
         };
-        cycle.iter().find(|it| matches!(body(it), Body::Choice(_))) == Some(&id)
-            && cycle.iter().any(|it| matches!(body(it), Body::Task(_)))
-            && cycle.iter().all(only_polls)
-            && self.polls_forever(id, true)
-    }
-
-    /// Returns whether a state is in a loop that neither counts nor reads the clock. A deadline ends any loop.
-    fn polls_forever(&self, id: usize, is_doubtful: bool) -> bool {
-        let machine = self.machine;
-        let cycle = if machine.deadline.is_some() { States::new() } else { self.cycle(id) };
-        let states = || cycle.iter().map(|it| &machine.states[*it]);
-        let choices = || {
-            states().filter_map(|it| {
-                if let Body::Choice(choice) = &it.body { Some(choice) } else { None }
-            })
-        };
-        let changes = |input: &String| {
-            let is_written = |path: &String| input.contains(&**path) || path.starts_with(&**input);
-            Name::mentions(input, CLOCKS) || states().flat_map(|it| &it.changes).any(is_written)
-        };
-        let is_limit =
-            |input: &&String| Name::new(input).has(LIMITS) || Name::mentions(input, CLOCKS);
-        let counts = choices().flat_map(|it| &it.inputs).filter(is_limit).any(changes);
-        if cycle.is_empty() || counts {
-            return false;
+        let spins = states.iter().any(|it| matches!(body(it), Body::Task(_)))
+            && states.iter().all(only_polls);
+        let pause =
+            states.iter().find(|it| matches!(body(it), Body::Pass { seconds } if *seconds > 0.0));
+        let id = *pause
+            .or_else(|| states.iter().find(|it| spins && matches!(body(it), Body::Choice(_))))?;
+        let doubt = Doubt::ends(self.machine.states[id].place()).because(
+            "It belongs to a loop that has no working counter and no time limit of its own",
+        );
+        match limit {
+            Limit::Present => None,
+            Limit::Absent if pause.is_some() => Some(id),
+            Limit::Absent | Limit::Unknown => (!self.reading.ask(doubt)).then_some(id),
         }
-        let polls_service = states().filter_map(|it| it.task()).any(|it| !it.resource.is_opaque());
-        // A further exit may be for a limit that a function enforces.
-        let exits: States = choices()
-            .flat_map(|it| &it.targets)
-            .copied()
-            .filter(|it| !cycle.contains(it))
-            .collect();
-        let may_count = is_doubtful
-            || polls_service
-            || exits.len() > 1
-            || choices().any(|it| it.compares_order);
-        let doubt = Doubt::ends(machine.states[id].place())
-            .because("It belongs to a loop that has no counter and no time limit of its own");
-        !may_count || !self.reading.ask(doubt)
     }
 }

@@ -105,3 +105,21 @@ fn a_constant_routes_the_rollback_even_through_a_shared_task() {
         assert_eq!(defects(&definition).len(), 1, "{stage}");
     }
 }
+
+#[test]
+fn long_paths_and_values_that_multiply_are_cut_off() {
+    let deep = json!({ "ResultPath": format!("${}", ".a".repeat(100_000)) });
+    assert_eq!(defects(&reading(&json!({ "InputPath": "$.a" }), &deep)), []);
+    let mut definition = reading(&json!({}), &json!({ "Next": "Copy0" }));
+    for level in 0..8 {
+        let next = if level == 7 { "RefundCard".into() } else { format!("Copy{}", level + 1) };
+        let mut pass = json!({ "Type": "Pass", "Next": next });
+        for key in 0..9 {
+            pass["Parameters"][format!("k{key}.$")] = json!("$");
+            definition["States"]["ReserveStock"]["Parameters"][format!("k{key}.$")] =
+                json!(format!("$.k{key}"));
+        }
+        definition["States"][format!("Copy{level}")] = pass;
+    }
+    assert_eq!(defects(&definition), []);
+}

@@ -9,6 +9,25 @@ use coordinator_saga::{
 type Sample = (&'static str, &'static [(&'static str, bool)], Option<FindingKind>);
 
 const SAMPLES: &[Sample] = &[
+    ("broken/copied-update", &[], Some(NoCompensation)),
+    ("broken/error-note-undoes-put", &[], Some(NoCompensation)),
+    ("broken/log-outage", &[], Some(SilentOutage)),
+    ("broken/log-writes", &[("LogTransaction has an effect", true)], Some(NoCompensation)),
+    ("broken/counter-reset", &[("Pause always ends", false)], Some(EndlessLoop)),
+    ("broken/limit-loops", &[("Pause always ends", false)], Some(EndlessLoop)),
+    ("broken/whole-input", &[("RefundCard needs its input", true)], Some(LostInput)),
+    ("broken/and-choice", &[], Some(LostInput)),
+    ("broken/jsonata-url", &[], Some(LostInput)),
+    ("broken/country-code", &[], Some(UncompensatedBranch)),
+    (
+        "broken/refund-calls-charge",
+        &[("RefundCard undoes ChargeCard", false)],
+        Some(NoCompensation),
+    ),
+    ("broken/same-message", &[], Some(SilentOutage)),
+    ("sound/creditcheck", &[], None),
+    ("sound/http-validate", &[], None),
+    ("sound/reimburse", &[("ReimbursePayment undoes ChargeCard", true)], None),
     ("broken/bracket-path", &[], Some(LostInput)),
     ("broken/http-same-request", &[], Some(NoCompensation)),
     ("broken/invoke-result-replaces-input", &[], Some(LostInput)),
@@ -59,6 +78,7 @@ const SAMPLES: &[Sample] = &[
         &[
             ("LiberarAsiento undoes ReservarAsiento", true),
             ("ReembolsarTarjeta undoes CobrarTarjeta", true),
+            ("AvisarOperador alerts an operator", true),
         ],
         None,
     ),

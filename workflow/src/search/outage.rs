@@ -1,4 +1,4 @@
-//! The runs in which a compensation fails on every attempt.
+//! The runs in which a compensation, or another task of the rollback, fails on every attempt.
 //!
 //! An outage is one edge of the search, however many attempts it takes, so it adds few states. Its attempts all fail
 //! alike, because only the last error decides how the execution continues.
@@ -17,7 +17,8 @@ impl Search {
         let workflow = &self.workflow;
         let may_start = self.has_outage && state.failed_compensations < self.bounds.compensations;
         let may_be_down = |task: &TaskId| {
-            matches!(workflow.task(*task).role, Role::Compensation(_))
+            !workflow.is_forward(*task)
+                && workflow.task(*task).role != Role::Handover
                 && state.outage.map_or(may_start, |down| down == *task)
         };
         let cost = Cost {

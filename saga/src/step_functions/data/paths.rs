@@ -2,6 +2,9 @@
 
 use crate::{step_functions::fields::is_computed, yaml::Node};
 
+/// The number of names at the start of a path that are followed.
+const MAX_NAMES: usize = 16;
+
 /// A reference to the input of a state or to a variable.
 #[derive(Clone, PartialEq, Eq)]
 pub(super) struct Reference {
@@ -17,7 +20,7 @@ fn prefix(text: &str, is_jsonata: bool) -> Option<(Reference, &str)> {
     let text = text.strip_prefix('$')?;
     let (head, mut rest) = text.split_at(word(text));
     let mut path = Vec::new();
-    loop {
+    while path.len() < MAX_NAMES {
         let dotted =
             rest.strip_prefix('.').filter(|it| word(it) > 0).map(|it| it.split_at(word(it)));
         let quoted = rest.strip_prefix("['").and_then(|it| it.split_once("']"));
@@ -86,8 +89,19 @@ pub(super) fn json_path(node: &Node) -> Option<&str> {
 /// Adds the references without which a payload template or a JSONata value cannot be evaluated.
 pub(super) fn required(node: &Node, is_jsonata: bool, all: &mut Vec<Reference>) {
     if let Some(text) = expression(node).filter(|_| is_jsonata) {
+        let mut quote = None;
+        let is_code = |letter: &char| {
+            if let Some(open) = quote {
+                quote = (open != *letter).then_some(open);
+                false
+            } else {
+                quote = Some(*letter).filter(|it| ['\'', '"'].contains(it));
+                quote.is_none()
+            }
+        };
+        let text = &text.chars().filter(is_code).collect::<String>();
         // Such an expression may deal with a missing value, or define a variable of its own.
-        if !["$exists", "?", ":=", "function", "$merge", "~>"].iter().any(|it| text.contains(it)) {
+        if !["$exists", "?", ":=", "function", "$merge"].iter().any(|it| text.contains(it)) {
             all.extend(references(text, true));
         }
     }

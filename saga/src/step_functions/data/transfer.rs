@@ -142,10 +142,23 @@ impl<'a> Program<'a> {
                 paths::required(node, source.is_jsonata, &mut required);
             }
         }
-        let first =
-            items(source.node, "Choices").first().filter(|it| it.get("IsPresent").is_none());
-        let fields = [source.node.get("ItemsPath"), first.and_then(|it| it.get("Variable"))];
-        let texts = fields.into_iter().flatten().filter_map(paths::json_path);
+        let mut first = items(source.node, "Choices").first();
+        while let Some(inner) =
+            first.and_then(|it| ["And", "Or", "Not"].into_iter().find_map(|key| it.get(key)))
+        {
+            first = inner.one_or_many().first();
+        }
+        let tested =
+            first.filter(|it| it.get("IsPresent").is_none()).and_then(|it| it.get("Variable"));
+        let keys = [
+            "ItemsPath",
+            "SecondsPath",
+            "TimestampPath",
+            "TimeoutSecondsPath",
+            "HeartbeatSecondsPath",
+        ];
+        let fields = keys.map(|it| source.node.get(it)).into_iter().chain([tested]);
+        let texts = fields.flatten().filter_map(paths::json_path);
         required.extend(texts.filter_map(|it| paths::reference(it, false)));
         scope.input == Value::Absent
             || required.iter().any(|it| scope.get(it) == Value::Absent)
@@ -191,8 +204,8 @@ impl<'a> Program<'a> {
             exits.extend(catchers.map(|(node, catcher)| Some(source.caught(node, catcher, scope))));
         }
         let restrict = |it: Scope| Scope {
-            input: it.input.restricted(&self.read, 0),
-            variables: it.variables.restricted(&self.read, 0),
+            input: it.input.simplified(&self.read),
+            variables: it.variables.simplified(&self.read),
             ..it
         };
         (exits.into_iter().map(|it| it.map(restrict)).collect(), may_miss)

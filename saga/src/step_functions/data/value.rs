@@ -6,6 +6,8 @@ use crate::yaml::{self, Node};
 
 /// The depth below which nothing is known about a value. It keeps the number of values in a loop finite.
 const MAX_DEPTH: usize = 6;
+/// The number of known fields, at any depth, above which nothing is known about a value.
+const MAX_FIELDS: usize = 128;
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Value {
@@ -102,7 +104,18 @@ impl Value {
     }
 
     /// Forgets the fields that no state reads, so that runs which differ only in those are analysed together.
-    pub(super) fn restricted(self, names: &BTreeSet<String>, depth: usize) -> Self {
+    pub(super) fn simplified(self, names: &BTreeSet<String>) -> Self {
+        Some(self.restricted(names, 0))
+            .filter(|it| it.size() <= MAX_FIELDS)
+            .unwrap_or(Self::PRESENT)
+    }
+
+    fn size(&self) -> usize {
+        let Self::Partial { fields, .. } = self else { return 0 };
+        fields.values().map(|it| 1 + it.size()).sum()
+    }
+
+    fn restricted(self, names: &BTreeSet<String>, depth: usize) -> Self {
         let Self::Partial { fields, is_closed, exists } = self else { return self };
         if depth >= MAX_DEPTH {
             return if exists { Self::PRESENT } else { Self::UNKNOWN };

@@ -21,6 +21,8 @@ impl Effect {
         let resource = &task.resource;
         if resource.reads() {
             Self::None(READS)
+        } else if resource.writes() && (name.has("log") || name.is_notification()) {
+            Self::Unknown("Its resource writes, but its name suggests that it only reports")
         } else if name.is_query() && name.has("log") {
             Self::None("Its name says that it only logs")
         } else if is_notification(name, task) && resource.pattern == Pattern::Response {

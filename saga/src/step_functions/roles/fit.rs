@@ -22,7 +22,8 @@ impl Steps<'_> {
             return Fit::Impossible;
         };
         match (by_service(own, other, &self.names[step]), self.by_function(task, step, own)) {
-            (fit, Fit::Possible) | (fit @ Fit::Proven, _) => fit,
+            (fit, Fit::Possible) => fit,
+            (Fit::Proven, _) if !own.is_same_call(other) => Fit::Proven,
             (one, other) => one.min(other),
         }
     }
@@ -75,8 +76,10 @@ impl Steps<'_> {
         let label = own.label();
         let shares =
             |id: usize| label.subject().iter().any(|it| self.names[id].subject().contains(it));
-        // One function can do both jobs if its arguments differ.
-        let serves_both = self.resource(step).is_some_and(|it| it.function == own.function);
+        // One function can do both jobs if a constant tells it which, or if its name is that of neither.
+        let is_told = |it: &Resource| own.constants != it.constants || !label.acquires();
+        let serves_both =
+            self.resource(step).is_some_and(|it| it.function == own.function && is_told(it));
         let acts_otherwise = label.is_query() || label.is_notification() || label.acquires();
         let is_elsewhere = !shares(task) && !shares(step) && self.ids().any(shares);
         let agrees = label.undoes()
@@ -119,6 +122,9 @@ fn by_service(own: &Resource, step: &Resource, step_name: &Name) -> Fit {
 fn by_row(own: &Resource, step: &Resource) -> Fit {
     match own.row.is_same(&step.row).filter(|_| own.table.is_some() && own.table == step.table) {
         Some(false) => Fit::Impossible,
+        _ if own.row.is_beside(&step.row) => {
+            Fit::Doubtful("It changes none of the attributes that the step writes")
+        }
         Some(true) if step.action == "putItem" || own.row.overwrites(&step.row) => Fit::Proven,
         _ if own.row.has_other_key(&step.row) => {
             Fit::Doubtful("Its key comes from a different field")

@@ -184,7 +184,10 @@ impl<'a> Inference<'a> {
             };
             let failed: Vec<usize> = steps.iter().filter(leads_here).copied().collect();
             let is_like = |step: &usize| {
-                name.does_work_of(&self.names[*step]) || is_related(name, &self.names[*step])
+                let step = &self.names[*step];
+                name.has_verb_of(step)
+                    || (name.acquires()
+                        && (name.is_money() && step.is_money() || is_related(name, step)))
             };
             let doubt = |step: &usize| {
                 Doubt::replaces(machine.states[id].place(), &machine.states[*step].name)
@@ -192,12 +195,15 @@ impl<'a> Inference<'a> {
             };
             let reason = if self.is_undone(id) {
                 "The saved assumptions undo it"
-            } else if name.writes() && failed.iter().any(is_like) {
+            } else if (continues || succeeds) && name.writes() && failed.iter().any(is_like) {
                 "It runs after a step has failed, and its name says that it does the same work"
             } else if name.acquires() && failed.is_empty() {
                 "It is off the successful path, but its name says that it takes or holds something"
             } else if may_ask
-                && (continues || (succeeds && !name.has_verb()))
+                && (continues
+                    || (succeeds
+                        && (!name.has_verb()
+                            || failed.iter().any(|it| is_related(name, &self.names[*it])))))
                 && failed.last().is_some_and(|it| self.reading.ask(doubt(it)))
             {
                 ANSWERED

@@ -10,6 +10,7 @@ use super::{
 };
 use crate::{
     Assumption, TaskRole,
+    names::Name,
     readings::Doubt,
     step_functions::syntax::{States, Task},
 };
@@ -129,6 +130,7 @@ impl Inference<'_> {
         !matches!(self.effects[&id], Effect::None(_))
             && !name.is_for_operator()
             && !name.is_query()
+            && !name.is_notification()
             && !name.reports_failure()
             && (!only_sends || name.undoes())
     }
@@ -160,7 +162,7 @@ impl Inference<'_> {
             let (role, reason) = if routine.contains(&id) {
                 self.routine_role(id, task, after_rollback.contains(&id))
             } else {
-                self.alarm_role(id, task)
+                self.alarm_role(id, task, &routine)
             };
             self.set(id, role, reason);
         }
@@ -218,13 +220,20 @@ impl Inference<'_> {
     }
 
     /// Returns the role of a task that runs only when a compensation has failed.
-    fn alarm_role(&self, id: usize, task: &Task) -> (TaskRole, &'static str) {
+    fn alarm_role(&self, id: usize, task: &Task, routine: &States) -> (TaskRole, &'static str) {
         let (name, resource) = (&self.names[id], &task.resource);
         let is_message = resource.is_message() || is_notification(name, task);
-        let is_personal = name.may_be_for_customer() || resource.is_personal();
+        let destination = resource.destination();
+        let is_personal =
+            name.may_be_for_customer() || resource.is_personal() || destination.is_for_customer();
+        let is_for_staff =
+            |it: &Name| it.is_for_operator() || it.has("alert alarm ops admin support");
         let is_alarm = name.is_for_operator()
-            || (is_message && name.has("alert ops admin support"))
-            || (!is_personal && (resource.is_message() || (is_message && name.raises_alarm())));
+            || (is_message && (is_for_staff(name) || is_for_staff(&destination)))
+            || (is_message && !is_personal && name.raises_alarm());
+        let is_twin = |(other, it): (usize, &Task)| {
+            routine.contains(&other) && resource.is_message() && it.resource.is_same_call(resource)
+        };
         let doubt = Doubt::alerts(self.machine.states[id].place()).because(if is_personal {
             "It runs only when a compensation has failed, but its message may go to the customer"
         } else {
@@ -234,6 +243,11 @@ impl Inference<'_> {
             (TaskRole::NoEffect, "It only reads or logs")
         } else if self.machine.after(id).iter().any(|it| self.roles.is_step(*it)) {
             (TaskRole::NoEffect, "A step can follow it, so no person is assumed to take over")
+        } else if self.machine.tasks().any(is_twin) && !name.is_for_operator() {
+            (
+                TaskRole::NoEffect,
+                "It sends the same message as a task that runs when nothing is wrong",
+            )
         } else if is_alarm {
             (TaskRole::Handover, "It sends a message only when a compensation has failed")
         } else if name.is_for_customer() && is_message {
