@@ -43,7 +43,7 @@ fn a_compensation_undoes_only_the_steps_that_its_name_reverses() {
         (&["CreateCluster", "Pay"], "DeleteClusterLogs", &[]),
         (&["CreateCluster", "Pay"], "MarkClusterFailed", &[]),
         (&["ReserveTool", "Pay"], "CompensateReservation", &["ReserveTool"]),
-        (&["Reserve", "Pay"], "ReleaseForFraud", &["Reserve"]),
+        (&["Reserve"], "ReleaseForFraud", &["Reserve"]),
         (&["EnableAccount", "Pay"], "DisableAccount", &["EnableAccount"]),
         (&["ReserveStock", "Pay"], "ReleaseStockAfterPaymentFailure", &["ReserveStock"]),
     ];
