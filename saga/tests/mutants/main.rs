@@ -122,7 +122,10 @@ fn sweep(format: &str, generate: Generator, sagas: u64, edits: usize) {
         let (sound, mut mutants) = generate(&mut Random(seed), style);
         assert_eq!(sound.truth, Truth::Sound, "{}", sound.source);
         mutants.sort_by_key(|it| tally.tries(it.edit));
-        for case in [sound].into_iter().chain(mutants.into_iter().take(MUTANTS_PER_SAGA)) {
+        // Other names have many readings, which would make the default sample slow.
+        let is_cheap = style.is_conventional();
+        mutants.truncate(if is_cheap || count != sagas { MUTANTS_PER_SAGA } else { 1 });
+        for case in [sound].into_iter().chain(mutants) {
             let result = judge(&case, style);
             tally.add(seed, case, result);
         }
