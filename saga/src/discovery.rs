@@ -29,6 +29,10 @@ pub enum Contents {
     Definition {
         /// The name of each state machine that another file defines, and the path of that file as it is written.
         references: Vec<(String, String)>,
+        /// The names of the Express workflows, whose time limit another file does not show.
+        express: Vec<String>,
+        /// Whether the file is a standalone definition whose own time limit is within that of an Express workflow.
+        fits_express: bool,
     },
     /// A file in an unknown format that seems to have a definition somewhere inside.
     Embedded,
@@ -52,13 +56,25 @@ pub fn contents(bytes: &[u8]) -> Contents {
         let has = |words: [&str; 2]| words.iter().any(|it| text.contains(it));
         let is_marked = MARKERS.iter().any(|it| text.contains(it))
             || (has(["steps:", "\"steps\""]) && has(["version: 1", "\"version\": 1"]));
-        let references = Vec::new();
-        return if is_marked { Contents::Definition { references } } else { Contents::Other };
+        let (references, express) = (Vec::new(), Vec::new());
+        return if is_marked {
+            Contents::Definition { references, express, fits_express: false }
+        } else {
+            Contents::Other
+        };
     };
     if roots.iter().any(is_definition) {
         let locations = roots.iter().flat_map(step_functions::locations);
         let references = locations.filter_map(|(name, path)| Some((printable(&name), path?)));
-        Contents::Definition { references: references.collect() }
+        Contents::Definition {
+            references: references.collect(),
+            express: roots
+                .iter()
+                .flat_map(step_functions::express)
+                .map(|it| printable(&it))
+                .collect(),
+            fits_express: roots.iter().all(step_functions::fits_express),
+        }
     } else if text.contains("States") && (text.contains("StartAt") || text.contains("StartState")) {
         Contents::Embedded
     } else {

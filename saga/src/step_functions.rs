@@ -47,6 +47,17 @@ pub(crate) fn locations(root: &Node) -> Vec<(String, Option<String>)> {
     sources.iter().map(|it| (it.name.clone(), it.location().map(String::from))).collect()
 }
 
+/// Returns the names of the Express workflows of a document.
+pub(crate) fn express(root: &Node) -> Vec<String> {
+    let sources = template::sources(root).unwrap_or_default().into_iter();
+    sources.filter(|it| it.limit.is_some()).map(|it| it.name).collect()
+}
+
+/// Returns whether a standalone definition ends within the time limit of an Express workflow.
+pub(crate) fn fits_express(root: &Node) -> bool {
+    matches!(fields::number(root, "TimeoutSeconds"), Ok(Some(limit)) if limit <= template::EXPRESS_LIMIT)
+}
+
 /// Imports every state machine of a document.
 pub(crate) fn import(root: &Node, saved: &Assumptions) -> Result<Vec<Imported>, Error> {
     // The caller reports that there are too many.
@@ -93,7 +104,12 @@ fn state_machine(
     source: &Source<'_>,
     notes: &mut Vec<String>,
 ) -> Result<StateMachine, Error> {
-    let definition = source.definition()?;
+    let definition = source.definition().map_err(|mut error| {
+        if source.limit.is_some() && source.location().is_some() {
+            error.message += ". This is an Express workflow, so that file needs a top-level `TimeoutSeconds` of at most 300 to be checked with the limit";
+        }
+        error
+    })?;
     let (mut machine, states) = parse::state_machine(&definition, notes)?;
     if let Some(limit) = source.limit {
         machine.deadline = machine.deadline.filter(|it| it.seconds < limit.seconds).or(Some(limit));

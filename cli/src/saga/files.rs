@@ -20,7 +20,8 @@ use crate::{
 const MAX_FILES: usize = 1_000;
 /// The maximum number of files and folders below one argument.
 const MAX_ENTRIES: usize = 1_000_000;
-const EXTENSIONS: [&str; 6] = ["json", "jsonc", "yaml", "yml", "asl", "template"];
+const EXTENSIONS: [&str; 9] =
+    ["json", "jsonc", "yaml", "yml", "asl", "template", "tftpl", "tpl", "tmpl"];
 
 /// A definition to check, or a path that must be reported.
 pub(super) struct Found {
@@ -169,10 +170,19 @@ fn defined_elsewhere(template: &str, checked: &BTreeSet<PathBuf>) -> Vec<String>
     let path = Path::new(template);
     // Standard input and pipes can be read only once.
     let contents = (template != "-" && path.is_file()).then(|| contents_of(template)).flatten();
-    let Some(Contents::Definition { references, .. }) = contents else { return Vec::new() };
-    let is_checked = |(_, file): &(String, String)| {
+    let Some(Contents::Definition { references, express, .. }) = contents else {
+        return Vec::new();
+    };
+    let is_checked = |(machine, file): &(String, String)| {
         let file = identity(&path.with_file_name(file));
-        file != identity(path) && checked.contains(&file)
+        // On its own, the definition would be checked without the time limit of its type.
+        let has_limit = || {
+            let contents = contents_of(&file.to_string_lossy());
+            matches!(contents, Some(Contents::Definition { fits_express: true, .. }))
+        };
+        file != identity(path)
+            && checked.contains(&file)
+            && (!express.contains(machine) || has_limit())
     };
     references.into_iter().filter(is_checked).map(|(machine, _)| machine).collect()
 }

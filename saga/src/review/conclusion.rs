@@ -1,6 +1,6 @@
 //! Combines the searches of a state machine's readings into a verdict.
 
-use coordinator_workflow::{Finding, FindingKind, SearchResult, StateId, Workflow};
+use coordinator_workflow::{Finding, FindingKind, Role, SearchResult, StateId, Workflow};
 
 use super::{
     MachineReview, ServiceRequirements, Settings,
@@ -159,7 +159,13 @@ fn passed(workflow: &Workflow, requirements: &[Finding]) -> (Verdict, String, St
                 number => format!(", if the services meet {}", count(number, "requirement")),
             };
             let summary = format!("No run within the bounds ends half done{condition}");
-            return (Verdict::Passed, summary, "No run of this saga ends half done".into());
+            let hands_over = workflow.definition().tasks.iter().any(|it| it.role == Role::Handover);
+            let alert = if hands_over { " without an alert" } else { "" };
+            return (
+                Verdict::Passed,
+                summary,
+                format!("No run within the bounds ends half done{alert}"),
+            );
         }
         [only] => &workflow.task(only).name,
         _ => "a compensation",

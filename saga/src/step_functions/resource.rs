@@ -37,7 +37,7 @@ pub(super) struct Resource {
     identifiers: BTreeMap<String, String>,
     /// For a DynamoDB write with a condition, whether it uses the SDK integration.
     condition: Option<bool>,
-    /// Whether a function is invoked without waiting for its result.
+    /// Whether a function is invoked without waiting for its result, or as a dry run.
     is_event: bool,
 }
 
@@ -148,7 +148,10 @@ impl Resource {
             condition: argument("ConditionExpression")
                 .filter(|_| service == "dynamodb")
                 .map(|_| arn.contains(":aws-sdk:")),
-            is_event: argument("InvocationType").and_then(Node::as_str) == Some("Event"),
+            is_event: matches!(
+                argument("InvocationType").and_then(Node::as_str),
+                Some("Event" | "DryRun")
+            ),
             action,
             pattern,
         }

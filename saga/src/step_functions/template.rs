@@ -12,7 +12,7 @@ use crate::{
 const TYPES: [&str; 2] = ["AWS::StepFunctions::StateMachine", "AWS::Serverless::StateMachine"];
 const TYPE_KEYS: [&str; 3] = ["Type", "StateMachineType", "type"];
 /// The time limit of an Express workflow, in seconds.
-const EXPRESS_LIMIT: f64 = 300.0;
+pub(super) const EXPRESS_LIMIT: f64 = 300.0;
 
 /// A state machine in a file.
 pub(super) struct Source<'a> {

@@ -76,6 +76,7 @@ fn a_call_that_only_starts_its_work_is_not_awaited() {
         ("states:startExecution", json!({}), false),
         ("states:startExecution.sync:2", json!({}), true),
         ("lambda:invoke", json!({ "InvocationType": "Event" }), false),
+        ("lambda:invoke", json!({ "InvocationType": "DryRun" }), false),
         ("lambda:invoke", json!({ "InvocationType": "RequestResponse" }), true),
     ] {
         for name in ["ChargeCard", "RefundCard"] {

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 
 export const SAGA = 'lab.html#/saga';
 export const DEFECTS = /^This saga can end half done/;
-export const PASSED = 'No run of this saga ends half done';
+export const PASSED = 'No run within the bounds ends half done';
 
 /** @param {string} name */
 export const template = (name) => readFileSync(new URL(`../../../saga/templates/${name}`, import.meta.url), 'utf8');
