@@ -57,6 +57,8 @@ pub struct Fixed {
 pub(crate) struct Case<'a> {
     pub(crate) workflow: &'a Workflow,
     pub(crate) rows: &'a [AssumptionRow],
+    /// The claims of the doubts that have no answer, including those that are not shown as questions.
+    pub(crate) doubts: &'a BTreeSet<String>,
     pub(crate) finding: &'a Finding,
     /// The number of earlier attempts, below [`trial::ATTEMPTS`]. A format that knows several changes takes them in turn.
     pub(crate) attempt: usize,
@@ -67,12 +69,12 @@ pub(crate) struct Case<'a> {
 /// The description of a change to a definition.
 pub(crate) struct Change {
     title: String,
-    remaining: Option<String>,
+    remaining: Vec<String>,
 }
 
 impl Change {
     pub(crate) fn new(title: impl Into<String>) -> Self {
-        Self { title: title.into(), remaining: None }
+        Self { title: title.into(), remaining: Vec::new() }
     }
 
     /// Describes a handover after the failure of a task of the recovery.
@@ -82,8 +84,9 @@ impl Change {
     }
 
     /// Adds a step that the user must take.
-    pub(crate) fn leaving(self, step: impl Into<String>) -> Self {
-        Self { remaining: Some(step.into()), ..self }
+    pub(crate) fn leaving(mut self, step: impl Into<String>) -> Self {
+        self.remaining.push(step.into());
+        self
     }
 }
 
@@ -104,7 +107,7 @@ impl Fix {
             [first, _, _, ..] => format!("{first}, with {} related changes", titles.len() - 1),
             _ => titles.concat(),
         };
-        let remaining = distinct(changes.iter().filter_map(|it| it.remaining.as_deref()));
+        let remaining = distinct(changes.iter().flat_map(|it| &it.remaining).map(String::as_str));
         Self {
             title: printable(&title),
             defects: Vec::new(),

@@ -123,9 +123,7 @@ impl FindingReport {
             message: finding.message.clone(),
             fix: requirement_fix(workflow, finding).unwrap_or_else(|| match format {
                 Format::Saga => native::fix(workflow, finding),
-                Format::StepFunctions => {
-                    step_functions::fix(workflow, &machine.assumptions, finding)
-                }
+                Format::StepFunctions => step_functions::fix(workflow, machine, finding),
                 Format::Seata => seata::fix(workflow, finding),
             }),
             failures: finding.run.describe(workflow),

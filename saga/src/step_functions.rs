@@ -21,7 +21,7 @@ mod timing;
 mod waits;
 
 pub(crate) use errors::RUNTIME as LOST_INPUT;
-pub(crate) use fix::{definition, edit, fix};
+pub(crate) use fix::{PLACEHOLDER_NOTE, definition, edit, fix};
 pub(crate) use resource::canonical;
 use roles::Roles;
 use syntax::StateMachine;
@@ -72,7 +72,7 @@ pub(crate) fn import(root: &Node, saved: &Assumptions) -> Result<Vec<Imported>, 
 
 fn readings(root: &Node, source: &Source<'_>, saved: &Assumptions) -> Result<Imported, Error> {
     let mut common = Vec::new();
-    let machine = state_machine(root, source, &mut common)?;
+    let (machine, inputs) = state_machine(root, source, &mut common)?;
     let (names, loops) = (roles::names(&machine), loops::loops(&machine));
     Ok(import::readings((&source.name, source.line), saved, |reading, result| {
         let roles = Roles::new(&machine, &names, &|task| saved.get(&source.name, task), reading);
@@ -88,6 +88,7 @@ fn readings(root: &Node, source: &Source<'_>, saved: &Assumptions) -> Result<Imp
         }
         notes.extend(choices::early_endings(&machine, &roles));
         notes.extend(roles.notes(&machine));
+        notes.extend(fix::notes(&machine, &inputs, &result.assumptions));
         notes.push(
             "Any task can time out, or fail with an error that the definition does not list. Errors in \
              expressions and payload sizes are checked only where a rule names them".into(),
@@ -98,12 +99,12 @@ fn readings(root: &Node, source: &Source<'_>, saved: &Assumptions) -> Result<Imp
     }))
 }
 
-/// Returns a definition with everything that its template and its data settle.
+/// Returns a definition with everything that its template and its data settle, and each state's input fields.
 fn state_machine(
     root: &Node,
     source: &Source<'_>,
     notes: &mut Vec<String>,
-) -> Result<StateMachine, Error> {
+) -> Result<(StateMachine, Vec<String>), Error> {
     let definition = source.definition().map_err(|mut error| {
         if source.limit.is_some() && source.location().is_some() {
             error.message += ". This is an Express workflow, so that file needs a top-level `TimeoutSeconds` of at most 300 to be checked with the limit";
@@ -126,5 +127,5 @@ fn state_machine(
     }
     functions::resolve(root, source, &mut machine);
     data::specialise(&mut machine, &definition, &states, notes);
-    Ok(machine)
+    Ok((machine, states.into_iter().map(fix::input_text).collect()))
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use coordinator_workflow::{Finding, FindingKind, SearchResult, StateId, Workflow};
 
-use crate::{MachineReview, report::causes::original};
+use crate::{MachineReview, readings::Answers, report::causes::original};
 
 /// The name of a state in the source, if one is blamed, and the kind of problem.
 ///
@@ -23,6 +23,8 @@ pub(crate) struct Evidence {
     pub(super) possible: Blames,
     /// The defects and the `MustAlert` requirements of every reading.
     pub(super) unresolved: Blames,
+    /// The claims of the doubts that have no answer.
+    pub(super) doubts: BTreeSet<String>,
     /// Whether every reading was searched to its end.
     pub(super) is_complete: bool,
 }
@@ -32,7 +34,7 @@ impl Evidence {
     pub(crate) fn new(
         workflow: &Workflow,
         (defects, requirements): (&[Finding], &[Finding]),
-        results: &[SearchResult],
+        (results, answers): (&[SearchResult], &[Answers]),
         is_defect: impl Fn(&Finding) -> bool,
     ) -> Self {
         let is_alert = |it: &Finding| it.kind == FindingKind::MustAlert;
@@ -40,6 +42,7 @@ impl Evidence {
         let mut evidence = Self {
             defects: defects.iter().map(|it| (blame(workflow, it), it.clone())).collect(),
             alerts: alerts.map(|(index, it)| (index, blame(workflow, it), it.clone())).collect(),
+            doubts: answers.iter().flatten().map(|(doubt, _)| doubt.claim.clone()).collect(),
             is_complete: results.len() > workflow.alternatives().len()
                 && results.iter().all(|it| it.is_complete),
             ..Self::default()

@@ -58,7 +58,7 @@ impl Version {
         let (roots, workflow) = (yaml::parse(&self.source).ok()?, self.machine.workflow()?);
         let (old, is_express) = match self.format {
             Format::StepFunctions => step_functions::definition(&roots, &self.machine.name)?,
-            _ => (roots.iter().find(|it| it.line == self.machine.line)?.clone(), false),
+            _ => (roots.iter().find(|it| it.line == self.machine.line)?.clone(), None),
         };
         let findings =
             || self.review.evidence.findings().filter(|(blame, _)| blames.contains(blame));
@@ -68,6 +68,7 @@ impl Version {
             let case = Case {
                 workflow,
                 rows: &self.machine.assumptions,
+                doubts: &self.review.evidence.doubts,
                 finding,
                 attempt,
                 is_one_of_many,

@@ -8,7 +8,7 @@ use super::{
 };
 use crate::{
     FindingReport, Format, MAX_READINGS, Machine, MachineReport, Model, Verdict,
-    fix::blame::Evidence, readings::Answers, report::causes,
+    fix::blame::Evidence, readings::Answers, report::causes, step_functions::PLACEHOLDER_NOTE,
 };
 
 /// Returns the workflow of each reading of a saga.
@@ -46,7 +46,7 @@ pub(crate) fn conclude(
     review.services = services(workflow, &requirements);
     review.readings = results.len();
     review.evidence =
-        Evidence::new(workflow, (&review.findings, &requirements), results, is_defect);
+        Evidence::new(workflow, (&review.findings, &requirements), (results, answers), is_defect);
     let subject =
         |it: &Finding| it.state.map_or("", |it| causes::original(&workflow.state(it).name)).into();
     review.subjects = review.findings.iter().chain(&requirements).map(subject).collect();
@@ -63,7 +63,7 @@ pub(crate) fn conclude(
     let (verdict, summary, headline) = match (report.defects.len(), is_complete) {
         (0, false) => unfinished(),
         (0, true) if is_open => undecided(workflow, review.questions.len(), &outcomes),
-        (0, true) => passed(workflow, &requirements),
+        (0, true) => with_placeholder(machine, passed(workflow, &requirements)),
         (defects, _) => {
             let more =
                 if is_complete { "" } else { "; the search stopped early, so there may be more" };
@@ -176,6 +176,21 @@ fn passed(workflow: &Workflow, requirements: &[Finding]) -> (Verdict, String, St
         format!("No defect within the bounds, {alert}"),
         format!("No defect, {alert}"),
     )
+}
+
+/// Adds to the conclusion of a pass that the topic of an alert has yet to be named, if that is so.
+fn with_placeholder(
+    machine: &Machine,
+    (verdict, summary, headline): (Verdict, String, String),
+) -> (Verdict, String, String) {
+    if machine.notes.iter().all(|it| it != PLACEHOLDER_NOTE) {
+        return (verdict, summary, headline);
+    }
+    let add = |text: String| {
+        let conjunction = if text.contains(", but ") { "and" } else { "but" };
+        format!("{text}, {conjunction} the alert's topic is still a placeholder")
+    };
+    (verdict, add(summary), add(headline))
 }
 
 fn services(workflow: &Workflow, requirements: &[Finding]) -> Vec<ServiceRequirements> {

@@ -5,11 +5,26 @@ mod draft;
 mod edit;
 mod graph;
 mod handover;
+mod input;
+mod notes;
+mod obstacles;
 mod rollback;
 
 pub(crate) use advice::fix;
 use coordinator_workflow::{Finding, TaskSet, Workflow};
-pub(crate) use edit::{definition, edit};
+pub(crate) use edit::edit;
+pub(crate) use notes::PLACEHOLDER_NOTE;
+pub(super) use notes::{input_text, notes};
+
+use super::template;
+use crate::yaml::Node;
+
+/// Returns the definition of a state machine, and whether it is an Express workflow, if the file shows that.
+pub(crate) fn definition(roots: &[Node], name: &str) -> Option<(Node, Option<bool>)> {
+    let mut sources = roots.iter().filter_map(|it| template::sources(it).ok()).flatten();
+    let source = sources.find(|it| it.name == name)?;
+    Some((source.definition().ok()?.into_owned(), source.is_express()))
+}
 
 /// Returns whether a finding's step stays applied although a fallback has replaced it.
 fn is_replaced(workflow: &Workflow, finding: &Finding) -> bool {

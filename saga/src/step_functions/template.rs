@@ -156,6 +156,12 @@ impl<'a> Source<'a> {
         TYPE_KEYS.into_iter().filter_map(|it| node.get(it)).any(is_computed)
     }
 
+    /// Returns whether this is an Express workflow, if a template shows its type.
+    pub(super) fn is_express(&self) -> Option<bool> {
+        let is_shown = matches!(self.place, Place::Properties(_)) && !self.has_computed_type();
+        self.limit.map(|_| true).or_else(|| is_shown.then_some(false))
+    }
+
     /// Returns the value of a placeholder that the template substitutes into the definition.
     pub(super) fn substitution(&self, name: &str) -> Option<&'a Node> {
         let Place::Properties(node) = self.place else { return None };

@@ -85,7 +85,7 @@ fn one_fix_lists_every_finding_that_it_removes() {
     let kinds: Vec<_> =
         handover.requirements.iter().map(|it| own.report.requirements[*it].kind).collect();
     assert_eq!(kinds, [FindingKind::MustAlert; 2]);
-    assert!(handover.remaining.as_ref().unwrap().contains("${AlertTopicArn}"));
+    assert!(handover.remaining.as_ref().unwrap().contains("REPLACE_WITH_YOUR_TOPIC_ARN"));
     assert_eq!(
         suggested(&catcher.apply(source).unwrap()).machines[0].report.verdict,
         Verdict::Passed

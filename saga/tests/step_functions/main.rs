@@ -9,6 +9,7 @@ mod outages;
 mod questions;
 mod resources;
 mod roles;
+mod safe_fixes;
 mod samples;
 mod semantics;
 mod templates;

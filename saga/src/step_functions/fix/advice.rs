@@ -10,7 +10,7 @@ use super::{
     handover::ALERT,
 };
 use crate::{
-    AssumptionRow, error, privacy,
+    Machine, error, privacy,
     step_functions::errors::{ALL, GAVE_UP, TASK_FAILED},
 };
 
@@ -20,8 +20,18 @@ const DEADLINE: &str = "Remove the top-level TimeoutSeconds, because no Catch ca
     An Express workflow always ends after 300 seconds";
 
 /// Returns a change to the definition, or to a service, that removes a finding.
-pub(crate) fn fix(workflow: &Workflow, rows: &[AssumptionRow], finding: &Finding) -> String {
-    let graph = Graph { workflow, rows };
+pub(crate) fn fix(workflow: &Workflow, machine: &Machine, finding: &Finding) -> String {
+    let graph = Graph { workflow, rows: &machine.assumptions };
+    let result = graph.missing_result(finding, &machine.notes);
+    if let Some(remedy) = result.as_ref().filter(|_| finding.kind == FindingKind::LostInput) {
+        return format!("{remedy}. Also check that each catcher on the way to it keeps its input");
+    }
+    let first = result.into_iter().chain(graph.open_refusals(finding));
+    first.chain([change(&graph, finding)]).collect::<Vec<_>>().join(". ")
+}
+
+fn change(graph: &Graph<'_>, finding: &Finding) -> String {
+    let workflow = graph.workflow;
     let Some(state) = finding.state else {
         let is_deadline = finding.kind == FindingKind::Deadline;
         return if is_deadline { DEADLINE } else { "Add a Choice that leaves the loop" }.into();

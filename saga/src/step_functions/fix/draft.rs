@@ -3,12 +3,14 @@
 use std::collections::BTreeSet;
 
 use crate::{
-    Assumption, AssumptionRow, TaskRole,
+    Assumption, TaskRole,
+    fix::Case,
+    readings::Doubt,
     step_functions::{
         errors::{self, ALL},
         parse,
         resource::{Resource, canonical},
-        syntax::{Body, StateMachine},
+        syntax::StateMachine,
     },
     yaml::{
         Node,
@@ -17,6 +19,8 @@ use crate::{
 };
 
 const CONDITION_FAILED: &str = "ConditionalCheckFailedException";
+const RETRIES: &str =
+    "The edit adds retries, so make sure that each task that gets them is idempotent";
 /// The keys that usually end a state.
 const LAST_KEYS: [&str; 3] = ["Catch", "Next", "End"];
 
@@ -26,11 +30,13 @@ pub(super) struct Draft<'a> {
     pub(super) machine: StateMachine,
     /// The source of each state.
     pub(super) nodes: Vec<&'a Node>,
-    rows: &'a [AssumptionRow],
+    /// The steps that the changes leave to the user.
+    pub(super) remaining: Vec<String>,
+    case: &'a Case<'a>,
 }
 
 /// Returns the mapping of states that has a name, in a definition or in any of its branches.
-fn states_with<'a>(branch: &'a mut Node, name: &str) -> Option<&'a mut Node> {
+pub(super) fn states_with<'a>(branch: &'a mut Node, name: &str) -> Option<&'a mut Node> {
     let states = branch.get_mut("States")?;
     if states.get(name).is_some() {
         return Some(states);
@@ -100,23 +106,27 @@ pub(super) fn set_next(state: &mut Node, next: &str) {
 }
 
 impl<'a> Draft<'a> {
-    pub(super) fn new(root: &'a Node, rows: &'a [AssumptionRow]) -> Option<Self> {
+    pub(super) fn new(root: &'a Node, case: &'a Case<'a>) -> Option<Self> {
         let (machine, nodes) = parse::state_machine(root, &mut Vec::new()).ok()?;
-        Some(Self { root: root.clone(), machine, nodes, rows })
+        Some(Self { root: root.clone(), machine, nodes, remaining: Vec::new(), case })
     }
 
     /// Returns the changed definition, unless it is invalid or leads a further refusal to its step's compensation.
     pub(super) fn finish(mut self) -> Option<Node> {
         prune(&mut self.root)?;
-        let undone = Draft::new(&self.root, self.rows)?.undone_refusals();
+        let undone = Draft::new(&self.root, self.case)?.undone_refusals();
         undone.is_subset(&self.undone_refusals()).then_some(self.root)
     }
 
-    /// Returns each step with each of its refusals after which it can be compensated.
+    /// Returns each step with each error that is its refusal in some reading, and after which it can be compensated.
     fn undone_refusals(&self) -> BTreeSet<(String, String)> {
         let mut all = BTreeSet::new();
         for step in self.steps() {
-            for error in self.refusals(step) {
+            let state = &self.machine.states[step];
+            let named = state.catch.iter().flat_map(|it| &it.errors);
+            let is_doubtful =
+                |it: &&String| self.case.doubts.contains(&Doubt::refuses(state.place(), it).claim);
+            for error in self.refusals(step).into_iter().chain(named.filter(is_doubtful).cloned()) {
                 let handlers = self.machine.scopes(step).filter_map(|it| self.handler(it, &error));
                 if handlers.take(1).any(|it| self.may_undo(it).contains(&step)) {
                     all.insert((self.name(step), error));
@@ -135,7 +145,11 @@ impl<'a> Draft<'a> {
     }
 
     pub(super) fn assumption(&self, id: usize) -> Option<&Assumption> {
-        self.rows.iter().find(|it| it.task == self.machine.states[id].name).map(|it| &it.assumption)
+        self.case
+            .rows
+            .iter()
+            .find(|it| it.task == self.machine.states[id].name)
+            .map(|it| &it.assumption)
     }
 
     pub(super) fn role(&self, id: usize) -> Option<TaskRole> {
@@ -199,7 +213,10 @@ impl<'a> Draft<'a> {
     /// Adds a retrier for every error, unless the state has one.
     pub(super) fn retry(&mut self, id: usize) -> Option<()> {
         let rules = self.state_mut(id)?.get_or_set("Retry", list([]), &LAST_KEYS)?.items_mut()?;
-        rules.extend((!has_wildcard(rules)).then(retrier));
+        if !has_wildcard(rules) {
+            rules.push(retrier());
+            self.remaining.push(RETRIES.into());
+        }
         Some(())
     }
 
@@ -264,58 +281,5 @@ impl<'a> Draft<'a> {
         };
         rules.insert(rules.iter().position(comes_later).unwrap_or(rules.len()), rule);
         Some(())
-    }
-
-    /// Returns the field with which a catcher of a state passes its input on to `next`, unless that expects only the
-    /// error or reads nothing.
-    fn input_keeper(&self, id: usize, next: &str) -> Option<(&'static str, Node)> {
-        let (machine, is_jsonata) = (&self.machine, self.is_jsonata(Some(id)));
-        let later = self.id(next).map(|it| machine.onward(it)).unwrap_or_default();
-        let key = if is_jsonata { "Output" } else { "ResultPath" };
-        let is_usable = |it: &&Node| {
-            if is_jsonata {
-                canonical(it).contains("$states.input")
-            } else {
-                it.as_str() != Some("$")
-            }
-        };
-        // The states after a catcher may read the error from the place where the others put it.
-        let rules = self.nodes.iter().flat_map(|it| it.items("Catch"));
-        let mut similar = rules.filter(|it| {
-            it.str("Next").and_then(|it| self.id(it)).is_some_and(|it| later.contains(&it))
-        });
-        if let Some(value) = similar.find_map(|it| it.get(key).filter(is_usable)) {
-            return Some((key, value.clone()));
-        }
-        let reads_error = |text: &str| {
-            let fields = ["$.Error", "$.Cause", "input.Error", "input.Cause"];
-            let mut rests = fields.iter().flat_map(|field| text.split(field).skip(1));
-            rests.any(|it| !it.starts_with(char::is_alphanumeric))
-        };
-        let is_silent = |id: usize| {
-            matches!(machine.states[id].body, Body::Fail(..))
-                && !canonical(self.nodes[id]).contains('$')
-        };
-        if self.id(next).is_some_and(is_silent)
-            || later.iter().any(|it| reads_error(&canonical(self.nodes[*it])))
-        {
-            return None;
-        }
-        // A path cannot be set in a list or in an item that is not an object.
-        let returns_list = |other: usize| {
-            let is_whole =
-                self.nodes[other].get("ResultPath").is_none_or(|it| it.as_str() == Some("$"));
-            let state = &machine.states[other];
-            is_whole
-                && !state.branches().is_empty()
-                && other != id
-                && machine.onward(other).contains(&id)
-        };
-        let value = match is_jsonata {
-            true => string("{% $states.input %}"),
-            false if (0..machine.states.len()).any(returns_list) => literal("null"),
-            false => string("$.error"),
-        };
-        Some((key, value))
     }
 }

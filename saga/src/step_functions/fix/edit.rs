@@ -6,7 +6,6 @@ use coordinator_workflow::{Event, FindingKind, Kind, StateId};
 
 use super::{
     draft::{Draft, drops_input},
-    handover::NAME_TOPIC,
     rollback::Goal,
 };
 use crate::{
@@ -15,7 +14,7 @@ use crate::{
     step_functions::{
         errors::{GAVE_UP, TASK_FAILED, TIMEOUT},
         syntax::States,
-        template, timing,
+        timing,
     },
     yaml::{
         Node,
@@ -25,26 +24,27 @@ use crate::{
 
 /// The timeout that a task without one gets, in seconds.
 pub(super) const TIMEOUT_SECONDS: &str = "3600";
-
-/// Returns the definition of a state machine, and whether it is an Express workflow.
-pub(crate) fn definition(roots: &[Node], name: &str) -> Option<(Node, bool)> {
-    let mut sources = roots.iter().filter_map(|it| template::sources(it).ok()).flatten();
-    let source = sources.find(|it| it.name == name)?;
-    Some((source.definition().ok()?.into_owned(), source.limit.is_some()))
-}
+const SYNC_PERMISSIONS: &str = "Give the state machine's role the permissions that `.sync` needs";
+const STANDARD_ONLY: &str =
+    ". Check that this is a Standard workflow, because an Express one cannot use `.sync`";
 
 /// Changes a definition for a finding. Odd attempts copy compensations instead of linking them, and add no retrier.
 /// The later attempts change a nested state itself, instead of the outermost state around it.
-pub(crate) fn edit(definition: &mut Node, case: &Case<'_>, is_express: bool) -> Option<Change> {
-    let mut editor = Editor { draft: Draft::new(definition, case.rows)?, case };
-    let mut change = match case.finding.state.map(|it| editor.id(it)) {
-        None if case.finding.kind == FindingKind::Deadline && !is_express => editor.deadline()?,
+pub(crate) fn edit(
+    definition: &mut Node,
+    case: &Case<'_>,
+    is_express: Option<bool>,
+) -> Option<Change> {
+    let mut editor = Editor { draft: Draft::new(definition, case)?, case, is_express };
+    let change = match case.finding.state.map(|it| editor.id(it)) {
+        None if case.finding.kind == FindingKind::Deadline && is_express != Some(true) => {
+            editor.deadline()?
+        }
         None => return None,
-        Some(id) => editor.state(id?, is_express)?,
+        Some(id) => editor.state(id?)?,
     };
-    if editor.draft.needs_topic(definition) {
-        change = change.leaving(NAME_TOPIC);
-    }
+    let steps = editor.draft.topic_step(definition).into_iter();
+    let change = steps.chain(editor.draft.remaining.drain(..)).fold(change, Change::leaving);
     *definition = editor.draft.finish()?;
     Some(change)
 }
@@ -52,6 +52,7 @@ pub(crate) fn edit(definition: &mut Node, case: &Case<'_>, is_express: bool) -> 
 struct Editor<'a> {
     draft: Draft<'a>,
     case: &'a Case<'a>,
+    is_express: Option<bool>,
 }
 
 impl Editor<'_> {
@@ -76,7 +77,7 @@ impl Editor<'_> {
         Goal { place, needed, spared, copies: self.case.attempt % 2 == 1 }
     }
 
-    fn state(&mut self, id: usize, is_express: bool) -> Option<Change> {
+    fn state(&mut self, id: usize) -> Option<Change> {
         use FindingKind as K;
         let (finding, name) = (self.case.finding, self.draft.name(id));
         let is_task = self.draft.machine.states[id].task().is_some();
@@ -88,7 +89,7 @@ impl Editor<'_> {
                 );
                 Some(Change::new(format!("Give {name} a timeout")).leaving(step))
             }
-            K::NotAwaited => self.await_work(id, is_express),
+            K::NotAwaited => self.await_work(id),
             K::LostInput => self.keep_input(id),
             K::FailedCompensation | K::SilentOutage | K::MustAlert => self.survive(id),
             K::UnknownPivot | K::FailureAfterPivot if is_task => self.hand_over_step(id),
@@ -118,7 +119,7 @@ impl Editor<'_> {
     }
 
     /// Makes a task wait for the function or the job that it starts.
-    fn await_work(&mut self, id: usize, is_express: bool) -> Option<Change> {
+    fn await_work(&mut self, id: usize) -> Option<Change> {
         let (name, task) = (self.draft.name(id), self.draft.machine.states[id].task()?.clone());
         let state = self.draft.state_mut(id)?;
         let key = if state.get("Arguments").is_some() { "Arguments" } else { "Parameters" };
@@ -130,8 +131,8 @@ impl Editor<'_> {
             return Some(change.leaving(step));
         }
         // Only the optimised integrations of a Standard workflow can wait for a job.
-        let resource =
-            state.get_mut("Resource").filter(|_| !is_express && task.resource.only_starts())?;
+        let can_wait = self.is_express != Some(true) && task.resource.only_starts();
+        let resource = state.get_mut("Resource").filter(|_| can_wait)?;
         let arn = resource
             .as_str()
             .filter(|it| !it.contains("aws-sdk:") && it.ends_with(&task.resource.action))?;
@@ -139,9 +140,8 @@ impl Editor<'_> {
         if task.timeout.is_none() {
             self.draft.set(id, "TimeoutSeconds", literal(TIMEOUT_SECONDS))?;
         }
-        Some(change.leaving(format!(
-            "{step}. Give the state machine's role the permissions that `.sync` needs"
-        )))
+        let kind = if self.is_express.is_none() { STANDARD_ONLY } else { "" };
+        Some(change.leaving(step).leaving(format!("{SYNC_PERMISSIONS}{kind}")))
     }
 
     /// Makes the catchers for the errors of a state keep their input, or in later attempts every catcher. Odd attempts

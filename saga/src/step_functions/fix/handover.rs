@@ -1,9 +1,15 @@
 //! Leads the failures that a saga cannot recover from to a task that alerts a person.
 
-use super::draft::{Draft, retrier, set_next};
+use super::{
+    draft::{Draft, retrier, set_next, states_with},
+    input::ERROR_PATH,
+};
 use crate::{
     TaskRole,
-    step_functions::resource,
+    step_functions::{
+        errors::{ALL, TASK_FAILED},
+        resource,
+    },
     yaml::{
         Node,
         tree::{list, literal, map, string},
@@ -12,11 +18,10 @@ use crate::{
 
 /// The name of a new alert task.
 pub(super) const ALERT: &str = "AlertOperator";
-const TOPIC: &str = "${AlertTopicArn}";
-
-/// The step that a new alert task leaves to the user.
-pub(super) const NAME_TOPIC: &str = "Replace `${AlertTopicArn}` with the ARN of an SNS topic that reaches an operator, \
-    and allow the state machine's role to publish to it";
+/// The topic of a new alert task. It is not a substitution, which would make a template invalid.
+pub(crate) const TOPIC: &str = "REPLACE_WITH_YOUR_TOPIC_ARN";
+/// The start of the message of a new alert task.
+const HALF_DONE: &str = "A saga is half done: ";
 
 impl Draft<'_> {
     /// Returns whether a task alerts a person. One that the same edit has added has no assumption yet.
@@ -26,10 +31,15 @@ impl Draft<'_> {
             || (state.line == 0 && state.task().is_some() && state.name.starts_with(ALERT))
     }
 
-    /// Returns whether the changes have added an alert task with a placeholder.
-    pub(super) fn needs_topic(&self, before: &Node) -> bool {
+    /// Returns the step of naming the topic, if the changes have added the first alert task with a placeholder.
+    pub(super) fn topic_step(&self, before: &Node) -> Option<String> {
         let has_topic = |it| resource::text(it).contains(TOPIC);
-        has_topic(&self.root) && !has_topic(before)
+        (has_topic(&self.root) && !has_topic(before)).then(|| {
+            format!(
+                "Replace `{TOPIC}` with the ARN of an SNS topic that reaches an operator, \
+                 and allow the state machine's role to publish to it"
+            )
+        })
     }
 
     /// Makes some errors of a state, and those that it does not catch, lead to an alert.
@@ -49,6 +59,9 @@ impl Draft<'_> {
             }
             self.redirect(place, error, &alerts.iter().find(|(known, _)| *known == then)?.1)?;
         }
+        for (then, alert) in alerts {
+            self.describe(&alert, then.is_some_and(|it| !self.may_undo(it).is_empty()))?;
+        }
         Some(())
     }
 
@@ -64,25 +77,24 @@ impl Draft<'_> {
     /// Returns a handover that continues at `then` or else ends the saga, and adds one if there is none.
     fn alert(&mut self, place: usize, then: Option<usize>) -> Option<String> {
         let fits = |id: &usize| match then {
-            Some(_) => self.machine.states[*id].next == then,
+            Some(_) => {
+                self.machine.states[*id].next == then && self.handler(*id, TASK_FAILED) == then
+            }
             None => self.may_undo(*id).is_empty(),
         };
         let mut handovers =
             self.siblings(place).into_iter().filter(|it| *it != place && self.is_handover(*it));
         if let Some(id) = handovers.find(fits) {
-            return Some(self.name(id));
-        }
-        let model = (0..self.machine.states.len())
-            .find(|it| self.is_handover(*it) && self.nodes[*it].get("Catch").is_none());
-        let is_jsonata = self.is_jsonata(model);
-        let mut task = model.map_or_else(|| alert_task(is_jsonata), |it| self.nodes[it].clone());
-        if then.is_some() && is_jsonata {
-            task.set_before("Output", string("{% $states.input %}"), &["Retry", "Next", "End"]);
-        } else if then.is_some() {
-            task.remove("OutputPath");
-            task.set_before("ResultPath", literal("null"), &["Retry", "Next", "End"]);
+            let name = self.name(id);
+            if !has_own_message(self.nodes[id]) {
+                self.remaining.push(format!(
+                    "Review the payload of {name}, which now reports further failures"
+                ));
+            }
+            return Some(name);
         }
         let name = self.add(place, ALERT, literal("null"))?;
+        let (mut task, is_jsonata) = self.alert_task(&name);
         let next = match then {
             Some(id) => self.name(id),
             None => self.add(
@@ -91,22 +103,116 @@ impl Draft<'_> {
                 map([("Type", string("Fail")), ("Error", string("NeedsOperator"))]),
             )?,
         };
+        if then.is_some() {
+            let (key, value) = if is_jsonata {
+                ("Output", string("{% $states.input %}"))
+            } else {
+                ("ResultPath", literal("null"))
+            };
+            task.remove("OutputPath");
+            task.set_before(key, value.clone(), &["Retry", "Next", "End"]);
+            // The states after the alert must run even if it fails.
+            let errors = ("ErrorEquals", list([string(ALL)]));
+            let catcher = map([errors, (key, value), ("Next", string(&next))]);
+            task.set_before("Catch", list([catcher]), &["Next", "End"]);
+        }
         set_next(&mut task, &next);
         *self.named_mut(&name)? = task;
         Some(name)
     }
+
+    /// Returns a new alert task, modelled on an existing handover if there is one, and whether it uses JSONata.
+    fn alert_task(&mut self, name: &str) -> (Node, bool) {
+        let handovers = || (0..self.machine.states.len()).filter(|it| self.is_handover(*it));
+        let publisher = handovers().find(|it| self.topic(*it).is_some());
+        if publisher.is_none()
+            && let Some(id) = handovers().find(|it| self.nodes[*it].get("Catch").is_none())
+        {
+            self.remaining.push(format!(
+                "Review the payload of {name}, which is a copy of {}",
+                self.name(id)
+            ));
+            return (self.nodes[id].clone(), self.is_jsonata(Some(id)));
+        }
+        let is_jsonata = self.is_jsonata(publisher);
+        let topic =
+            publisher.and_then(|it| self.topic(it)).unwrap_or_else(|| ("TopicArn", string(TOPIC)));
+        let (key, message) =
+            if is_jsonata { ("Arguments", "Message") } else { ("Parameters", "Message.$") };
+        let mut task = map([
+            ("Type", string("Task")),
+            ("Resource", string("arn:aws:states:::sns:publish")),
+            (key, map([topic, (message, string(HALF_DONE))])),
+            ("Retry", list([retrier()])),
+        ]);
+        for field in ["QueryLanguage", "Credentials"] {
+            if let Some(value) = publisher.and_then(|it| self.nodes[it].get(field)) {
+                task.set_before(field, value.clone(), &[key]);
+            }
+        }
+        (task, is_jsonata)
+    }
+
+    /// Returns the field that names the topic of a task, if that is all that another task needs to publish there.
+    fn topic(&self, id: usize) -> Option<(&'static str, Node)> {
+        let (node, task) = (self.nodes[id], self.machine.states[id].task()?);
+        let arguments = node.get("Parameters").or_else(|| node.get("Arguments"))?;
+        let is_plain = task.resource.service == "sns"
+            && node.get("InputPath").is_none()
+            && ["MessageGroupId", "MessageAttributes"]
+                .iter()
+                .all(|it| !resource::canonical(arguments).contains(it));
+        let mut keys = ["TopicArn", "TopicArn.$"].into_iter().filter(|_| is_plain);
+        keys.find_map(|key| Some((key, arguments.get(key)?.clone())))
+    }
+
+    /// Writes the message of an alert that a fix has added, from the catchers that now lead to it.
+    fn describe(&mut self, alert: &str, continues: bool) -> Option<()> {
+        let (mut names, mut has_error) = (Vec::new(), true);
+        for entry in states_with(&mut self.root, alert)?.as_mapping()? {
+            let leads_there = |it: &&Node| it.str("Next") == Some(alert);
+            let mut catchers = entry.value.items("Catch").iter().filter(leads_there).peekable();
+            if catchers.peek().is_some() {
+                // Quotes and braces would end the string or start a substitution.
+                names.push(
+                    entry.key.replace(|it: char| !it.is_alphanumeric() && !" -.".contains(it), "_"),
+                );
+            }
+            let mut rules = [&entry.value].into_iter().chain(entry.value.items("Choices"));
+            has_error &= catchers.all(|it| it.str("ResultPath") == Some(ERROR_PATH))
+                && !rules.any(|it| leads_there(&it) || it.str("Default") == Some(alert));
+        }
+        let rest = if continues {
+            "The rollback continues"
+        } else {
+            "Any later compensations have not run"
+        };
+        let text = format!("{HALF_DONE}{} failed. {rest}. Execution: ", names.join(" or "));
+        let Some(task) = self.named_mut(alert).filter(|it| has_own_message(it)) else {
+            return Some(());
+        };
+        if let Some(arguments) = task.get_mut("Arguments") {
+            arguments.set(
+                "Message",
+                string(&format!("{{% '{text}' & $states.context.Execution.Id %}}")),
+            );
+            return Some(());
+        }
+        let message = if has_error {
+            format!(
+                "States.Format('{text}{{}}. Error: {{}}', $$.Execution.Id, States.JsonToString({ERROR_PATH}))"
+            )
+        } else {
+            format!("States.Format('{text}{{}}', $$.Execution.Id)")
+        };
+        task.get_mut("Parameters")?.set("Message.$", string(&message));
+        Some(())
+    }
 }
 
-fn alert_task(is_jsonata: bool) -> Node {
-    let (key, message) = if is_jsonata {
-        ("Arguments", ("Message", "{% 'A saga is half done: ' & $states.context.Execution.Id %}"))
-    } else {
-        ("Parameters", ("Message.$", "States.Format('A saga is half done: {}', $$.Execution.Id)"))
-    };
-    map([
-        ("Type", string("Task")),
-        ("Resource", string("arn:aws:states:::sns:publish")),
-        (key, map([("TopicArn", string(TOPIC)), (message.0, string(message.1))])),
-        ("Retry", list([retrier()])),
-    ])
+/// Returns whether a fix has written the message of a task.
+fn has_own_message(task: &Node) -> bool {
+    let message = || task.get("Parameters")?.str("Message.$");
+    let message = message().or_else(|| task.get("Arguments")?.str("Message"));
+    message.is_some_and(|it| it.contains(HALF_DONE))
 }

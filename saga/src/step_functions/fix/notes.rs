@@ -1,0 +1,66 @@
+//! The importer's notes on which the advice and the conclusion depend, because the workflow lacks these facts.
+
+use super::handover::TOPIC;
+use crate::{
+    AssumptionRow,
+    error::quoted,
+    step_functions::{resource::canonical, syntax::StateMachine},
+    yaml::Node,
+};
+
+/// The note on a definition in which a task still uses the placeholder of a new alert.
+pub(crate) const PLACEHOLDER_NOTE: &str =
+    "The topic of an alert is still a placeholder. The alert is assumed to reach an operator";
+
+/// Returns the text of the fields with which a state selects its input.
+pub(in crate::step_functions) fn input_text(state: &Node) -> String {
+    let fields =
+        ["InputPath", "Parameters", "Arguments"].into_iter().filter_map(|it| state.get(it));
+    fields.map(canonical).collect::<Vec<_>>().join(" ")
+}
+
+/// Returns the note on a compensation that reads the result of its own step.
+pub(super) fn result_note(compensation: &str, step: &str) -> String {
+    format!(
+        "{} reads the result of {}, which a failure of that step does not leave",
+        quoted(compensation),
+        quoted(step)
+    )
+}
+
+/// Returns whether a text refers to a path or a variable, or to a part of it.
+pub(super) fn mentions(text: &str, path: &str) -> bool {
+    text.split(path)
+        .skip(1)
+        .any(|rest| !rest.starts_with(|it: char| it.is_alphanumeric() || it == '_'))
+}
+
+/// Returns the notes on a state machine. `inputs` has the [`input_text`] of each state of the source.
+pub(in crate::step_functions) fn notes(
+    machine: &StateMachine,
+    inputs: &[String],
+    rows: &[AssumptionRow],
+) -> Vec<String> {
+    let id = |name: &str| machine.states.iter().position(|it| it.name == name);
+    let reads = |id: usize, path: &str| inputs.get(id).is_some_and(|it| mentions(it, path));
+    let reads_result = |compensation: &str, step: &str| {
+        let (compensation, step) = (id(compensation)?, id(step)?);
+        // A field that the step or an earlier state reads also exists without the result.
+        let is_new = |path: &str| {
+            !(0..inputs.len()).any(|it| reads(it, path) && machine.onward(it).contains(&step))
+        };
+        let mut paths = machine.states[step].task()?.results.iter();
+        paths.find(|it| {
+            !["$.", "$[", "$states.input"].contains(&it.as_str())
+                && reads(compensation, it)
+                && is_new(it)
+        })
+    };
+    let mut notes = Vec::new();
+    for row in rows {
+        let steps = row.assumption.undoes.iter().filter(|it| reads_result(&row.task, it).is_some());
+        notes.extend(steps.map(|it| result_note(&row.task, it)));
+    }
+    notes.extend(inputs.iter().any(|it| it.contains(TOPIC)).then(|| PLACEHOLDER_NOTE.into()));
+    notes
+}
