@@ -113,7 +113,7 @@ suite('runs beside each other', (test) => {
     await note.blur();
     await page.locator('.caption').filter({ hasText: 'Nobody may decide.' }).waitFor();
     await compareRun(page);
-    await pane(page, 0).getByRole('listitem').getByRole('button', { name: /^step 23/ }).click();
+    await pane(page, 0).getByRole('listitem').getByRole('button', { name: /^Show step 23/ }).click();
     await pane(page, 0).getByText('Nobody may decide.').waitFor();
     assert.equal(await page.locator('.panes').getByText('Nobody may decide.').count(), 1);
   }, { reducedMotion: 'reduce' });
