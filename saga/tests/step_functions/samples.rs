@@ -9,6 +9,7 @@ use coordinator_saga::{
 type Sample = (&'static str, &'static [(&'static str, bool)], Option<FindingKind>);
 
 const SAMPLES: &[Sample] = &[
+    ("broken/only-function-called-twice", &[], Some(NoCompensation)),
     ("broken/copied-update", &[], Some(NoCompensation)),
     ("broken/error-note-undoes-put", &[], Some(NoCompensation)),
     ("broken/log-outage", &[], Some(SilentOutage)),

@@ -45,9 +45,9 @@ impl Steps<'_> {
         // A function that most tasks call alike is a dispatcher or a stand-in, and says nothing about any of them.
         let is_shared = if own.passes_context {
             callers().filter(|it| self.ids().any(|step| step == it.0)).count() > 1
-                || callers().count() == functions().count()
+                || (callers().count() == functions().count() && !own.label().writes())
         } else {
-            repeated > 1 || twins.len() == functions().count()
+            repeated > 1 || (twins.len() > 1 && twins.len() == functions().count())
         };
         let is_other = |id: &usize| {
             let other = self.names[*id].subject();

@@ -45,6 +45,12 @@ pub(super) fn machine(random: &mut Random, style: Style) -> Machine {
     let mut builder = Builder { random, machine, undos: Vec::new(), router: None };
     builder.rollback();
     builder.machine.start = builder.forward();
+    // A test for a mark that no catcher sets would read the execution's input, which can have any field.
+    let states = &mut builder.machine.states;
+    let marks: Vec<usize> = states.iter().filter_map(|it| it.catcher?.mark).collect();
+    if let Some(Body::Choice(rules)) = builder.router.map(|it| &mut states[it].body) {
+        rules.retain(|(test, _)| marks.iter().any(|it| *test == Test::Marked(*it)));
+    }
     builder.machine
 }
 
