@@ -1,4 +1,4 @@
-//! What a name says about the effect of its task.
+//! Infers the effect of a task from its name.
 
 use super::{
     CHARGE, FAILURE, HOLD, MESSAGES, MONEY, NOTIFY, Name, OTHER_VERBS, RECORD, REMOVE, SEND, UNDO,

@@ -15,7 +15,7 @@ pub(super) struct Loop {
     pub(super) limit: Limit,
 }
 
-/// What the definition shows about the number of rounds of a loop.
+/// The evidence that a loop has a limit.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Limit {
     /// A counter, a test of the time or the execution's deadline ends the loop.

@@ -1,4 +1,4 @@
-//! What a task calls: the service, the API action, the function or table, and the arguments.
+//! The target of a task: the service, the API action, the function or table, and the arguments.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -123,3 +123,14 @@ fn long_paths_and_values_that_multiply_are_cut_off() {
     }
     assert_eq!(defects(&definition), []);
 }
+
+#[test]
+fn a_catcher_must_not_store_the_error_in_a_field_that_the_steps_read() {
+    let reader = json!({ "Parameters": { "id.$": "$.id", "why.$": "$.error" } });
+    let mut definition = reading(&reader, &json!({ "ResultPath": "$.error" }));
+    definition["States"]["ReserveStock"]["Parameters"] = json!({ "order.$": "$.id" });
+    definition["States"]["ReleaseStock"]["Resource"] = json!("${Release}");
+    assert_eq!(defects(&definition), []);
+    definition["States"]["ChargeCard"]["Catch"][0]["ResultPath"] = json!("$.id");
+    assert_eq!(defects(&definition), [LostInput]);
+}

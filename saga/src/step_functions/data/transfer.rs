@@ -124,7 +124,7 @@ impl<'a> Program<'a> {
         references.any(|it| !it.is_variable && it.path.starts_with(path))
     }
 
-    /// Returns whether a state of the recovery fails at once, because it reads a value that does not exist.
+    /// Returns whether a state of the recovery fails at once, because it reads a value that no longer exists.
     pub(super) fn is_starved(&self, id: usize, scope: &Scope) -> bool {
         if !scope.is_recovering {
             return false;
@@ -161,12 +161,24 @@ impl<'a> Program<'a> {
         let texts = fields.flatten().filter_map(paths::json_path);
         required.extend(texts.filter_map(|it| paths::reference(it, false)));
         scope.input == Value::Absent
-            || required.iter().any(|it| scope.get(it) == Value::Absent)
+            || required
+                .iter()
+                .any(|it| scope.get(it) == Value::Absent || self.is_overwritten(it, &scope))
             || (matches!(state.body, Body::Parallel { .. })
                 && state
                     .branches()
                     .iter()
                     .any(|it| self.is_starved(*it, &source.arguments(&scope))))
+    }
+
+    /// Returns whether a catcher has stored its error in a field of the execution's input that the steps read.
+    fn is_overwritten(&self, reference: &Reference, scope: &Scope) -> bool {
+        let mut catchers = self.states.iter().flat_map(|it| items(it.node, "Catch"));
+        !reference.is_variable
+            && !reference.path.is_empty()
+            && matches!(scope.get(reference), Value::Partial { is_closed: true, .. })
+            && catchers.any(|it| result_path(it).is_some_and(|it| it == reference.path))
+            && self.is_read_first(&reference.path, false)
     }
 
     /// Returns the data for each branch, successor and catcher of a state, or `None` for a branch that a Choice cannot

@@ -7,7 +7,7 @@ use crate::{
 
 pub(super) const READS: &str = "Its resource only reads";
 
-/// What the definition shows about the effect of a task, with the evidence.
+/// The inferred effect of a task, with the evidence for it.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Effect {
     None(&'static str),

@@ -3,7 +3,7 @@
 use super::pairing::Steps;
 use crate::{names::Name, step_functions::resource::Resource};
 
-/// What the resources show about a task and a step.
+/// The evidence from resources that a task undoes a step.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Fit {
     /// The task cannot reach the step's data, or only repeats a step.
