@@ -8,6 +8,7 @@ use super::{
     value::Value,
 };
 use crate::{
+    names::Name,
     step_functions::{
         fields::is_computed,
         syntax::{Body, Catcher, StateMachine, Task},
@@ -160,10 +161,12 @@ impl<'a> Program<'a> {
         let fields = keys.map(|it| source.node.get(it)).into_iter().chain([tested]);
         let texts = fields.flatten().filter_map(paths::json_path);
         required.extend(texts.filter_map(|it| paths::reference(it, false)));
+        // A task still runs with the wrong value. That matters only for a compensation, which then undoes nothing.
+        let undoes = state.task().is_some() && Name::new(&state.name).undoes();
         scope.input == Value::Absent
-            || required
-                .iter()
-                .any(|it| scope.get(it) == Value::Absent || self.is_overwritten(it, &scope))
+            || required.iter().any(|it| {
+                scope.get(it) == Value::Absent || (undoes && self.is_overwritten(it, &scope))
+            })
             || (matches!(state.body, Body::Parallel { .. })
                 && state
                     .branches()
