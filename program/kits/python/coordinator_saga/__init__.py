@@ -1,0 +1,5 @@
+"""Checks a saga that is written as ordinary code, by running it with every failure of its calls."""
+
+from .declaration import one_of, returns
+
+__all__ = ["one_of", "returns"]

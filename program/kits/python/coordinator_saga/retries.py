@@ -1,0 +1,58 @@
+"""Follows a retry loop of the user's code to its end, without recording each attempt."""
+
+from __future__ import annotations
+
+from collections.abc import Generator
+from dataclasses import replace
+from itertools import count
+
+from .run import Pending, Run, failure_input, result_input
+from .runtime import Call, Input, Reaction
+from .tree import Edge
+
+RECORDED_FAILURES = 9
+MAX_FAILURES = 1000
+# Limits the timers and calls without an effect between the attempts.
+MAX_INPUTS = 10 * MAX_FAILURES
+
+LONG_RETRIES = (
+    f"A call that has failed {RECORDED_FAILURES + 1} times keeps failing until the code gives up. "
+    f"A loop that makes more than {MAX_FAILURES:,} attempts is taken to have no limit"
+)
+
+
+def exhaust(run: Run, pending: Pending, edge: Edge) -> Generator[Input, Reaction, Reaction | None]:
+    """Fails a call until the code does something else, and returns the sum of the reactions, or None if it never does."""
+    run.notes.add(LONG_RETRIES)
+    first, failure = pending.call, pending.call.failures[edge.index]
+    # The pauses and the logging between the last two attempts are part of the loop.
+    between = run.history[run.failures_of(pending).position:]
+    routine = {(it.declared, it.line) for it in between if not it.declared or it.declared.role == "no-effect"}
+
+    def is_attempt(call: Call) -> bool:
+        return (call.declared, call.line, call.text) == (first.declared, first.line, first.text)
+
+    starts: list[Call] = []
+    abandons: list[Call] = []
+    failures = RECORDED_FAILURES + 1
+    event = run.take(edge)
+    for inputs in count():
+        reaction = yield event
+        starts += reaction.starts
+        for call in reaction.abandons:
+            if call in starts and not call.declared:
+                starts.remove(call)
+            else:
+                abandons.append(call)
+        ready = [it for it in starts if it.declared or it in reaction.timers]
+        ready = [it for it in ready if reaction.blocking in (None, it)]
+        is_routine = all(is_attempt(it) or (it.declared, it.line) in routine for it in starts)
+        if reaction.end or not ready or not is_routine or any(it.declared for it in abandons) or inputs > MAX_INPUTS:
+            break
+        call = min(ready, key=lambda it: (not is_attempt(it), not it.declared))
+        if is_attempt(call) and failures == MAX_FAILURES:
+            return None
+        failures += is_attempt(call)
+        event = failure_input(call, failure) if is_attempt(call) else result_input(call, 0, 1)
+        starts.remove(call)
+    return replace(reaction, starts=starts, abandons=abandons)
