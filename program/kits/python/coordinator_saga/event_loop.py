@@ -76,7 +76,7 @@ class Loop(asyncio.AbstractEventLoop):
         if outer and task:
             asyncio._leave_task(outer, task)
         asyncio._set_running_loop(self)
-        sys.set_asyncgen_hooks(None, lambda generator: self.create_task(generator.aclose()) and None)
+        sys.set_asyncgen_hooks(None, self._close_generator)
         try:
             yield
         finally:
@@ -85,6 +85,10 @@ class Loop(asyncio.AbstractEventLoop):
             asyncio._set_running_loop(outer)
             if outer and task:
                 asyncio._enter_task(outer, task)
+
+    def _close_generator(self, generator: Any) -> None:
+        if not self.is_stopped:
+            self.create_task(generator.aclose())
 
     def _close_tasks(self) -> None:
         """Unwinds the unfinished tasks now. The garbage collector would run their `finally` blocks with real steps."""
@@ -117,7 +121,7 @@ class Loop(asyncio.AbstractEventLoop):
     def create_future(self) -> asyncio.Future[Any]:
         return asyncio.Future(loop=self)
 
-    def create_task(self, coro: Any, **options: Any) -> asyncio.Task[Any]:  # type: ignore[override]
+    def create_task(self, coro: Any, **options: Any) -> asyncio.Task[Any]:
         if self.is_stopped:
             raise Stop
         origin = [line for file, line, _ in getattr(coro, "cr_origin", None) or () if file == self._file]

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import contextvars
-import functools
 import inspect
 import sys
 from dataclasses import dataclass
@@ -183,24 +182,24 @@ class Execution:
         declared = hook.match(args, kwargs, self._copies)
         if declared is None:
             name = hook.function.__qualname__
-            self.reject(f"`{name}` is called on an object or with arguments that are not declared; declare this use too")
+            self.reject(f"`{name}` is called on another object or with other arguments than declared; declare them")
         if self._failures == QUICK_FAILURES and self._reads_date():
             self.reject("this retry loop may end at a date, which is not simulated; use `time.monotonic()`")
         target = hook.targets[declared]
         parameters = hook.parameters(target, args, kwargs)
         line = lines.of_call(self._file, self.loop.stack(), declared.name)
         own = {name: it for name, it in kwargs.items() if name not in target.kwargs}
+        failures = self._setup.failures[declared]
         try:
-            call = Call(declared, line, args[len(target.args):], own, self._setup.failures[declared], 1, None, parameters)
+            call = Call(declared, line, args[len(target.args):], own, failures, parameters=parameters)
         except TooLarge as error:
             self._abort(error)
             raise Stop from None
+        self._starts.append(call)
         if hook.is_async or self._is_in_thread:
             call.handle = self.loop.create_future()
-            self._starts.append(call)
             self._calls.append(call)
             return call.handle
-        self._starts.append(call)
         event = self._wait(call)
         if event.failure and event.failure.kind != "negative":
             raise declared.exception(event.failure.cause)
@@ -216,12 +215,11 @@ class Execution:
 
     def _start_in_thread(self, function: Any, args: tuple[Any, ...]) -> Any:
         """Starts a declared function that `asyncio.to_thread` or `run_in_executor` would run in a thread."""
-        inner = function
-        if isinstance(inner, functools.partial) and isinstance(getattr(inner.func, "__self__", None), contextvars.Context):
-            inner = inner.args[0]
-        target = resolve(inner)
+        # `to_thread` passes `partial(context.run, function, ...)`.
+        owner = getattr(getattr(function, "func", None), "__self__", None)
+        target = resolve(function.args[0] if isinstance(owner, contextvars.Context) else function)
         if target is None or target.function not in self._setup.hooks:
-            self.reject("the function runs an undeclared call in a thread; pass a declared call to `to_thread` directly")
+            self.reject("the function runs an undeclared call in a thread; declare the function that it passes")
         self._is_in_thread = True
         try:
             return function(*args)

@@ -118,7 +118,7 @@ class Explorer:
             return Node([], [], unsupported(error.line, str(error)))
         if depth == MAX_DEPTH and not node.end:
             line = run.history[-1].line
-            message = f"a run is still making calls after {MAX_DEPTH} steps; give this loop a limit, or a result that ends it"
+            message = f"a run has not ended after {MAX_DEPTH} calls; give this loop a limit, or a result that ends it"
             self.give_up(line, message)
             node.end = unsupported(line, message)
         return node
@@ -140,11 +140,11 @@ class Explorer:
             if not (node.end and node.end["kind"] == "unsupported" and self._has_given_up):
                 changed = [it for it in recorded.starts + node.starts if (it in node.starts) != (it in recorded.starts)]
                 line = changed[0].line if changed else self._line
-                self.give_up(line, f"the function made different calls when it ran again with the same results; {_REMEDY}")
+                self.give_up(line, f"the function made different calls when it ran again; {_REMEDY}")
             return False
         for pending, entry in zip(reversed(run.pending), reversed(recorded.starts)):
             if pending.entry.arguments != entry.arguments:
-                self.report(entry.line, f"`{entry.name}` got different arguments when the function ran again; {_REMEDY}")
+                self.report(entry.line, f"`{entry.name}` got different arguments in a repeated run; {_REMEDY}")
             pending.entry = entry
         return True
 

@@ -10,6 +10,7 @@ import threading
 import warnings
 from collections.abc import Iterator
 from contextlib import contextmanager
+from dataclasses import replace
 from types import CodeType
 from typing import Any
 
@@ -22,8 +23,10 @@ from .patches import patched
 from .runtime import Failure, Respond
 from .watchdog import Stop, Watchdog
 
-# The two classes are the same from Python 3.11 on.
-_TIMEOUT = type("TimeoutError", (asyncio.TimeoutError, TimeoutError), {}) if sys.version_info < (3, 11) else TimeoutError
+_TIMEOUT: type = TimeoutError
+if sys.version_info < (3, 11):
+    # Later versions have a single class.
+    _TIMEOUT = type("TimeoutError", (asyncio.TimeoutError, TimeoutError), {})
 
 
 class Saga(BaseSaga):
@@ -84,7 +87,7 @@ def _failures(call: Declared) -> tuple[Failure, ...]:
     # Two instances of one class are different failures, so they need different names.
     names = [it.name for it in failures]
     numbers = [names[: place + 1].count(name) for place, name in enumerate(names)]
-    return tuple(Failure(f"{it.name} {n}", it.kind, cause=it.cause) if n > 1 else it for it, n in zip(failures, numbers))
+    return tuple(replace(it, name=f"{it.name} {n}") if n > 1 else it for it, n in zip(failures, numbers))
 
 
 @contextmanager
@@ -105,4 +108,4 @@ def _reporting_lost_calls(explorer: Explorer, hooks: dict[Any, Hook], file: str)
             if is_lost and f"'{function.__qualname__}'" in str(warning.message):
                 origin = getattr(warning.source, "cr_origin", None) or [(warning.filename, warning.lineno)]
                 line = origin[0][1] if origin[0][0] == file else 0
-                explorer.report(line, f"`{function.__name__}` is called but never awaited, so it does not run; add `await`")
+                explorer.report(line, f"`{function.__name__}` is never awaited, so it does not run; add `await`")

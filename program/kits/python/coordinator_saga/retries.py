@@ -22,7 +22,7 @@ LONG_RETRIES = (
 
 
 def exhaust(run: Run, pending: Pending, edge: Edge) -> Generator[Input, Reaction, Reaction | None]:
-    """Fails a call until the code does something else, and returns the sum of the reactions, or None if it never does."""
+    """Fails a call until the code moves on, and returns the merged reactions, or None if it never does."""
     run.notes.add(LONG_RETRIES)
     first, failure = pending.call, pending.call.failures[edge.index]
     # The pauses and the logging between the last two attempts are part of the loop.

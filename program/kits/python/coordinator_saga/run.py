@@ -122,7 +122,8 @@ class Run:
             raise Unsupported(call, f"`{declared.name}` is called with more than {MAX_REQUESTS} different arguments")
         if len(self._calls()) >= MAX_CONCURRENT:
             raise Unsupported(call, f"more than {MAX_CONCURRENT} calls are in progress at once; use fewer items")
-        entry = Entry(declared.name, call.line, instance, digest(call.text), recovery, blind, call.attempts, call.failures)
+        arguments = digest(call.text)
+        entry = Entry(declared.name, call.line, instance, arguments, recovery, blind, call.attempts, call.failures)
         key = Key(declared.name, instance, recovery or declared.role in ("compensation", "handover"))
         return Pending(call, entry, key, request)
 
