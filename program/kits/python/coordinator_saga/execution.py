@@ -64,7 +64,7 @@ class Execution:
             try:
                 while True:
                     self._settle()
-                    self._deliver(self._wait(None))
+                    self._deliver(self._setup.watchdog.untraced(self._wait, None))
             except Stop:
                 pass
         if self._error:

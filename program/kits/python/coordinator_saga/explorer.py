@@ -39,6 +39,7 @@ class Explorer:
         self._problems: dict[str, int] = {}
         self._unexplored = [_Path(Edge("start"), None)]
         self._expected: dict[Declared, dict[str, Request]] | None = None
+        self._endless: set[tuple[str | None, int, int]] = set()
         self._has_given_up = False
 
     def report(self, line: int, message: str) -> None:
@@ -152,7 +153,13 @@ class Explorer:
         """Gives the function an input, and returns its reaction, or the target of an edge that has no node."""
         pending = run.find(edge)
         if pending and edge.on == "failure" and run.failures_of(pending).total >= retries.RECORDED_FAILURES:
-            return (yield from retries.exhaust(run, pending, edge)) or "retry"
+            loop = (pending.key.name, pending.call.line, edge.index)
+            is_known = edge.to is None and loop in self._endless
+            limit = retries.CONFIRMING_FAILURES if is_known else retries.MAX_FAILURES
+            last = yield from retries.exhaust(run, pending, edge, limit)
+            if last is None:
+                self._endless.add(loop)
+            return last or "retry"
         reaction = yield run.take(edge)
         if pending and not pending.call.declared and not pending.is_pause and not run.count_timeout(reaction):
             return "skip"

@@ -76,6 +76,8 @@ class Hook:
         self.signature = inspect.signature(function, follow_wrapped=False)
         self.is_async = inspect.iscoroutinefunction(inspect.unwrap(function, stop=inspect.iscoroutinefunction))
         self._on_call = on_call
+        code = function.__code__
+        self._positional = None if code.co_kwonlyargcount else code.co_varnames[: code.co_argcount]
 
     def enter(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
         if self.is_async and not self.function.__code__.co_flags & inspect.CO_COROUTINE:
@@ -101,6 +103,8 @@ class Hook:
 
     def parameters(self, target: Target, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> dict[str, Any]:
         """Names the arguments that `target` does not fix. Raises `TypeError` if the real function would."""
+        if not kwargs and self._positional is not None and len(args) == len(self._positional):
+            return dict(list(zip(self._positional, args))[len(target.args):])
         named: dict[str, Any] = {}
         for name, value in self.signature.bind(*args, **kwargs).arguments.items():
             kind = self.signature.parameters[name].kind

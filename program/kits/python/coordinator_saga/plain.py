@@ -47,7 +47,7 @@ class Saga(BaseSaga):
             if threading.get_ident() != thread:
                 explorer.give_up(code.co_firstlineno, f"another thread calls `{hook.function.__name__}`; use asyncio")
                 raise Stop
-            return execution.on_call(hook, args, kwargs)
+            return watchdog.untraced(execution.on_call, hook, args, kwargs)
 
         def runtime(respond: Respond) -> None:
             nonlocal execution

@@ -12,17 +12,20 @@ from .tree import Edge
 
 RECORDED_FAILURES = 9
 MAX_FAILURES = 1000
+# The limit for a call that has already failed `MAX_FAILURES` times at the same line and in the same way.
+CONFIRMING_FAILURES = 50
 # Limits the timers and calls without an effect between the attempts.
 MAX_INPUTS = 10 * MAX_FAILURES
 
 LONG_RETRIES = (
     f"A call that has failed {RECORDED_FAILURES + 1} times keeps failing until the code gives up. "
-    f"A loop that makes more than {MAX_FAILURES:,} attempts is taken to have no limit"
+    f"A loop that makes more than {MAX_FAILURES:,} attempts is taken to have no limit, "
+    f"and so is the same loop after {CONFIRMING_FAILURES} attempts in other runs"
 )
 
 
-def exhaust(run: Run, pending: Pending, edge: Edge) -> Generator[Input, Reaction, Reaction | None]:
-    """Fails a call until the code moves on, and returns the merged reactions, or None if it never does."""
+def exhaust(run: Run, pending: Pending, edge: Edge, limit: int) -> Generator[Input, Reaction, Reaction | None]:
+    """Fails a call until the code moves on, and returns the merged reactions, or None after `limit` failures."""
     run.notes.add(LONG_RETRIES)
     first, failure = pending.call, pending.call.failures[edge.index]
     # The pauses and the logging between the last two attempts are part of the loop.
@@ -50,7 +53,7 @@ def exhaust(run: Run, pending: Pending, edge: Edge) -> Generator[Input, Reaction
         if reaction.end or not ready or not is_routine or any(it.declared for it in abandons) or inputs > MAX_INPUTS:
             break
         call = min(ready, key=lambda it: (not is_attempt(it), not it.declared))
-        if is_attempt(call) and failures == MAX_FAILURES:
+        if is_attempt(call) and failures == limit:
             return None
         failures += is_attempt(call)
         event = failure_input(call, failure) if is_attempt(call) else result_input(call, 0, 1)

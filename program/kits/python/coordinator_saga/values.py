@@ -89,7 +89,7 @@ class Snapshot:
             return f"{kind}({', '.join(sorted(parts))})"
         if isinstance(value, Mapping):
             # A key is usually the name of a field, which identifies no request.
-            parts = [f"{Snapshot(key).text}: {self._describe(it, parents)}" for key, it in value.items()]
+            parts = [f"{_key_text(key)}: {self._describe(it, parents)}" for key, it in value.items()]
             return f"{{{', '.join(sorted(parts))}}}"
         if isinstance(value, Set):
             return f"{{{', '.join(sorted(self._describe(it, parents) for it in value))}}}"
@@ -98,6 +98,10 @@ class Snapshot:
             return str(getattr(value, "__qualname__", kind))
         self.scalars.add(_without_addresses(str(value)))
         return _without_addresses(text)
+
+
+def _key_text(key: object) -> str:
+    return repr(key) if isinstance(key, str) else Snapshot(key).text
 
 
 def _without_addresses(text: str) -> str:

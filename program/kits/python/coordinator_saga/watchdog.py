@@ -49,6 +49,16 @@ class Watchdog:
         if not self._is_stopping:
             self._lines_left, self._is_stopping = CLEANUP_LINES, True
 
+    def untraced(self, function: Callable[..., Any], *args: object) -> Any:
+        """Calls a function of the kit. Before Python 3.12, tracing also slows the frames that are not traced."""
+        if sys.version_info >= (3, 12):
+            return function(*args)
+        sys.settrace(None)
+        try:
+            return function(*args)
+        finally:
+            sys.settrace(self._on_call)
+
     @contextmanager
     def watching(self) -> Iterator[None]:
         has_alarm = hasattr(signal, "setitimer") and sys.platform != "emscripten"
