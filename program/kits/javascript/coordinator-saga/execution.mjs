@@ -8,7 +8,7 @@ import { describe, digest, globals, isObject, isThenable, partsOf, placeholder }
 /** @import { Timer } from './timers.mjs' */
 
 /** @typedef {{ kind: string, line?: number, [field: string]: unknown }} Ending */
-/** @typedef {{ on: string, call: number, index: number, to?: number | string }} Edge */
+/** @typedef {{ on: string, call: number, index: number, to?: number | string, timer?: Timer }} Edge */
 
 /**
  * A call in progress.
@@ -30,6 +30,9 @@ const MAX_TIMERS = 10_000;
 /** The number of calls that succeed after a run is over, so that a synchronous loop ends even if it catches every error. */
 const GRACE_CALLS = 1_000;
 
+/** @param {Timer} a @param {Timer} b */
+const byDue = (a, b) => a.due - b.due;
+
 export class Execution {
   /** @type {Call[]} */
   calls = [];
@@ -45,6 +48,10 @@ export class Execution {
   #thrownAt = new Map();
   /** @type {Set<Call>} Calls that may be synchronous, and whose promise has not been used. */
   #unawaited = new Set();
+  /** @type {Set<Timer> | undefined} The timers from before the latest failure, until the function starts a call. */
+  #beforeFailure;
+  /** @type {Timer[]} The timers that fire before the next input. */
+  #expired = [];
   #callCount = 0;
   #timerCount = 0;
   #lastLine = 0;
@@ -112,21 +119,22 @@ export class Execution {
     this.end(this.#ending ?? this.#failed(error));
   }
 
-  /** @returns {Timer | undefined} */
-  nextTimer() {
-    return [...this.timers].sort((a, b) => a.due - b.due)[0];
-  }
-
   #advance() {
-    const timer = this.nextTimer();
-    if (timer && (this.calls.length === 0 || timer.kind === 'Immediate')) return this.#fire(timer);
+    const timers = [...this.timers];
+    for (const timer of timers) timer.isBackoff ||= timer.kind === 'Timeout' && this.#beforeFailure?.has(timer) === false;
+    this.#beforeFailure = undefined;
+    this.#expired = this.#expired.filter((timer) => this.timers.has(timer));
+    const next = this.#expired.shift() ?? timers.find(({ kind }) => kind === 'Immediate');
+    if (next) return this.#fire(next);
+    if (this.calls.length === 0 && timers.length > 0) return this.#fire(timers.sort(byDue)[0]);
     if (this.calls.length === 0) return this.#finish();
     const edge = this.driver.choose(this);
     if (!edge) return;
-    const call = this.calls.find(({ id }) => id === edge.call);
-    if (call) return this.#deliver(call, edge);
+    const { timer } = edge;
+    if (!timer) return this.#deliver(/** @type {Call} */ (this.calls.find(({ id }) => id === edge.call)), edge);
     this.isRecovering = true;
-    this.#fire(/** @type {Timer} */ (timer));
+    // Calls take any time, so only the timers that are both older and due sooner must fire first.
+    this.#expired = timers.slice(0, timers.indexOf(timer) + 1).filter(({ due }) => due <= timer.due).sort(byDue);
   }
 
   #finish() {
@@ -162,6 +170,7 @@ export class Execution {
       return call.resolve(result);
     }
     this.isRecovering = true;
+    this.#beforeFailure = new Set(this.timers);
     const failure = call.declared.failures[index];
     const value = failure.create();
     if (failure.kind === 'negative') return call.resolve(value);
@@ -227,6 +236,7 @@ export class Execution {
     }
     if (this.isOver) return undefined;
     this.#lastLine = line;
+    this.#beforeFailure = undefined;
     const { request, instance: own } = this.requests.find(name, args);
     request.isMade = true;
     const target = undoes ? this.requests.undone(undoes, args) : { instance: own, blind: false };

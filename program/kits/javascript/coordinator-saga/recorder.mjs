@@ -26,7 +26,7 @@ const REMEDY = 'pass random values and times as arguments, and keep no state bet
 class Walk {
   /** @type {Map<string, { count: number, last: number, isRecovery: boolean }>} The requests that have used the budget. */
   #failed = new Map();
-  /** @type {Map<Call | Timer, number>} The calls and the timer that earlier nodes have started. */
+  /** @type {Map<Call | Timer, number>} The calls and timers that earlier nodes have started. */
   #started = new Map();
   #hasOvertaken = false;
   /** @type {{ edge: Edge, count: number } | undefined} */
@@ -46,15 +46,16 @@ class Walk {
     if (repeated || execution.isOver) return repeated;
     const slow = execution.calls.find((call) => (this.#failed.get(call.key)?.count ?? 0) >= MAX_SLOW_RETRIES);
     if (slow) return void execution.unsupported(slow.line, `\`${slow.declared.name}\` is retried more than ${MAX_SLOW_RETRIES} times with other calls in between; limit the loop`);
-    const timer = only ? undefined : execution.nextTimer();
-    const changes = this.#changes(execution.calls, timer);
+    const timers = only ? [] : [...execution.timers];
+    const changes = this.#changes(execution.calls, timers);
     const edges = execution.calls.flatMap((call) => this.#edges(call, Boolean(only) && call !== only));
     // The first edge must continue the run without faults.
     edges.sort((a, b) => Number(a.to === 'skip') - Number(b.to === 'skip'));
     const overtaken = execution.calls.find((call) => this.#canFail(call));
-    if (timer) {
-      this.recorder.notes.add('At most one timer in a run fires while a call is in progress, and it counts as a failure of that call');
-      edges.push({ on: 'result', call: Number(this.#started.get(timer)), index: 0, to: overtaken && !this.#hasOvertaken ? undefined : 'skip' });
+    for (const timer of timers) {
+      if (!timer.isBackoff) this.recorder.notes.add('At most one timer in a run overtakes a call, and it counts as a failure of that call');
+      const mayFire = timer.isBackoff || (overtaken && !this.#hasOvertaken);
+      edges.push({ on: 'result', call: Number(this.#started.get(timer)), index: 0, to: mayFire ? undefined : 'skip' });
     }
     const node = this.#visit(execution, { ...changes, edges });
     if (!node?.edges) return undefined;
@@ -63,8 +64,9 @@ class Walk {
     if (this.#taken.length >= this.path.length) this.recorder.paths.push(...open.slice(1).reverse().map((other) => [...this.#taken, other]));
     this.#taken.push(edge);
     const call = execution.calls.find((it) => this.#started.get(it) === edge.call);
+    const timer = timers.find((it) => this.#started.get(it) === edge.call);
     this.#started.delete(call ?? /** @type {Timer} */ (timer));
-    if (!call && overtaken) {
+    if (timer && !timer.isBackoff && overtaken) {
       this.#hasOvertaken = true;
       this.#charge(overtaken);
     } else if (call && edge.on === 'failure') {
@@ -73,8 +75,7 @@ class Walk {
       record.last = edge.index;
       if (record.count >= FAST_FORWARD) this.#repeating = { edge, count: record.count };
     }
-    // The call's index may be that of the first execution, if its arguments are not deterministic.
-    return { ...edge, call: call?.id ?? -1 };
+    return { ...edge, timer };
   }
 
   /** Returns the previous failure again, if the function has only repeated the call. @param {Execution} execution */
@@ -90,11 +91,18 @@ class Walk {
     return undefined;
   }
 
-  /** @param {Call[]} calls @param {Timer} [timer] */
-  #changes(calls, timer) {
+  /** @param {Call[]} calls @param {Timer[]} [timers] */
+  #changes(calls, timers = []) {
     /** @type {Map<Call | Timer, number>} */
     const now = new Map(calls.map((call) => [call, call.id]));
-    if (timer) now.set(timer, this.recorder.intern({ line: timer.line }));
+    for (const timer of timers) {
+      let id = this.#started.get(timer);
+      for (let instance = 1; id === undefined; instance += 1) {
+        const candidate = this.recorder.intern({ line: timer.line, instance });
+        if (![...this.#started.values(), ...now.values()].includes(candidate)) id = candidate;
+      }
+      now.set(timer, id);
+    }
     const abandons = [...this.#started].filter(([it]) => !now.has(it)).map(([, id]) => id);
     const starts = [...now].filter(([it]) => !this.#started.has(it)).map(([, id]) => id);
     this.#started = now;
@@ -155,6 +163,7 @@ class Walk {
     }
     if (String(known.starts) === String(node.starts)) return known;
     this.recorder.problem(changed.line, `the arguments of \`${changed.name}\` differ when the function is run again; ${REMEDY}`);
+    // The run goes on with the calls of the first execution, so that its defects are still found.
     for (const [it, id] of this.#started) {
       if (!node.starts.includes(id) || !('id' in it)) continue;
       it.id = known.starts[node.starts.indexOf(id)];
@@ -267,23 +276,27 @@ export class Recorder {
     const { saga, args, thisArg } = this.declaration;
     if (isAsync(saga)) return;
     const execution = new Execution(this, { choose: () => undefined, end() {} });
-    let count = 0;
-    execution.call = () => {
-      count += 1;
-      if (count <= UNLIMITED) return new Promise(() => {});
+    /** The results that may not be promises in reality, so that returning one proves nothing. */
+    const doubtful = new Set();
+    execution.call = (declared) => {
       // A loop that waits for a result would never end.
-      throw new Error('The function is synchronous');
+      if (doubtful.size > UNLIMITED) throw new Error('The function is synchronous');
+      const promise = new Promise(() => {});
+      if (!isAsync(declared.real)) doubtful.add(promise);
+      return promise;
     };
     execution.isOver = true;
     this.#execution = execution;
     this.isSynchronous = true;
     this.host.enter(() => {
       try {
-        this.isSynchronous = !isThenable(Reflect.apply(saga, thisArg, typeof args === 'function' ? args() : args));
+        const result = Reflect.apply(saga, thisArg, typeof args === 'function' ? args() : args);
+        this.isSynchronous = !isThenable(result) || doubtful.has(result);
       } catch {
         // Only a synchronous function uses a result before its call has ended.
       }
     });
+    if (this.isSynchronous) this.notes.add('The function is not async, so a call returns a promise only if it is an async function');
     await this.host.settle();
   }
 

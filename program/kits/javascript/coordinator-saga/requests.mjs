@@ -4,6 +4,8 @@ import { digest, identifiers, isEmpty, isObject, partsOf } from './values.mjs';
 /** @typedef {{ digest: string, args: unknown[], results: unknown[], isMade: boolean }} Request */
 
 const DEPTHS = [0, 1, 2, 3, 4];
+/** The names of fields whose values do not identify a request. */
+const AMOUNT = /^(amount|total|price|currency|quantity|qty)$/i;
 
 /** @param {Request} request */
 const valuesOf = (request) => [...request.args, ...request.results];
@@ -21,10 +23,13 @@ function matches(requests, args) {
 
 /** Returns whether a compensation lacks the result by which it would find its step. @param {Request} request @param {unknown[]} args */
 function isBlind(request, args) {
-  const parts = partsOf(args, 1);
-  if (!parts.some(isEmpty)) return false;
-  if (request.results.length > 0) return parts.every((part) => isEmpty(part) || (isObject(part) && partsOf([part], 1).length > 1)) && identifiers(partsOf(args).filter((part) => !isObject(part))).size === 0;
+  if (!partsOf(args, 1).some(isEmpty)) return false;
+  // Once the step has returned, any value might be derived from its result.
+  if (request.results.length > 0) return partsOf(args).every((part) => isEmpty(part) || partsOf([part], 1).length > 1);
   const known = identifiers(request.args);
+  const fields = partsOf(request.args).filter(isObject).flatMap((part) => Object.entries(part));
+  const amounts = fields.filter(([key]) => AMOUNT.test(key)).map(([, value]) => value);
+  for (const amount of identifiers(amounts)) known.delete(amount);
   return ![...identifiers(args)].some((value) => known.has(value));
 }
 

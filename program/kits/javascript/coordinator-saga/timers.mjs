@@ -5,6 +5,8 @@ import { globals } from './values.mjs';
 
 export class Timer {
   due = 0;
+  /** Whether it is a pause after a failure, rather than a limit on a call. */
+  isBackoff = false;
 
   /** @param {Execution} execution @param {() => void} callback @param {number} delay @param {string} kind */
   constructor(execution, callback, delay, kind) {
