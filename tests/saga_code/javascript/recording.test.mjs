@@ -102,7 +102,7 @@ for (const [name, body, message] of [
   ['an ambiguous compensation', 'await reserve(1); await reserve(2); await release(order);', /several requests/],
   ['real I/O', "await process.getBuiltinModule('fs').promises.stat('.');", /real I\/O/],
   ['a random argument', 'await charge(Math.random());', /arguments of `charge` differ/],
-  ['state that outlives a run', 'globalThis.runs = (globalThis.runs ?? 0) + 1; await (runs % 2 ? charge() : reserve());', /behaves differently/],
+  ['state that outlives a run', 'globalThis.runs = (globalThis.runs ?? 0) + 1; await (runs > 2 ? charge() : reserve());', /behaves differently/],
   ['an endless loop with calls', 'for (;;) try { await charge(order); } catch {}', /3000 calls/],
 ]) {
   test(`${name} is reported with its line`, () => {
@@ -116,6 +116,16 @@ test('an endless loop of microtasks is reported with a line of its function', ()
   const [reason] = reasons(record(program('await spin();', { after: 'async function spin() { for (;;) await null; }' })));
   assert.match(reason.message, /endless loop/);
   assert.equal(reason.line, 10);
+});
+
+test('a function that remembers its first run is reported', () => {
+  assert.match(record(program('if (!globalThis.isPaid) await charge(order);\nglobalThis.isPaid = true;')).problems[0].message, /other calls when it is run again/);
+});
+
+test('equal handovers may overlap, but equal requests of a step may not', () => {
+  const recording = record(program('await Promise.all([alert(), alert()]);\nawait Promise.all([charge(), charge()]);'));
+  const { started, end } = follow(recording);
+  assert.deepEqual([started.map(({ instance }) => instance), end.kind, end.line], [[1, 2, 1], 'unsupported', 3]);
 });
 
 test('a promise that never settles is stuck', () => {

@@ -225,6 +225,14 @@ export class Execution {
     return result;
   }
 
+  /** Equal calls that have nothing to undo get separate numbers while they overlap. @param {Declared} declared @param {unknown[]} args */
+  #request({ name, role }, args) {
+    for (let hash = digest(args); ; hash += '+') {
+      const found = this.requests.find(name, args, hash);
+      if (role === 'step' || role === 'compensation' || !this.calls.some(({ key }) => key === `${name}-${found.instance}`)) return found;
+    }
+  }
+
   /** @param {Declared} declared @param {unknown[]} args @returns {Call | undefined} */
   #begin(declared, args) {
     const { name, role, undoes } = declared;
@@ -237,7 +245,7 @@ export class Execution {
     if (this.isOver) return undefined;
     this.#lastLine = line;
     this.#beforeFailure = undefined;
-    const { request, instance: own } = this.requests.find(name, args);
+    const { request, instance: own } = this.#request(declared, args);
     request.isMade = true;
     const target = undoes ? this.requests.undone(undoes, args) : { instance: own, blind: false };
     if (!target) return void this.unsupported(line, `\`${name}\` could undo several requests of \`${undoes}\`; pass it a value that only one of them has`);

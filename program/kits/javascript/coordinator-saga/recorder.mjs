@@ -265,7 +265,9 @@ export class Recorder {
     };
     this.baseline = await execute({ choose: ({ calls }, only) => ({ on: 'result', call: (only ?? calls[0]).id, index: 0 }), end() {} });
     for (let path = this.paths.pop(); path && !this.#isPrinted; path = this.paths.pop()) {
-      await execute(new Walk(this, path));
+      const requests = await execute(new Walk(this, path));
+      const differs = (/** @type {string} */ name) => requests.of(name).length !== this.baseline?.of(name).length;
+      if (path.length === 0 && [...calls.keys()].some(differs)) this.problem(0, `the function makes other calls when it is run again; ${REMEDY}`);
       if (this.executions > MAX_EXECUTIONS || this.nodes.length > MAX_NODES) this.abort(0, 'the function has too many runs to record; use a smaller input or lower bounds');
     }
     this.#print();
