@@ -21,7 +21,7 @@ impl Source {
     }
 
     pub(crate) fn is_code(&self) -> bool {
-        ["rs", "mjs", "js"].iter().any(|extension| self.is(extension))
+        ["rs", "mjs", "js", "py"].iter().any(|extension| self.is(extension))
     }
 
     /// Returns whether the first line marks the file as the output of a program.

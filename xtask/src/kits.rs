@@ -4,61 +4,24 @@ mod markers;
 
 use std::ffi::OsString;
 use std::fs;
-use std::path::PathBuf;
 use std::process::Command;
 
 use anyhow::{Error, Result, ensure};
 
 use crate::environment::Environment;
-use crate::files::{self, built, cache, root};
-use crate::process::{output_of, run, run_logged};
-use crate::tools;
+use crate::files::{self, built, root};
+use crate::process::{output_of, run};
+use crate::{python, tools};
 
-const REQUIREMENTS: &str = "tests/lint/requirements.txt";
-/// A copy of the requirements, written after a successful installation.
-const INSTALLED: &str = "installed-from.txt";
 const BROWSER_HOST: &str = "web/runner/sandbox/host.py";
 /// The folder for generated starters and answers. The configuration in `tests/lint` also names it.
 const GENERATED: &str = "target/tasks";
 const GO_FILES: [&str; 2] = ["program/kits/go/2pc.go", "program/kits/go/coordinator.go"];
 
-/// Returns whether Python is 3.9 or newer and can create a virtual environment.
-pub(crate) fn has_python() -> bool {
-    let check = "import ensurepip, sys, venv; sys.exit(sys.version_info < (3, 9))";
-    output_of(Command::new("python3").args(["-c", check])).is_some()
-}
-
 /// Returns whether Go is 1.19 or newer.
 pub(crate) fn has_go() -> bool {
     let tags = ["list", "-f", "{{context.ReleaseTags}}", "errors"];
     output_of(Command::new("go").args(tags)).is_some_and(|tags| tags.contains("go1.19"))
-}
-
-/// Returns whether the pinned versions of Ruff and mypy are in the cache.
-pub(crate) fn has_linters() -> Result<bool> {
-    let installed = fs::read(linters()?.join(INSTALLED)).ok();
-    // The environment links to the system's Python, which an upgrade can remove.
-    Ok(linter("python")?.exists() && installed == Some(fs::read(root().join(REQUIREMENTS))?))
-}
-
-/// Installs Ruff and mypy. A virtual environment cannot be moved, so it has no draft folder.
-pub(crate) fn install_linters() -> Result<()> {
-    let (folder, requirements) = (linters()?, root().join(REQUIREMENTS));
-    files::remove(&folder)?;
-    run_logged(Command::new("python3").args(["-m", "venv"]).arg(&folder), "python-venv")?;
-    let mut pip = Command::new(linter("python")?);
-    run_logged(pip.args(["-m", "pip", "install", "--requirement"]).arg(&requirements), "pip")?;
-    fs::copy(requirements, folder.join(INSTALLED))?;
-    Ok(())
-}
-
-fn linters() -> Result<PathBuf> {
-    Ok(cache()?.join("python-linters"))
-}
-
-fn linter(name: &str) -> Result<PathBuf> {
-    let program = if cfg!(windows) { format!("Scripts/{name}.exe") } else { format!("bin/{name}") };
-    Ok(linters()?.join(program))
 }
 
 /// Returns the user's PATH with the cached Node.js, if any. It does not change the Rust toolchain.
@@ -72,13 +35,7 @@ pub(crate) fn path() -> Result<OsString> {
 /// languages. `npm test` in `tests/lint` covers the other JavaScript files.
 pub(crate) fn lint(environment: &Environment) -> Result<()> {
     lint_generated(environment)?;
-    let ruff = ["check", "--config", "tests/lint/ruff.toml", "program", BROWSER_HOST];
-    run(environment.own(linter("ruff")?)?.args(ruff))?;
-    let mypy = ["--config-file", "tests/lint/mypy.ini", "program/kits", "program/tasks"];
-    run(environment.own(linter("mypy")?)?.args(mypy))?;
-    // It runs only in Pyodide, and needs a newer Python than the kit does.
-    let mypy = ["--config-file", "tests/lint/mypy.ini", "--python-version=3.12", BROWSER_HOST];
-    run(environment.own(linter("mypy")?)?.args(mypy))?;
+    lint_python(environment)?;
 
     // gofmt succeeds even if it lists unformatted files.
     let unformatted = output_of(Command::new("gofmt").current_dir(root()).arg("-l").args(GO_FILES));
@@ -86,6 +43,25 @@ pub(crate) fn lint(environment: &Environment) -> Result<()> {
     ensure!(is_formatted, "the Go kit is not formatted: run `gofmt -w program/kits/go`");
     run(environment.own("go")?.arg("vet").args(GO_FILES))?;
     lint_rust(environment)
+}
+
+fn lint_python(environment: &Environment) -> Result<()> {
+    ruff(environment, &["program", "tests/packages", "tests/saga_code", "xtask", BROWSER_HOST])?;
+    mypy(environment, &["--exclude=temporal", "program/kits", "program/tasks"])?;
+    // It runs only in Pyodide, and needs a newer Python than the kit does.
+    mypy(environment, &["--python-version=3.12", BROWSER_HOST])?;
+    // The Temporal SDK uses newer syntax too, so its kit is checked in a run of its own.
+    mypy(environment, &["--python-version=3.11", "program/kits"])
+}
+
+fn ruff(environment: &Environment, words: &[&str]) -> Result<()> {
+    let mut ruff = environment.own(python::TESTS.program("ruff")?)?;
+    run(ruff.args(["check", "--config", "tests/lint/ruff.toml"]).args(words))
+}
+
+fn mypy(environment: &Environment, words: &[&str]) -> Result<()> {
+    let mut mypy = environment.own(python::TESTS.program("mypy")?)?;
+    run(mypy.args(["--config-file", "tests/lint/mypy.ini"]).args(words))
 }
 
 /// Generates the starters and answers, and checks them as learners receive them.
@@ -103,10 +79,9 @@ fn lint_generated(environment: &Environment) -> Result<()> {
         }
     }
     run(environment.command("npm")?.args(["--prefix", "tests/lint", "run", "tasks"]))?;
-    let ruff = ["check", "--config", "tests/lint/ruff.toml", "--no-respect-gitignore", GENERATED];
-    run(environment.own(linter("ruff")?)?.args(ruff))?;
+    ruff(environment, &["--no-respect-gitignore", GENERATED])?;
     // A separate run, because some generated modules have the same name as their source.
-    run(environment.own(linter("mypy")?)?.args(["--config-file", "tests/lint/mypy.ini", GENERATED]))
+    mypy(environment, &[GENERATED])
 }
 
 /// Checks the Rust kit in a package like the one that `coordinator program new` writes.

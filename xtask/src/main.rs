@@ -14,6 +14,7 @@ mod package;
 mod page;
 mod postgres;
 mod process;
+mod python;
 mod serve;
 mod setup;
 mod test;

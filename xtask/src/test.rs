@@ -1,6 +1,7 @@
 //! `cargo xtask test`: runs every check, with independent ones in parallel.
 mod changed;
 mod native;
+mod saga_code;
 mod steps;
 
 use std::collections::{BTreeMap, BTreeSet};

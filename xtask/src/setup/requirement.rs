@@ -4,6 +4,7 @@ use std::fmt;
 use anyhow::{Result, bail};
 
 use crate::files::which;
+use crate::python::{self, VirtualEnv};
 use crate::toolchain::{self, BARE_METAL, BareMetal, Toolchain, WASM};
 use crate::tools::{self, Source, Tool};
 use crate::{apt, browser, debian, kits, npm, postgres};
@@ -25,6 +26,8 @@ pub(crate) enum Purpose {
     Lint,
     /// Running programs in every language that has a kit, and the reference interpreter of Step Functions.
     Programs,
+    /// Testing the kits for sagas that are written as code.
+    SagaCode,
     /// Running the lessons' SQL examples.
     Sql,
     /// Running `trunk serve`.
@@ -40,8 +43,8 @@ pub(super) enum Requirement {
     /// The locked npm packages of a folder.
     Packages(&'static str),
     Python,
-    /// Ruff and mypy.
-    PythonLinters,
+    /// The pinned packages of a virtual environment.
+    PythonPackages(&'static VirtualEnv),
     Go,
     Chromium,
     /// Optional: the `engines` step is skipped without it.
@@ -65,7 +68,9 @@ pub(super) fn of(purposes: &[Purpose]) -> Vec<Requirement> {
 
 impl Purpose {
     fn requirements(self) -> Vec<Requirement> {
-        use Requirement::{Chromium, Go, OtherEngines, Packages, Postgres, Python, Target, Tool};
+        use Requirement::{
+            Chromium, Go, OtherEngines, Packages, Postgres, Python, PythonPackages, Target, Tool,
+        };
         let extend = |base: Self, more: &[Requirement]| [&base.requirements(), more].concat();
         match self {
             Self::Serve => {
@@ -89,9 +94,10 @@ impl Purpose {
             Self::Licences => vec![Tool(&tools::CARGO_DENY)],
             // The type check reads the declarations of the site's dependencies.
             Self::Lint => {
-                let more = [Requirement::PythonLinters, Packages("web/offline")];
+                let more = [PythonPackages(&python::TESTS), Packages("web/offline")];
                 [extend(Self::Programs, &more), npm::SERVED.map(Packages).into()].concat()
             }
+            Self::SagaCode => vec![NODE, Python, PythonPackages(&python::TESTS)],
             Self::Sql => vec![NODE, Postgres],
             Self::Trunk => extend(Self::Serve, &[Tool(&tools::TRUNK)]),
             // The schema validator is one of the lint packages.
@@ -109,8 +115,8 @@ impl Requirement {
             Self::Target(_) => BareMetal::find().is_some(),
             Self::Tool(tool) => tool.is_installed()?,
             Self::Packages(folder) => npm::is_installed(folder),
-            Self::Python => kits::has_python(),
-            Self::PythonLinters => kits::has_linters()?,
+            Self::Python => python::is_installed(),
+            Self::PythonPackages(packages) => packages.is_installed()?,
             Self::Go => kits::has_go(),
             Self::Chromium => browser::chrome().is_some() && browser::chromedriver().is_some(),
             Self::OtherEngines => browser::missing_engine_packages().is_empty(),
@@ -125,7 +131,7 @@ impl Requirement {
             Self::Tool(tool) => tool.download(),
             Self::Packages(_)
             | Self::Python
-            | Self::PythonLinters
+            | Self::PythonPackages(_)
             | Self::Go
             | Self::Chromium
             | Self::OtherEngines
@@ -144,7 +150,9 @@ impl Requirement {
             Self::Postgres => vec![vec!["postgresql"]],
             Self::Python => vec![vec!["python3", "python3-venv"]],
             Self::Go => vec![vec!["golang-go"]],
-            Self::Target(_) | Self::Tool(_) | Self::Packages(_) | Self::PythonLinters => Vec::new(),
+            Self::Target(_) | Self::Tool(_) | Self::Packages(_) | Self::PythonPackages(_) => {
+                Vec::new()
+            }
         }
     }
 
@@ -170,7 +178,7 @@ impl Requirement {
             Self::Target(_)
             | Self::Tool(_)
             | Self::Packages(_)
-            | Self::PythonLinters
+            | Self::PythonPackages(_)
             | Self::OtherEngines
             | Self::Postgres => None,
         }
@@ -195,7 +203,7 @@ impl Requirement {
             Self::Target(_) => debian::set_up(),
             Self::Tool(tool) => tool.install(),
             Self::Packages(folder) => npm::install(folder),
-            Self::PythonLinters => kits::install_linters(),
+            Self::PythonPackages(packages) => packages.install(),
             Self::Python | Self::Go | Self::Chromium | Self::OtherEngines | Self::Postgres => {
                 bail!("{self} must be installed from system packages")
             }
@@ -216,7 +224,7 @@ impl fmt::Display for Requirement {
             Self::Tool(tool) => f.write_str(tool.package),
             Self::Packages(folder) => write!(f, "the npm packages of {folder}"),
             Self::Python => f.write_str("Python"),
-            Self::PythonLinters => f.write_str("Ruff and mypy"),
+            Self::PythonPackages(packages) => f.write_str(packages.description),
             Self::Go => f.write_str("Go"),
             Self::Chromium => f.write_str("Chromium and chromedriver"),
             Self::OtherEngines => f.write_str("the Firefox and WebKit tests (optional)"),

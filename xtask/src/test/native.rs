@@ -52,7 +52,7 @@ fn command(environment: &Environment, part: &str) -> Result<Command> {
 }
 
 /// Always selects the whole workspace. Fewer packages would enable other features, and compile the core again.
-fn cargo_test(environment: &Environment) -> Result<Command> {
+pub(super) fn cargo_test(environment: &Environment) -> Result<Command> {
     let mut command = environment.own("cargo")?;
     command.args(["test", "--workspace", SECOND_ENGINE]);
     command.env(CASES.0, CASES.1).env("PATH", kits::path()?);

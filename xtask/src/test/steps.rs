@@ -4,7 +4,7 @@ use std::process::Command;
 
 use anyhow::{Context, Result, bail};
 
-use super::{Lane, Needs, Parts, Run, Step, Verdict, is_ci, native};
+use super::{Lane, Needs, Parts, Run, Step, Verdict, is_ci, native, saga_code};
 use crate::browser;
 use crate::environment::Environment;
 use crate::js;
@@ -16,7 +16,7 @@ use crate::setup::Purpose;
 use crate::toolchain::{BARE_METAL, BareMetal};
 
 /// All steps. Within a lane, those that need no set-up come first, because they run during it.
-pub(super) const STEPS: [Step; 15] = [
+pub(super) const STEPS: [Step; 16] = [
     step("fmt", "the sources are formatted", Needs::Cargo, Lane::Native, fmt),
     step("tidy", "the sources follow the project's conventions", Needs::Cargo, Lane::Native, tidy),
     step("clippy", "Clippy reports no warnings", Needs::Cargo, Lane::Native, clippy),
@@ -41,6 +41,13 @@ pub(super) const STEPS: [Step; 15] = [
         Needs::Only(Purpose::Programs),
         Lane::Native,
         native::run,
+    ),
+    step(
+        "saga-code",
+        "the kits check sagas in Python, Temporal and JavaScript",
+        Needs::Only(Purpose::SagaCode),
+        Lane::Native,
+        saga_code::run,
     ),
     step(
         "sql",

@@ -1,0 +1,68 @@
+//! The `saga-code` step: runs the tests of the saga kits against the CLI.
+use std::env;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use anyhow::{Result, ensure};
+
+use super::{Parts, Verdict, native};
+use crate::environment::Environment;
+use crate::files::{built, root};
+use crate::process::{self, in_parallel};
+use crate::{kits, python};
+
+/// Each subfolder with `test_*.py` or `*.test.mjs` files is a suite.
+const SUITES: &str = "tests/saga_code";
+
+pub(super) fn run(environment: &Environment, _: &Parts) -> Result<Verdict> {
+    // This builds the CLI exactly as the `native` step does, so it compiles nothing after that step.
+    process::run(native::cargo_test(environment)?.args(["--test=terminal", "--no-run"]))?;
+    let folders: Vec<_> =
+        entries(&root().join(SUITES))?.into_iter().filter(|it| it.is_dir()).collect();
+    // One suite at a time keeps the log readable. Each check already starts two processes.
+    in_parallel(1, &folders, |folder| run_suite(environment, folder))?;
+    Ok(Verdict::Passed)
+}
+
+fn run_suite(environment: &Environment, folder: &Path) -> Result<()> {
+    let files = entries(folder)?;
+    let named = |start: &str, end: &str| -> Vec<&PathBuf> {
+        let matches = |name: &str| name.starts_with(start) && name.ends_with(end);
+        files
+            .iter()
+            .filter(|it| it.file_name().and_then(|it| it.to_str()).is_some_and(matches))
+            .collect()
+    };
+    let (python_tests, node_tests) = (named("test_", ".py"), named("", ".test.mjs"));
+    ensure!(
+        !python_tests.is_empty() || !node_tests.is_empty() || folder.ends_with("__pycache__"),
+        "{} has no test_*.py or *.test.mjs file",
+        folder.display()
+    );
+    if !python_tests.is_empty() {
+        let mut python = with_cli(environment.own(python::TESTS.program("python")?)?)?;
+        process::run(python.args(["-m", "unittest", "discover", "--start-directory"]).arg(folder))?;
+    }
+    if !node_tests.is_empty() {
+        let mut node = with_cli(environment.command("node")?)?;
+        process::run(node.args(["--test", "--test-reporter=spec"]).args(node_tests))?;
+    }
+    Ok(())
+}
+
+/// Gives a command the path of the CLI, and a `python3` that has the Temporal SDK.
+fn with_cli(mut command: Command) -> Result<Command> {
+    let cli = built().join("debug/coordinator").with_extension(env::consts::EXE_EXTENSION);
+    let path = kits::path()?;
+    let folders = [python::TESTS.programs()?].into_iter().chain(env::split_paths(&path));
+    command.env("COORDINATOR", cli).env("PATH", env::join_paths(folders)?);
+    Ok(command)
+}
+
+fn entries(folder: &Path) -> Result<Vec<PathBuf>> {
+    let paths = fs::read_dir(folder)?.map(|entry| Ok(entry?.path()));
+    let mut paths = paths.collect::<Result<Vec<_>>>()?;
+    paths.sort();
+    Ok(paths)
+}
