@@ -47,11 +47,9 @@ pub(crate) fn lint(environment: &Environment) -> Result<()> {
 
 fn lint_python(environment: &Environment) -> Result<()> {
     ruff(environment, &["program", "tests/packages", "tests/saga_code", "xtask", BROWSER_HOST])?;
-    mypy(environment, &["--exclude=temporal", "program/kits", "program/tasks"])?;
+    mypy(environment, &["program/kits", "program/tasks"])?;
     // It runs only in Pyodide, and needs a newer Python than the kit does.
-    mypy(environment, &["--python-version=3.12", BROWSER_HOST])?;
-    // The Temporal SDK uses newer syntax too, so its kit is checked in a run of its own.
-    mypy(environment, &["--python-version=3.11", "program/kits"])
+    mypy(environment, &["--python-version=3.12", BROWSER_HOST])
 }
 
 fn ruff(environment: &Environment, words: &[&str]) -> Result<()> {

@@ -21,6 +21,9 @@ from .run import Bounds
 from .runtime import Ending, failed
 from .values import TooLarge
 
+# unittest leaves the frames of this module out of the traceback of a failed check.
+__unittest = True
+
 
 class BaseSaga(ABC):
     """A function, and the roles of the calls that it makes. A wrong declaration is reported when it is recorded."""
@@ -140,6 +143,31 @@ class BaseSaga(ABC):
         else:
             # Earlier output may have left a line unfinished.
             print("\n" + json.dumps(self.recording(), separators=(",", ":")), flush=True)
+
+    def check(
+        self,
+        *,
+        step_failures: int = 1,
+        compensation_failures: int = 1,
+        outage: bool = True,
+        strict: bool = False,
+        base_url: str | None = None,
+    ) -> None:
+        """Checks the saga with the program `coordinator`, whose flags have the same names as these arguments.
+
+        The saga is also run in new processes, which do not have the mocks of the test.
+
+        Raises:
+            AssertionError: The saga has a defect, or the check is inconclusive or cannot run.
+        """
+        __tracebackhide__ = True
+        # A browser cannot start processes, so it does not load this module.
+        from .check import failure
+
+        flags = {"--no-outage": not outage, "--strict": strict, "--base-url": base_url}
+        message = failure(self, (step_failures, compensation_failures), flags)
+        if message is not None:
+            raise AssertionError(message)
 
 
 def code_of(function: Any) -> CodeType | None:
