@@ -2,6 +2,7 @@
 //! targets.
 pub(crate) mod checker;
 pub(crate) mod programs;
+pub(crate) mod sagas;
 
 use std::fs;
 use std::process::{Command, Stdio};

@@ -36,8 +36,9 @@ cargo xtask build                      build the site for a static host in dist
 cargo xtask serve [--port 8080] [--release]
                                        build the site and serve it locally; --release optimises it as `build` does
 cargo xtask js                         build the JavaScript package in js/pkg
-cargo xtask package [--no-build]       build and test the crates, the npm tarball and an archive of the site:
-                                       target/packages; --no-build reuses dist and js/pkg
+cargo xtask package [--no-build]       build and test the crates, the wheel, the npm tarball and an archive of the
+                                       site: target/packages; --no-build reuses dist and js/pkg
+cargo xtask package wheel              build and test only the Python wheel: target/wheel
 cargo xtask test [STEP...]             run every check, or only the named steps
 cargo xtask test --changed [REVISION]  run the checks for the files that differ from REVISION (default: main)
 cargo xtask fuzz [TARGET...] [--seconds 300]
@@ -46,6 +47,7 @@ cargo xtask fuzz [TARGET...] [--seconds 300]
 cargo xtask bench [page|checker]       benchmark the simulator and the site; `page` measures the existing
                                        build only, and `checker` compares the checker with stateright
 cargo xtask bench programs             time checks of Python and JavaScript programs beside the Lab's
+cargo xtask bench sagas                time checks of a saga in Python, JavaScript and Temporal
 cargo xtask screens                    take screenshots of the built site
 
 Every command accepts --yes (-y): install system packages with sudo without asking.";
@@ -81,14 +83,16 @@ fn run(words: &[&str]) -> Result<ExitCode> {
             serve::serve(port, release)?;
         }
         ["js"] => js::build(&setup::set_up(Purpose::Build)?)?,
-        ["package"] => package::build_and_package(&setup::set_up(Purpose::Test)?)?,
-        ["package", "--no-build"] => package::package(&setup::set_up(Purpose::Test)?)?,
+        ["package"] => package::build_and_package(&setup::set_up_all(&package::PURPOSES)?)?,
+        ["package", "--no-build"] => package::package(&setup::set_up_all(&package::PURPOSES)?)?,
+        ["package", "wheel"] => package::package_wheel(&setup::set_up(Purpose::Wheel)?)?,
         ["test", steps @ ..] => return test::test(steps),
         ["fuzz", options @ ..] => fuzz::fuzz(options)?,
         ["bench"] => bench::bench(Scope::All)?,
         ["bench", "page"] => bench::bench(Scope::Page)?,
         ["bench", "checker"] => bench::checker::bench()?,
         ["bench", "programs"] => bench::programs::bench()?,
+        ["bench", "sagas"] => bench::sagas::bench()?,
         ["screens"] => bench::screens()?,
         ["seal"] => page::preview::finish_trunk_build()?,
         [] | ["help"] => println!("{USAGE}"),

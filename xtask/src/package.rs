@@ -1,15 +1,21 @@
-//! `cargo xtask package`: builds the crates, the npm tarball and an archive of the site, and tests them.
-//! Nothing is published.
+//! `cargo xtask package`: builds the crates, the wheel, the npm tarball and an archive of the site, and
+//! tests them. Nothing is published.
+mod wheel;
+
 use std::fs;
 use std::path::Path;
+use std::process::Command;
 
 use anyhow::{Context, Result, ensure};
 
 use crate::environment::Environment;
 use crate::files::{self, root};
 use crate::process::run;
+use crate::setup::Purpose;
 use crate::{browser, js, page};
 
+/// The tools that all packages together need.
+pub(crate) const PURPOSES: [Purpose; 2] = [Purpose::Test, Purpose::Wheel];
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 /// The CLI and the libraries that it depends on.
 const CRATES: [&str; 7] = [
@@ -40,9 +46,20 @@ pub(crate) fn package(environment: &Environment) -> Result<()> {
     npm.current_dir(root().join("js")).args(["pack", "--loglevel=warn", "--pack-destination"]);
     run(npm.arg(&draft))?;
     pack_site(environment, &draft)?;
+    wheel::pack(environment, &draft)?;
     test(environment, &draft)?;
     files::publish(&draft, &target)?;
     environment.say(&format!("the tested packages are in {}", target.display()))
+}
+
+/// Builds and tests only the wheel, in `target/wheel`.
+pub(crate) fn package_wheel(environment: &Environment) -> Result<()> {
+    let target = files::built().join("wheel");
+    let draft = files::draft_of(&target)?;
+    wheel::pack(environment, &draft)?;
+    run(node_tests(environment, &draft)?.arg("wheel.test.mjs"))?;
+    files::publish(&draft, &target)?;
+    environment.say(&format!("the tested wheel is in {}", target.display()))
 }
 
 fn pack_crates(environment: &Environment, folder: &Path) -> Result<()> {
@@ -85,8 +102,14 @@ pub(crate) fn copy_licences(folder: &Path) -> Result<()> {
 
 fn test(environment: &Environment, folder: &Path) -> Result<()> {
     environment.say("testing the packages; this compiles the CLI twice and takes a few minutes")?;
+    let mut node = node_tests(environment, folder)?;
+    node.env("CARGO_TARGET_DIR", files::built().join("package-tests"));
+    run(node.env("CHROME", browser::headless().context("Chromium is not installed")?))
+}
+
+fn node_tests(environment: &Environment, folder: &Path) -> Result<Command> {
     let mut node = environment.command("node")?;
     node.current_dir(root().join("tests/packages")).args(["--test", "--test-reporter=spec"]);
-    node.env("PACKAGES", folder).env("CARGO_TARGET_DIR", files::built().join("package-tests"));
-    run(node.env("CHROME", browser::headless().context("Chromium is not installed")?))
+    node.env("PACKAGES", folder);
+    Ok(node)
 }

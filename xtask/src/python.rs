@@ -29,6 +29,13 @@ pub(crate) const TESTS: VirtualEnv = VirtualEnv {
     requirements: "tests/lint/requirements.txt",
 };
 
+/// The environment for building the wheel.
+pub(crate) const WHEEL: VirtualEnv = VirtualEnv {
+    description: "maturin",
+    name: "python-wheel",
+    requirements: "xtask/wheel/requirements.txt",
+};
+
 /// Returns whether Python is 3.9 or newer and can create a virtual environment.
 pub(crate) fn is_installed() -> bool {
     let check = "import ensurepip, sys, venv; sys.exit(sys.version_info < (3, 9))";

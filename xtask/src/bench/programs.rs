@@ -1,5 +1,5 @@
 //! `cargo xtask bench programs`: times `coordinator program check` beside the same check of the Lab's template.
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::Instant;
 
@@ -11,7 +11,7 @@ use crate::process::run;
 use crate::setup::{self, Purpose};
 
 /// The number of times that each command runs. The median is reported.
-const ROUNDS: usize = 3;
+pub(super) const ROUNDS: usize = 3;
 /// Each language, with its interpreter and main file.
 const LANGUAGES: [(&str, &str, &str); 2] =
     [("python", "python3", "main.py"), ("javascript", "node", "main.mjs")];
@@ -28,12 +28,8 @@ const CHECKS: [(&str, &str, &str); 3] = [
 
 pub(crate) fn bench() -> Result<()> {
     let environment = setup::set_up(Purpose::Test)?;
-    let mut cargo = Command::new("cargo");
-    run(cargo.current_dir(root()).args(["build", "--release", "--package", "coordinator"]))?;
-    let folder = built().join("bench-programs");
-    files::remove(&folder)?;
-    std::fs::create_dir_all(&folder)?;
-    let time = |words: &str| seconds(&environment, &folder, words);
+    let folder = prepare("bench-programs")?;
+    let time = |words: &str| seconds(&environment, &folder, words.split(' '));
     time("lab new 2pc --output 2pc.lab")?;
     for (language, ..) in LANGUAGES {
         time(&format!("program new 2pc --language {language} --output {language}"))?;
@@ -60,17 +56,32 @@ pub(crate) fn bench() -> Result<()> {
     Ok(())
 }
 
+/// Builds the CLI for release, and returns an empty folder with this name.
+pub(super) fn prepare(name: &str) -> Result<PathBuf> {
+    let mut cargo = Command::new("cargo");
+    run(cargo.current_dir(root()).args(["build", "--release", "--package", "coordinator"]))?;
+    let folder = built().join(name);
+    files::remove(&folder)?;
+    std::fs::create_dir_all(&folder)?;
+    Ok(folder)
+}
+
 /// Runs `coordinator` with these words, and returns its wall time.
-fn seconds(environment: &Environment, folder: &Path, words: &str) -> Result<f64> {
+pub(super) fn seconds<'a>(
+    environment: &Environment,
+    folder: &Path,
+    words: impl IntoIterator<Item = &'a str>,
+) -> Result<f64> {
+    let words: Vec<_> = words.into_iter().collect();
     let program = built().join("release").join("coordinator");
     let mut command = environment.command(program)?;
-    command.current_dir(folder).args(words.split(' ')).stdout(Stdio::null());
+    command.current_dir(folder).args(&words).stdout(Stdio::null());
     let start = Instant::now();
-    ensure!(command.status()?.success(), "`coordinator {words}` failed");
+    ensure!(command.status()?.success(), "`coordinator {}` failed", words.join(" "));
     Ok(start.elapsed().as_secs_f64())
 }
 
-fn median(mut times: Vec<f64>) -> f64 {
+pub(super) fn median(mut times: Vec<f64>) -> f64 {
     times.sort_by(f64::total_cmp);
     times[times.len() / 2]
 }

@@ -30,6 +30,8 @@ pub(crate) enum Purpose {
     SagaCode,
     /// Running the lessons' SQL examples.
     Sql,
+    /// Building and testing the Python wheel.
+    Wheel,
     /// Running `trunk serve`.
     Trunk,
 }
@@ -98,6 +100,7 @@ impl Purpose {
                 [extend(Self::Programs, &more), npm::SERVED.map(Packages).into()].concat()
             }
             Self::SagaCode => vec![NODE, Python, PythonPackages(&python::TESTS)],
+            Self::Wheel => vec![NODE, Python, PythonPackages(&python::WHEEL)],
             Self::Sql => vec![NODE, Postgres],
             Self::Trunk => extend(Self::Serve, &[Tool(&tools::TRUNK)]),
             // The schema validator is one of the lint packages.
