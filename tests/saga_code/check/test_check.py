@@ -125,3 +125,7 @@ class Check(unittest.TestCase):
             print(open("log").read())
         """
         self.assertEqual(run({"main.py": SHOP + textwrap.dedent(script)}, "main.py"), "end\n")
+
+    def test_a_workflow_is_checked_although_the_sandbox_imports_it_again(self) -> None:
+        text = (KITS / "temporal_saga.py").read_text(encoding="utf-8") + "order.check()\ndef test_it(): pass\n"
+        self.assertIn("1 passed", run({"tests/unit/test_it.py": text}, "-m", "pytest", "--import-mode=importlib"))

@@ -12,7 +12,7 @@ import sys
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, redirect_stderr, redirect_stdout
-from types import CodeType
+from types import CodeType, FrameType
 from typing import Any
 
 from .declaration import DeclarationError, Declared, declare
@@ -161,6 +161,9 @@ class BaseSaga(ABC):
             AssertionError: The saga has a defect, or the check is inconclusive or cannot run.
         """
         __tracebackhide__ = True
+        if _is_recording():
+            # Temporal's sandbox imports the workflow's module again, which may call this method.
+            return
         # A browser cannot start processes, so it does not load this module.
         from .check import failure
 
@@ -176,6 +179,13 @@ def code_of(function: Any) -> CodeType | None:
         function = function.func
     code = getattr(inspect.unwrap(function), "__code__", None) if callable(function) else None
     return code if isinstance(code, CodeType) else None
+
+
+def _is_recording() -> bool:
+    frame: FrameType | None = sys._getframe()
+    while frame and (frame.f_code.co_filename, frame.f_code.co_name) != (__file__, "_record"):
+        frame = frame.f_back
+    return frame is not None
 
 
 def _bound(given: int | None, kind: str) -> int:

@@ -35,7 +35,7 @@ def failure(saga: BaseSaga, bounds: tuple[int, int], flags: Mapping[str, object]
     place = f"{saga.declared_file}:{saga.declared_line}"
     with tempfile.TemporaryDirectory(prefix="coordinator-saga-") as folder:
         try:
-            transfer.save(saga, Path(folder))
+            finder = transfer.save(saga, Path(folder))
         except Exception as error:
             return f"{place}: cannot copy the saga to another process ({error}); assign it to a global variable"
         try:
@@ -47,7 +47,7 @@ def failure(saga: BaseSaga, bounds: tuple[int, int], flags: Mapping[str, object]
             if not copies:
                 return f"`{program}` did not record the saga\n\n{report}"
             # The verdict is about the copy, which lacks any change that the test has made since the import.
-            if _behaviour(copies[0]) != _behaviour(json.loads(json.dumps(saga.recording(*bounds)))):
+            if _behaviour(copies[0]) != _behaviour(_record_here(saga, bounds, finder)):
                 return (
                     f"{place}: the saga behaves differently in a new process, so the check is inconclusive; "
                     "pass what the test changes in `args`, instead of patching it"
@@ -85,6 +85,15 @@ def _run(command: list[str], folder: str) -> tuple[int, str]:
             # If the test is interrupted, this lets the program stop its own children, which killing it would not.
             process.terminate()
     return process.returncode, report.rstrip()
+
+
+def _record_here(saga: BaseSaga, bounds: tuple[int, int], finder: transfer.Finder) -> Any:
+    # Temporal's sandbox imports the workflow's module again.
+    sys.meta_path.insert(0, finder)
+    try:
+        return json.loads(json.dumps(saga.recording(*bounds)))
+    finally:
+        sys.meta_path.remove(finder)
 
 
 def _behaviour(recording: dict[str, Any]) -> dict[str, Any]:

@@ -27,8 +27,8 @@ Location = tuple[Any, Any]
 """The file of a module and, for a package, its folders. Either may be None."""
 
 
-def save(saga: BaseSaga, folder: Path) -> None:
-    """Writes what another process needs to recreate the saga. Raises an exception if that is impossible."""
+def save(saga: BaseSaga, folder: Path) -> Finder:
+    """Writes what another process needs to recreate the saga, or raises. Returns a finder for its modules."""
     data = io.BytesIO()
     pickler = _Pickler(data, saga)
     pickler.dump(saga)
@@ -44,6 +44,7 @@ def save(saga: BaseSaga, folder: Path) -> None:
             name = _import_name(name).rpartition(".")[0]
     saved = (sys.path, locations, _import_name("__main__"), _callees(saga), data.getvalue())
     (folder / "saga.pickle").write_bytes(pickle.dumps(saved))
+    return Finder(locations)
 
 
 def record(*, is_importing: bool) -> None:
@@ -56,7 +57,7 @@ def record(*, is_importing: bool) -> None:
     path, locations, main, callees, data = pickle.loads((folder / "saga.pickle").read_bytes())
     if not is_importing:
         sys.path[:] = path
-        sys.meta_path.insert(0, _Finder(locations))
+        sys.meta_path.insert(0, Finder(locations))
     try:
         saga = _Unpickler(data, main).load()
     except AttributeError:
@@ -162,7 +163,7 @@ class _Unpickler(pickle.Unpickler):
         return super().find_class(self._main if module == "__main__" else module, name)
 
 
-class _Finder:
+class Finder:
     """Finds modules where the test found them. With pytest's `importlib` mode, they are not on `sys.path`."""
 
     def __init__(self, locations: dict[str, Location]) -> None:
