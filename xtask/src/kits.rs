@@ -48,8 +48,10 @@ pub(crate) fn lint(environment: &Environment) -> Result<()> {
 fn lint_python(environment: &Environment) -> Result<()> {
     ruff(environment, &["program", "tests/saga_code", "xtask", BROWSER_HOST])?;
     // Separate runs, because both folders have a module called `saga`.
-    mypy(environment, &["program/kits"])?;
     mypy(environment, &["program/tasks"])?;
+    mypy(environment, &["--exclude=temporal", "program/kits"])?;
+    // The Temporal SDK uses syntax that Python 3.9 lacks.
+    mypy(environment, &["--python-version=3.11", "program/kits"])?;
     // It runs only in Pyodide, and needs a newer Python than the kit does.
     mypy(environment, &["--python-version=3.12", BROWSER_HOST])
 }
