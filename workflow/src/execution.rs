@@ -1,13 +1,15 @@
 //! The orchestrator's state, and the inputs that change it.
 
 mod interpreter;
+mod reacting;
 
 use alloc::{boxed::Box, vec::Vec};
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Completion, Interruption, Kind, StateId, TaskId, TaskSet, Workflow};
+use crate::{Completion, End, Interruption, Kind, Move, StateId, TaskId, TaskSet, Workflow};
 use interpreter::{Interpreter, Progress};
+pub(crate) use reacting::Stop;
 
 /// The state of an orchestrator. It knows what it has asked for and been told, but not what has taken effect.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -40,6 +42,11 @@ enum Thread {
         state: StateId,
         inner: Box<Self>,
     },
+    /// Recorded code that has carried out the reaction `node`. `running` has the line of each call.
+    Reacting {
+        node: u16,
+        running: Vec<(u32, Self)>,
+    },
 }
 
 /// The orchestrator's knowledge of the steps.
@@ -59,6 +66,8 @@ pub(crate) struct History {
     is_undecided: bool,
     /// The events that took the execution off its successful path, oldest first.
     pub(crate) causes: Vec<Cause>,
+    #[serde(default)]
+    pub(crate) stop: Option<Stop>,
 }
 
 /// An event that takes an execution off its successful path.
@@ -84,7 +93,7 @@ pub enum Ending {
     Succeeded,
     /// An error was not caught, or an interruption had no handler.
     Failed,
-    /// The execution went round a loop that calls no task and offers no choice.
+    /// The execution went round a loop that calls no task and offers no choice, or recorded code cannot continue.
     Endless,
 }
 
@@ -113,6 +122,11 @@ impl Thread {
                 }
             }
             Self::Compensating { inner, .. } => inner.leaves(visit),
+            Self::Reacting { running, .. } => {
+                for (_, thread) in running {
+                    thread.leaves(visit);
+                }
+            }
         }
     }
 
@@ -133,7 +147,10 @@ impl Execution {
         let start = workflow.definition().start;
         let history = History { ahead: workflow.flow.ahead(start), ..History::default() };
         let mut execution = Self { thread: None, ending: None, history };
-        execution.run(workflow, events, |interpreter| interpreter.enter(Some(start)));
+        execution.run(workflow, events, |interpreter| match workflow.reactions() {
+            Some(reactions) => interpreter.begin(reactions),
+            None => interpreter.enter(Some(start)),
+        });
         execution
     }
 
@@ -162,6 +179,9 @@ impl Execution {
     /// its loop.
     pub fn default_branch(&self, workflow: &Workflow, is_first_visit: bool) -> Option<u8> {
         let (state, possible) = self.choice()?;
+        if workflow.reactions().is_some() {
+            return possible.first().copied();
+        }
         let targets = workflow.state(state).kind.successors();
         let flow = &workflow.flow;
         possible.iter().copied().min_by_key(|branch| {
@@ -192,8 +212,20 @@ impl Execution {
         self.resume(workflow, workflow.caller(task), failure, events);
     }
 
+    /// Makes a move, whatever its outcome at the service.
+    pub fn apply(&mut self, workflow: &Workflow, next: Move, events: &mut Vec<Event>) {
+        match next {
+            Move::Finish { task, failure } => self.finish(workflow, task, failure, events),
+            Move::Choose { branch, .. } => self.choose(workflow, branch, events),
+            Move::Interrupt(interruption) => self.interrupt(workflow, interruption, events),
+        }
+    }
+
     /// Returns whether an interruption can happen now.
     pub fn may_interrupt(&self, workflow: &Workflow, interruption: Interruption) -> bool {
+        if workflow.reactions().is_some() {
+            return self.may_interrupt_code(workflow, interruption);
+        }
         let Some(interrupt) = workflow.definition().interrupt(interruption) else { return false };
         let is_ignored = interrupt.handler.is_some()
             && (!(self.history.called & workflow.pivots()).is_empty()
@@ -211,6 +243,11 @@ impl Execution {
         if !self.may_interrupt(workflow, interruption) {
             return;
         }
+        let is_code = |thread: &mut Thread| matches!(thread, Thread::Reacting { .. });
+        if let Some(Thread::Reacting { node, running }) = self.thread.take_if(is_code) {
+            return self
+                .run(workflow, events, |it| it.interrupt_reaction((node, running), interruption));
+        }
         events.extend(self.calls(workflow).iter().map(Event::Abandoned));
         self.history.causes.push(Cause::Interrupt(interruption));
         let handler = workflow.definition().interrupt(interruption).and_then(|it| it.handler);
@@ -221,9 +258,14 @@ impl Execution {
 
     /// Returns the effects that the execution expects, if it has ended with the intention of keeping them.
     ///
-    /// One that fails only after
-    /// its last step and its last chance to give up, as in a final notification, has completed.
+    /// One that fails only after its last step and its last chance to give up, as in a final notification, has
+    /// completed. Recorded code has completed only if it reports success.
     pub fn completion(&self, workflow: &Workflow) -> Option<Completion> {
+        if workflow.reactions().is_some() {
+            let End::Succeeded(_, required, replaced) = self.end(workflow)? else { return None };
+            let set = |steps: &[TaskId]| steps.iter().copied().collect();
+            return Some(Completion { required: set(required), replaced: set(replaced) });
+        }
         let History { ahead, called, succeeded, rolled_back, replaced, causes, .. } = &self.history;
         let required = (*ahead | *called) - workflow.optional() - *replaced;
         let is_abandoned = |cause: &Cause| match cause {

@@ -1,6 +1,7 @@
 //! The defects and requirements that a search reports.
 
 pub(crate) mod collector;
+pub(crate) mod crash;
 mod sentence;
 
 use alloc::{string::String, vec::Vec};
@@ -82,6 +83,12 @@ pub enum FindingKind {
     LostInput,
     /// A task starts work whose failure the saga never learns of. The report of an importer gives a finding this kind.
     NotAwaited,
+    /// A Temporal workflow raises an exception that fails its workflow task, which is retried forever.
+    FailedWorkflowTask,
+    /// Recorded code waits for something that cannot happen.
+    WaitsForever,
+    /// A plain function keeps no record of its progress, so a crash of its process leaves the saga half done.
+    MustNotCrash,
 }
 
 impl FindingKind {
@@ -94,6 +101,7 @@ impl FindingKind {
                 | Self::MustRejectLateRequest
                 | Self::MustSucceed
                 | Self::MustAlert
+                | Self::MustNotCrash
         )
     }
 }

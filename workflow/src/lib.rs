@@ -2,7 +2,8 @@
 //!
 //! An importer writes a [`Definition`], and [`Workflow::new`] validates it. An [`Execution`] is the orchestrator's
 //! state, and a [`Ledger`] is the effects that the services hold. A [`Search`] tries every failure within its
-//! [`Bounds`], in every order, and returns [`Finding`]s. Each has a [`Run`] that reproduces it.
+//! [`Bounds`], in every order, and returns [`Finding`]s. Each has a [`Run`] that reproduces it. For a saga
+//! that is written as code, the importer adds its recorded [`Reactions`].
 //!
 //! # What counts as half done
 //!
@@ -21,6 +22,7 @@ mod definition;
 mod execution;
 mod finding;
 mod ledger;
+mod reactions;
 mod run;
 mod search;
 mod system;
@@ -34,6 +36,7 @@ pub use definition::{
 pub use execution::{Ending, Event, Execution};
 pub use finding::{Finding, FindingKind};
 pub use ledger::{Change, Completion, HalfDone, Ledger};
+pub use reactions::{End, Input, Reaction, Reactions, Target};
 pub use run::{EndlessRun, Injection, Outcome, Run, Script};
 pub use search::{Bounds, Search, SearchResult};
 pub use system::Move;

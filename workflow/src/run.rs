@@ -112,7 +112,7 @@ impl Script {
                 Move::Choose { state, branch: branch.unwrap_or_default() }
             } else if let Some((interruption, _)) = self.interrupt.take_if(is_due) {
                 Move::Interrupt(interruption)
-            } else if let Some(task) = requests.pop_front() {
+            } else if let Some(task) = next_request(&mut requests, execution.usual_task(workflow)) {
                 let is_possible = |failure: &u8| {
                     let failure = workflow.task(task).failures.get(usize::from(*failure));
                     failure.is_some_and(|it| system.may_fail(workflow, task, it.kind))
@@ -133,6 +133,11 @@ impl Script {
         injection.times = injection.times.map(|times| times - 1);
         injection.failure
     }
+}
+
+/// Removes the preferred request if there is one, and otherwise the oldest.
+fn next_request(requests: &mut VecDeque<TaskId>, preferred: Option<TaskId>) -> Option<TaskId> {
+    requests.remove(requests.iter().position(|it| Some(*it) == preferred).unwrap_or(0))
 }
 
 impl Run {
@@ -171,9 +176,10 @@ impl Run {
 
     /// Describes the failures, interruptions and choices in order, such as `ChargeCard is refused (Declined)`.
     pub fn describe(&self, workflow: &Workflow) -> Vec<String> {
-        let notable =
-            self.moves.iter().filter(|it| !matches!(it, Move::Finish { failure: None, .. }));
-        let notable: Vec<&Move> = notable.collect();
+        let is_notable = |it: &&Move| {
+            !matches!(it, Move::Finish { failure: None, .. }) && !workflow.is_usual(**it)
+        };
+        let notable: Vec<&Move> = self.moves.iter().filter(is_notable).collect();
         let line = |same: &[&Move]| {
             let times =
                 if same.len() > 1 { format!(", {} times", same.len()) } else { String::new() };
@@ -203,8 +209,12 @@ impl Move {
                 let state = workflow.state(state);
                 let next = state.kind.successors().get(usize::from(branch)).copied();
                 let next = next.map_or("?", |next| &workflow.state(next).name);
+                if workflow.reactions().is_some() {
+                    return next.into();
+                }
                 format!("{} chooses {next}", state.name)
             }
+            Self::Interrupt(it) if workflow.is_crash(it) => "the process crashes".into(),
             Self::Interrupt(Interruption::Deadline) => "the deadline passes".into(),
             Self::Interrupt(Interruption::Cancellation) => "the user cancels".into(),
         }

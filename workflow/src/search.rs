@@ -16,7 +16,11 @@ use serde::{Deserialize, Serialize};
 use crate::{
     Ending, Event, Finding, FindingKind, Interruption, Kind, Move, Run, StateId, TaskId, TaskSet,
     Workflow,
-    finding::collector::{Collector, Witness},
+    execution::Stop,
+    finding::{
+        collector::{Collector, Witness},
+        crash,
+    },
     system::{Log, System},
 };
 
@@ -113,7 +117,7 @@ pub struct Search {
     bytes: u64,
     collector: Collector,
     has_outage: bool,
-    /// Whether a run was left out because it was too long.
+    /// Whether a run was left out because it was too long, or because a recording lacks it.
     is_truncated: bool,
 }
 
@@ -123,6 +127,7 @@ impl Search {
         let mut log = Log::default();
         let system = System::start(&workflow, &mut log);
         let mut search = Self {
+            is_truncated: workflow.reactions().is_some_and(|it| it.is_partial),
             workflow,
             bounds,
             nodes: Vec::new(),
@@ -131,7 +136,6 @@ impl Search {
             bytes: 0,
             collector: Collector::default(),
             has_outage: true,
-            is_truncated: false,
         };
         let state = State {
             exit: exit(&search.workflow, &system, &log),
@@ -227,8 +231,10 @@ impl Search {
             moves.reverse();
             self.completed(Run { moves, loses_late_requests: witness.loses_late_requests })
         };
+        let mut findings = self.collector.findings(&self.workflow, &run);
+        findings.extend(crash::finding(&self.workflow));
         SearchResult {
-            findings: self.collector.findings(&self.workflow, &run),
+            findings,
             is_complete: !self.is_truncated && self.frontier.values().all(VecDeque::is_empty),
             states: self.states(),
         }
@@ -254,6 +260,11 @@ impl Search {
     }
 
     fn visit(&mut self, state: &State, origin: Option<(Edge, u16)>, cost: Cost, log: &Log) {
+        let execution = &state.system.execution;
+        if execution.has_left_recording() {
+            self.is_truncated |= execution.history.stop == Some(Stop::Unrecorded);
+            return;
+        }
         let encoding: Rc<[u8]> = postcard::to_allocvec(state).expect("it is plain data").into();
         let is_new = self.visited.insert(encoding.clone());
         // A move can rely on a service even if it leads to a known state.
@@ -309,8 +320,12 @@ impl Search {
         let (workflow, system) = (&self.workflow, &state.system);
         // A choice commutes with the moves of other lanes, so it is made first.
         if let Some((state, branches)) = system.execution.choice() {
-            let cost = Cost { choices: cost.choices.saturating_add(1), ..cost };
-            return branches.iter().map(|&branch| (Move::Choose { state, branch }, cost)).collect();
+            let choose = |&branch| {
+                let next = Move::Choose { state, branch };
+                let choices = cost.choices.saturating_add((!workflow.is_usual(next)).into());
+                (next, Cost { choices, ..cost })
+            };
+            return branches.iter().map(choose).collect();
         }
         let one_more = Cost { failures: cost.failures.saturating_add(1), ..cost };
         let mut moves = Vec::new();
@@ -334,7 +349,10 @@ impl Search {
                 possible.map(|(index, _)| (Move::Finish { task, failure: Some(index) }, cost)),
             );
         }
-        let possible = |it: &Interruption| system.execution.may_interrupt(workflow, *it);
+        // The crash of a plain function always leaves it half done, so it is reported once instead of searched.
+        let possible = |it: &Interruption| {
+            system.execution.may_interrupt(workflow, *it) && !workflow.is_crash(*it)
+        };
         let interruptions = Interruption::ALL.into_iter().filter(possible);
         moves.extend(interruptions.map(|it| (Move::Interrupt(it), one_more)));
         moves

@@ -36,6 +36,8 @@ pub(crate) struct System {
     overtaken: TaskSet,
     /// The awaited tasks that will never reply and have no timeout.
     pub(crate) silent: TaskSet,
+    /// The awaited tasks that a newer, opposite request has overtaken. Only code compensates a call in progress.
+    outrun: TaskSet,
 }
 
 /// The events and requirements that a move produces.
@@ -54,6 +56,7 @@ impl System {
             late: TaskSet::EMPTY,
             overtaken: TaskSet::EMPTY,
             silent: TaskSet::EMPTY,
+            outrun: TaskSet::EMPTY,
         };
         system.follow(workflow, 0, log);
         system
@@ -66,7 +69,10 @@ impl System {
 
     /// Returns whether an attempt can fail in this way now.
     pub(crate) fn may_fail(&self, workflow: &Workflow, task: TaskId, kind: FailureKind) -> bool {
-        kind != FailureKind::Refused || self.ledger.may_refuse(workflow, task)
+        match kind {
+            FailureKind::Refused => self.ledger.may_refuse(workflow, task),
+            _ => !(kind.takes_effect() && self.outrun.contains(task)),
+        }
     }
 
     /// Returns whether nothing but the user can make anything happen.
@@ -80,8 +86,7 @@ impl System {
         let first = log.events.len();
         match next {
             Move::Finish { task, failure } => self.finish(workflow, task, failure, log),
-            Move::Choose { branch, .. } => self.execution.choose(workflow, branch, &mut log.events),
-            Move::Interrupt(it) => self.execution.interrupt(workflow, it, &mut log.events),
+            _ => self.execution.apply(workflow, next, &mut log.events),
         }
         self.follow(workflow, first, log);
     }
@@ -93,6 +98,9 @@ impl System {
             // An idempotent service gives the same answer to an earlier request that arrives later.
             Some(FailureKind::Refused) => self.forget(task),
             Some(kind) if !kind.takes_effect() => {}
+            _ if self.outrun.contains(task) => {
+                log.reliances.push((FindingKind::MustRejectLateRequest, task));
+            }
             _ => self.execute(workflow, task, log),
         }
         if details.is_some_and(Failure::hangs) {
@@ -112,13 +120,23 @@ impl System {
                     let task = workflow.callee(state);
                     log.reliances.extend(task.map(|it| (FindingKind::MustSucceed, it)));
                 }
+                // A retry is the old request again, and does not enter its state.
+                Event::Entered(state) if !self.outrun.is_empty() => {
+                    self.outrun = self.outrun - TaskSet::from_iter(workflow.callee(state));
+                }
                 _ => {}
             }
+        }
+        if !self.outrun.is_empty() {
+            self.outrun = self.outrun & self.execution.calls(workflow);
         }
     }
 
     fn postpone(&mut self, workflow: &Workflow, task: TaskId) {
-        if workflow.task(task).role != crate::Role::NoEffect {
+        if self.outrun.contains(task) {
+            self.late.insert(task);
+            self.overtaken.insert(task);
+        } else if workflow.task(task).role != crate::Role::NoEffect {
             self.late.insert(task);
             self.overtaken.remove(task);
             self.overtake(workflow, task);
@@ -136,6 +154,8 @@ impl System {
 
     fn execute(&mut self, workflow: &Workflow, task: TaskId, log: &mut Log) {
         self.overtake(workflow, task);
+        self.outrun =
+            self.outrun | (self.execution.called_before(workflow, task) & workflow.opposites(task));
         // Unless its step can run again, a late copy of a compensation that has taken effect is just a repeat.
         let may_be_overtaken = !(workflow.opposites(task) & workflow.flow.repeatable()).is_empty();
         if !workflow.steps().contains(task) && !may_be_overtaken {

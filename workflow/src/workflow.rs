@@ -5,12 +5,12 @@ mod flow;
 mod nesting;
 mod validate;
 
-use alloc::{string::String, vec, vec::Vec};
+use alloc::{boxed::Box, string::String, vec, vec::Vec};
 
 use flow::Flow;
 pub use validate::Invalid;
 
-use crate::{Branch, Definition, Kind, Role, State, StateId, Task, TaskId, TaskSet};
+use crate::{Branch, Definition, Kind, Reactions, Role, State, StateId, Task, TaskId, TaskSet};
 
 /// A validated workflow. Methods that take an id panic if it belongs to another workflow.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -29,6 +29,9 @@ pub struct Workflow {
     pub(crate) flow: Flow,
     alternatives: Vec<Self>,
     has_more_alternatives: bool,
+    reactions: Option<Box<Reactions>>,
+    /// The tasks of [`Reactions::recovery`].
+    recovery: TaskSet,
 }
 
 impl Workflow {
@@ -81,7 +84,33 @@ impl Workflow {
             flow,
             alternatives: Vec::new(),
             has_more_alternatives: false,
+            reactions: None,
+            recovery: TaskSet::EMPTY,
         })
+    }
+
+    /// Validates the model of a saga that is written as code. The reactions replace the definition's control flow.
+    ///
+    /// # Errors
+    /// If [`Self::new`] fails, or the reactions exceed their limit or refer to something that does not exist.
+    pub fn with_reactions(definition: Definition, reactions: Reactions) -> Result<Self, Invalid> {
+        reactions.validate(&definition)?;
+        Ok(Self::new(definition)?.replacing(reactions))
+    }
+
+    /// Returns a copy with other reactions, which must be valid.
+    pub(crate) fn replacing(&self, reactions: Reactions) -> Self {
+        Self {
+            flow: self.flow.repeating(reactions.repeatable()),
+            recovery: reactions.recovery.iter().copied().collect(),
+            reactions: Some(Box::new(reactions)),
+            ..self.clone()
+        }
+    }
+
+    /// Returns the recorded control flow, if the saga is written as code. Its definition is then only a picture.
+    pub fn reactions(&self) -> Option<&Reactions> {
+        self.reactions.as_deref()
     }
 
     /// Adds the other workflows that the same source may describe, for an importer that cannot tell which is meant.
@@ -156,11 +185,18 @@ impl Workflow {
 
     /// Returns whether a task belongs to the saga's progress, rather than to its recovery from a failure.
     pub fn is_forward(&self, task: TaskId) -> bool {
+        if self.reactions.is_some() {
+            return !self.recovery.contains(task);
+        }
         self.steps.contains(task) || self.flow.is_forward(self.caller(task))
     }
 
-    /// Returns whether some choice can have more than one possible branch.
+    /// Returns whether some choice can have more than one possible branch. Recorded code always counts as having
+    /// one, because its recording covers only some runs.
     pub fn has_choices(&self) -> bool {
+        if self.reactions.is_some() {
+            return true;
+        }
         self.definition.states.iter().any(|state| match &state.kind {
             Kind::Choice { branches } => match &branches[..] {
                 [_] => false,

@@ -18,9 +18,9 @@ pub(super) enum Progress<'a> {
 }
 
 pub(super) struct Interpreter<'a, 'b> {
-    workflow: &'a Workflow,
-    history: &'b mut History,
-    events: &'b mut Vec<Event>,
+    pub(super) workflow: &'a Workflow,
+    pub(super) history: &'b mut History,
+    pub(super) events: &'b mut Vec<Event>,
     fuel: u32,
 }
 
@@ -88,12 +88,20 @@ impl<'a, 'b> Interpreter<'a, 'b> {
                 let progress = self.resume(*inner, target, input);
                 self.compensate(state, progress)
             }
+            (Thread::Reacting { node, running }, _) => {
+                self.resume_reaction((node, running), target, input)
+            }
             (thread, _) => Progress::Waiting(thread),
         };
         if let Progress::Next(next) = progress { self.enter(next) } else { progress }
     }
 
     fn call(&mut self, task: TaskId, retries: Vec<u8>) -> Progress<'a> {
+        Progress::Waiting(self.calling(task, retries))
+    }
+
+    /// Sends a request, and returns the thread that awaits its reply.
+    pub(super) fn calling(&mut self, task: TaskId, retries: Vec<u8>) -> Thread {
         let history = &mut *self.history;
         if self.workflow.steps().contains(task) {
             history.called.insert(task);
@@ -118,7 +126,7 @@ impl<'a, 'b> Interpreter<'a, 'b> {
         }
         history.causes.retain(|it| !matches!(it, Cause::Failure { task: own, .. } if *own == task));
         self.events.push(Event::Called(task));
-        Progress::Waiting(Thread::Calling { state: self.workflow.caller(task), retries })
+        Thread::Calling { state: self.workflow.caller(task), retries }
     }
 
     fn finish(
@@ -146,7 +154,7 @@ impl<'a, 'b> Interpreter<'a, 'b> {
     }
 
     /// Returns whether a state is retried after an error, and counts the retry.
-    fn retry(&mut self, state: StateId, counts: &mut [u8], error: &str) -> bool {
+    pub(super) fn retry(&mut self, state: StateId, counts: &mut [u8], error: &str) -> bool {
         let mut rules = self.kind(state).retriers().iter().zip(counts);
         let Some((retrier, count)) = rules.find(|(rule, _)| rule.errors.contains(error)) else {
             return false;
@@ -278,7 +286,7 @@ impl<'a, 'b> Interpreter<'a, 'b> {
     }
 }
 
-fn waits_at(thread: &Thread, target: StateId) -> bool {
+pub(super) fn waits_at(thread: &Thread, target: StateId) -> bool {
     let mut is_found = false;
     thread.leaves(&mut |leaf| {
         if let Thread::Calling { state, .. } | Thread::Choosing { state, .. } = leaf {

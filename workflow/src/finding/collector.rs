@@ -10,7 +10,7 @@ use alloc::{
 
 use super::{Finding, FindingKind, sentence};
 use crate::{
-    Ending, HalfDone, Interruption, Run, StateId, TaskId, TaskSet, Workflow, execution::Cause,
+    End, Ending, HalfDone, Interruption, Run, StateId, TaskId, TaskSet, Workflow, execution::Cause,
     search::Cost, system::System,
 };
 
@@ -64,8 +64,7 @@ impl Collector {
             self.add_task(workflow, FindingKind::NoTimeout, task, witness);
         }
         if system.execution.ending() == Some(Ending::Endless) {
-            self.entry((FindingKind::EndlessLoop, None), witness, None);
-            return;
+            return self.add_endless(workflow, system, witness);
         }
         let Some(HalfDone { applied, missing }) = system.half_done(workflow) else { return };
         let causes = &system.execution.history.causes[..];
@@ -87,10 +86,17 @@ impl Collector {
             }
         }
         let Some(first) = unexplained.iter().next() else { return };
+        let is_code = workflow.reactions().is_some();
         let key = match (pivot, cause) {
+            (_, None) if is_code && missing.is_empty() => {
+                (FindingKind::SkippedCompensation, Some(workflow.caller(first)))
+            }
             (_, None) => (FindingKind::IgnoredFailure, Some(workflow.caller(first))),
             (_, Some(Cause::Failure { task, .. })) if !missing.is_empty() => {
                 (FindingKind::IgnoredFailure, Some(workflow.caller(task)))
+            }
+            _ if is_code && !missing.is_empty() => {
+                (FindingKind::IgnoredFailure, Some(workflow.caller(first)))
             }
             (Some(pivot), Some(cause)) => after_pivot(workflow, system, pivot, cause),
             (None, Some(cause)) => key_of(workflow, cause),
@@ -110,6 +116,23 @@ impl Collector {
             && !evidence.errors.contains(error)
         {
             evidence.errors.insert(error.clone());
+        }
+    }
+
+    /// Adds the defect of an execution that never ends. Code may wait for a person to whom it has handed over.
+    fn add_endless(&mut self, workflow: &Workflow, system: &System, witness: Witness) {
+        let key = match system.execution.end(workflow) {
+            Some(End::Stuck(_)) if system.ledger.is_handed_over(workflow) => return,
+            Some(End::Stuck(state)) => (FindingKind::WaitsForever, Some(*state)),
+            Some(End::FailedTask(state)) => (FindingKind::FailedWorkflowTask, Some(*state)),
+            _ => {
+                self.entry((FindingKind::EndlessLoop, None), witness, None);
+                return;
+            }
+        };
+        if !self.findings.contains_key(&key) {
+            let cause = system.execution.history.causes.last().copied();
+            self.entry(key, witness, cause).applied = system.ledger.applied(workflow);
         }
     }
 

@@ -41,7 +41,18 @@ pub(super) fn message(
     let stay = workflow.stay_applied(evidence.applied);
     let (event, noun) = evidence.cause.map(|it| phrases(workflow, it)).unwrap_or_default();
     let when = if event.is_empty() { String::new() } else { format!(" when {event}") };
+    let is_code = workflow.reactions().is_some();
+    let rest = if evidence.applied.is_empty() { String::new() } else { format!(", and {stay}") };
+    let missing = workflow.names(evidence.missing);
     match kind {
+        FindingKind::IgnoredFailure if is_code => {
+            format!("The saga succeeds without {missing}{when}{rest}")
+        }
+        FindingKind::NoCompensation if is_code => format!("{stay}: nothing undoes it{when}"),
+        FindingKind::WaitsForever => format!("The saga waits forever{when}{rest}"),
+        FindingKind::FailedWorkflowTask => format!(
+            "The workflow never ends{rest}: it raises {name}{when}, which fails the workflow task forever"
+        ),
         FindingKind::SilentOutage => format!(
             "{stay}: if {name} keeps failing, the saga ends as if it had rolled back, and nobody is alerted"
         ),
@@ -58,9 +69,6 @@ pub(super) fn message(
             format!("{stay}: the saga ends without compensating {them}{when}")
         }
         FindingKind::IgnoredFailure | FindingKind::NotAwaited => {
-            let missing = workflow.names(evidence.missing);
-            let rest =
-                if evidence.applied.is_empty() { String::new() } else { format!(", and {stay}") };
             format!("The saga succeeds without {missing}{rest}: {noun} is ignored")
         }
         FindingKind::NoCompensation => {
@@ -82,10 +90,7 @@ pub(super) fn message(
         FindingKind::NotIdempotent => {
             format!("{name} can take effect twice: it is retried, but is not idempotent")
         }
-        FindingKind::MustBeIdempotent
-        | FindingKind::MustTolerateNothingToUndo
-        | FindingKind::MustRejectLateRequest
-        | FindingKind::MustSucceed => {
+        _ => {
             let task = state.and_then(|state| workflow.callee(state));
             task.map(|task| requirement(workflow, kind, task)).unwrap_or_default()
         }
@@ -125,6 +130,9 @@ fn phrases(workflow: &Workflow, cause: Cause) -> (String, String) {
                 _ => "an error",
             };
             (format!("{} {}", task.name, kind.phrase()), format!("{noun} of {}", task.name))
+        }
+        Cause::Choice { next, .. } if workflow.reactions().is_some() => {
+            (workflow.state(next).name.clone(), "the input".into())
         }
         Cause::Choice { state, next } => {
             let (state, next) = (&workflow.state(state).name, &workflow.state(next).name);

@@ -147,6 +147,11 @@ impl Flow {
         })
     }
 
+    /// Returns the facts for recorded code, which repeats these tasks and never makes a new request with an old task.
+    pub(super) fn repeating(&self, repeatable: TaskSet) -> Self {
+        Self { repeatable, iterated: TaskSet::EMPTY, ..self.clone() }
+    }
+
     pub(crate) fn is_undecided(&self, state: StateId) -> Option<bool> {
         at(&self.undecided, state)
     }

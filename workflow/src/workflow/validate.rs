@@ -21,7 +21,7 @@ impl Invalid {
         Self { line: state.line, message: format!("`{}` {problem}", state.name) }
     }
 
-    pub(super) fn whole(message: impl Into<String>) -> Self {
+    pub(crate) fn whole(message: impl Into<String>) -> Self {
         Self { line: 0, message: message.into() }
     }
 }

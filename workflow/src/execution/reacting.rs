@@ -1,0 +1,236 @@
+//! Follows the [`Reactions`] of recorded code, instead of the control flow of its definition.
+
+use alloc::{vec, vec::Vec};
+
+use serde::{Deserialize, Serialize};
+
+use super::{
+    Cause, Event, Execution, Thread,
+    interpreter::{Interpreter, Progress, waits_at},
+};
+use crate::{
+    End, Input, Interruption, Reaction, Reactions, StateId, Target, TaskId, TaskSet, Workflow,
+};
+
+/// The calls in progress with their lines, oldest first, and then the pending choice if there is one.
+type Running = Vec<(u32, Thread)>;
+
+/// The reason why an execution of recorded code has stopped.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub(crate) enum Stop {
+    /// The reaction with this index has an ending.
+    Ended(u16),
+    /// The input is outside the stated bounds of the recording.
+    Skipped,
+    /// The recording lacks the input.
+    Unrecorded,
+}
+
+fn reaction(workflow: &Workflow, node: u16) -> Option<&Reaction> {
+    workflow.reactions()?.nodes.get(usize::from(node))
+}
+
+impl<'a> Interpreter<'a, '_> {
+    /// Carries out the first reaction.
+    pub(super) fn begin(&mut self, reactions: &Reactions) -> Progress<'a> {
+        let last = u16::try_from(reactions.nodes.len() - 1).expect("the reactions are validated");
+        self.react(last, Vec::new(), None)
+    }
+
+    /// Carries out a reaction. `failed` is the task whose failure it follows, so a call of that task is a retry.
+    fn react(&mut self, node: u16, mut running: Running, failed: Option<TaskId>) -> Progress<'a> {
+        let workflow = self.workflow;
+        let Some(own) = reaction(workflow, node) else { return self.stop(Stop::Unrecorded) };
+        self.abandon(&mut running, own.abandons.iter().copied().collect());
+        for &(task, line) in &own.calls {
+            let state = workflow.caller(task);
+            if running.iter().any(|(_, thread)| waits_at(thread, state)) {
+                return self.stop(Stop::Unrecorded);
+            }
+            let is_retry = failed == Some(task);
+            self.events.push(if is_retry {
+                Event::Retried { state, is_limited: true }
+            } else {
+                Event::Entered(state)
+            });
+            running.push((line, self.first_attempt(task)));
+        }
+        if let Some(end) = &own.end {
+            self.abandon(&mut running, workflow.task_ids().collect());
+            self.events.push(Event::Entered(end.state()));
+            self.history.stop = Some(Stop::Ended(node));
+            return match end {
+                End::Succeeded(..) => Progress::Next(None),
+                End::Failed(_) => Progress::Raised(""),
+                End::Stuck(_) | End::FailedTask(_) => Progress::Endless,
+            };
+        }
+        let branches: Vec<u8> = own.edges.iter().filter_map(|(input, _)| input.branch()).collect();
+        let choice = workflow.reactions().and_then(|it| it.choice).filter(|_| !branches.is_empty());
+        running.extend(choice.map(|state| (0, Thread::Choosing { state, branches })));
+        if running.is_empty() {
+            return self.stop(Stop::Unrecorded);
+        }
+        Progress::Waiting(Thread::Reacting { node, running })
+    }
+
+    /// Gives an input, which is a failure or a branch, to the call or the choice at `target`.
+    pub(super) fn resume_reaction(
+        &mut self,
+        (node, mut running): (u16, Running),
+        target: StateId,
+        input: Option<u8>,
+    ) -> Progress<'a> {
+        let is_choosing = matches!(running.last(), Some((_, Thread::Choosing { .. })));
+        let place = running.iter().position(|(_, thread)| waits_at(thread, target));
+        let Some(place) = place.filter(|it| !is_choosing || it + 1 == running.len()) else {
+            return Progress::Waiting(Thread::Reacting { node, running });
+        };
+        let (line, thread) = running.remove(place);
+        let (Thread::Calling { mut retries, .. }, Some(task)) =
+            (thread, self.workflow.callee(target))
+        else {
+            return self.take_branch((node, running), target, input.unwrap_or_default());
+        };
+        let Some(failure) = input else { return self.follow(node, running, Input::Success(task)) };
+        let failures = &self.workflow.task(task).failures;
+        let error = failures[usize::from(failure)].error.as_deref();
+        let alike =
+            (0..failure).zip(failures).find(|it| error.is_some() && it.1.error.as_deref() == error);
+        let input = Input::Failure(task, alike.map_or(failure, |it| it.0));
+        let again = if error.is_some_and(|error| self.retry(target, &mut retries, error)) {
+            self.calling(task, retries)
+        } else if self.target(node, input) == Some(Target::Retry) {
+            self.events.push(Event::Retried { state: target, is_limited: false });
+            self.first_attempt(task)
+        } else {
+            // A recording does not show whether an error was caught, so every failure counts as handled.
+            let mut catchers = self.workflow.state(target).kind.catchers().iter();
+            let catcher = catchers.find(|it| error.is_some_and(|error| it.errors.contains(error)));
+            let handler = Some(catcher.map_or(target, |it| it.next));
+            self.history.causes.push(Cause::Failure { task, failure, handler });
+            return self.follow(node, running, input);
+        };
+        running.insert(place, (line, again));
+        Progress::Waiting(Thread::Reacting { node, running })
+    }
+
+    /// Continues after a cancellation, or ends the execution after a crash.
+    pub(super) fn interrupt_reaction(
+        &mut self,
+        (node, mut running): (u16, Running),
+        interruption: Interruption,
+    ) -> Progress<'a> {
+        self.history.causes.push(Cause::Interrupt(interruption));
+        if interruption == Interruption::Cancellation {
+            return self.follow(node, running, Input::Cancellation);
+        }
+        self.abandon(&mut running, self.workflow.task_ids().collect());
+        Progress::Raised("")
+    }
+
+    fn take_branch(
+        &mut self,
+        (node, running): (u16, Running),
+        choice: StateId,
+        branch: u8,
+    ) -> Progress<'a> {
+        if self.target(node, Input::Detour(branch)).is_none() {
+            return self.follow(node, running, Input::Branch(branch));
+        }
+        let next = self.workflow.state(choice).kind.successors()[usize::from(branch)];
+        self.history.causes.push(Cause::Choice { state: next, next });
+        self.follow(node, running, Input::Detour(branch))
+    }
+
+    fn target(&self, node: u16, input: Input) -> Option<Target> {
+        reaction(self.workflow, node)?.edges.iter().find(|it| it.0 == input).map(|it| it.1)
+    }
+
+    fn follow(&mut self, node: u16, running: Running, input: Input) -> Progress<'a> {
+        let failed = if let Input::Failure(task, _) = input { Some(task) } else { None };
+        match self.target(node, input) {
+            Some(Target::Node(next)) => self.react(next, running, failed),
+            Some(Target::Skip) => self.stop(Stop::Skipped),
+            Some(Target::Retry) | None => self.stop(Stop::Unrecorded),
+        }
+    }
+
+    fn first_attempt(&mut self, task: TaskId) -> Thread {
+        let retriers = self.workflow.state(self.workflow.caller(task)).kind.retriers();
+        self.calling(task, vec![0; retriers.len()])
+    }
+
+    fn abandon(&mut self, running: &mut Running, tasks: TaskSet) {
+        running.retain(|(_, thread)| {
+            let abandoned = thread.calls(self.workflow) & tasks;
+            self.events.extend(abandoned.iter().map(Event::Abandoned));
+            abandoned.is_empty()
+        });
+    }
+
+    const fn stop(&mut self, stop: Stop) -> Progress<'a> {
+        self.history.stop = Some(stop);
+        Progress::Endless
+    }
+}
+
+impl Execution {
+    /// Returns the line from which an awaited task was called. Recorded code can call a task from several lines.
+    pub fn line_of(&self, workflow: &Workflow, task: TaskId) -> u32 {
+        let state = workflow.caller(task);
+        let call = self.running().iter().find(|(_, thread)| waits_at(thread, state));
+        call.map_or_else(|| workflow.state(state).line, |(line, _)| *line)
+    }
+
+    /// Returns whether an execution of recorded code has stopped at an input that its recording lacks.
+    pub const fn has_left_recording(&self) -> bool {
+        matches!(self.history.stop, Some(Stop::Skipped | Stop::Unrecorded))
+    }
+
+    /// Returns the index of the latest reaction, if the execution waits or has ended there.
+    pub(crate) const fn node(&self) -> Option<u16> {
+        match (&self.thread, self.history.stop) {
+            (Some(Thread::Reacting { node, .. }), _) => Some(*node),
+            (_, Some(Stop::Ended(node))) => Some(node),
+            _ => None,
+        }
+    }
+
+    /// Returns the ending of recorded code, if it has reached one.
+    pub(crate) fn end<'a>(&self, workflow: &'a Workflow) -> Option<&'a End> {
+        reaction(workflow, self.node()?)?.end.as_ref()
+    }
+
+    /// Returns the task of recorded code that finishes next in a run without faults.
+    pub(crate) fn usual_task(&self, workflow: &Workflow) -> Option<TaskId> {
+        reaction(workflow, self.node()?)?.edges.iter().find_map(|edge| match *edge {
+            (Input::Success(task), Target::Node(_)) => Some(task),
+            _ => None,
+        })
+    }
+
+    /// Returns the awaited tasks that recorded code called before this awaited one.
+    pub(crate) fn called_before(&self, workflow: &Workflow, task: TaskId) -> TaskSet {
+        let running = self.running();
+        let place = running.iter().position(|(_, it)| waits_at(it, workflow.caller(task)));
+        let earlier = running[..place.unwrap_or(0)].iter();
+        earlier.fold(TaskSet::EMPTY, |all, (_, thread)| all | thread.calls(workflow))
+    }
+
+    pub(super) fn may_interrupt_code(
+        &self,
+        workflow: &Workflow,
+        interruption: Interruption,
+    ) -> bool {
+        let waiting = self.node().filter(|_| self.thread.is_some() && self.choice().is_none());
+        waiting.and_then(|node| reaction(workflow, node)).is_some_and(|own| match interruption {
+            Interruption::Deadline => workflow.reactions().is_some_and(|it| !it.is_durable),
+            Interruption::Cancellation => own.edges.iter().any(|it| it.0 == Input::Cancellation),
+        })
+    }
+
+    fn running(&self) -> &[(u32, Thread)] {
+        if let Some(Thread::Reacting { running, .. }) = &self.thread { running } else { &[] }
+    }
+}
