@@ -41,6 +41,8 @@ struct Call {
     number: u16,
     /// The failure that the scenario prescribes.
     failure: Option<u8>,
+    /// The source line of the call, or 0.
+    line: u32,
 }
 
 /// A request, or its reply.
@@ -74,9 +76,8 @@ enum Part {
 }
 
 impl Label {
-    fn of(workflow: &Workflow, task: TaskId, suffix: &str) -> Self {
-        let line = workflow.state(workflow.caller(task)).line;
-        Self([&workflow.task(task).name, suffix].concat(), line)
+    fn of(workflow: &Workflow, call: Call, suffix: &str) -> Self {
+        Self([&workflow.task(call.task).name, suffix].concat(), call.line)
     }
 
     fn line(&self) -> Option<u32> {
@@ -88,7 +89,7 @@ impl Message {
     fn new(workflow: &Workflow, call: Call, suffix: &str) -> Self {
         let is_forward = workflow.is_forward(call.task);
         let phase = if is_forward { Phase::Forward } else { Phase::Compensation };
-        Self { call, label: Label::of(workflow, call.task, suffix), phase }
+        Self { call, label: Label::of(workflow, call, suffix), phase }
     }
 }
 

@@ -24,6 +24,10 @@ const ORCHESTRATOR: ProcessId = ProcessId(0);
 /// An upper bound on the ticks that a successful and a failed attempt take in the default environment.
 const TICKS: [u32; 2] = [34, 70];
 
+/// The number of reactions that always fit in a link, and the compressed size above which more are left out.
+const FEW_REACTIONS: usize = 200;
+const MAX_PACKED: usize = 20_000;
+
 /// One request of a run.
 #[derive(Clone, Copy)]
 struct Attempt {
@@ -55,7 +59,7 @@ pub fn workflow_scenario(workflow: &Workflow, run: &Run) -> Result<Scenario, Inv
     }
     let cancels = run.moves.contains(&Move::Interrupt(Interruption::Cancellation));
     decisions.never_cancels = !cancels && run.outcome(workflow).ending.is_none();
-    let program = Program::of_workflow(workflow.clone(), decisions);
+    let program = program(workflow, run, decisions);
     let calm = Draft::of_program(&program, bounded(workflow.services().len())).build()?;
     let Some(plan) = program.plan() else { return Ok(calm) };
     let mut director = Director {
@@ -71,6 +75,19 @@ pub fn workflow_scenario(workflow: &Workflow, run: &Run) -> Result<Scenario, Inv
     };
     director.play();
     Draft { interventions: director.interventions, ..calm.draft() }.build()
+}
+
+/// Returns the program of a run. Recorded code that is too large for a link keeps only the reactions of this run.
+fn program(workflow: &Workflow, run: &Run, decisions: Decisions) -> Program {
+    let nodes = workflow.reactions().map_or(0, |it| it.nodes.len());
+    // No compression could make a reaction smaller than a few bytes.
+    if nodes <= MAX_PACKED / 4 {
+        let whole = Program::of_workflow(workflow.clone(), decisions.clone());
+        if nodes <= FEW_REACTIONS || whole.packed().len() <= MAX_PACKED {
+            return whole;
+        }
+    }
+    Program::of_workflow(workflow.restricted_to(run), decisions)
 }
 
 /// Returns the requests of a run in the order in which they are sent.
@@ -96,8 +113,7 @@ fn attempts(workflow: &Workflow, run: &Run) -> Vec<Attempt> {
                     }
                 }
             }
-            Some(Move::Choose { branch, .. }) => execution.choose(workflow, branch, &mut events),
-            Some(Move::Interrupt(it)) => execution.interrupt(workflow, it, &mut events),
+            Some(next) => execution.apply(workflow, next, &mut events),
             None => {}
         }
     }
@@ -150,10 +166,17 @@ impl Director<'_> {
                 }
             }
         }
+        if self.run.moves.last().is_some_and(|it| self.is_crash(*it)) {
+            self.perform(&Action::Fault(Fault::Recover(ORCHESTRATOR)));
+        }
         // The last move may have sent requests that are abandoned at once.
         while self.simulation.world.node(ORCHESTRATOR).next_effect().is_some()
             && self.perform(&Action::Advance(ORCHESTRATOR))
         {}
+    }
+
+    fn is_crash(&self, next: Move) -> bool {
+        matches!(next, Move::Interrupt(it) if self.plan.workflow.is_crash(it))
     }
 
     /// Returns whether an action can happen early without changing the run.
@@ -177,6 +200,9 @@ impl Director<'_> {
         }
         let timer = match next {
             Move::Choose { .. } => return None,
+            _ if self.is_crash(next) => {
+                return Some((Action::Fault(Fault::Crash(ORCHESTRATOR)), true));
+            }
             Move::Interrupt(interruption) => self.plan.timer_of(interruption),
             Move::Finish { task, .. } => {
                 let index = self.attempts.iter().position(|it| it.end == Some(self.position))?;
@@ -258,7 +284,8 @@ impl Director<'_> {
             (&self.plan.workflow, &self.simulation.trace.messages[id.index()].name);
         let is_answered = |(index, own): &(usize, ProcessId)| {
             let task = &workflow.task(self.attempts[*index].task).name;
-            *own == service && label.rsplit_once(' ').is_some_and(|it| it.0 == task)
+            let rejected = label.strip_suffix(" rejected as late");
+            *own == service && rejected.or_else(|| Some(label.rsplit_once(' ')?.0)) == Some(task)
         };
         let place = self.serving.iter().position(is_answered);
         let Some((index, _)) = place.and_then(|place| self.serving.remove(place)) else { return };

@@ -3,7 +3,9 @@
 use alloc::{borrow::Cow, boxed::Box, format, string::String, vec::Vec};
 
 use coordinator_lab as lab;
-use coordinator_workflow::{Definition, Interruption, Move, Run, StateId, TaskId, Workflow};
+use coordinator_workflow::{
+    Definition, Interruption, Move, Reactions, Run, StateId, TaskId, Workflow,
+};
 use serde::{Deserialize, Serialize};
 
 use super::{ANY_PROGRAM, Program, STEPS};
@@ -38,7 +40,11 @@ pub(crate) const ANY_WORKFLOW: ProtocolInfo = ProtocolInfo {
 /// The length of the timers for a deadline and a cancellation. A run reaches it only if nothing else can happen.
 pub(crate) const INTERRUPT_TIMEOUTS: u8 = u8::MAX;
 
-const VERSION: u32 = 1;
+/// The latest version of the model. Version 2 adds the reactions of recorded code, and is written only for those.
+const VERSION: u32 = 2;
+
+const PLAIN_ASSUMPTIONS: &str = "The function saves no state, so it does not continue after a crash. Services are \
+    idempotent unless declared otherwise, and reject a request that its compensation has overtaken.";
 
 /// The decisions of a run that no fault expresses, in the way that votes are for other protocols.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -65,13 +71,19 @@ pub(crate) struct Plan {
 struct File {
     workflow: u32,
     definition: Definition,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    reactions: Option<Reactions>,
     decisions: Decisions,
 }
 
 impl Program {
     /// Creates a program that runs a workflow.
     pub(crate) fn of_workflow(workflow: Workflow, decisions: Decisions) -> Self {
-        let file = File { workflow: VERSION, definition: workflow.definition().clone(), decisions };
+        let (definition, reactions) =
+            (workflow.definition().clone(), workflow.reactions().cloned());
+        let is_plain = reactions.as_ref().is_some_and(|it| !it.is_durable);
+        let version = if reactions.is_some() { VERSION } else { 1 };
+        let file = File { workflow: version, definition, reactions, decisions };
         let text = serde_json::to_string(&file).expect("it is plain data") + "\n";
         let reply = |id| TimerInfo {
             awaits: Cow::Owned(format!("the reply to {}", workflow.task(id).name)),
@@ -81,7 +93,9 @@ impl Program {
         let interrupts = interrupts.map(|it| TimerInfo::new(it, INTERRUPT_TIMEOUTS));
         let timers = workflow.task_ids().map(reply).chain(interrupts).collect();
         let services = bounded(workflow.services().len());
-        let info = ProtocolInfo { timers, participants: (services, services), ..ANY_WORKFLOW };
+        let assumptions = if is_plain { PLAIN_ASSUMPTIONS } else { ANY_WORKFLOW.assumptions };
+        let participants = (services, services);
+        let info = ProtocolInfo { assumptions, timers, participants, ..ANY_WORKFLOW };
         let program = lab::Program::without_code(&file.definition.name);
         let plan = Plan { workflow, decisions: file.decisions, text };
         Self::with_info(info, program, super::Kind::Workflow(Box::new(plan)))
@@ -105,12 +119,16 @@ impl Program {
         let invalid =
             |why: &dyn core::fmt::Display| format!("`program` is not a valid workflow: {why}");
         let Header { workflow: version } = serde_json::from_str(text).map_err(|it| invalid(&it))?;
-        if version != VERSION {
+        if !(1..=VERSION).contains(&version) {
             return Err(invalid(&format_args!("version {version} needs a newer release")));
         }
         let file: File = serde_json::from_str(text).map_err(|it| invalid(&it))?;
-        let workflow = Workflow::new(file.definition).map_err(|it| invalid(&it))?;
-        Ok(Self::of_workflow(workflow, file.decisions))
+        let workflow = match (version, file.reactions) {
+            (1, None) => Workflow::new(file.definition),
+            (2.., Some(reactions)) => Workflow::with_reactions(file.definition, reactions),
+            _ => return Err(invalid(&"version 2, and no other, must have `reactions`")),
+        };
+        Ok(Self::of_workflow(workflow.map_err(|it| invalid(&it))?, file.decisions))
     }
 
     /// Returns the workflow, if the program is one.

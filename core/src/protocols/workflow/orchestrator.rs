@@ -1,6 +1,7 @@
-//! The orchestrator of a workflow, which saves its whole state before it calls a service.
+//! The orchestrator of a workflow, which saves its whole state before it calls a service. A plain function
+//! saves nothing.
 
-use alloc::{format, vec, vec::Vec};
+use alloc::{format, string::String, vec, vec::Vec};
 
 use coordinator_workflow::{
     Completion, Ending, Event, Execution, Failure, Interruption, StateId, TaskId, TaskSet, Workflow,
@@ -93,6 +94,7 @@ impl Orchestrator {
     fn interruptions(&self, plan: &Plan) -> Vec<u8> {
         let is_possible = |it: &Interruption| {
             !(*it == Interruption::Cancellation && plan.decisions.never_cancels)
+                && !plan.workflow.is_crash(*it)
                 && self.execution.as_ref().is_some_and(|run| run.may_interrupt(&plan.workflow, *it))
         };
         Interruption::ALL.into_iter().filter(is_possible).map(|it| plan.timer_of(it)).collect()
@@ -136,7 +138,8 @@ impl Orchestrator {
                     let given = plan.decisions.failures.iter().filter(|it| it.0 == task);
                     let limit = given.map(|it| usize::from(it.1) + 1).max().unwrap_or(0);
                     let failure = plan.failure(task, count(&mut self.attempts, task, limit));
-                    let call = Call { task, number, failure };
+                    let line = self.execution.as_ref().map(|it| it.line_of(&plan.workflow, task));
+                    let call = Call { task, number, failure, line: line.unwrap_or_default() };
                     self.calls.push(call);
                     requests.push((call, retried.is_some()));
                 }
@@ -150,15 +153,18 @@ impl Orchestrator {
     fn save(&self, workflow: &Workflow, requests: &[(Call, bool)], out: &mut Out) {
         let Some(execution) = &self.execution else { return };
         let called: TaskSet = requests.iter().map(|it| it.0.task).collect();
-        let label = match (called.iter().next(), self.decision(workflow)) {
+        let label = match (
+            requests.iter().map(|it| it.0).min_by_key(|it| it.task),
+            self.decision(workflow),
+        ) {
             (_, Some(Decision::Commit)) => Label("completed".into(), 0),
             (_, Some(Decision::Abort)) => Label("failed".into(), 0),
-            (Some(first), None) => {
-                Label(format!("call {}", workflow.names(called)), Label::of(workflow, first, "").1)
-            }
+            (Some(first), None) => Label(format!("call {}", workflow.names(called)), first.line),
             (None, None) => Label("progress".into(), 0),
         };
-        out.force(Record { node: Node(Part::Orchestrator(self.clone().into())), label });
+        if workflow.reactions().is_none_or(|it| it.is_durable) {
+            out.force(Record { node: Node(Part::Orchestrator(self.clone().into())), label });
+        }
         if let Some(decision) = self.decision(workflow) {
             // The monitor cannot see choices, so it is told which steps the saga must and must not have.
             let Completion { required, replaced } =
@@ -188,12 +194,19 @@ impl Orchestrator {
             None if calls.iter().all(|task| workflow.is_forward(task)) => "RUNNING",
             None => "COMPENSATING",
         };
-        let waiting = || Fact::new("waiting for", FactValue::Word(workflow.names(calls).into()));
+        let word = |name, text: String| vec![Fact::new(name, FactValue::Word(text.into()))];
+        let facts = if self.execution.as_ref().is_some_and(Execution::has_left_recording) {
+            word("stopped", "this run was not recorded".into())
+        } else if calls.is_empty() {
+            Vec::new()
+        } else {
+            word("waiting for", workflow.names(calls))
+        };
         Status {
             state: state.into(),
             outcome_status: decision.map_or(OutcomeStatus::Undecided, OutcomeStatus::Decided),
             locks: false,
-            facts: if calls.is_empty() { vec![] } else { vec![waiting()] },
+            facts,
         }
     }
 }

@@ -106,7 +106,7 @@ impl Service {
             }
             let node = Node(Part::Service(Self { working: Vec::new(), ..self.clone() }));
             let suffix = if notes.is_empty() { " already done" } else { "" };
-            out.force(Record { node, label: Label::of(workflow, task, suffix) });
+            out.force(Record { node, label: Label::of(workflow, call, suffix) });
             for note in notes {
                 out.note(note);
             }
