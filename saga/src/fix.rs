@@ -141,6 +141,9 @@ fn distinct<'a>(texts: impl Iterator<Item = &'a str>) -> Vec<&'a str> {
 /// Each fix applies to the source as it is, so check the file again after applying one. The work is limited to 40
 /// checks of edited files, 50,000 states and 4 MiB of text, so a large saga may get no fix here that [`fix_all`] finds.
 pub fn suggest_fixes(source: &str, saved: &Assumptions, settings: Settings, review: &mut Review) {
+    if review.code.is_some() {
+        return;
+    }
     let mut trials = Trials { saved, settings, budget: SUGGESTING };
     let mut document = None;
     for own in &mut review.machines {

@@ -1,7 +1,8 @@
 //! Reads saga definitions, and reports each way in which they can end half done.
 //!
 //! [`read`] accepts a saga file, an AWS Step Functions definition or a Seata state machine, and [`check`] searches the
-//! failures of each saga in it. [`review`] does both, and also returns the open questions. The crate performs no I/O.
+//! failures of each saga in it. [`review`] does both, and also returns the open questions.
+//! [`Checker::of_code`] checks the recordings of a saga that is written as code. The crate performs no I/O.
 //!
 //! ```
 //! use coordinator_saga::{Assumptions, Verdict, check, read, workflow::Bounds};
@@ -20,6 +21,7 @@
 //! ```
 
 mod assumptions;
+mod code;
 mod discovery;
 mod error;
 mod fix;
@@ -41,6 +43,7 @@ mod unsupported;
 mod yaml;
 
 pub use assumptions::{Assumption, AssumptionRow, Assumptions, TaskRole};
+pub use code::{Code, CodeError, MAX_RECORDING};
 pub use coordinator_workflow as workflow;
 use coordinator_workflow::Workflow;
 pub use discovery::{Contents, contents};
@@ -152,6 +155,15 @@ fn read_with_answers(
     source: &str,
     saved: &Assumptions,
 ) -> Result<(Document, Vec<Vec<readings::Answers>>), Error> {
+    if source.trim_start().starts_with(code::PREFIX) {
+        let advice =
+            "check the command that prints it, with `coordinator saga check --exec -- COMMAND`";
+        return Err(Error::new(
+            1,
+            0,
+            format!("this is a recording of code, not a definition: {advice}"),
+        ));
+    }
     let explain = |error| unsupported::by_text(source).unwrap_or(error);
     let roots = yaml::parse(source).map_err(explain)?;
     let first = roots.first().ok_or_else(|| Error::new(1, 0, "the file is empty"))?;

@@ -4,7 +4,7 @@ mod escape;
 
 use escape::{code_block, prose, text};
 
-use crate::{AssumptionRow, FindingReport, Fix, MachineReview, Question, Review};
+use crate::{AssumptionRow, Error, FindingReport, Fix, MachineReview, Question, Review};
 
 /// Formats a review as GitHub Flavored Markdown. `file` is the name of the definition, and may be empty.
 ///
@@ -32,6 +32,8 @@ fn machine(file: &str, review: &MachineReview) -> Vec<String> {
         blocks.extend(section);
     };
     add("Defects", defects(review));
+    let gap = |it: &Error| format!("Not checked{}: {}.", line(it.line), prose(&it.message));
+    add("Gaps", list(review.gaps.iter().map(gap)));
     add("Questions", list(review.questions.iter().map(question)));
     add("Requirements on the services", requirements(review));
     add("Assumptions", assumptions(&report.assumptions));

@@ -6,7 +6,7 @@ use coordinator_workflow::{Bounds, Finding, FindingKind, Run, SearchResult, Work
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    AssumptionRow, Document, Format, Machine, Settings, native, review::conclusion, seata,
+    AssumptionRow, Document, Format, Machine, Settings, code, native, review::conclusion, seata,
     step_functions,
 };
 
@@ -117,11 +117,15 @@ impl FindingReport {
         let choices = finding.run.choices().into_iter();
         let choices = choices
             .filter(|it| finding.kind != FindingKind::EndlessLoop || finding.state != Some(*it));
+        // The choices of code are inputs, which the run lists, and not conditions.
+        let choices = choices.filter(|_| workflow.reactions().is_none());
+        let fix =
+            code::advice::fix(workflow, finding).or_else(|| requirement_fix(workflow, finding));
         Self {
             kind: finding.kind,
             line: if finding.line == 0 { machine.line } else { finding.line },
             message: finding.message.clone(),
-            fix: requirement_fix(workflow, finding).unwrap_or_else(|| match format {
+            fix: fix.unwrap_or_else(|| match format {
                 Format::Saga => native::fix(workflow, finding),
                 Format::StepFunctions => step_functions::fix(workflow, machine, finding),
                 Format::Seata => seata::fix(workflow, finding),

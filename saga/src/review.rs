@@ -9,7 +9,7 @@ pub use checker::Checker;
 use coordinator_workflow::{Bounds, Finding, Search, Workflow};
 use serde::{Deserialize, Serialize};
 
-use crate::{Assumptions, Error, Fix, Format, MachineReport, Report};
+use crate::{Assumptions, Code, Error, Fix, Format, MachineReport, Report};
 
 /// The failures that a check tries, and how it judges them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -46,8 +46,11 @@ impl Settings {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Review {
-    /// The format of the file.
+    /// The format of the file. It is [`Format::Saga`] for code.
     pub format: Format,
+    /// The origin of a saga that is written as code.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub code: Option<Code>,
     /// The result for each state machine, in the order of the file.
     pub machines: Vec<MachineReview>,
 }
@@ -63,6 +66,9 @@ pub struct MachineReview {
     pub headline: String,
     /// The questions whose answers change the defects, with the first to ask first.
     pub questions: Vec<Question>,
+    /// The reasons why some runs of code were not checked, each with its line. Any of them prevents a pass.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub gaps: Vec<Error>,
     /// The requirements, grouped by the service that must meet them.
     pub services: Vec<ServiceRequirements>,
     /// Whether the search stopped before it had tried every run.

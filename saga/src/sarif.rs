@@ -70,9 +70,16 @@ impl SarifLog {
     /// Adds the results of a file. The path should be relative to the root of the repository.
     pub fn add_review(&mut self, path: &str, source: &str, review: &Review) {
         let file = File::new(path, Some(source));
-        for MachineReview { report, questions, subjects, stopped_early, .. } in &review.machines {
-            if *stopped_early || questions.is_empty() {
+        for MachineReview { report, questions, gaps, subjects, stopped_early, .. } in
+            &review.machines
+        {
+            if gaps.is_empty() && (*stopped_early || questions.is_empty()) {
                 self.add_verdict(&file, report);
+            }
+            for Error { line, message, .. } in gaps {
+                self.is_incomplete = true;
+                let entry = Entry::new(rules::unchecked_code(), escape(message), *line);
+                self.add(&file, Entry { machine: &report.name, subject: message, ..entry });
             }
             self.add_findings(&file, report, subjects);
             for question in questions {

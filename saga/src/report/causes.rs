@@ -6,6 +6,9 @@ use crate::step_functions::{HISTORY_FULL, LOST_INPUT};
 
 /// Returns the findings with their precise causes, and without those that repeat another for a copy of its state.
 pub(crate) fn refine(workflow: &Workflow, findings: &[Finding]) -> Vec<Finding> {
+    if workflow.reactions().is_some() {
+        return crate::code::findings::refine(workflow, findings);
+    }
     let has_markers = workflow.definition().states.iter().any(|it| marker(it).is_some());
     let mut refined: Vec<Finding> = Vec::new();
     for finding in findings {

@@ -3,7 +3,9 @@
 use coordinator_workflow::{Search, SearchResult, Workflow};
 
 use super::{MachineReview, Review, Settings, conclusion};
-use crate::{Assumptions, Document, Error, Format, Machine, Model, readings::Answers};
+use crate::{
+    Assumptions, Code, CodeError, Document, Error, Format, Machine, Model, code, readings::Answers,
+};
 
 /// A resumable check of a file.
 pub struct Checker {
@@ -11,6 +13,8 @@ pub struct Checker {
     /// For each state machine, the answers that lead to each of its readings.
     answers: Vec<Vec<Answers>>,
     settings: Settings,
+    code: Option<Code>,
+    gaps: Vec<Error>,
     /// The results of the machines before the current one.
     reviews: Vec<MachineReview>,
     /// The results of the current machine's readings before the current one.
@@ -26,25 +30,38 @@ impl Checker {
     /// In the cases in which [`read`](crate::read) fails.
     pub fn new(source: &str, saved: &Assumptions, settings: Settings) -> Result<Self, Error> {
         let (document, answers) = crate::read_with_answers(source, saved)?;
-        Ok(Self {
-            document,
-            answers,
-            settings,
-            reviews: Vec::new(),
-            results: Vec::new(),
-            search: None,
-            reached_memory_limit: false,
-        })
+        Ok(Self::of(document, answers, settings))
     }
 
     /// Prepares the check of a model without its source, such as that of a link. Its format counts as a saga file.
     pub fn of_workflow(workflow: Workflow, notes: Vec<String>, settings: Settings) -> Self {
-        let name = workflow.definition().name.clone();
+        let (name, code) = (workflow.definition().name.clone(), Code::of(&workflow));
         let machine = Machine { notes, ..Machine::new(&name, 0, Model::Saga(workflow)) };
+        Self { code, ..Self::of_machine(machine, settings) }
+    }
+
+    /// Prepares the check of a saga that is written as code, given the whole output of two processes that recorded it
+    /// with the bounds in `settings`.
+    ///
+    /// # Errors
+    /// If an output has no valid recording, or has the kit's own error instead.
+    pub fn of_code(first: &str, second: &str, settings: Settings) -> Result<Self, CodeError> {
+        let code::Imported { machine, code, gaps } = code::import(first, second, settings.bounds)?;
+        Ok(Self { code: Some(code), gaps, ..Self::of_machine(machine, settings) })
+    }
+
+    fn of_machine(machine: Machine, settings: Settings) -> Self {
+        let document = Document { format: Format::Saga, machines: vec![machine] };
+        Self::of(document, vec![Vec::new()], settings)
+    }
+
+    const fn of(document: Document, answers: Vec<Vec<Answers>>, settings: Settings) -> Self {
         Self {
-            document: Document { format: Format::Saga, machines: vec![machine] },
-            answers: vec![Vec::new()],
+            document,
+            answers,
             settings,
+            code: None,
+            gaps: Vec::new(),
             reviews: Vec::new(),
             results: Vec::new(),
             search: None,
@@ -95,7 +112,7 @@ impl Checker {
     /// Runs the check to its end.
     pub fn finish(mut self) -> Review {
         while !self.advance(u32::MAX) {}
-        Review { format: self.document.format, machines: self.reviews }
+        Review { format: self.document.format, code: self.code, machines: self.reviews }
     }
 
     /// Returns the number of state machines whose check has ended.
@@ -128,17 +145,16 @@ impl Checker {
             .map(|index| self.conclude(index, if index == current { &partial } else { &[] }));
         Review {
             format: self.document.format,
+            code: self.code.clone(),
             machines: self.reviews.iter().cloned().chain(rest).collect(),
         }
     }
 
     fn conclude(&self, index: usize, results: &[SearchResult]) -> MachineReview {
         let machine = &self.document.machines[index];
-        conclusion::conclude(
-            (self.document.format, machine),
-            self.settings,
-            results,
-            &self.answers[index],
-        )
+        let origin = (self.document.format, machine);
+        let mut review = conclusion::conclude(origin, self.settings, results, &self.answers[index]);
+        conclusion::add_gaps(&mut review, &self.gaps);
+        review
     }
 }

@@ -7,7 +7,7 @@ use super::{
     questions::{self, Outcome},
 };
 use crate::{
-    FindingReport, Format, MAX_READINGS, Machine, MachineReport, Model, Verdict,
+    Error, FindingReport, Format, MAX_READINGS, Machine, MachineReport, Model, Verdict,
     fix::blame::Evidence, readings::Answers, report::causes, step_functions::PLACEHOLDER_NOTE,
 };
 
@@ -61,9 +61,11 @@ pub(crate) fn conclude(
     review.stopped_early = !is_complete;
     let is_open = workflow.has_more_alternatives() || !outcomes.iter().all(Outcome::is_sound);
     let (verdict, summary, headline) = match (report.defects.len(), is_complete) {
-        (0, false) => unfinished(),
+        (0, false) => unfinished(workflow),
         (0, true) if is_open => undecided(workflow, review.questions.len(), &outcomes),
-        (0, true) => with_placeholder(machine, passed(workflow, &requirements)),
+        (0, true) => {
+            with_crash(workflow, with_placeholder(machine, passed(workflow, &requirements)))
+        }
         (defects, _) => {
             let more =
                 if is_complete { "" } else { "; the search stopped early, so there may be more" };
@@ -73,6 +75,20 @@ pub(crate) fn conclude(
     };
     (report.verdict, report.summary, review.headline) = (verdict, summary, headline);
     review
+}
+
+/// Adds the reasons why some runs of code were not checked. Its search is incomplete, so it has not passed.
+pub(crate) fn add_gaps(review: &mut MachineReview, gaps: &[Error]) {
+    let Some(first) = gaps.first() else { return };
+    review.gaps = gaps.into();
+    let report = &mut review.report;
+    if report.defects.is_empty() {
+        report.summary = format!("Inconclusive: {first}");
+        review.headline = "This saga could not be checked completely".into();
+    } else {
+        let defects = count(report.defects.len(), "defect");
+        report.summary = format!("Found {defects}; the check is incomplete, so there may be more");
+    }
 }
 
 fn unsearched(machine: &Machine) -> MachineReview {
@@ -105,6 +121,7 @@ fn unsearched(machine: &Machine) -> MachineReview {
         report,
         headline: headline.into(),
         questions: Vec::new(),
+        gaps: Vec::new(),
         services: Vec::new(),
         stopped_early: machine.workflow().is_some(),
         subjects: Vec::new(),
@@ -115,8 +132,12 @@ fn unsearched(machine: &Machine) -> MachineReview {
     }
 }
 
-fn unfinished() -> (Verdict, String, String) {
-    let summary = "Inconclusive: the search found no certain defect, but stopped before it had tried every run";
+fn unfinished(workflow: &Workflow) -> (Verdict, String, String) {
+    let summary = if workflow.reactions().is_some() {
+        "Inconclusive: the search found no defect, but it stopped early or needs runs that were not recorded"
+    } else {
+        "Inconclusive: the search found no certain defect, but stopped before it had tried every run"
+    };
     let headline = "The check stopped before it had tried every run";
     (Verdict::Inconclusive, summary.into(), headline.into())
 }
@@ -154,7 +175,8 @@ fn passed(workflow: &Workflow, requirements: &[Finding]) -> (Verdict, String, St
     let tasks: Vec<_> = alerts.filter_map(|it| workflow.callee(it.state?)).collect();
     let task = match tasks[..] {
         [] => {
-            let condition = match requirements.len() {
+            let on_services = requirements.iter().filter(|it| it.kind != FindingKind::MustNotCrash);
+            let condition = match on_services.count() {
                 0 => String::new(),
                 number => format!(", if the services meet {}", count(number, "requirement")),
             };
@@ -193,6 +215,23 @@ fn with_placeholder(
     (verdict, add(summary), add(headline))
 }
 
+/// Adds to the conclusion of a pass that a plain function does not survive a crash, if it is one.
+fn with_crash(
+    workflow: &Workflow,
+    (verdict, summary, headline): (Verdict, String, String),
+) -> (Verdict, String, String) {
+    if workflow.reactions().is_none_or(|it| it.is_durable) {
+        return (verdict, summary, headline);
+    }
+    let summary =
+        format!("{summary}. A plain function does not survive a crash of its own process");
+    let headline = match headline.strip_prefix("No defect, ") {
+        Some(alert) => format!("No defect unless its process crashes, {alert}"),
+        None => format!("{headline}, unless its process crashes"),
+    };
+    (verdict, summary, headline)
+}
+
 fn services(workflow: &Workflow, requirements: &[Finding]) -> Vec<ServiceRequirements> {
     let service_of =
         |state: Option<StateId>| workflow.callee(state?).map(|it| workflow.service_of(it));
@@ -201,11 +240,11 @@ fn services(workflow: &Workflow, requirements: &[Finding]) -> Vec<ServiceRequire
             (0..requirements.len()).filter(|it| service_of(requirements[*it].state) == Some(index));
         ServiceRequirements { service: service.clone(), requirements: own.collect() }
     };
-    (0..=u8::MAX)
-        .zip(workflow.services())
-        .map(group)
-        .filter(|it| !it.requirements.is_empty())
-        .collect()
+    let crash = requirements.iter().position(|it| it.kind == FindingKind::MustNotCrash);
+    let process =
+        ServiceRequirements { service: "Your process".into(), requirements: Vec::from_iter(crash) };
+    let all = [process].into_iter().chain((0..=u8::MAX).zip(workflow.services()).map(group));
+    all.filter(|it| !it.requirements.is_empty()).collect()
 }
 
 fn stated_bounds(workflow: &Workflow, Settings { bounds, outage, .. }: Settings) -> Vec<String> {
@@ -231,7 +270,20 @@ fn stated_bounds(workflow: &Workflow, Settings { bounds, outage, .. }: Settings)
     let definition = workflow.definition();
     stated.extend(definition.deadline.map(|_| "The deadline may pass in addition".into()));
     stated.extend(definition.cancellation.map(|_| "The user may cancel in addition".into()));
-    stated.push("The orchestrator does not crash".into());
+    match workflow.reactions() {
+        None => stated.push("The orchestrator does not crash".into()),
+        Some(reactions) => {
+            stated.push(if reactions.is_durable {
+                "A crash of a worker only repeats an activity or times it out. The workflow is not terminated, and has no time limit".into()
+            } else {
+                "The process that runs the function does not crash".into()
+            });
+            stated.push(
+                "The inside of a step is not checked, nor whether its arguments are right".into(),
+            );
+            stated.push("Only the declared arguments, results and errors were tried".into());
+        }
+    }
     if !workflow.alternatives().is_empty() {
         let readings = workflow.alternatives().len() + 1;
         stated.push(format!("{readings} readings of the uncertain assumptions were searched"));

@@ -47,6 +47,15 @@ pub(super) fn inconclusive() -> Rule {
     Rule { id: "inconclusive".into(), level: "warning", texts }
 }
 
+pub(super) fn unchecked_code() -> Rule {
+    let texts = [
+        "Some runs of the code were not checked",
+        "The function does something that the check cannot follow, or does not meet a condition for a pass.",
+        "Follow the advice in the message, and check the function again.",
+    ];
+    Rule { id: "unchecked-code".into(), level: "warning", texts }
+}
+
 pub(super) fn not_a_saga() -> Rule {
     let texts = [
         "The workflow does not look like a saga",
@@ -68,7 +77,7 @@ pub(super) fn open_question() -> Rule {
 
 pub(super) fn of_finding(kind: FindingKind) -> Rule {
     let texts = error_handling(kind).or_else(|| recovery(kind)).or_else(|| ending(kind));
-    let texts = texts.or_else(|| requirement(kind)).unwrap_or([
+    let texts = texts.or_else(|| requirement(kind)).or_else(|| code(kind)).unwrap_or([
         "The saga can end half done",
         "A run leaves some steps applied without completing the saga.",
         "Follow the advice in the message.",
@@ -175,6 +184,27 @@ const fn ending(kind: FindingKind) -> Option<Texts> {
             "The saga can loop forever",
             "A loop or a poll has no limit, so the saga may neither complete nor roll back.",
             "Count the iterations or limit their time, and start the rollback at the limit.",
+        ],
+        _ => return None,
+    })
+}
+
+const fn code(kind: FindingKind) -> Option<Texts> {
+    Some(match kind {
+        FindingKind::FailedWorkflowTask => [
+            "An exception fails the workflow task forever",
+            "Temporal retries a workflow task that raises an ordinary exception, so the workflow never ends.",
+            "Fix the exception, or raise an `ApplicationError` instead.",
+        ],
+        FindingKind::WaitsForever => [
+            "The saga waits forever",
+            "The function waits for something that can no longer happen.",
+            "Give the wait a timeout, and roll back when it passes.",
+        ],
+        FindingKind::MustNotCrash => [
+            "A plain function does not survive a crash",
+            "The function saves no progress, so nothing completes or undoes its steps after a crash of its process.",
+            "Run the saga on a durable engine, or save its progress and finish the open sagas after a restart.",
         ],
         _ => return None,
     })

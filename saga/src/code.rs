@@ -1,0 +1,97 @@
+//! Imports a saga that is written as code, from the recordings of a kit (`docs/recording-format.md`).
+
+pub(crate) mod advice;
+pub(crate) mod findings;
+mod fold;
+mod gaps;
+mod picture;
+mod recording;
+mod tasks;
+mod tree;
+
+use coordinator_workflow::{Bounds, Workflow};
+pub use recording::MAX_RECORDING;
+pub(crate) use recording::PREFIX;
+use recording::{Kit, Recording};
+use serde::{Deserialize, Serialize};
+use tree::Tree;
+
+use crate::{Error, Machine, Model, error::printable, privacy};
+
+/// The origin of a saga that is written as code.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Code {
+    /// The kit that recorded it: `python`, `javascript` or `temporal`.
+    pub kit: String,
+    /// The file that the lines refer to. It is empty for the model in a link.
+    pub file: String,
+}
+
+/// The reason why a kit's output has no recording that can be checked.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{error}")]
+#[non_exhaustive]
+pub struct CodeError {
+    /// The user's file that the error's line refers to, if it has one.
+    pub file: Option<String>,
+    /// The problem.
+    pub error: Error,
+}
+
+/// An imported recording.
+pub(crate) struct Imported {
+    pub(crate) machine: Machine,
+    pub(crate) code: Code,
+    pub(crate) gaps: Vec<Error>,
+}
+
+impl Code {
+    /// Returns the origin of a workflow that was recorded from code, without its file.
+    pub(crate) fn of(workflow: &Workflow) -> Option<Self> {
+        Some(Self { kit: printable(&workflow.reactions()?.kit), file: String::new() })
+    }
+
+    /// Returns the display name of the language and engine.
+    pub fn name(&self) -> &'static str {
+        match Kit::named(&self.kit) {
+            Some(Kit::Python) => "Python",
+            Some(Kit::JavaScript) => "JavaScript",
+            Some(Kit::Temporal) => "Temporal (Python)",
+            None => "code",
+        }
+    }
+}
+
+impl CodeError {
+    fn new(message: impl AsRef<str>) -> Self {
+        Self { file: None, error: Error::new(0, 0, message) }
+    }
+}
+
+/// Imports the outputs of two processes that recorded the same function with these bounds.
+pub(crate) fn import(first: &str, second: &str, bounds: Bounds) -> Result<Imported, CodeError> {
+    let recording = Recording::parse(first)?;
+    let difference = (first != second).then(|| Recording::parse(second)).transpose()?;
+    let difference = difference.and_then(|second| gaps::difference(&recording, &second));
+    let tree = Tree::new(&recording).map_err(recording::malformed)?;
+    let mut gaps = gaps::find(&recording, &tree, bounds, difference);
+    gaps.truncate(gaps::MAX_GAPS);
+
+    let file = printable(&recording.file);
+    let in_file = |error| CodeError { file: Some(file.clone()), error };
+    let (definition, mut reactions) = fold::fold(&recording, &tree).map_err(in_file)?;
+    reactions.is_partial = !gaps.is_empty();
+    let mut notes: Vec<String> = recording.notes.iter().map(|it| printable(it)).collect();
+    let definition =
+        privacy::workflow(definition, &mut notes).map_err(in_file)?.definition().clone();
+    let workflow = Workflow::with_reactions(definition, reactions);
+    let workflow = workflow.map_err(|invalid| in_file(invalid.into()))?;
+    notes.push(
+        "The function was run, and so was every call in it that is not declared. Only the declared calls were made to fail"
+            .into(),
+    );
+    let name = workflow.definition().name.clone();
+    let machine = Machine { notes, ..Machine::new(&name, recording.line, Model::Saga(workflow)) };
+    Ok(Imported { machine, code: Code { kit: recording.kit.id().into(), file }, gaps })
+}

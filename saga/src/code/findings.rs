@@ -1,0 +1,72 @@
+//! Locates the findings of recorded code at the calls of their own runs.
+
+use coordinator_workflow::{
+    Event, Execution, Finding, FindingKind, Interruption, Move, TaskId, Workflow,
+};
+
+use super::tasks::BLIND;
+use crate::report::causes::original;
+
+/// Returns the findings with their precise lines and causes, and without those that repeat another for a later item.
+pub(crate) fn refine(workflow: &Workflow, findings: &[Finding]) -> Vec<Finding> {
+    let subject = |it: &Finding| it.state.map(|it| declared_name(&workflow.state(it).name));
+    let mut refined: Vec<Finding> = Vec::new();
+    for finding in findings {
+        let mut finding = Finding { line: line(workflow, finding), ..finding.clone() };
+        if let Some((step, compensation)) = blind(workflow, &finding) {
+            let (stay, step) = (workflow.stay_applied(finding.applied), &workflow.task(step).name);
+            finding.kind = FindingKind::LostInput;
+            finding.message = format!(
+                "{stay}: after {step} fails, {compensation} is called without the result that identifies it"
+            );
+        }
+        let is_same = |it: &Finding| {
+            (it.kind, it.line, subject(it)) == (finding.kind, finding.line, subject(&finding))
+        };
+        if !refined.iter().any(is_same) {
+            refined.push(finding);
+        }
+    }
+    refined
+}
+
+/// Returns the name under which a task is declared.
+pub(super) fn declared_name(name: &str) -> &str {
+    let name = original(name);
+    let name = name.strip_suffix(BLIND).unwrap_or(name);
+    let numbered = name.strip_suffix(']').and_then(|it| it.rsplit_once('['));
+    numbered.filter(|(_, number)| number.parse::<u32>().is_ok()).map_or(name, |(name, _)| name)
+}
+
+/// Returns the line from which the run last calls the finding's task, or at which it is interrupted.
+fn line(workflow: &Workflow, finding: &Finding) -> u32 {
+    let own = finding.state.and_then(|it| workflow.callee(it));
+    let (mut line, mut events) = (finding.line, Vec::new());
+    let mut execution = Execution::start(workflow, &mut events);
+    for &next in &finding.run.moves {
+        let task = match (next, finding.kind) {
+            (Move::Finish { task, .. }, _) => own.filter(|it| *it == task),
+            (Move::Interrupt(Interruption::Cancellation), FindingKind::Cancellation)
+            | (Move::Interrupt(_), FindingKind::MustNotCrash) => {
+                execution.calls(workflow).iter().next()
+            }
+            _ => None,
+        };
+        line = task.map_or(line, |it| execution.line_of(workflow, it));
+        execution.apply(workflow, next, &mut events);
+    }
+    line
+}
+
+/// Returns the failed step and the name of its compensation, if the run calls that without an id.
+fn blind<'a>(workflow: &'a Workflow, finding: &Finding) -> Option<(TaskId, &'a str)> {
+    let step = workflow.callee(finding.state?).filter(|it| finding.applied.contains(*it))?;
+    if !matches!(finding.kind, FindingKind::SkippedCompensation | FindingKind::NoCompensation) {
+        return None;
+    }
+    finding.run.outcome(workflow).events.into_iter().find_map(|event| {
+        let Event::Called(task) = event else { return None };
+        let is_own = workflow.service_of(task) == workflow.service_of(step);
+        Some((step, original(&workflow.task(task).name).strip_suffix(BLIND).filter(|_| is_own)?))
+    })
+}

@@ -1,0 +1,245 @@
+//! Folds a tree into reactions, by merging its equal subtrees.
+//!
+//! The model lets only tasks succeed or fail, so a signal and a choice among sample results become branches of one
+//! choice. It is made before the function waits for a call, or after the call has returned.
+
+use std::collections::BTreeMap;
+
+use coordinator_workflow::{
+    Branch, Definition, End, Input, Kind, Reaction, Reactions, StateId, Target, TaskId, TaskSet,
+    Workflow,
+};
+
+use super::{
+    picture::Picture,
+    recording::{self, Kit, Recording, To},
+    tree::{Edge, Event, Node, Tree},
+};
+use crate::Error;
+
+struct Folder<'a, 'b> {
+    tree: &'b Tree<'a>,
+    picture: Picture<'a, 'b>,
+    reactions: Vec<Reaction>,
+    ids: BTreeMap<Reaction, u16>,
+    /// The reaction of each node of the tree.
+    targets: Vec<Target>,
+    /// The state that names each branch of the choice.
+    branches: Vec<StateId>,
+    is_too_large: bool,
+}
+
+pub(super) fn fold(
+    recording: &Recording,
+    tree: &Tree<'_>,
+) -> Result<(Definition, Reactions), Error> {
+    let mut picture = Picture::new(recording, tree);
+    let usual = picture.label("no other input arrives", 0);
+    let mut folder = Folder {
+        tree,
+        picture,
+        reactions: Vec::new(),
+        ids: BTreeMap::new(),
+        targets: vec![Target::Skip; tree.nodes.len()],
+        branches: vec![usual],
+        is_too_large: false,
+    };
+    for (index, node) in tree.nodes.iter().enumerate().rev().filter(|(_, it)| it.is_known) {
+        let reaction = folder.reaction(node);
+        folder.targets[index] = folder.intern(reaction);
+    }
+    let Folder { mut picture, reactions: mut nodes, targets, branches, is_too_large, .. } = folder;
+    if is_too_large {
+        let advice = "check a part of it, or declare fewer signals and results";
+        return Err(Error::new(
+            recording.line,
+            0,
+            format!("the saga has too many different runs: {advice}"),
+        ));
+    }
+    // The root is higher than any of its subtrees, so it is the last to be added.
+    if targets[0] == Target::Skip {
+        nodes = vec![Reaction::default()];
+    }
+    let mut reactions = Reactions::default();
+    reactions.kit = recording.kit.id().into();
+    reactions.is_durable = recording.kit == Kit::Temporal;
+    reactions.recovery = tree.tasks.select(|it| it.is_recovery).iter().collect();
+    reactions.nodes = nodes;
+    let branches = branches.into_iter().map(|next| Branch { next, guard: None }).collect();
+    reactions.choice = Some(picture.add("Inputs", 0, Kind::Choice { branches }));
+    Ok((picture.finish(), reactions))
+}
+
+impl<'a> Folder<'a, '_> {
+    fn intern(&mut self, reaction: Reaction) -> Target {
+        if let Some(id) = self.ids.get(&reaction) {
+            return Target::Node(*id);
+        }
+        let count = Some(self.reactions.len()).filter(|it| *it < Reactions::MAX_NODES);
+        let Some(id) = count.and_then(|it| u16::try_from(it).ok()) else {
+            self.is_too_large = true;
+            return Target::Skip;
+        };
+        self.reactions.push(reaction.clone());
+        self.ids.insert(reaction, id);
+        Target::Node(id)
+    }
+
+    /// Returns a reaction that does nothing but wait for one of these inputs.
+    fn waiting(&mut self, edges: Vec<(Input, Target)>) -> Target {
+        let mut reaction = Reaction::default();
+        reaction.edges = edges;
+        self.intern(reaction)
+    }
+
+    fn target(&self, edge: &Edge<'_>) -> Target {
+        match edge.to {
+            To::Node(child) => self.targets[child],
+            To::Retry => Target::Retry,
+            To::Skip => Target::Skip,
+        }
+    }
+
+    fn reaction(&mut self, node: &Node<'a>) -> Reaction {
+        let mut reaction = Reaction::default();
+        reaction.abandons.clone_from(&node.abandons);
+        reaction.calls.clone_from(&node.calls);
+        reaction.end = node.end.and_then(|end| self.end(node, end));
+        let (mut signals, usual) = (Vec::new(), self.tree.usual_edge(node).map(|it| it.event));
+        let mut edges: Vec<&Edge<'_>> = node.edges.iter().collect();
+        edges.sort_by_key(|it| Some(it.event) != usual);
+        for edge in edges {
+            let input = match edge.event {
+                Event::Signal(name, line) => {
+                    signals.push(self.branch(
+                        node,
+                        edge,
+                        &format!("the signal {name} arrives"),
+                        line,
+                    ));
+                    continue;
+                }
+                Event::Result(task, _) => Input::Success(task),
+                Event::Failure(task, failure) => Input::Failure(task, failure),
+                Event::Cancellation => Input::Cancellation,
+            };
+            if reaction.edges.iter().all(|it| it.0 != input) {
+                let target = match edge.event {
+                    Event::Result(task, _) => self.results(node, task),
+                    _ => self.target(edge),
+                };
+                reaction.edges.push((input, target));
+            }
+        }
+        // A kit omits a timer that cannot fire next.
+        for &timer in node.pending.iter().filter(|it| self.tree.tasks.get(**it).declared.is_none())
+        {
+            if node.end.is_none() && reaction.edges.iter().all(|it| it.0 != Input::Success(timer)) {
+                reaction.edges.push((Input::Success(timer), Target::Skip));
+            }
+        }
+        self.offer(node, reaction, signals)
+    }
+
+    /// Adds the choice among the signals that can arrive after a reaction.
+    fn offer(
+        &mut self,
+        node: &Node<'a>,
+        mut reaction: Reaction,
+        mut signals: Vec<(Input, Target)>,
+    ) -> Reaction {
+        if signals.is_empty() {
+            return reaction;
+        }
+        if let (Some(&(wait, _)), true) = (node.calls.last(), node.pending.is_empty()) {
+            reaction.edges.insert(0, (Input::Success(wait), self.waiting(signals)));
+            return reaction;
+        }
+        let is_usual =
+            matches!(self.tree.usual_edge(node), Some(Edge { event: Event::Signal(..), .. }));
+        let silence = (Input::Branch(0), self.waiting(reaction.edges));
+        signals.insert(is_usual.into(), silence);
+        reaction.edges = signals;
+        reaction
+    }
+
+    /// Returns the continuation after a task has succeeded, which is a choice if that is worth a mention.
+    fn results(&mut self, node: &Node<'a>, task: TaskId) -> Target {
+        let request = self.tree.tasks.get(task);
+        let usual = self.tree.usual_edge(node).map(|it| it.event);
+        let mut own: Vec<(usize, &Edge<'_>)> = Vec::new();
+        for edge in node.edges.iter().filter(|it| it.to != To::Skip) {
+            match edge.event {
+                Event::Result(other, index) if other == task => own.push((index, edge)),
+                _ => {}
+            }
+        }
+        own.sort_by_key(|(_, edge)| Some(edge.event) != usual);
+        let is_notable = |edge: &Edge<'_>| edge.is_fault || self.is_detour(node, edge);
+        let name = self.picture.name(task).to_owned();
+        let branches = match own[..] {
+            [] => return Target::Skip,
+            [(_, edge)] if request.declared.is_none() && is_notable(edge) => {
+                vec![self.branch(node, edge, &format!("the {name} fires"), request.line)]
+            }
+            [(_, edge)] => return self.target(edge),
+            _ => {
+                let branch = |(index, edge): &(usize, &Edge<'_>)| match index {
+                    0 if !self.is_detour(node, edge) => (Input::Branch(0), self.target(edge)),
+                    _ => {
+                        let label =
+                            format!("{name} returns its sample result {}", index.saturating_add(1));
+                        self.branch(node, edge, &label, request.line)
+                    }
+                };
+                own.iter().map(branch).collect()
+            }
+        };
+        self.waiting(branches)
+    }
+
+    /// Returns whether an edge leaves the runs that can succeed without a fault.
+    fn is_detour(&self, node: &Node<'_>, edge: &Edge<'_>) -> bool {
+        node.ahead.is_some() && self.tree.child(edge.to).is_some_and(|it| it.ahead.is_none())
+    }
+
+    /// Returns an edge as a branch of the choice, which `label` describes as a clause.
+    fn branch(
+        &mut self,
+        node: &Node<'_>,
+        edge: &Edge<'_>,
+        label: &str,
+        line: u32,
+    ) -> (Input, Target) {
+        let state = self.picture.label(label, line);
+        let known = self.branches.iter().position(|it| *it == state);
+        if known.is_none() && self.branches.len() < Workflow::MAX_RULES {
+            self.branches.push(state);
+        }
+        let place = self.branches.iter().position(|it| *it == state);
+        self.is_too_large |= place.is_none();
+        let branch = place.and_then(|it| u8::try_from(it).ok()).unwrap_or_default();
+        let is_cause = edge.is_fault || self.is_detour(node, edge);
+        (if is_cause { Input::Detour(branch) } else { Input::Branch(branch) }, self.target(edge))
+    }
+
+    fn end(&mut self, node: &Node<'_>, end: &recording::End) -> Option<End> {
+        let state = self.picture.ending(end)?;
+        let tasks = &self.tree.tasks;
+        Some(match end {
+            recording::End::Succeeded {} => {
+                let replaced = node.called.iter().map(|it| tasks.linked(it, |it| &it.fallback));
+                let replaced = replaced.fold(TaskSet::EMPTY, |all, steps| all | steps);
+                let optional = tasks.select(|it| it.declared.is_some_and(|it| it.optional));
+                let required = node.owed - optional - replaced;
+                End::Succeeded(state, required.iter().collect(), replaced.iter().collect())
+            }
+            recording::End::Stuck { .. } => End::Stuck(state),
+            recording::End::TaskFailure { .. } => End::FailedTask(state),
+            recording::End::Failed { .. } | recording::End::Unsupported { .. } => {
+                End::Failed(state)
+            }
+        })
+    }
+}

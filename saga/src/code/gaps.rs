@@ -1,0 +1,113 @@
+//! Finds the reasons why a recording cannot show that its function is sound.
+
+use coordinator_workflow::{Bounds, Workflow};
+
+use super::{
+    advice::Words,
+    recording::{Declared, End, Recording, Role},
+    tree::Tree,
+};
+use crate::{Error, error::quoted};
+
+/// The maximum number of gaps in a review.
+pub(super) const MAX_GAPS: usize = 20;
+
+/// Returns the gaps, with the most basic first. `difference` is the one between the two recordings, if any.
+pub(super) fn find(
+    recording: &Recording,
+    tree: &Tree<'_>,
+    bounds: Bounds,
+    difference: Option<Error>,
+) -> Vec<Error> {
+    let problems = recording.problems.iter().map(|it| (it.line, &it.message.0));
+    let unsupported = recording.nodes.iter().filter_map(|node| match &node.end {
+        Some(End::Unsupported { line, message }) => Some((*line, &message.0)),
+        _ => None,
+    });
+    let mut gaps: Vec<Error> = Vec::new();
+    for (line, message) in problems.chain(unsupported) {
+        let gap = Error::new(line, 0, message);
+        if gaps.len() < MAX_GAPS && !gaps.contains(&gap) {
+            gaps.push(gap);
+        }
+    }
+    let limit = Workflow::MAX_TASKS;
+    let overflow = format!(
+        "the saga makes more than {limit} different requests: check it with a smaller input"
+    );
+    gaps.extend(tree.overflow.map(|line| Error::new(line, 0, overflow)));
+    // Each later gap is usually a consequence of an earlier one.
+    if gaps.is_empty() {
+        gaps.extend(difference);
+    }
+    if gaps.is_empty() {
+        gaps.extend(without_success(recording, tree));
+    }
+    if gaps.is_empty() {
+        let unreached = recording.declared.iter().filter(|it| !is_reached(it, tree, bounds));
+        gaps.extend(unreached.map(|it| never_called(recording, it)));
+    }
+    gaps
+}
+
+/// Describes the first difference between two recordings.
+pub(super) fn difference(first: &Recording, second: &Recording) -> Option<Error> {
+    if first == second {
+        return None;
+    }
+    let call = first.calls.iter().zip(&second.calls).find(|(one, other)| one != other);
+    let (line, effect) = match call {
+        Some((one, other)) if one.name == other.name && one.arguments != other.arguments => {
+            let name = quoted(one.name.as_deref().unwrap_or("the timer"));
+            (one.line, format!("passed other arguments to {name}"))
+        }
+        Some((one, _)) => (one.line, "made another call here".into()),
+        None => (first.line, "ended a run differently".into()),
+    };
+    let advice = Words::of(Some(first.kit)).determinism;
+    let message =
+        format!("the saga is not deterministic, because a second process {effect}: {advice}");
+    Some(Error::new(line, 0, message))
+}
+
+fn without_success(recording: &Recording, tree: &Tree<'_>) -> Option<Error> {
+    if tree.nodes[0].ahead.is_some() {
+        return None;
+    }
+    let declare = "check the declared `args`, `results` and `succeeded`";
+    let (line, ending) = match tree.usual_run(0).last().and_then(|it| it.end) {
+        Some(End::Failed { line, detail, .. }) if !detail.0.is_empty() => {
+            (*line, format!(" ({}): {declare}", detail.0))
+        }
+        Some(End::TaskFailure { error, line }) => {
+            (*line, format!(" (it raises {error}): {declare}"))
+        }
+        Some(End::Stuck { line }) => (
+            *line,
+            ", because it waits forever: declare the signal or call that it waits for".into(),
+        ),
+        _ => (0, format!(": {declare}")),
+    };
+    let line = if line == 0 { recording.line } else { line };
+    Some(Error::new(line, 0, format!("the run without faults does not succeed{ending}")))
+}
+
+fn is_reached(declared: &Declared, tree: &Tree<'_>, bounds: Bounds) -> bool {
+    let is_excluded = match declared.role {
+        Role::Handover => bounds.steps == 0 || bounds.compensations == 0,
+        Role::Compensation => bounds.steps == 0,
+        Role::Step | Role::NoEffect => false,
+    };
+    is_excluded
+        || tree.tasks.all.iter().any(|it| it.declared.is_some_and(|it| it.name == declared.name))
+}
+
+fn never_called(recording: &Recording, declared: &Declared) -> Error {
+    let advice = match declared.role {
+        Role::Compensation | Role::Handover => "call it, or declare the refusal that leads to it",
+        Role::Step | Role::NoEffect => "declare `args` or `results` that lead to it",
+    };
+    let (name, line) =
+        (quoted(&declared.name), if declared.line == 0 { recording.line } else { declared.line });
+    Error::new(line, 0, format!("{name} is declared, but no run calls it: {advice}, or remove it"))
+}

@@ -1,0 +1,222 @@
+//! Makes one task of each request in a recording.
+
+use std::collections::BTreeMap;
+
+use coordinator_workflow::{
+    self as workflow, Errors, FailureKind as Kind, Retrier, Task, TaskId, TaskSet, Workflow,
+};
+
+use super::recording::{Call, Declared, Failure, FailureKind, Recording, Role};
+
+/// The maximum number of failures of a call. Each becomes up to three in the model.
+pub(super) const MAX_FAILURES: usize = Workflow::MAX_RULES / 3;
+/// The end of the name of a compensation that cannot find its step.
+pub(super) const BLIND: &str = " (without an id)";
+/// A larger number of retries only repeats the same states.
+const MAX_RETRIES: u8 = 10;
+
+/// The properties that distinguish one task from another.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Key<'a> {
+    /// The name of the call, or else the line of the timer.
+    origin: Result<&'a str, u32>,
+    number: u32,
+    is_recovery: bool,
+    is_blind: bool,
+    attempts: Option<u64>,
+    failures: &'a [Failure],
+}
+
+/// A task, as the recording describes it.
+pub(super) struct Request<'a> {
+    /// The first call that makes the request, or `None` for the wait for a signal.
+    call: Option<&'a Call>,
+    /// The declaration, which a timer or a wait lacks.
+    pub(super) declared: Option<&'a Declared>,
+    pub(super) number: u32,
+    pub(super) is_recovery: bool,
+    pub(super) line: u32,
+}
+
+/// The tasks so far.
+#[derive(Default)]
+pub(super) struct Tasks<'a> {
+    pub(super) all: Vec<Request<'a>>,
+    ids: BTreeMap<Key<'a>, TaskId>,
+}
+
+impl Request<'_> {
+    pub(super) fn role(&self) -> Option<Role> {
+        self.declared.map(|it| it.role)
+    }
+
+    /// Returns the retrier that stands for the engine's own attempts, if it makes any.
+    pub(super) fn retrier(&self) -> Option<Retrier> {
+        let call = self.call.filter(|it| it.attempts != Some(1))?;
+        let retried = errors(call).filter(|(failure, _)| failure.retried).filter_map(|it| it.1);
+        let clamp = |attempts: u64| u8::try_from(attempts - 1).unwrap_or(u8::MAX).min(MAX_RETRIES);
+        Some(Retrier { errors: Errors::Only(retried.collect()), retries: call.attempts.map(clamp) })
+    }
+
+    fn name(&self) -> String {
+        let (line, number) = (self.line, self.number);
+        let name = match (self.declared, self.call) {
+            (Some(declared), _) => declared.name.clone(),
+            (None, Some(_)) if line == 0 => "timer".into(),
+            (None, Some(_)) => format!("timer on line {line}"),
+            (None, None) => "wait for a signal".into(),
+        };
+        let number = if number > 1 { format!("[{number}]") } else { String::new() };
+        let blind = if self.call.is_some_and(|it| it.blind) { BLIND } else { "" };
+        format!("{name}{number}{blind}")
+    }
+
+    fn has_effect(&self) -> bool {
+        self.role().is_some_and(|it| it != Role::NoEffect) && self.call.is_some_and(|it| !it.blind)
+    }
+
+    /// Returns the outcomes at the service that the function cannot tell from one of its failures.
+    fn kinds(&self, failure: &Failure) -> &'static [Kind] {
+        let all: &[Kind] = match failure.kind {
+            FailureKind::Error => &[Kind::Failed, Kind::FailedAfterEffect],
+            FailureKind::Timeout => &[Kind::TimedOut, Kind::TimedOutAfterEffect, Kind::Late],
+            FailureKind::Refusal | FailureKind::Negative => &[Kind::Refused],
+        };
+        if self.has_effect() { all } else { &all[..1] }
+    }
+
+    /// Returns the index in the model of the first outcome of the call's failure with this index.
+    pub(super) fn failure(&self, index: usize) -> Option<u8> {
+        let (_, earlier) = self.call?.failures.get(..=index)?.split_last()?;
+        u8::try_from(earlier.iter().map(|it| self.kinds(it).len()).sum::<usize>()).ok()
+    }
+
+    fn failures(&self) -> Vec<workflow::Failure> {
+        let outcomes = self.call.into_iter().flat_map(errors).flat_map(|(failure, error)| {
+            self.kinds(failure).iter().map(move |&kind| workflow::Failure {
+                kind,
+                error: error.clone(),
+                clears: kind == Kind::Refused,
+            })
+        });
+        outcomes.collect()
+    }
+}
+
+/// Returns the failures of a call with their errors. The model tells failures apart by name, so the names are unique.
+fn errors(call: &Call) -> impl Iterator<Item = (&Failure, Option<String>)> {
+    let mut names = Vec::new();
+    call.failures.iter().map(move |failure| {
+        let is_error = failure.kind != FailureKind::Negative;
+        (failure, is_error.then(|| unique(&failure.name, &mut names)))
+    })
+}
+
+/// Returns a name that is not among the `used` ones, such as `name (2)`, and adds it to them.
+fn unique(name: &str, used: &mut Vec<String>) -> String {
+    let (mut result, mut copies) = (name.to_owned(), 1);
+    while used.contains(&result) {
+        copies += 1;
+        result = format!("{name} ({copies})");
+    }
+    used.push(result.clone());
+    result
+}
+
+impl<'a> Tasks<'a> {
+    /// Returns the task of a call that has this number in its run, or `None` if there are too many tasks.
+    pub(super) fn of_call(
+        &mut self,
+        recording: &'a Recording,
+        call: &'a Call,
+        number: u32,
+    ) -> Option<TaskId> {
+        let declared = call.name.as_ref().and_then(|it| recording.declared(it));
+        let is_recovery = match declared.map(|it| it.role) {
+            Some(Role::Step) | None => false,
+            Some(Role::NoEffect) => call.recovery,
+            Some(Role::Compensation | Role::Handover) => true,
+        };
+        let key = Key {
+            origin: call.name.as_deref().ok_or(call.line),
+            number,
+            is_recovery,
+            is_blind: call.blind,
+            attempts: call.attempts,
+            failures: &call.failures,
+        };
+        self.intern(
+            key,
+            Request { call: Some(call), declared, number, is_recovery, line: call.line },
+        )
+    }
+
+    /// Returns the task that stands for waiting when only a signal can continue the function.
+    pub(super) fn of_wait(&mut self, line: u32) -> Option<TaskId> {
+        let (is_recovery, is_blind) = (false, false);
+        let key =
+            Key { origin: Err(0), number: 0, is_recovery, is_blind, attempts: None, failures: &[] };
+        self.intern(key, Request { call: None, declared: None, number: 1, is_recovery, line })
+    }
+
+    fn intern(&mut self, key: Key<'a>, request: Request<'a>) -> Option<TaskId> {
+        if let Some(id) = self.ids.get(&key) {
+            return Some(*id);
+        }
+        let count = Some(self.all.len()).filter(|it| *it < Workflow::MAX_TASKS)?;
+        let id = TaskId(u8::try_from(count).ok()?);
+        self.ids.insert(key, id);
+        self.all.push(request);
+        Some(id)
+    }
+
+    pub(super) fn get(&self, task: TaskId) -> &Request<'a> {
+        &self.all[usize::from(task.0)]
+    }
+
+    /// Returns the tasks that pass a test.
+    pub(super) fn select(&self, test: impl Fn(&Request<'a>) -> bool) -> TaskSet {
+        (0..=u8::MAX).zip(&self.all).filter(|(_, it)| test(it)).map(|(id, _)| TaskId(id)).collect()
+    }
+
+    /// Returns the steps whose declaration names a task in `link`, and that have the task's number.
+    pub(super) fn linked(&self, task: TaskId, link: fn(&Declared) -> &Option<String>) -> TaskSet {
+        let own = self.get(task);
+        let Some(name) = own.declared.map(|it| &it.name) else { return TaskSet::EMPTY };
+        self.select(|it| {
+            it.number == own.number && it.declared.is_some_and(|it| link(it).as_ref() == Some(name))
+        })
+    }
+
+    /// Returns the tasks of the model.
+    pub(super) fn lower(&self) -> Vec<Task> {
+        let mut names = Vec::new();
+        let lower = |(id, request): (u8, &Request<'_>)| {
+            let undone = self.linked(TaskId(id), |it| &it.compensation);
+            let role = match request.declared.filter(|_| request.has_effect()) {
+                Some(Declared { role: Role::Step, optional, .. }) => {
+                    workflow::Role::Step { pivot: false, optional: *optional, compensation: None }
+                }
+                Some(Declared { role: Role::Handover, .. }) => workflow::Role::Handover,
+                Some(_) if !undone.is_empty() => {
+                    workflow::Role::Compensation(undone.iter().collect())
+                }
+                _ => workflow::Role::NoEffect,
+            };
+            // A compensation runs in the service of its step, even if it cannot find the step's effect.
+            let host = undone.iter().next().map_or(request, |step| self.get(step)).declared;
+            let other = if request.call.is_some() { "Timer" } else { "Client" };
+            let service = host.map(|it| it.service.as_ref().unwrap_or(&it.name).as_str());
+            Task {
+                name: unique(&request.name(), &mut names),
+                service: service.unwrap_or(other).into(),
+                role,
+                idempotent: request.declared.and_then(|it| it.idempotent),
+                failures: request.failures(),
+                interruptible: true,
+                is_check: false,
+            }
+        };
+        (0..=u8::MAX).zip(&self.all).map(lower).collect()
+    }
+}
