@@ -178,7 +178,7 @@ pub(crate) enum Command {
     /// Checks and runs your own protocols, written in Python, JavaScript or any other language.
     #[command(subcommand)]
     Program(program::Program),
-    /// Checks and runs your own sagas: saga files, AWS Step Functions and Seata definitions.
+    /// Checks and runs your own sagas: saga files, AWS Step Functions, Seata, Temporal, Python and JavaScript.
     #[command(subcommand)]
     Saga(saga::Saga),
     /// Prints a completion script for a shell.

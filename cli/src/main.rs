@@ -9,6 +9,7 @@ mod assertions;
 mod base_url;
 mod batch;
 mod check;
+mod child;
 mod compare;
 mod completions;
 mod cost;

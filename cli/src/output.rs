@@ -19,6 +19,20 @@ pub(crate) fn create(path: &Path, text: &str) -> Result<(), Problem> {
     written.map_err(|why| cannot_write(path, &why))
 }
 
+/// Writes files, given as relative paths and texts, below a folder. It writes nothing if one of them exists.
+pub(crate) fn create_all<T: AsRef<str>>(folder: &Path, files: &[(T, T)]) -> Result<(), Problem> {
+    files.iter().try_for_each(|(name, _)| ensure_absent(&folder.join(name.as_ref())))?;
+    for (name, text) in files {
+        let path = folder.join(name.as_ref());
+        let parent = path.parent().unwrap_or(folder);
+        fs::create_dir_all(parent).map_err(|why| {
+            Problem::new(format_args!("cannot create `{}`: {why}", parent.display()))
+        })?;
+        create(&path, text.as_ref())?;
+    }
+    Ok(())
+}
+
 /// Writes `text` to a new file or, without a path, returns it for standard output.
 pub(crate) fn create_or_print(path: Option<&Path>, text: &str) -> Result<Answer, Problem> {
     let Some(path) = path else {

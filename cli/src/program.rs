@@ -1,6 +1,5 @@
 //! `coordinator program`: commands for programs in any language, which run as child processes.
 
-mod child;
 mod explain;
 mod new;
 mod pipe;

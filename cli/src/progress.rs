@@ -61,18 +61,34 @@ impl<W: Write, C: Fn() -> Duration> ProgressLine<W, C> {
         (states, bytes): (u64, u64),
         results: impl FnOnce() -> Vec<String>,
     ) {
-        let now = (self.clock)();
-        if self.out.is_none() || now < self.next_update {
-            return;
-        }
-        self.next_update = now + INTERVAL;
+        let Some(now) = self.start_update() else { return };
         for result in results().iter().skip(self.printed) {
             self.erase();
             self.write(&format!("{result}\n"));
             self.printed += 1;
         }
         let (states, memory) = (grouped(states), bytes >> 20);
-        let line = format!("{label}: {states} states, {memory} MiB, {} s", now.as_secs());
+        self.replace(&format!("{label}: {states} states, {memory} MiB, {} s", now.as_secs()));
+    }
+
+    /// Like [`Self::update`], for work whose only measure is its duration.
+    pub(crate) fn show_time(&mut self, label: &str) {
+        if let Some(now) = self.start_update() {
+            self.replace(&format!("{label}: {} s", now.as_secs()));
+        }
+    }
+
+    /// Returns the time if an update is due, and schedules the next one.
+    fn start_update(&mut self) -> Option<Duration> {
+        let now = (self.clock)();
+        if self.out.is_none() || now < self.next_update {
+            return None;
+        }
+        self.next_update = now + INTERVAL;
+        Some(now)
+    }
+
+    fn replace(&mut self, line: &str) {
         self.width = self.width.max(line.chars().count());
         self.write(&format!("\r{line:width$}", width = self.width));
     }

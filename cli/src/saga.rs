@@ -1,26 +1,27 @@
-//! `coordinator saga`: commands for saga files, and for Step Functions and Seata definitions.
+//! `coordinator saga`: commands for saga files, Step Functions and Seata definitions, and sagas in code.
 
 mod check;
 mod files;
 mod fix;
+mod new;
+mod record;
 mod run;
 mod script;
 mod source;
 mod text;
 
-use std::fmt::Display;
+use std::{fmt::Display, path::Path};
 
 use coordinator_core::{
     scenario::{Link, Scenario},
     workflow::Bounds,
 };
-use coordinator_saga::{Settings, TEMPLATES, Template};
+use coordinator_saga::Settings;
 
 use crate::{
     answer::{Answer, Problem},
     args::saga as args,
     base_url::BaseUrl,
-    output,
 };
 
 /// The number of names that an error message suggests.
@@ -32,20 +33,8 @@ pub(crate) fn saga(command: &args::Saga, base: &BaseUrl) -> Result<Answer, Probl
         args::Saga::Check(args) => check::check(args, base),
         args::Saga::Fix(args) => fix::fix(args),
         args::Saga::Run(args) => run::run(args, base),
-        args::Saga::New(args) => new(args),
+        args::Saga::New(args) => new::new(args),
     }
-}
-
-fn new(args: &args::New) -> Result<Answer, Problem> {
-    let default = args.output.as_ref().map(|_| TEMPLATES[0].id);
-    let Some(id) = args.template.as_deref().or(default) else {
-        let line = |it: &Template| format!("{:20}  {}\n", it.id, it.name);
-        return Ok(Answer::fine(TEMPLATES.iter().map(line).collect()));
-    };
-    let template = TEMPLATES.iter().find(|it| it.id.eq_ignore_ascii_case(id));
-    let template =
-        template.ok_or_else(|| unknown("template", id, TEMPLATES.iter().map(|it| it.id)))?;
-    output::create_or_print(args.output.as_deref(), template.source)
 }
 
 impl From<&args::Bounds> for Settings {
@@ -63,6 +52,16 @@ impl From<&args::Bounds> for Settings {
 /// Returns the URL of a run, or `None` if the run is too long for one.
 fn link(scenario: Scenario, base: &BaseUrl) -> Option<String> {
     Link::new(scenario).shareable().map(|address| base.join(&address))
+}
+
+/// Returns the command line that checks a file, if its extension is that of Python or JavaScript.
+fn code_command(file: &str) -> Option<String> {
+    let interpreter = match Path::new(file).extension()?.to_str()? {
+        "py" => "python3",
+        "js" | "mjs" => "node",
+        _ => return None,
+    };
+    Some(format!("coordinator saga check --exec -- {interpreter} {}", text::file_argument(file)))
 }
 
 /// Creates an error whose message may contain names from the user's file.

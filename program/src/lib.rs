@@ -6,6 +6,7 @@
 
 mod job;
 mod language;
+mod saga_kit;
 mod session;
 mod task;
 
@@ -14,5 +15,6 @@ pub use job::{
     Request, TaskOutcome, TaskReport,
 };
 pub use language::Language;
+pub use saga_kit::SagaKit;
 pub use session::{Error, Session, Source, Transport};
 pub use task::{Hint, Task, TaskCheck, WrongAnswer};

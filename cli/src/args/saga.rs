@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use clap::{Args as Arguments, Subcommand};
+use clap::{Args as Arguments, Subcommand, ValueHint, value_parser};
 
 use super::{FINE_OR_BAD, number};
 
@@ -10,6 +10,10 @@ use super::{FINE_OR_BAD, number};
 const FAILURES: u8 = 1;
 /// The default memory limit, in MiB.
 const MEMORY: u32 = 2048;
+
+const CHECK_USAGE: &str = "\
+coordinator saga check [OPTIONS] <FILE>...
+       coordinator saga check [OPTIONS] --exec -- <COMMAND>...";
 
 const CHECK: &str = "\
 Tries every failure within the bounds, in every order, and reports each way in which the saga can end half done. \
@@ -24,16 +28,26 @@ A folder is searched for YAML and JSON files that look like definitions, except 
 A folder without any is an error. Each file uses its own FILE.assumptions.yaml. --machine, --assumptions and \
 --save-assumptions need a single file.
 
-JSON: format, machines (array of {name, line, verdict, summary, bounds, assumptions, defects, requirements, states, \
-headline, questions, fixes, services, readings, stopped_early}). verdict is passed, defects, inconclusive, not-a-saga \
+With --exec, the saga is a Python or JavaScript function or a Temporal workflow, and COMMAND runs a file that declares \
+its steps; `saga new` writes one. This runs your code, twice and without a sandbox. The declared calls are replaced, \
+so the inside of a step is not checked. Every call that is not declared is made for real, once for each run that \
+reaches it. `saga run` and `saga fix` do not take code; open the link of a finding to play it.
+
+  coordinator saga new python --output mine
+  coordinator saga check --exec -- python3 mine/main.py
+
+JSON: format, code ({kit, file}, only with --exec), machines (array of {name, line, verdict, summary, bounds, assumptions, defects, requirements, states, \
+headline, questions, fixes, services, readings, stopped_early, gaps}). verdict is passed, defects, inconclusive, not-a-saga \
 or invalid. Each defect and requirement is {kind, line, message, fix, failures, depends_on, run, link}; link is null \
 if the run is too long for one. A question is {claim, text, reason, line, consequence}, a fix is {title, defects, \
 requirements, diff, remaining}, and a service is {service, requirements}; their defects and requirements are indices \
-from 0. For several paths or a folder: files (array of {file, status, error, format, machines}), where error is null \
+from 0. A gap is {line, column, message}, and names something in the code that was not checked. \
+For several paths or a folder: files (array of {file, status, error, format, machines}), where error is null \
 or {file, line, column, message}.
 
-Exit status: 0 if there are no defects, 1 if a defect is certain, 2 for invalid input (explained on standard error), \
-3 if the result depends on a question, the search stopped early or the workflow is not a saga. Every state machine of \
+Exit status: 0 if there are no defects, 1 if a defect is certain, 2 for invalid input or a COMMAND that fails \
+(explained on standard error), 3 if the result depends on a question, the search stopped early, the code has a gap \
+or the workflow is not a saga. Every state machine of \
 every file is checked, and the status is the first of 2, 1, 3 and 0 that any of them has.";
 
 const FIX: &str = "\
@@ -72,6 +86,13 @@ effect twice), notes (how FILE was read), story (array of {tick, line, sentence,
 Exit status: 0 on success, 1 if the saga ends half done, repeats an effect or never ends, 2 for invalid input \
 (explained on standard error).";
 
+const NEW: &str = "\
+Prints a definition. The templates python, javascript and temporal are code: each writes a main file and its kit to \
+the folder that --output names, and prints the command that checks them. No existing file is overwritten.
+
+  coordinator saga new order > order.saga.yaml
+  coordinator saga new python --output mine";
+
 /// A subcommand of `saga`.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Saga {
@@ -81,7 +102,7 @@ pub(crate) enum Saga {
     Fix(Fix),
     /// Plays one run of a saga, with the failures that you choose.
     Run(Run),
-    /// Prints a template to start from.
+    /// Prints or writes a template to start from.
     New(New),
 }
 
@@ -147,12 +168,23 @@ impl Bounds {
 }
 
 #[derive(Debug, Arguments)]
-#[command(allow_negative_numbers = true, after_help = CHECK)]
+#[command(allow_negative_numbers = true, after_help = CHECK, override_usage = CHECK_USAGE)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub(crate) struct Check {
     /// Saga files, Step Functions definitions or templates, Seata definitions, or folders of them; - for standard
     /// input.
-    #[arg(value_name = "FILE", required = true)]
+    #[arg(value_name = "FILE", required_unless_present_any = ["exec", "command"])]
     pub(crate) paths: Vec<String>,
+    /// With --exec, the command that records the saga, such as `python3 main.py`. Otherwise, more files.
+    #[arg(last = true, value_name = "COMMAND", value_hint = ValueHint::CommandWithArguments)]
+    pub(crate) command: Vec<String>,
+    /// Checks a saga that is written as code, by running COMMAND.
+    #[arg(long, conflicts_with_all = ["machine", "assumptions", "save_assumptions"])]
+    pub(crate) exec: bool,
+    /// The time that COMMAND may take.
+    #[arg(long, value_name = "SECONDS", default_value = "300", requires = "exec")]
+    #[arg(value_parser = value_parser!(u16).range(1..))]
+    pub(crate) exec_timeout: u16,
     #[command(flatten)]
     pub(crate) selection: Selection,
     #[command(flatten)]
@@ -212,12 +244,12 @@ pub(crate) struct Run {
 }
 
 #[derive(Debug, Arguments)]
-#[command(after_help = FINE_OR_BAD)]
+#[command(after_help = format!("{NEW}\n\n{FINE_OR_BAD}"))]
 pub(crate) struct New {
     /// The template to print. Omit it to list the templates or, with --output, to write the first one.
     pub(crate) template: Option<String>,
-    /// Writes to this file instead of standard output. The file must not exist.
-    #[arg(long, value_name = "FILE")]
+    /// Writes to this file instead of standard output; it must not exist. For code, the folder to write to.
+    #[arg(long, value_name = "PATH")]
     pub(crate) output: Option<PathBuf>,
 }
 

@@ -1,13 +1,13 @@
 //! `coordinator program new`: writes an example or a task's starter, with its kit.
 
-use std::{fmt::Write, fs, path::Path};
+use std::{fmt::Write, path::Path};
 
 use coordinator_program::{Language, Task};
 
 use crate::{
     answer::{Answer, Problem},
     args::program as args,
-    output::{create, ensure_absent},
+    output::create_all,
 };
 
 pub(super) fn new(args: &args::New) -> Result<Answer, Problem> {
@@ -25,12 +25,9 @@ pub(super) fn new(args: &args::New) -> Result<Answer, Problem> {
     };
     let mut files = language.files(main);
     files.extend(task.map(|task| ("README.md".into(), specification(task))));
-    files.iter().try_for_each(|(name, _)| ensure_absent(&folder.join(name)))?;
-    fs::create_dir_all(folder)
-        .map_err(|why| Problem::new(format_args!("cannot create `{}`: {why}", folder.display())))?;
+    create_all(folder, &files)?;
     let mut text = String::new();
-    for (name, content) in &files {
-        create(&folder.join(name), content)?;
+    for (name, _) in &files {
         let _ = writeln!(text, "Wrote {}", folder.join(name).display());
     }
     let flags = task

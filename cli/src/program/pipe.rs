@@ -11,8 +11,11 @@ use std::{
 
 use coordinator_program::{Error, Session, Transport};
 
-use super::child::Child;
-use crate::{answer::tell, args::program::Launch};
+use crate::{
+    answer::tell,
+    args::program::Launch,
+    child::{Capture, Child, HASH_SEEDS},
+};
 
 /// Which of a program's two instances to start.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -27,8 +30,8 @@ pub(super) struct Pipe {
     child: Child,
     requests: Sender<String>,
     replies: Receiver<String>,
-    /// The end of the second instance's standard error, which is sent once that closes.
-    errors: Receiver<String>,
+    /// The end of the second instance's standard error.
+    errors: Option<Capture>,
     /// The time limit for the next reply and for later ones, in seconds.
     timeouts: (u16, u16),
     is_greeted: bool,
@@ -46,10 +49,9 @@ impl Pipe {
         };
         let mut command = Command::new(program);
         command.args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped());
-        // Different seeds expose a loop over a set, and fixed ones make the result repeatable.
         match instance {
-            Instance::First => command.env("PYTHONHASHSEED", "1"),
-            Instance::Second => command.env("PYTHONHASHSEED", "3").stderr(Stdio::piped()),
+            Instance::First => command.env("PYTHONHASHSEED", HASH_SEEDS[0]),
+            Instance::Second => command.env("PYTHONHASHSEED", HASH_SEEDS[1]).stderr(Stdio::piped()),
         };
         let name = program.to_string_lossy();
         let (mut child, input, output) = Child::spawn(command).map_err(|why| match why.kind() {
@@ -61,10 +63,7 @@ impl Pipe {
         let ((requests, pending), (sender, replies)) = (channel(), channel());
         // A blocked read or write has no time limit, so both happen on a thread that can be abandoned.
         thread::spawn(move || relay(input, output, &pending, &sender));
-        let (last_words, errors) = channel();
-        if let Some(stream) = child.take_errors() {
-            thread::spawn(move || last_words.send(tail(stream)));
-        }
+        let errors = child.take_errors().map(Capture::tail);
         Ok(Self {
             child,
             errors,
@@ -119,7 +118,7 @@ impl Pipe {
                     Some(code) => format!("exited with status {code}"),
                     None => "stopped or closed its output".into(),
                 };
-                tell(&self.errors.recv_timeout(Duration::from_secs(1)).unwrap_or_default());
+                tell(&self.errors.take().map(Capture::finish).unwrap_or_default());
                 Err(Error(format!(
                     "The program {ending} before it could {awaited}. Any error that it printed is above."
                 )))
@@ -133,16 +132,6 @@ impl Transport for Pipe {
         self.send(line);
         self.receive()
     }
-}
-
-/// Reads a stream to its end, and returns its last few kilobytes.
-fn tail(mut stream: impl Read) -> String {
-    let (mut text, mut chunk) = (Vec::new(), [0; 2048]);
-    while let Ok(length @ 1..) = stream.read(&mut chunk) {
-        text.drain(..text.len().saturating_sub(chunk.len()));
-        text.extend(&chunk[..length]);
-    }
-    String::from_utf8_lossy(&text).into()
 }
 
 /// Writes each request and reads one line in reply, until either side closes.

@@ -1,5 +1,6 @@
-//! `coordinator saga check`: searches the failures of each saga in some files and folders.
+//! `coordinator saga check`: searches the failures of each saga in some files and folders, or in code.
 
+mod code;
 mod json;
 mod save;
 
@@ -34,21 +35,20 @@ pub(super) struct Checked<'a> {
 pub(super) type Outcome<'a> = (&'a str, Result<Checked<'a>, Failure>);
 
 pub(super) fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
-    match &args.paths[..] {
+    if args.exec {
+        return code::check(args, base);
+    }
+    let paths = [&args.paths[..], &args.command].concat();
+    match &paths[..] {
         [file] if file == "-" || !Path::new(file).is_dir() => one(file, args, base),
-        _ => several(args, base),
+        _ => several(&paths, args, base),
     }
 }
 
 fn one(file: &str, args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
     let checked = match check_file(file, &[], args, base) {
         Ok(checked) => checked,
-        Err(failure @ Failure::Invalid { .. }) if args.sarif => {
-            tell(&failure.problem().to_string());
-            let text = sarif(&[(file, Err(failure))]);
-            return Ok(Answer { text, note: None, status: Status::BadInput });
-        }
-        Err(failure) => return Err(failure.into()),
+        Err(failure) => return invalid(file, failure, args),
     };
     let saved = checked.source.saved_in.iter().filter(|_| args.save_assumptions);
     let notes = saved.map(|path| format!("saved the assumptions in `{path}`"));
@@ -66,7 +66,16 @@ fn one(file: &str, args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem
     Ok(Answer { text, note, status })
 }
 
-fn several(args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
+/// Reports why a single file was not checked. SARIF also records an error that has a place in a file.
+fn invalid(file: &str, failure: Failure, args: &args::Check) -> Result<Answer, Problem> {
+    if !args.sarif || matches!(failure, Failure::Unreadable(_)) {
+        return Err(failure.into());
+    }
+    tell(&failure.problem().to_string());
+    Ok(Answer { text: sarif(&[(file, Err(failure))]), note: None, status: Status::BadInput })
+}
+
+fn several(paths: &[String], args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
     let for_one_file = [
         (args.selection.machine.is_some(), "--machine"),
         (args.selection.assumptions.is_some(), "--assumptions"),
@@ -75,7 +84,7 @@ fn several(args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
     if let Some((_, flag)) = for_one_file.into_iter().find(|it| it.0) {
         return Err(Problem::new(format_args!("{flag} needs one file, not several or a folder")));
     }
-    let found = files::find(&args.paths)?;
+    let found = files::find(paths)?;
     let mut outcomes: Vec<Outcome<'_>> = Vec::new();
     for Found { path, elsewhere, problem } in &found {
         let outcome = match problem {

@@ -7,7 +7,7 @@ use coordinator_saga::{
     Assumptions, Checker, Document, Error, MAX_BYTES, Model, Review, Settings, decode,
 };
 
-use super::{problem, text::plain, unknown};
+use super::{code_command, problem, text::plain, unknown};
 use crate::{answer::Problem, args::saga as args, input, progress};
 
 /// The number of moves that a search follows between updates of the progress line.
@@ -112,10 +112,13 @@ impl<'a> Source<'a> {
 
     /// Prepares the check of every state machine. The one that `--machine` names must be among them.
     pub(super) fn checker_of_all(&self, settings: Settings) -> Result<Checker, Failure> {
+        let as_code = |command| {
+            Error::new(0, 0, format!("this is code, not a definition: check it with `{command}`"))
+        };
         let invalid = |error| Failure::Invalid {
             file: self.file.into(),
             text: Some(self.text.clone()),
-            error,
+            error: code_command(self.file).map_or(error, as_code),
         };
         let checker = Checker::new(&self.text, &self.saved, settings).map_err(invalid)?;
         let names = || checker.document().machines.iter().map(|it| it.name.as_str());

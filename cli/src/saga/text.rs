@@ -1,5 +1,6 @@
 //! The text format of `saga check`.
 
+mod code;
 pub(super) mod summary;
 
 use coordinator_core::report::grouped;
@@ -13,8 +14,8 @@ use crate::args::saga::{Bounds, Selection};
 
 /// The width beyond which a cell no longer widens its column.
 const MAX_COLUMN: usize = 40;
-/// The number of characters that are shown of a line of a diff. A minified file is a single line.
-const MAX_DIFF_LINE: usize = 240;
+/// The number of characters that are shown of a line of a diff or of code. A minified file is a single line.
+const MAX_LINE: usize = 240;
 
 /// Lines that belong together.
 type Paragraph = Vec<String>;
@@ -56,15 +57,13 @@ pub(super) struct Text<'a> {
     assumptions: Option<&'a str>,
     /// The arguments with which `saga fix` sees the same findings.
     arguments: String,
+    /// The text of the file, if the saga is written as code.
+    code: Option<&'a str>,
 }
 
 impl<'a> Text<'a> {
     pub(super) fn new(source: &'a Source<'_>, selection: &Selection, bounds: &Bounds) -> Self {
-        let file = match source.file {
-            "-" => "FILE".into(),
-            file if file.starts_with('-') => word(&format!("./{file}")),
-            file => word(file),
-        };
+        let file = if source.file == "-" { "FILE".into() } else { file_argument(source.file) };
         let named = [("--machine", &selection.machine), ("--assumptions", &selection.assumptions)];
         let named = named
             .into_iter()
@@ -75,6 +74,7 @@ impl<'a> Text<'a> {
             file: source.file,
             assumptions: source.saved_in.as_deref(),
             arguments: arguments.join(" "),
+            code: None,
         }
     }
 
@@ -89,6 +89,9 @@ impl<'a> Text<'a> {
     }
 
     fn machine(&self, review: &MachineReview) -> Vec<Paragraph> {
+        if self.code.is_some() {
+            return self.function(review);
+        }
         let report = &review.report;
         let mut paragraphs = vec![self.answer(review)];
         for (indices, edit) in review.defect_groups() {
@@ -110,21 +113,24 @@ impl<'a> Text<'a> {
         paragraphs
             .extend((of_defects.is_empty() && !of_requirements.is_empty()).then(how_to_apply));
         paragraphs.push(self.assumptions(&report.assumptions));
-        let heading = match report.states {
-            0 => "Notes:".into(),
-            states => format!("Bounds ({} states searched):", grouped(states.into())),
-        };
-        paragraphs.push(section(&heading, report.bounds.iter().map(|it| format!("  {it}."))));
+        paragraphs.push(bounds(report));
         paragraphs
+    }
+
+    /// Returns `file:line`, or only the file if the line is unknown.
+    fn place(&self, line: u32) -> String {
+        if line == 0 { self.file.into() } else { format!("{}:{line}", self.file) }
     }
 
     /// Returns the conclusion about a state machine, and its reason where that says more.
     pub(super) fn answer(&self, review: &MachineReview) -> Paragraph {
         let MachineReport { name, line, summary, verdict, .. } = &review.report;
-        let first = |text: &str| format!("{}:{line}: {name}: {text}.", self.file);
+        let first = |text: &str| format!("{}: {name}: {text}.", self.place(*line));
         match verdict {
             Verdict::Passed => vec![first(summary)],
             Verdict::Defects if !review.stopped_early => vec![first(&review.headline)],
+            // The summary repeats the first gap, and the gaps are listed with their lines.
+            Verdict::Inconclusive if !review.gaps.is_empty() => vec![first(&review.headline)],
             _ => vec![first(&review.headline), format!("  {summary}.")],
         }
     }
@@ -136,10 +142,11 @@ impl<'a> Text<'a> {
         has_advice: bool,
     ) -> Paragraph {
         let FindingReport { line, message, fix, failures, depends_on, link, .. } = defect;
-        let mut lines = vec![format!("{}:{line}: defect {number}: {message}.", self.file)];
+        let mut lines = vec![format!("{}: defect {number}: {message}.", self.place(*line))];
+        lines.extend(self.quotation(*line));
         let mut add = |label: &str, text: &str| lines.push(format!("  {label:6}{text}"));
         if failures.is_empty() {
-            add("When:", "no task fails");
+            add("When:", if self.code.is_some() { "no call fails" } else { "no task fails" });
         }
         for (place, failure) in failures.iter().enumerate() {
             add(if place == 0 { "When:" } else { "then" }, failure);
@@ -156,6 +163,7 @@ impl<'a> Text<'a> {
         }
         match link {
             Some(link) => add("Run:", link),
+            None if self.code.is_some() => add("Run:", "too long for a link"),
             None => add("Run:", &format!("use `saga run --finding {number}`")),
         }
         lines
@@ -231,12 +239,29 @@ impl<'a> Text<'a> {
 
 fn fix(review: &MachineReview, fix: &Fix) -> Paragraph {
     let title = format!("Fix for {}: {}.", review.fixed_by(fix), fix.title);
-    let line = |line: &str| match line.char_indices().nth(MAX_DIFF_LINE) {
-        Some((end, _)) => format!("  {}…", &line[..end]),
-        None => format!("  {line}"),
-    };
+    let line = |line: &str| format!("  {}", shortened(line));
     let remaining = fix.remaining.iter().map(|it| format!("  Left to do: {it}."));
     [title].into_iter().chain(fix.diff.lines().map(line)).chain(remaining).collect()
+}
+
+fn bounds(report: &MachineReport) -> Paragraph {
+    let heading = match report.states {
+        0 => "Notes:".into(),
+        states => format!("Bounds ({} states searched):", grouped(states.into())),
+    };
+    section(&heading, report.bounds.iter().map(|it| format!("  {it}.")))
+}
+
+fn shortened(line: &str) -> String {
+    match line.char_indices().nth(MAX_LINE) {
+        Some((end, _)) => format!("{}…", &line[..end]),
+        None => line.into(),
+    }
+}
+
+/// Quotes a path for a POSIX shell, in a form that no command takes for a flag.
+pub(super) fn file_argument(path: &str) -> String {
+    if path.starts_with('-') { word(&format!("./{path}")) } else { word(path) }
 }
 
 /// Quotes an argument for a POSIX shell, if it needs that.

@@ -6,7 +6,7 @@ use crate::heard::say;
 fn every_shell_gets_the_commands_and_flags() {
     for shell in ["bash", "zsh", "fish", "PowerShell", "elvish"] {
         let script = say(&["completions", shell]).exits(0).out;
-        for word in ["shrink", "writes", "base-url", "recoveries"] {
+        for word in ["shrink", "writes", "base-url", "recoveries", "exec-timeout"] {
             assert!(script.contains(word), "{shell} lacks {word}");
         }
     }

@@ -21,6 +21,13 @@ fn documented_commands_are_accepted() {
         let words = shlex::split(line).expect(line);
         let args = words.iter().take_while(|word| !matches!(word.as_str(), ">" | "|" | "--"));
         let is_slow = words.iter().take(2).any(|word| SLOW.contains(&word.as_str()));
+        // Several examples write to the folder `mine`, and none overwrites a file.
+        if let [_, command, .., flag, path] = &words[..]
+            && (command == "new" && flag == "--output")
+            && path == "mine"
+        {
+            let _ = fs::remove_dir_all(folder.join(path));
+        }
         let help = is_slow.then_some("--help");
         let output = program().current_dir(&folder).args(args).args(help).output().unwrap();
         let error = String::from_utf8_lossy(&output.stderr);

@@ -2,6 +2,8 @@
 #![cfg(test)] // Lets Clippy accept `unwrap` in helpers.
 
 mod bad_input;
+#[cfg(unix)]
+mod code;
 mod files;
 mod fix;
 mod questions;
@@ -127,10 +129,10 @@ fn findings(report: &Value) -> Vec<Value> {
 }
 
 #[test]
-fn every_template_opens_and_only_the_first_passes() {
+fn every_definition_template_opens_and_only_the_first_passes() {
     let list = say(&["saga", "new"]).exits(0).out;
     assert!(list.lines().count() >= 3);
-    for (place, line) in list.lines().enumerate() {
+    for (place, line) in list.lines().filter(|it| !it.contains("--output")).enumerate() {
         let source = say(&["saga", "new", line.split(' ').next().unwrap()]).exits(0).out;
         saga("check", "", &source).exits(i32::from(place > 0));
         assert_eq!(saga("run", "--json", &source).exits(0).json()["ending"], "succeeded");

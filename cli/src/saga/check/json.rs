@@ -1,7 +1,7 @@
 //! The JSON format of `saga check`. Its fields are stable, so it leaves out the internal ones of a review.
 
 use coordinator_saga::{
-    Error, Fix, Format, MachineReport, MachineReview, Question, Review, ServiceRequirements,
+    Code, Error, Fix, Format, MachineReport, MachineReview, Question, Review, ServiceRequirements,
 };
 use serde::Serialize;
 
@@ -33,6 +33,8 @@ struct FileError<'a> {
 #[derive(Default, Serialize)]
 struct Report<'a> {
     format: Option<Format>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    code: Option<&'a Code>,
     machines: Vec<Machine<'a>>,
 }
 
@@ -46,6 +48,7 @@ struct Machine<'a> {
     services: &'a [ServiceRequirements],
     readings: usize,
     stopped_early: bool,
+    gaps: &'a [Error],
 }
 
 #[derive(Serialize)]
@@ -75,7 +78,11 @@ fn file<'a>(outcome @ (path, result): &'a Outcome<'_>) -> Entry<'a> {
 }
 
 fn report(review: &Review) -> Report<'_> {
-    Report { format: Some(review.format), machines: review.machines.iter().map(machine).collect() }
+    Report {
+        format: Some(review.format),
+        code: review.code.as_ref(),
+        machines: review.machines.iter().map(machine).collect(),
+    }
 }
 
 fn machine(review: &MachineReview) -> Machine<'_> {
@@ -87,6 +94,7 @@ fn machine(review: &MachineReview) -> Machine<'_> {
         services: &review.services,
         readings: review.readings,
         stopped_early: review.stopped_early,
+        gaps: &review.gaps,
     }
 }
 

@@ -3,17 +3,25 @@
 //! On Unix, the child leads its own process group, so that the processes it starts (as `go run` does) are stopped too.
 //! The terminal's signals do not reach that group, so a signal that ends this process stops the group first.
 
+mod capture;
+
 use std::{
     io,
     process::{self, ChildStderr, ChildStdin, ChildStdout, Command, ExitStatus},
 };
 
+pub(crate) use capture::Capture;
+
+/// The values of `PYTHONHASHSEED` for the two instances of a user's code. Different seeds expose a loop over a set, and
+/// fixed ones make the result repeatable.
+pub(crate) const HASH_SEEDS: [&str; 2] = ["1", "3"];
+
 /// A child process, which is stopped when this is dropped.
-pub(super) struct Child(Option<process::Child>);
+pub(crate) struct Child(Option<process::Child>);
 
 impl Child {
     /// Starts a command whose standard input and output are piped.
-    pub(super) fn spawn(mut command: Command) -> io::Result<(Self, ChildStdin, ChildStdout)> {
+    pub(crate) fn spawn(mut command: Command) -> io::Result<(Self, ChildStdin, ChildStdout)> {
         let mut child = group::spawn(&mut command)?;
         let pipes = child.stdin.take().zip(child.stdout.take());
         let child = Self(Some(child));
@@ -22,12 +30,17 @@ impl Child {
     }
 
     /// Returns the child's standard error, if it is piped.
-    pub(super) fn take_errors(&mut self) -> Option<ChildStderr> {
+    pub(crate) fn take_errors(&mut self) -> Option<ChildStderr> {
         self.0.as_mut()?.stderr.take()
     }
 
+    /// Returns whether the child itself has yet to exit.
+    pub(crate) fn is_running(&mut self) -> bool {
+        self.0.as_mut().is_some_and(|it| matches!(it.try_wait(), Ok(None)))
+    }
+
     /// Kills the child and its group. Returns its exit status the first time.
-    pub(super) fn stop(&mut self) -> Option<ExitStatus> {
+    pub(crate) fn stop(&mut self) -> Option<ExitStatus> {
         let mut child = self.0.take()?;
         group::kill(&child);
         // This fails only if the child has already exited.

@@ -1,0 +1,44 @@
+//! The parts of the text format that are particular to a saga that is written as code.
+
+use coordinator_saga::{FindingReport, MachineReview, workflow::FindingKind};
+
+use super::{Paragraph, Text, bounds, section, shortened};
+
+impl<'a> Text<'a> {
+    /// Refers to a file of code. `source` is its text, or empty if it cannot be read.
+    pub(in crate::saga) fn of_code(file: &'a str, source: &'a str) -> Self {
+        Self { file, assumptions: None, arguments: String::new(), code: Some(source) }
+    }
+
+    pub(super) fn function(&self, review: &MachineReview) -> Vec<Paragraph> {
+        let report = &review.report;
+        let mut paragraphs = vec![self.answer(review)];
+        paragraphs.extend((1..).zip(&report.defects).map(|(n, it)| self.defect(n, it, true)));
+        for gap in &review.gaps {
+            let first = format!("{}: not checked: {}.", self.place(gap.line), gap.message);
+            paragraphs.push([first].into_iter().chain(self.quotation(gap.line)).collect());
+        }
+        let requirements = (report.defects.len() + 1..).zip(&report.requirements);
+        let requirements = requirements.flat_map(|(number, it)| self.requirement(number, it));
+        let heading = "Requirements, which do not fail the check (--json has a link to each):";
+        paragraphs.push(section(heading, requirements));
+        paragraphs.push(bounds(report));
+        paragraphs
+    }
+
+    fn requirement(&self, number: usize, requirement: &FindingReport) -> Paragraph {
+        let FindingReport { kind, line, message, link, .. } = requirement;
+        let mut lines = vec![format!("{}: requirement {number}: {message}.", self.place(*line))];
+        lines.extend(self.quotation(*line));
+        // A link fills a dozen lines of a terminal, and most sagas have many requirements on their services.
+        let link = link.as_ref().filter(|_| *kind == FindingKind::MustNotCrash);
+        lines.extend(link.map(|it| format!("  Run:  {it}")));
+        lines.iter().map(|it| format!("  {it}")).collect()
+    }
+
+    /// Returns a line of the user's code, if it is known.
+    pub(super) fn quotation(&self, line: u32) -> Option<String> {
+        let text = self.code?.lines().nth(line.checked_sub(1)? as usize)?.trim();
+        (!text.is_empty()).then(|| format!("  Code: {}", shortened(text)))
+    }
+}
