@@ -87,6 +87,8 @@ class Recordings(unittest.TestCase):
     def test_every_handler_must_be_declared(self):
         messages = [it["message"].split(";")[0] for it in record(Handlers)["problems"]]
         self.assertEqual(messages, ["the signal `approve` is not declared", "updates are not supported"])
+        self.assertEqual(first_ending(record(Handlers, None))["kind"], "unsupported")
+        self.assertEqual(first_ending(record(Handlers, None, unsent=["approve", "change"]))["kind"], "stuck")
 
     @unittest.skipUnless(RAISES_ON_LATE_CANCELLATION, "this SDK drops such a cancellation")
     def test_a_cancellation_can_arrive_with_a_result(self):

@@ -88,6 +88,6 @@ class Handlers:
         pass
 
     @workflow.run
-    async def run(self):
-        await workflow.wait_condition(lambda: self.is_approved, timeout=60)
+    async def run(self, timeout=60):
+        await workflow.wait_condition(lambda: self.is_approved, timeout=timeout)
         await workflow.execute_activity(charge, "order", **ONCE)

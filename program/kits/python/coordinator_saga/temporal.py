@@ -9,7 +9,7 @@ from typing import Any
 from .base import BaseSaga, code_of
 from .declaration import DeclarationError, Declared, one_of, returns
 from .explorer import Explorer
-from .runtime import Signal
+from .runtime import Signal, unsupported
 
 try:
     from temporalio import activity, workflow
@@ -105,13 +105,21 @@ class Saga(BaseSaga):
 
         for kind, name, line in sorted(worker.handlers):
             if kind == "update" and name not in unsent:
-                explorer.report(line, f"updates are not supported; to check without `{name}`, list it in `unsent`")
+                _omit(explorer, line, f"updates are not supported; if `{name}` is never sent, list it in `unsent`")
             elif name not in unsent and all(name != other for other, _ in signals.values()):
-                explorer.report(line, f"the signal `{name}` is not declared; list it in `signals` or in `unsent`")
+                _omit(explorer, line, f"the signal `{name}` is not declared; list it in `signals` or `unsent`")
         accepted = {name for kind, name, _ in worker.handlers if kind == "signal"}
         for name, _ in signals.values():
             if name not in accepted and "*" not in accepted:
                 raise DeclarationError(f"`signals` names `{name}`, but the workflow has no handler for it")
+
+
+def _omit(explorer: Explorer, line: int, message: str) -> None:
+    """Reports a handler that no run calls. It might end a wait, so no run is known to be stuck."""
+    explorer.report(line, message)
+    for node in explorer._nodes:
+        if node.end and node.end["kind"] == "stuck":
+            node.end = unsupported(line, message)
 
 
 def _reactions(explorer: Explorer) -> Iterator[tuple[object, int]]:
