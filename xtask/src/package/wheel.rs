@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result};
 use tinyjson::JsonValue;
 
 use super::copy_licences;
@@ -55,7 +55,14 @@ fn third_party_licences() -> Result<String> {
         if linked.contains(name.as_str()) {
             let mut licences = files_in(&Path::new(field("manifest_path")).with_file_name(""))?;
             licences.retain(|file| is_licence(file));
-            ensure!(!licences.is_empty(), "the crate {name} has no licence file to include");
+            if licences.is_empty() {
+                let authors = package["authors"].stringify()?;
+                let text = format!(
+                    "The crate has no licence file. Licence: {}. Authors: {authors}.",
+                    field("license")
+                );
+                texts.entry(text).or_default().push(name.clone());
+            }
             for file in licences {
                 texts.entry(fs::read_to_string(file)?).or_default().push(name.clone());
             }
