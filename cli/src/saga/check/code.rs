@@ -6,7 +6,7 @@ use coordinator_saga::{Checker, CodeError, MAX_BYTES, SarifLog, Settings};
 
 use super::{MEMORY_ADVICE, add_links, invalid, json, status};
 use crate::{
-    answer::{Answer, Problem},
+    answer::{Answer, Problem, warn},
     args::saga as args,
     base_url::BaseUrl,
     input,
@@ -17,12 +17,30 @@ use crate::{
     },
 };
 
+/// The flags that a user may add to the end of a command line, where a kit would ignore them.
+const FLAGS: [&str; 8] = [
+    "--step-failures",
+    "--compensation-failures",
+    "--no-outage",
+    "--strict",
+    "--json",
+    "--sarif",
+    "--base-url",
+    "--exec-timeout",
+];
+
 pub(super) fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
     if let Some(path) = args.paths.first() {
         return Err(problem(format_args!(
             "--exec takes no file, but `{path}` comes before `--`: write `--exec -- COMMAND`, as in \
              `--exec -- python3 main.py`"
         )));
+    }
+    let is_given = |flag: &&str| args.command.iter().any(|it| it.split('=').next() == Some(flag));
+    for flag in FLAGS.into_iter().filter(is_given) {
+        warn(format_args!(
+            "{flag} is passed to the command: to use it for the check, put it before `--`"
+        ));
     }
     let [first, second] = record::twice(args)?;
     let mut checker = match Checker::of_code(&first, &second, Settings::from(&args.bounds)) {

@@ -10,7 +10,7 @@ use std::{
 use super::{failed, project, refund_then};
 use crate::{
     heard::{Heard, program},
-    saga::assert_has,
+    saga::{assert_has, saga_in},
 };
 
 /// Starts a check of a shell script, in a folder with the recording of a sound saga. Standard input stays open.
@@ -59,6 +59,14 @@ fn the_two_commands_run_together_with_the_bounds_and_no_input() {
         [ $bounds = 23 ] || exit 9; \
         if [ $PYTHONHASHSEED = 1 ]; then cat recording >fifo; cat recording; else cat fifo; fi";
     check("together", "--step-failures 2 --compensation-failures 3", script).exits(0);
+}
+
+#[test]
+fn a_flag_after_the_command_gives_a_warning() {
+    let folder = project("late-flag", &refund_then(failed()));
+    let heard =
+        saga_in(&folder, "check --exec -- sh -c 'cat recording' --step-failures=2").exits(0);
+    assert_has(&heard.err, &["warning: --step-failures is passed to the command"]);
 }
 
 #[test]
