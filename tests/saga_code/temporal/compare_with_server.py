@@ -1,6 +1,7 @@
 """Replays recorded paths on a Temporal development server, and compares their calls, attempts and endings.
 
 It starts the server on a free loopback port and always stops it. It needs `temporalio`, and is not part of CI.
+Paths wait on real timeouts of a few seconds, so run it on an idle machine.
 """
 
 import argparse
@@ -13,7 +14,7 @@ import socket
 import subprocess
 import sys
 import time
-from contextlib import asynccontextmanager
+from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -26,6 +27,7 @@ from temporalio import activity, worker, workflow  # noqa: E402
 from temporalio.client import Client  # noqa: E402
 from temporalio.exceptions import ApplicationError  # noqa: E402
 from temporalio.runtime import Runtime, TelemetryConfig  # noqa: E402
+from temporalio.service import RPCError  # noqa: E402
 
 PATIENCE = 60
 REPLAYS = {}
@@ -131,8 +133,12 @@ class Replay:
             end = await asyncio.wait_for(self.drive(handle), PATIENCE)
         except asyncio.TimeoutError:
             end = {"kind": "stuck"}
+        except RPCError as error:
+            end = {"kind": "unknown", "error": str(error)}
         if end["kind"] in ("stuck", "task-failure"):
-            await handle.terminate()
+            # A run that has left its path may have ended already.
+            with suppress(RPCError):
+                await handle.terminate()
         recorded = [(name, it.attempts) for name, it in self.by_name.items()]
         actual = [(it, self.by_name[it].seen if it in self.by_name else None) for it in self.scheduled]
         for summary, ending in ((recorded, self.nodes[-1]["end"]), (actual, end)):
