@@ -42,6 +42,7 @@ class Services:
         """Returns the function that delivers the request and its reply."""
         mode = None
         if name == "ticket":
+            mode = self.faults.compensation_mode if self.faults.compensation == name else None
             effect = functools.partial(setattr, self, "has_ticket", True)
         elif name in UNDOES:
             self.compensations += 1
@@ -110,7 +111,7 @@ def try_faults(source: str, is_async: bool, outages: bool = False) -> tuple[bool
     """Returns whether the run without faults succeeds, and the first faults that leave the saga half done."""
     code = compile(source, "mutant", "exec")
     steps = [(None, None, 0), *itertools.product(REQUESTS, MODES, (1, 2, 99))]
-    compensations = [(0, None), *itertools.product(UNDOES if outages else (1, 2, 3), MODES)]
+    compensations = [(0, None), *itertools.product([*UNDOES, "ticket"] if outages else (1, 2, 3), MODES)]
 
     async def search() -> tuple[bool, Faults | None]:
         asyncio.get_running_loop().set_exception_handler(lambda *_: None)
