@@ -67,7 +67,9 @@ impl References<'_> {
                 found(format!("{TO_ROOT}#/table/{run}?cell={variant}.{class}"), cell_class(rest))
             }
             "template" => found(template(rest)?, "to-run"),
-            "lab" if rest == "saga" => found(format!("{TO_ROOT}lab.html#/saga"), "to-run"),
+            "lab" if rest == "saga" || rest.starts_with("saga/") => {
+                found(format!("{TO_ROOT}lab.html#/{rest}"), "to-run")
+            }
             "lab" => Err(format!("the Lab has no view `{rest}`: write `lab:saga`")),
             "test" => self.test(rest).and_then(|address| found(address, "to-test")),
             "http" | "https" => found(link.to_owned(), "to-elsewhere"),

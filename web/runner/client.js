@@ -1,9 +1,10 @@
 // Runs a Python or JavaScript program in the tab. This is the only module of the runner that the page imports.
 //
 // Each language has two engines. The first runs the program and the search. The second asks a fresh instance of the
-// program the same questions again, and there is no outcome unless the replies are equal.
+// program the same questions again, and there is no outcome unless the replies are equal. A saga is recorded by both.
 import { Engine } from './engine.js';
 import { FILE_NAMES, RunError, unreadable } from './errors.js';
+import { sagaKits } from './files.js';
 
 export { downloadPython, pythonStatus } from './python-cache.js';
 
@@ -18,6 +19,9 @@ export { downloadPython, pythonStatus } from './python-cache.js';
  * @property {(progress: Progress) => void} [onProgress]
  * @property {(line: string) => void} [onPrint] Receives each printed line, without its line break.
  * @property {AbortSignal} [signal]
+ *
+ * @typedef {Pick<Options, 'language' | 'source' | 'signal'>} Program
+ * @typedef {{ stepFailures: number, compensationFailures: number }} Bounds
  */
 
 const MAX_SOURCE_BYTES = 64 * 1024;
@@ -27,6 +31,8 @@ const MAX_PRINTED = { lines: 1_000, characters: 100_000 };
 const MAX_IDLE_BYTES = 128 * 1024 * 1024;
 /** With these seeds, Pyodide iterates over small sets of process names in different orders. */
 const HASH_SEEDS = [1, 3];
+/** An aborted recording may take this long to end, which is about as long as a restart of Python takes. */
+const ABORTED_RECORDING_MS = 3_000;
 
 /** The engines of each language, and the end of its queue of runs. */
 const pools = {
@@ -53,15 +59,31 @@ export function prepare(language) {
  * @param {Options} options
  * @returns {Promise<object>}
  */
-export async function execute(options) {
-  const { language, source, signal } = options;
+export const execute = (options) => enqueue(options, () => run(options));
+
+/**
+ * Runs a program that records a saga, once in each engine, and returns both outputs. Queues and rejects as `execute` does.
+ * @param {Program & { request: Bounds }} options
+ * @returns {Promise<string[]>}
+ */
+export const record = (options) => enqueue(options, () => recordTwice(options));
+
+/**
+ * Starts a job once the engines of its language are free.
+ * @template T
+ * @param {Program} program
+ * @param {() => Promise<T>} job
+ * @returns {Promise<T>}
+ */
+async function enqueue(program, job) {
+  const { language, source, signal } = program;
   if (!Object.hasOwn(pools, language)) throw new RunError('Only Python and JavaScript programs run in the browser.');
   if (new TextEncoder().encode(source).length > MAX_SOURCE_BYTES) {
     throw new RunError(`${FILE_NAMES[language]} is larger than ${MAX_SOURCE_BYTES / 1024} KiB. Shorten it.`);
   }
   signal?.throwIfAborted();
   const pool = pools[language];
-  const outcome = pool.queue.then(() => runUntilAborted(options));
+  const outcome = pool.queue.then(() => runUntilAborted(program, job));
   pool.queue = outcome.catch(() => {}).then(() => recycle(language));
   // The caller does not wait for the worker's current call, which keeps Python's engines usable.
   return new Promise((resolve, reject) => {
@@ -73,13 +95,35 @@ export async function execute(options) {
 
 /**
  * Ends JavaScript's engines on an abort, so that the next run does not wait for an endless loop to reach its limit.
- * @param {Options} options
+ * @template T
+ * @param {Program} program
+ * @param {() => Promise<T>} job
  */
-function runUntilAborted(options) {
-  const { language, signal } = options;
+function runUntilAborted({ language, signal }, job) {
   const end = () => pools[language].engines.forEach((engine) => engine.end());
   if (language === 'javascript') signal?.addEventListener('abort', end);
-  return run(options).finally(() => signal?.removeEventListener('abort', end));
+  return job().finally(() => signal?.removeEventListener('abort', end));
+}
+
+/** @param {Program & { request: Bounds }} options */
+async function recordTwice({ language, source, request: bounds, signal }) {
+  signal?.throwIfAborted();
+  const [kit, ...engines] = await Promise.all([sagaKits[language](), responsiveEngine(language, 0), responsiveEngine(language, 1)]);
+  await Promise.all(engines.map((engine) => engine.started));
+  signal?.throwIfAborted();
+  // A recording is a single call, so only the end of its engine can stop it.
+  let timer = 0;
+  const endSoon = () => (timer = setTimeout(() => engines.forEach((engine) => engine.end()), ABORTED_RECORDING_MS));
+  signal?.addEventListener('abort', endSoon);
+  const results = await Promise.allSettled(engines.map((engine) => engine.record({ source, kit, bounds })));
+  signal?.removeEventListener('abort', endSoon);
+  clearTimeout(timer);
+  return results.map((result) => {
+    if (result.status === 'rejected') throw result.reason;
+    if (typeof result.value !== 'string') throw unreadable();
+    if (result.value.length <= MAX_OUTCOME_LENGTH) return result.value;
+    throw new RunError('The recording is too large for the browser. Lower the bounds, or use the command line.');
+  });
 }
 
 /** @param {Options} options */

@@ -1,5 +1,5 @@
 // The page's end of one isolated worker. The worker runs the user's code, so nothing that it posts is trusted.
-import { RunError, endlessLoop, reported, unreadable } from './errors.js';
+import { RunError, endlessLoop, endlessRecording, reported, unreadable } from './errors.js';
 import { once, searchModule, urlOf, workerScript } from './files.js';
 import { timeLimits } from './limits.js';
 import { pythonFiles } from './python-cache.js';
@@ -27,6 +27,7 @@ const LIMIT_OF = /** @type {const} */ ({
   questions: 'search',
   answer: 'search',
   finish: 'search',
+  record: 'record',
   release: 'release',
 });
 /** Time is counted in ticks, so that a suspended computer or a busy page does not count against the program. */
@@ -57,7 +58,7 @@ const frameWindow = once(async () => {
   );
 });
 
-/** A worker that can load a program and search it. It handles one call at a time. */
+/** A worker that can load a program and search it, or record a saga. It handles one call at a time. */
 export class Engine {
   #language;
   #messages = new MessageChannel();
@@ -104,6 +105,14 @@ export class Engine {
    */
   load(source, onPrint) {
     return this.call('load', { source, limits: timeLimits() }, onPrint);
+  }
+
+  /**
+   * Runs a program that records a saga, and returns its output.
+   * @param {{ source: string, kit: string, bounds: object }} job
+   */
+  record(job) {
+    return this.call('record', { ...job, seconds: timeLimits().record });
   }
 
   /**
@@ -158,9 +167,20 @@ export class Engine {
     const seconds = secondsFor(call);
     const grace = this.#language === 'python' ? timeLimits().grace : 0;
     if (call.silentTicks <= (seconds + grace) * TICKS_PER_SECOND) return;
-    if (call.request || call.method === 'load') this.end(endlessLoop(this.#language, seconds, call.request));
+    if (call.request || call.method === 'load' || call.method === 'record') this.end(this.#overrun(call));
     else if (call.method === 'start') this.end(cannotStart());
     else this.end(new RunError(`The runner did not respond for ${seconds} s. Remove any timers or background tasks from the program.`));
+  }
+
+  /**
+   * Returns the error for a program that has exceeded the time limit of a call.
+   * @param {Call} call
+   * @param {unknown} [line]
+   */
+  #overrun(call, line) {
+    const seconds = secondsFor(call);
+    if (call.method === 'record') return endlessRecording(this.#language, seconds, line);
+    return endlessLoop(this.#language, seconds, call.request, line);
   }
 
   /** @param {any} message */
@@ -170,7 +190,7 @@ export class Engine {
     if (!call) return message?.kind === 'print' ? undefined : this.end(unreadable());
     call.messages += 1;
     if (call.messages > MAX_MESSAGES) return this.end(unreadable());
-    if (typeof message === 'string') {
+    if (typeof message === 'string' && call.method !== 'record') {
       // A request that the program is about to handle, or an empty string once it has replied.
       call.request = message || undefined;
       call.silentTicks = 0;
@@ -179,7 +199,7 @@ export class Engine {
     } else if (message?.kind === 'result') {
       call.resolve(message.value);
     } else if (message?.kind === 'loop') {
-      call.reject(endlessLoop(this.#language, secondsFor(call), call.request, message.line));
+      call.reject(this.#overrun(call, message.line));
     } else if (message?.kind === 'error') {
       call.reject(reported(this.#language, message, call.request));
     } else {

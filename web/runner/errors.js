@@ -52,6 +52,17 @@ export function endlessLoop(language, seconds, request, line) {
 }
 
 /**
+ * Returns the error for a recording that exceeded its time limit.
+ * @param {Language} language
+ * @param {number} seconds
+ * @param {unknown} [line]
+ */
+export function endlessRecording(language, seconds, line) {
+  const advice = `Look for an endless loop${isLine(line) ? ' at this line' : ''}. For a large saga, lower the bounds or use the command line.`;
+  return reported(language, { message: `The code did not finish within ${seconds} s, and was stopped. ${advice}`, line }, undefined);
+}
+
+/**
  * @param {unknown} value
  * @returns {value is number}
  */

@@ -45,3 +45,9 @@ export async function download(path, read, signal) {
 export const workerScript = once(() => download('sandbox.js', (response) => response.text()));
 
 export const searchModule = once(() => download('runner_bg.wasm', (response) => response.arrayBuffer()));
+
+/** @param {string} path */
+const sagaKit = (path) => once(() => download(path, (response) => response.text()));
+
+/** The kits that record sagas. Python's is a JSON object with the text of each file, by its path. */
+export const sagaKits = { python: sagaKit('saga-kit.json'), javascript: sagaKit('saga-kit.js') };

@@ -8,6 +8,8 @@ const DEFAULTS = {
   reply: 5,
   /** For the search to work between two requests or reports of progress. */
   search: 60,
+  /** To record a saga, including the program's top level. */
+  record: 30,
   /** To forget a program. A slower worker is replaced without an error. */
   release: 5,
   /** Added for Python, so that it can first stop a loop itself, which finds the line and saves a restart. */

@@ -27,7 +27,7 @@ use wasm_bindgen::{JsCast as _, JsValue};
 use crate::saga;
 
 /// The message format version. Increment it whenever [`Request`], [`Reply`] or the link format changes.
-pub const VERSION: u32 = 22;
+pub const VERSION: u32 = 23;
 
 /// The convention by which Compare counts costs, in single runs and in a [`Request::Batch`].
 pub const CONVENTION: Convention = Convention::RStar;

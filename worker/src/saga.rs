@@ -1,8 +1,8 @@
-//! Checks a saga definition one slice at a time, and then looks for fixes.
+//! Checks a saga one slice at a time, and then looks for fixes.
 
 use coordinator_core::{
     scenario::Link,
-    workflow::{Definition, FindingKind},
+    workflow::{Definition, FindingKind, Reactions},
 };
 use coordinator_saga::{
     Assumptions, Attachment, Checker, Error, Machine, MachineReview, Review, Settings, Verdict,
@@ -32,6 +32,8 @@ pub enum Input {
         /// The encoded [`Attachment`], if the link has one.
         attachment: Option<String>,
     },
+    /// The outputs of two processes that have recorded the same code.
+    Code([String; 2]),
 }
 
 /// The result of a check so far.
@@ -59,6 +61,8 @@ pub enum Answer {
 pub struct MachineResult {
     /// The model, if the state machine is a valid saga.
     pub definition: Option<Definition>,
+    /// The rest of the model, if the saga is written as code.
+    pub reactions: Option<Reactions>,
     /// The encoded [`Attachment`] for a link to the model.
     pub attachment: Option<String>,
     /// Whether the search of this machine has yet to end.
@@ -74,6 +78,7 @@ impl Answer {
 /// The origin of a model.
 enum Origin {
     Source(String),
+    Code,
     Link(Option<Attachment>),
 }
 
@@ -104,6 +109,9 @@ impl SagaCheck {
                 let attachment = attachment.map_err(Answer::BadDefinition)?;
                 let checker = of_link(&code, attachment.as_ref(), settings);
                 (checker.map_err(|why| Error::new(0, 0, why)), Origin::Link(attachment))
+            }
+            Input::Code([first, second]) => {
+                (Checker::of_code(&first, &second, settings).map_err(|it| it.error), Origin::Code)
             }
         };
         let checker = checker.map_err(Answer::BadDefinition)?;
@@ -156,7 +164,7 @@ impl SagaCheck {
         let mut review = self.checker.review();
         for machine in &mut review.machines {
             match &self.origin {
-                Origin::Source(_) => {}
+                Origin::Source(_) | Origin::Code => {}
                 Origin::Link(Some(attachment)) => attachment.qualify(machine, self.settings),
                 Origin::Link(None) => qualify_bare(machine),
             }
@@ -167,13 +175,14 @@ impl SagaCheck {
     fn reply(&self, review: Review, ended: bool) -> Reply {
         let result = |(index, (machine, result)): (usize, (&Machine, &MachineReview))| {
             let attachment = machine.workflow().and_then(|it| match &self.origin {
-                Origin::Source(_) => {
+                Origin::Source(_) | Origin::Code => {
                     Some(Attachment::new(review.format, it, result, &self.saved, self.settings))
                 }
                 Origin::Link(attachment) => attachment.clone(),
             });
             MachineResult {
                 definition: machine.workflow().map(|it| it.definition().clone()),
+                reactions: machine.workflow().and_then(|it| it.reactions().cloned()),
                 attachment: attachment.as_ref().map(Attachment::encode),
                 is_pending: !ended
                     && index >= self.checker.checked()

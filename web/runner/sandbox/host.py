@@ -1,15 +1,18 @@
 """Loads a program and its kit in Pyodide, and stops the program's endless loops."""
 
 import builtins
+import contextlib
 import importlib
+import io
+import json
 import linecache
 import os
 import shutil
 import sys
-import time
 import traceback
 from collections.abc import Callable
 from pathlib import Path
+from time import monotonic  # The saga kit replaces the attribute with a virtual clock.
 from types import CodeType, ModuleType
 
 MAIN = "main.py"
@@ -21,6 +24,10 @@ FOLDERS = (HOME, "/tmp")
 TOOL = 3
 # Reading the clock is slow. A handler with fewer jumps is never interrupted.
 JUMPS_PER_CHECK = 4096
+# The start of the line that holds the recording of a saga.
+RECORDING = '{"saga-code":'
+# More characters than `client.js` accepts, so that it notices the excess.
+MAX_OUTPUT = 33 * 1024 * 1024
 
 
 class EndlessLoop(BaseException):
@@ -45,7 +52,7 @@ class Watchdog:
                 self.watch(constant)
 
     def restart(self, seconds: float) -> None:
-        self.deadline = time.monotonic() + seconds
+        self.deadline = monotonic() + seconds
         self.jumps = 0
         self.line = None
 
@@ -53,13 +60,21 @@ class Watchdog:
         self.jumps += 1
         if self.jumps < JUMPS_PER_CHECK or target > source:
             return
-        if time.monotonic() < self.deadline:
+        if monotonic() < self.deadline:
             self.jumps = 0
             return
         # The count stays high, so a program that catches this is interrupted again.
         lines = (line for start, end, line in code.co_lines() if start <= target < end)
         self.line = self.line or next(lines, None) or code.co_firstlineno
         raise EndlessLoop
+
+
+class Output(io.StringIO):
+    """Collects what a program prints, up to a limit."""
+
+    def write(self, text: str) -> int:
+        super().write(text[: MAX_OUTPUT - self.tell()])
+        return len(text)
 
 
 class Host:
@@ -87,16 +102,19 @@ class Host:
     def accept(self, respond: Callable[[str], str]) -> None:
         self.respond = respond
 
-    def load(self, source: str, load_seconds: float, reply_seconds: float) -> bool:
-        """Runs a program in new modules and an empty folder, and returns whether it called `serve`."""
+    def reset(self) -> None:
+        """Undoes the most common changes that an earlier program may have made."""
         self.respond = None
-        self.reply_seconds = reply_seconds
-        # Undoes the most common changes that an earlier program may have made.
         for name in vars(builtins).keys() - self.builtins.keys():
             delattr(builtins, name)
         vars(builtins).update(self.builtins)
         sys.stdout, sys.stderr = self.streams
         remove_files()
+
+    def load(self, source: str, load_seconds: float, reply_seconds: float) -> bool:
+        """Runs a program in new modules and an empty folder, and returns whether it called `serve`."""
+        self.reset()
+        self.reply_seconds = reply_seconds
         Path(KIT).write_text(self.kit_source, encoding="utf-8")
         self.load_kit()
         self.guard(load_seconds, self.run_main, source)
@@ -111,6 +129,28 @@ class Host:
             # A program may end with `sys.exit(main())`.
             if error.code or self.respond is None:
                 raise
+
+    def record(self, job_json: str) -> str | None:
+        """Runs the program of a `SagaJob`, and returns its output if that has a recording."""
+        self.reset()
+        job = json.loads(job_json)
+        for name, text in json.loads(job["kit"]).items():
+            Path(name).parent.mkdir(exist_ok=True)
+            Path(name).write_text(text, encoding="utf-8")
+        bounds = job["bounds"]
+        os.environ["COORDINATOR_STEP_FAILURES"] = str(bounds["stepFailures"])
+        os.environ["COORDINATOR_COMPENSATION_FAILURES"] = str(bounds["compensationFailures"])
+        return self.guard(job["seconds"], self.run_saga, job["source"])
+
+    def run_saga(self, source: str) -> str | None:
+        sys.stdout = output = Output()
+        with contextlib.suppress(SystemExit):
+            self.run_main(source)
+            # A file that is written for pytest does not call `record`.
+            if RECORDING not in output.getvalue():
+                record_only_saga()
+        printed = output.getvalue()
+        return printed if RECORDING in printed else None
 
     def ask(self, request: str) -> str | None:
         """Returns the program's reply to one line of the wire protocol."""
@@ -131,6 +171,14 @@ class Host:
         finally:
             if self.watchdog.line is not None:
                 self.report("loop", "", self.watchdog.line)
+
+
+def record_only_saga() -> None:
+    """Records the saga that the program has declared, if there is exactly one."""
+    saga_class = getattr(sys.modules.get("coordinator_saga"), "Saga", None)
+    sagas = [it for it in vars(sys.modules["__main__"]).values() if type(it) is saga_class]
+    if len(sagas) == 1:
+        sagas[0].record()
 
 
 def remove_files() -> None:

@@ -7,6 +7,7 @@ import { moduleUrl } from './modules.js';
 
 const MAIN = 'main.mjs';
 const KIT = 'coordinator.mjs';
+const SAGA_KIT = 'coordinator-saga.mjs';
 /** The start of an import, and its specifier. */
 const IMPORT = /(\bfrom\s*|\bimport\s*(?:\(\s*)?)(['"])([^'"\n]+)\2/g;
 
@@ -27,11 +28,12 @@ function namedModule(name, source) {
 /**
  * Replaces the URLs of modules with their file names.
  * @param {string} text
+ * @param {string} [kit] The name of the kit that the program imports.
  */
-function withNames(text) {
+function withNames(text, kit = KIT) {
   for (const [url, name] of names) text = text.replaceAll(url, name);
   // Some messages hold only the start of a URL.
-  return text.replace(/data:text\/javascript;base64,[\w+/=]*/g, KIT);
+  return text.replace(/data:text\/javascript;base64,[\w+/=]*/g, kit);
 }
 
 /**
@@ -79,16 +81,17 @@ function lineOf(error) {
  * Explains an exception of the program.
  * @param {unknown} error
  * @param {string} source
+ * @param {string} kit The name of the kit.
  */
-function describe(error, source) {
+function describe(error, source, kit) {
   const line = lineOf(error);
-  const foreign = [...source.matchAll(IMPORT)].find((match) => match[3] !== `./${KIT}` && isStatement(source, match.index));
+  const foreign = [...source.matchAll(IMPORT)].find((match) => match[3] !== `./${kit}` && isStatement(source, match.index));
   if (!line && foreign && error instanceof TypeError) {
-    const message = `Cannot import '${foreign[3]}'. In the browser, import only './${KIT}'.`;
+    const message = `Cannot import '${foreign[3]}'. In the browser, import only './${kit}'.`;
     return new Failure('error', message, source.slice(0, foreign.index).split('\n').length);
   }
   // An error in a file that ends too early is reported in the line that `namedModule` appends.
-  return new Failure('error', withNames(String(error)), line && Math.min(line, source.trimEnd().split('\n').length));
+  return new Failure('error', withNames(String(error), kit), line && Math.min(line, source.trimEnd().split('\n').length));
 }
 
 /**
@@ -97,6 +100,32 @@ function describe(error, source) {
  * @param {number} offset
  */
 const isStatement = (source, offset) => !/\/\/|\/\*|^\s*\*/.test(source.slice(source.lastIndexOf('\n', offset) + 1, offset));
+
+/**
+ * Runs the top level of a program.
+ * @param {string} source
+ * @param {string} kit The name of the kit.
+ * @param {string} kitUrl
+ */
+async function importMain(source, kit, kitUrl) {
+  // A data: module cannot resolve a relative URL. The replacement keeps every line number.
+  const linked = source.replace(IMPORT, (all, start, _, path) => (path === `./${kit}` ? `${start}'${kitUrl}'` : all));
+  await import(namedModule(MAIN, linked)).catch((error) => Promise.reject(describe(error, source, kit)));
+}
+
+/** @type {Host['record']} */
+async function record({ source, kit, bounds }) {
+  let hasStarted = false;
+  const kitUrl = namedModule(SAGA_KIT, kit);
+  /** @param {string} text */
+  const load = (text) => importMain(text, SAGA_KIT, kitUrl);
+  const started = () => void (hasStarted = true);
+  // The program may be in an endless loop when the kit prints, so the result cannot wait for a promise.
+  const print = (/** @type {string} */ value) => port.postMessage({ kind: 'result', value });
+  Reflect.set(globalThis, 'coordinatorSagaHost', { source, ...bounds, load, started, print });
+  await load(source);
+  return hasStarted ? new Promise(() => {}) : undefined;
+}
 
 /**
  * Returns a host for one program. Modules cannot be unloaded, so the next program needs a new worker.
@@ -118,19 +147,18 @@ export async function javascriptHost(kit) {
   return {
     async load(source) {
       Reflect.set(globalThis, 'coordinatorSource', source);
-      // A data: module cannot resolve a relative URL. The replacement keeps every line number.
-      const linked = source.replace(IMPORT, (all, start, _, path) => (path === `./${KIT}` ? `${start}'${kitUrl}'` : all));
-      await import(namedModule(MAIN, linked)).catch((error) => Promise.reject(describe(error, source)));
+      await importMain(source, KIT, kitUrl);
       const served = respond;
       if (!served) return undefined;
       return (request) => {
         try {
           return served(request);
         } catch (error) {
-          throw describe(error, source);
+          throw describe(error, source, KIT);
         }
       };
     },
+    record,
     memoryBytes: () => 0,
   };
 }

@@ -9,6 +9,9 @@ import { write } from './output.js';
 /** The folder in which Pyodide looks for its files. No request is sent to it. */
 const INDEX_URL = 'posted://pyodide/';
 
+// A program may replace `JSON`.
+const { stringify } = JSON;
+
 /** @param {Setup} setup */
 async function startPyodide({ files, hashSeed }) {
   const [{ loadPyodide }, { default: createPyodideModule }] = await Promise.all(
@@ -70,6 +73,7 @@ export async function pythonHost(kit, setup) {
   const ask = host.ask.copy();
   return {
     load: async (source, { load, reply }) => (checked(host.load(source, load, reply)) ? (request) => checked(ask(request)) : undefined),
+    record: async (job) => checked(host.record(stringify(job))),
     memoryBytes: () => pyodide._module.HEAPU8.length,
   };
 }

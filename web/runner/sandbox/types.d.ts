@@ -16,6 +16,16 @@ export interface Limits {
   load: number;
 }
 
+/** A program that records a saga. */
+export interface SagaJob {
+  source: string;
+  /** The kit, as `sagaKits` in `files.js` describes it. */
+  kit: string;
+  bounds: { stepFailures: number; compensationFailures: number };
+  /** The time limit. */
+  seconds: number;
+}
+
 /** Replies to one line of the wire protocol. */
 export type Respond = (request: string) => string;
 
@@ -23,6 +33,8 @@ export type Respond = (request: string) => string;
 export interface Host {
   /** Runs a program's top level, and returns what it passed to `serve`, if anything. */
   load(source: string, limits: Limits): Promise<Respond | undefined>;
+  /** Runs a program, and returns the output that has its recording, unless it made none. A host may post that result itself. */
+  record(job: SagaJob): Promise<string | undefined>;
   /** Returns the size of the host's WebAssembly memory. */
   memoryBytes(): number;
 }

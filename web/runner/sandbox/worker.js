@@ -7,7 +7,7 @@ import { javascriptHost } from './javascript.js';
 import { flush, resetOutput } from './output.js';
 import { pythonHost } from './python.js';
 
-/** @import { Host, Limits, Respond, Setup } from './types.d.ts' */
+/** @import { Host, Limits, Respond, SagaJob, Setup } from './types.d.ts' */
 
 /** How long the search runs between reports of progress. */
 const SLICE_MS = 100;
@@ -113,6 +113,15 @@ const methods = {
 
   /** @param {string[]} replies */
   finish: (replies) => searching((run) => run.finish(replies)),
+
+  /** @param {SagaJob} job */
+  async record(job) {
+    resetOutput();
+    const output = await engine.host.record(job);
+    if (output !== undefined) return output;
+    const call = engine.language === 'python' ? 'saga.record()' : 'await saga.record();';
+    throw new Failure('error', `The code did not record a saga. If yours is called \`saga\`, add \`${call}\` at the end of the file.`);
+  },
 
   /** Forgets the program, and returns the size of the engine's memory. */
   release() {

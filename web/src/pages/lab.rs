@@ -18,6 +18,7 @@ pub mod model_run;
 mod names;
 mod problems;
 mod programs;
+mod python;
 pub mod requests;
 mod run_view;
 mod sagas;

@@ -113,6 +113,26 @@ pub(crate) async fn execute<T: DeserializeOwned>(
     request: &str,
     monitor: &Monitor,
 ) -> Result<T, Error> {
+    decode(&call("execute", &[options(language, source, request, monitor)?]).await?)
+}
+
+/// Records a saga in two workers, with bounds on its failing steps and compensations. Returns both outputs.
+pub(crate) async fn record(
+    language: Language,
+    source: &str,
+    [steps, compensations]: [u8; 2],
+    monitor: &Monitor,
+) -> Result<[String; 2], Error> {
+    let bounds = format!(r#"{{"stepFailures":{steps},"compensationFailures":{compensations}}}"#);
+    decode(&call("record", &[options(language, source, &bounds, monitor)?]).await?)
+}
+
+fn options(
+    language: Language,
+    source: &str,
+    request: &str,
+    monitor: &Monitor,
+) -> Result<JsValue, JsValue> {
     let Monitor { controller, on_progress, on_print } = monitor.clone();
     let on_progress = function(move |value| decode(&value).map_or((), |it| on_progress.emit(it)));
     let on_print = function(move |line| on_print.emit(line.as_string().unwrap_or_default()));
@@ -127,7 +147,7 @@ pub(crate) async fn execute<T: DeserializeOwned>(
     ] {
         Reflect::set(&options, &name.into(), &value)?;
     }
-    decode(&call("execute", &[options.into()]).await?)
+    Ok(options.into())
 }
 
 /// Starts a language's engine in the background. A failure is reported by the first request instead.

@@ -1,9 +1,11 @@
 //! Writes `runner/`, which runs Python and JavaScript programs in the tab.
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
 use base64::prelude::{BASE64_STANDARD, Engine};
+use tinyjson::JsonValue;
 
 use super::scripts::esbuild;
 use super::source;
@@ -43,7 +45,28 @@ pub(super) fn write(environment: &Environment, bindings: &Path, site: &Path) -> 
     run(command.arg("sandbox=web/runner/sandbox/worker.js"))?;
     let frame = frame(&source("web/runner/runner.html")?, &source("web/runner/frame.js")?)?;
     fs::write(folder.join("runner.html"), frame)?;
+    write_saga_kits(environment, &folder)?;
     write_python(site)
+}
+
+/// Writes the kits that record sagas, without the parts that need Node.js, Temporal or the CLI.
+fn write_saga_kits(environment: &Environment, folder: &Path) -> Result<()> {
+    let mut command = esbuild(environment, folder)?;
+    command.args(["--format=esm", "--keep-names", "--external:*/node.mjs"]);
+    run(command.arg("saga-kit=program/kits/javascript/coordinator-saga.mjs"))?;
+    // Sorted, so that equal sources give an equal site.
+    let mut files = BTreeMap::new();
+    for entry in fs::read_dir(root().join("program/kits/python/coordinator_saga"))? {
+        let path = entry?.path();
+        let name = path.file_stem().unwrap_or_default().to_string_lossy();
+        let is_needed = !name.starts_with("temporal") && name != "check";
+        if is_needed && path.extension().is_some_and(|it| it == "py") {
+            let text = JsonValue::from(fs::read_to_string(&path)?).stringify()?;
+            files.insert(name.to_string(), format!(r#""coordinator_saga/{name}.py":{text}"#));
+        }
+    }
+    let members: Vec<String> = files.into_values().collect();
+    Ok(fs::write(folder.join("saga-kit.json"), format!("{{{}}}", members.join(",")))?)
 }
 
 /// Returns the frame with its script as a `data:` URL, the only kind that its policy allows.

@@ -6,7 +6,6 @@ mod grading;
 mod inspector;
 mod jobs;
 mod material;
-mod python;
 mod reference;
 mod requests;
 mod run_pane;
@@ -25,7 +24,7 @@ use super::{
     code_editor::{self, CodeEditor},
     dispatching,
     frame::{self, Frame, use_frame},
-    on, parts, run_view,
+    on, parts, python, run_view,
     saved::Browser,
 };
 use crate::hooks::{
@@ -71,7 +70,9 @@ pub(super) fn Programs(props: &ProgramsProps) -> Html {
     let worker = use_worker();
     let jobs = use_jobs(&state);
     material::use_material(&state);
-    python::use_engine(&state);
+    let set_python = dispatching(&state, Action::Python);
+    let language = state.slot().map(|slot| slot.language);
+    python::use_engine(language, &state.python, set_python.clone(), ".run-button:enabled");
     use_pasted_link(follow);
     let on_change =
         use_callback(state.dispatcher(), |text, state| state.dispatch(Action::Type(text)));
@@ -94,7 +95,7 @@ pub(super) fn Programs(props: &ProgramsProps) -> Html {
             link={move |()| shared.share()} send={send.clone()}>
             <div class="lab-notices">
                 { frame::notice(state.notice.as_deref(), None, &send) }
-                { python::download(&state) }
+                { python::download(&state.python, set_python) }
             </div>
             { parts(state.front, &dispatching(&state, Action::Front)) }
             <section class="lab-editor" aria-label="Editor">

@@ -1,8 +1,9 @@
-//! The page Check my saga: the source of a definition, its findings, the step graph and a run.
+//! The page Check my saga: the source of a definition or a function, its findings, the step graph and a run.
 
 mod annotations;
 mod assumptions;
 mod check;
+mod code;
 mod details;
 mod findings;
 mod graph;
@@ -16,6 +17,7 @@ mod start;
 mod state;
 mod toolbar;
 
+use coordinator_learn::solution::Language as Code;
 use coordinator_saga::Format;
 use yew::prelude::*;
 
@@ -99,7 +101,7 @@ pub(super) fn Sagas(props: &SagasProps) -> Html {
             if is_starting {
                 <Start open={(!state.draft.is_blank()).then(|| state.draft.name.clone())} dispatch={dispatch.clone()} />
             } else {
-                <Findings check={state.check.clone()} settings={state.settings} detail={state.detail}
+                <Findings check={state.check.clone()} settings={state.settings} detail={state.detail} python={state.python.clone()}
                     draft={has_source.then(|| state.draft.clone())} dispatch={dispatch.clone()} {on_stop}
                     has_other_run={state.played.as_ref().is_some_and(|it| it.path().is_none())} />
                 if has_source {
@@ -119,11 +121,18 @@ pub(super) fn Sagas(props: &SagasProps) -> Html {
 fn source_pane(state: &State, annotations: &Annotations, on_change: Callback<String>) -> Html {
     let error =
         state.check.error().map(|(line, message)| (line, AttrValue::from(message.to_owned())));
+    let language = match state.language() {
+        Some(Code::Python) => Language::Python,
+        Some(Code::JavaScript) => Language::JavaScript,
+        None => Language::Yaml,
+    };
+    let is_saga_file = language == Language::Yaml
+        && state.check.review.as_ref().is_none_or(|it| it.format == Format::Saga);
     html! {
         <section class="saga-source" aria-label="Editor">
-            <CodeEditor key={state.opened} language={Language::Yaml} text={state.draft.source.clone()}
+            <CodeEditor key={state.opened} {language} text={state.draft.source.clone()}
                 label="Saga definition" lines={annotations.lines.clone()} keeps_history=true {error} {on_change} />
-            if state.check.review.as_ref().is_none_or(|it| it.format == Format::Saga) {
+            if is_saga_file {
                 { keys::view() }
             }
         </section>

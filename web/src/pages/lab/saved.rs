@@ -9,8 +9,10 @@
 
 mod deletions;
 mod draft;
+mod examples;
 mod location;
 mod storage;
+mod syntax;
 #[cfg(test)]
 mod tests;
 
@@ -19,6 +21,7 @@ use std::{cell::RefCell, rc::Rc};
 use super::versions::Versions;
 use deletions::Deletions;
 pub(super) use draft::{Draft, MAX_FAILURES};
+pub(super) use examples::{EXERCISES, examples};
 pub(super) use location::Location;
 use location::{Backups, Metadata, Record};
 #[cfg(test)]

@@ -15,7 +15,8 @@ use coordinator_learn::{
 use coordinator_worker::messages::Checked;
 use yew::Reducible;
 
-use super::{Content, grading::TaskReport, material::Material, python::Python};
+use super::{Content, grading::TaskReport, material::Material};
+use crate::pages::lab::python::Python;
 use crate::{
     pages::lab::{
         frame::Command,

@@ -17,7 +17,7 @@ pub(super) struct Annotations {
 }
 
 impl Annotations {
-    /// Marks the selected finding and its fix, or else the first question. An outdated result has no marks.
+    /// Marks the selected finding and its fix, or else the first question or gap. An outdated result has no marks.
     pub(super) fn new(check: &Check) -> Self {
         let error = check.error().map(|(line, _)| line);
         let Some(machine) = check.current().filter(|_| error.is_none()) else {
@@ -25,7 +25,9 @@ impl Annotations {
         };
         let defects = machine.report().defects.iter();
         let mut lines: Vec<Mark> = defects.map(|it| (it.line, "has-remark", None)).collect();
-        let question = machine.review.questions.first().map(|it| it.line);
+        let gaps = machine.review.gaps.iter().map(|it| it.line).filter(|it| *it > 0);
+        lines.extend(gaps.clone().map(|it| (it, "has-remark", None)));
+        let question = machine.review.questions.iter().map(|it| it.line).chain(gaps).next();
         let line = check.selected_finding().map(|it| it.line).or(question).filter(|it| *it > 0);
         let is_defect = check.finding.is_some_and(|it| machine.is_defect(it));
         lines.extend(line.map(|it| (it, if is_defect { "is-cause" } else { "to-edit" }, None)));

@@ -12,6 +12,7 @@ use coordinator_worker::{
     saga::{Answer, MachineResult},
 };
 
+use super::code::Obstacle;
 use crate::platform::worker;
 
 /// A state machine and its result.
@@ -26,8 +27,12 @@ pub(super) struct Machine {
 
 impl Machine {
     fn new((result, review): (MachineResult, &MachineReview)) -> Self {
-        let MachineResult { definition, attachment, is_pending } = result;
-        let workflow = definition.and_then(|it| Workflow::new(it).ok()).map(Rc::new);
+        let MachineResult { definition, reactions, attachment, is_pending } = result;
+        let workflow = definition.map(|it| match reactions {
+            Some(reactions) => Workflow::with_reactions(it, reactions),
+            None => Workflow::new(it),
+        });
+        let workflow = workflow.and_then(Result::ok).map(Rc::new);
         Self { workflow, review: review.clone(), attachment, is_pending }
     }
 
@@ -99,6 +104,7 @@ pub(super) enum Problem {
     Definition(Error),
     Assumptions(Error),
     Worker(String),
+    Obstacle(Obstacle),
 }
 
 /// The latest result, which is kept on screen while a later revision is checked.
@@ -174,6 +180,17 @@ impl Check {
     /// Returns the selected machine, if its result is final and belongs to the current input.
     pub(super) fn current(&self) -> Option<&Rc<Machine>> {
         self.machine().filter(|it| !it.is_pending && !self.is_stale())
+    }
+
+    /// Replaces the result with the reason why the current revision could not be recorded.
+    pub(super) fn fail(&mut self, problem: Problem) {
+        (self.answered, self.problem) = (Some(self.revision), Some(problem));
+        (self.machines, self.review, self.is_fixing) = (Vec::new(), None, false);
+    }
+
+    /// Returns whether the latest check has ended because Python was not downloaded.
+    pub(super) fn needs_python(&self) -> bool {
+        self.problem == Some(Problem::Obstacle(Obstacle::MissingPython))
     }
 
     /// Takes a reply about the current revision. Returns whether the selected machine has new findings.

@@ -51,7 +51,7 @@ fn requirements(props: &FindingsProps, machine: &Machine) -> Html {
     html! {
         <div class="saga-results saga-requirements" inert={props.check.is_stale()}>
             <h2>{ "Requirements on your services" }</h2>
-            <p class="about">{ "The definition cannot guarantee these, so they do not fail the check. A pass relies on them." }</p>
+            <p class="about">{ "The saga itself cannot guarantee these, so they do not fail the check. A pass relies on them." }</p>
             for group in &machine.review.services {
                 <h3>{ &group.service }</h3>
                 <ul aria-label={group.service.clone()}>

@@ -2,21 +2,27 @@
 
 use std::rc::Rc;
 
+use coordinator_core::workflow::FindingKind;
 use coordinator_saga::{FindingReport, Fix, Question, Settings, Verdict};
 use yew::prelude::*;
 
 use super::{
     check::{Check, Machine, Problem},
-    details, emit, played,
+    code, details, emit, played,
     state::{Action, Detail, Pane},
 };
-use crate::{pages::lab::saved::Draft, run::model::labels, widgets::controls::field::SelectField};
+use crate::{
+    pages::lab::{python::Python, saved::Draft},
+    run::model::labels,
+    widgets::controls::field::SelectField,
+};
 
 #[derive(PartialEq, Properties)]
 pub(super) struct FindingsProps {
     pub(super) check: Rc<Check>,
     pub(super) settings: Settings,
     pub(super) detail: Option<Detail>,
+    pub(super) python: Python,
     /// The draft that lines and fixes refer to. A link has none.
     pub(super) draft: Option<Draft>,
     /// Whether the selected run is not one of the check's.
@@ -58,6 +64,7 @@ pub(super) fn Findings(props: &FindingsProps) -> Html {
                 </p>
             }
             { problem(props) }
+            { code::waiting(props) }
             if props.detail.is_none() {
                 <div class="saga-results" inert={check.is_stale()}>{ machine.map(|it| results(props, it)) }</div>
             }
@@ -115,11 +122,26 @@ fn problem(props: &FindingsProps) -> Html {
         Some(Problem::Worker(why)) => {
             message("is-error", why, &props.button("Check again", "", Action::Retry))
         }
+        Some(Problem::Obstacle(obstacle)) => code::instructions(props, *obstacle),
     }
+}
+
+/// Renders the reason why a plain function needs more than a pass, with the button that plays its crash.
+fn crash(props: &FindingsProps, machine: &Machine) -> Option<Html> {
+    let mut findings = machine.findings().enumerate();
+    let (index, finding) = findings.find(|it| it.1.kind == FindingKind::MustNotCrash)?;
+    Some(html! {
+        <div class="saga-card">
+            <p><b>{ prose(&finding.message) }</b></p>
+            <p>{ prose(&finding.fix) }</p>
+            <div class="saga-actions">{ props.button("Watch the crash", "", Action::Watch(Some(index))) }</div>
+        </div>
+    })
 }
 
 fn results(props: &FindingsProps, machine: &Machine) -> Html {
     let (report, questions, cards) = (machine.report(), &machine.review.questions, machine.cards());
+    let gaps = &machine.review.gaps;
     let calm = || props.button("Watch a run without failures", "", Action::Watch(None));
     let summary = match report.verdict {
         Verdict::Invalid => message("is-error", &report.summary, &props.line(report.line)),
@@ -128,6 +150,8 @@ fn results(props: &FindingsProps, machine: &Machine) -> Html {
                 props.button("Edit the assumptions", "", Action::ShowDetail(Some(Detail::Scope)));
             message("", &report.summary, &edit)
         }
+        // The summary repeats the first gap.
+        Verdict::Inconclusive if !gaps.is_empty() => html! {},
         Verdict::Inconclusive if questions.is_empty() => {
             message("", &report.summary, &props.button("Check again", "", Action::Retry))
         }
@@ -155,6 +179,10 @@ fn results(props: &FindingsProps, machine: &Machine) -> Html {
             { summary }
             if !cards.is_empty() {
                 <ol aria-label="Findings">{ for cards.iter().map(|it| card(props, machine, it)) }</ol>
+            }
+            { for gaps.iter().map(|it| message("is-gap", &it.message, &props.line(it.line))) }
+            if report.verdict == Verdict::Passed {
+                { crash(props, machine) }
             }
             { questions.first().map(|it| question(props, it, questions.len())) }
         </>

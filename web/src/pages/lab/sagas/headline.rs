@@ -26,6 +26,7 @@ pub(super) fn of(state: &State) -> (Tone, &str) {
             return (Tone::Failed, "The assumptions file cannot be read");
         }
         (Some(Problem::Worker(_)), _) => return (Tone::Failed, "The check failed"),
+        (Some(Problem::Obstacle(obstacle)), _) => return (Tone::Open, obstacle.headline()),
         (None, None) => return (Tone::Pending, "Checking…"),
         (None, Some(machine)) => machine,
     };

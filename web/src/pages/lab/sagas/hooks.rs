@@ -2,21 +2,24 @@
 
 use coordinator_worker::messages::Request;
 use gloo_timers::callback::Timeout;
+use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use super::{
-    Store, dispatching,
+    Store, code, dispatching,
     state::{Action, Pane},
 };
 use crate::{
     hooks::{use_hash_change::use_hash_change, use_job::LongJob},
-    pages::lab::code_editor,
-    platform::{focus, page},
+    pages::lab::{code_editor, python},
+    platform::{focus, page, runner::Monitor},
     routes::{self, lab::Opened, saga::Content},
 };
 
 /// The idle time after typing before the source is checked.
 const REST_MS: u32 = 250;
+/// The same for code, which takes longer to check.
+const CODE_REST_MS: u32 = 600;
 
 /// Checks every revision of the input, abandoning the previous check. Returns the callback that stops a search.
 #[hook]
@@ -25,18 +28,38 @@ pub(super) fn use_check(state: &Store) -> Callback<MouseEvent> {
     let job = use_memo(revision, |_| LongJob::default());
     let (now, started) = (state.clone(), (*job).clone());
     use_effect_with(revision, move |_| {
-        let timer = Timeout::new(if now.is_typing { REST_MS } else { 0 }, move || {
-            let request = Request::Saga { input: now.input(), settings: now.settings };
-            started.start(
-                &request,
-                dispatching(&now, move |it| Action::Heard(revision, Box::new(it))),
-            );
-        });
-        move || drop(timer)
+        let rest = if now.language().is_some() { CODE_REST_MS } else { REST_MS };
+        let monitor = Monitor::new(Callback::noop(), Callback::noop());
+        let (rest, own) = (if now.is_typing { rest } else { 0 }, monitor.clone());
+        let timer = Timeout::new(rest, move || spawn_local(check(now, started, own)));
+        move || {
+            drop(timer);
+            monitor.abort();
+        }
     });
+    let language = state.language().filter(|_| state.check.needs_python());
+    let set_python = dispatching(state, Action::Python);
+    python::use_engine(language, &state.python, set_python, ".saga-findings");
     use_callback((*job).clone(), |_, job| {
         job.stop();
     })
+}
+
+/// Records the code of one revision if it has any, and then starts the search.
+async fn check(state: Store, job: LongJob, monitor: Monitor) {
+    let (revision, settings) = (state.check.revision, state.settings);
+    let input = match state.language() {
+        Some(language) => code::record(language, &state.draft.source, settings, &monitor).await,
+        None => Ok(state.input()),
+    };
+    match input {
+        _ if monitor.is_aborted() => {}
+        Ok(input) => {
+            let heard = dispatching(&state, move |it| Action::Heard(revision, Box::new(it)));
+            job.start(&Request::Saga { input, settings }, heard);
+        }
+        Err(problem) => state.dispatch(Action::Unrecorded(revision, problem)),
+    }
 }
 
 /// Opens the URLs that the user enters, and makes a reload open the user's own file once that is shown.

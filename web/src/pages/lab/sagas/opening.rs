@@ -43,7 +43,9 @@ pub(super) fn open_files(all: Vec<File>, dispatch: &Callback<Action>) {
             Ok(text) if text.contains('\0') => {
                 say(
                     &dispatch,
-                    &format!("{name} is not a text file. Open a YAML or JSON definition."),
+                    &format!(
+                        "{name} is not a text file. Open a YAML, JSON, Python or JavaScript file."
+                    ),
                 );
             }
             Ok(text) => {
@@ -165,7 +167,7 @@ pub(super) fn DropZone(props: &DropZoneProps) -> Html {
     html! {
         if *is_over {
             <div class="saga-drop">
-                { "Drop a saga definition or its assumptions. The file stays in your browser." }
+                { "Drop a saga or its assumptions. The file stays in your browser." }
             </div>
         }
     }

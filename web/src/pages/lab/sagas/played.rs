@@ -98,7 +98,8 @@ pub(super) fn covering(mut settings: Settings, scenario: &Scenario) -> Settings 
 /// Counts the failing steps of a run, and the failed attempts of its recovery. One outage may count as one attempt.
 fn failure_counts(scenario: &Scenario, has_outage: bool) -> Option<(usize, usize)> {
     let program = scenario.program.as_ref()?;
-    let workflow = program.workflow()?;
+    // A recording cannot be searched beyond its own bounds, which the attachment has.
+    let workflow = program.workflow().filter(|it| it.reactions().is_none())?;
     let mut failures = serde_json::from_str::<ModelText>(program.text()).ok()?.decisions.failures;
     // A link may name a task that does not exist.
     failures.retain(|it| usize::from(it.0.0) < workflow.definition().tasks.len());

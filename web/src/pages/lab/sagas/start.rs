@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_saga::{TEMPLATES, Template};
+use coordinator_saga::Template;
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
@@ -11,10 +11,15 @@ use super::{
     state::{Action, Pane},
     toolbar,
 };
-use crate::pages::lab::{frame::Command, saved::Draft};
+use crate::pages::lab::{
+    frame::Command,
+    saved::{Draft, examples},
+};
 
 /// The id of the paste box.
 pub(super) const PASTE_BOX: &str = "saga-paste";
+/// The examples that only the Files menu lists, so that this screen has two rows of them.
+const IN_MENU_ONLY: [&str; 2] = ["cancellation", "pivot"];
 
 #[derive(PartialEq, Properties)]
 pub(super) struct StartProps {
@@ -33,10 +38,8 @@ pub(super) fn Start(StartProps { open, dispatch }: &StartProps) -> Html {
             event.prevent_default();
             let text = field.cast::<HtmlTextAreaElement>().map(|it| it.value()).unwrap_or_default();
             if text.trim().is_empty() {
-                return Command::Say(
-                    "Paste a definition first, or open a file or an example.".into(),
-                )
-                .into();
+                return Command::Say("Paste a saga first, or open a file or an example.".into())
+                    .into();
             }
             Action::Replace(Draft::unnamed(&text))
         })
@@ -48,9 +51,9 @@ pub(super) fn Start(StartProps { open, dispatch }: &StartProps) -> Html {
     html! {
         <div class="saga-start">
             <form {onsubmit}>
-                <label for={PASTE_BOX}>{ "Paste an AWS Step Functions definition, a Seata state machine or a saga file" }</label>
+                <label for={PASTE_BOX}>{ "Paste a Python or JavaScript function, a Step Functions or Seata definition, or a saga file" }</label>
                 <textarea id={PASTE_BOX} ref={field} spellcheck="false" autocapitalize="off"
-                    placeholder="Paste JSON or YAML here, or drop a file anywhere on the page." />
+                    placeholder="Paste code, JSON or YAML here, or drop a file anywhere on the page." />
                 <div class="saga-actions">
                     <button class="primary">{ "Check" }</button>
                     { toolbar::file_picker("Open a file", dispatch) }
@@ -62,7 +65,7 @@ pub(super) fn Start(StartProps { open, dispatch }: &StartProps) -> Html {
                 </div>
             </form>
             <h2 id="saga-examples">{ "Or try an example" }</h2>
-            <ul aria-labelledby="saga-examples">{ for TEMPLATES.iter().map(example) }</ul>
+            <ul aria-labelledby="saga-examples">{ for examples().filter(|it| !IN_MENU_ONLY.contains(&it.id)).map(example) }</ul>
         </div>
     }
 }

@@ -2,6 +2,7 @@
 
 mod editing;
 mod opening;
+mod recording;
 mod selection;
 #[cfg(test)]
 mod tests;
@@ -12,17 +13,19 @@ use coordinator_core::{
     scenario::Link,
     workflow::{StateId, Workflow},
 };
+use coordinator_learn::solution::Language;
 use coordinator_saga::{Assumption, Settings};
 use coordinator_worker::saga::Input;
 use yew::Reducible;
 
 use super::{
-    check::{Check, FindingKey},
+    check::{Check, FindingKey, Problem},
     played::Played,
 };
 use crate::{
     pages::lab::{
         frame::Command,
+        python::Python,
         saved::{Draft, Location, SavedDocument, Storage},
     },
     platform::worker::Answer,
@@ -108,6 +111,9 @@ pub(super) enum Action {
     Retry,
     /// Takes the worker's reply about a revision.
     Heard(u32, Box<Answer>),
+    /// Takes the reason why the code of a revision could not be recorded.
+    Unrecorded(u32, Problem),
+    Python(Python),
     SelectMachine(usize),
     SelectFinding(usize),
     /// Plays the run of a finding, or else the run without failures.
@@ -136,6 +142,7 @@ pub(super) struct State {
     pub(super) shared: Option<Shared>,
     pub(super) settings: Settings,
     pub(super) check: Rc<Check>,
+    pub(super) python: Python,
     pub(super) played: Option<Played>,
     /// The reason why the selected run is not in the player.
     pub(super) unplayable: Option<Rc<str>>,
@@ -166,6 +173,7 @@ impl State {
             saved,
             shared: None,
             check: Rc::default(),
+            python: Python::Unknown,
             played: None,
             unplayable: None,
             is_typing: false,
@@ -183,7 +191,12 @@ impl State {
         program.map_or(&*self.draft.name, |it| it.name()).into()
     }
 
-    /// Returns the saga to check.
+    /// Returns the language of the code to run. While a link is open there is none, so nothing runs.
+    pub(super) fn language(&self) -> Option<Language> {
+        self.draft.language().filter(|_| self.shared.is_none())
+    }
+
+    /// Returns the saga to check, unless it is [code](Self::language).
     pub(super) fn input(&self) -> Input {
         let Draft { source, assumptions, .. } = &self.draft;
         let file =
@@ -295,7 +308,11 @@ impl State {
             Action::Heard(revision, answer) if revision == self.check.revision => {
                 self.hear(*answer);
             }
-            Action::Heard(..) => {}
+            Action::Unrecorded(revision, problem) if revision == self.check.revision => {
+                self.fail(problem);
+            }
+            Action::Heard(..) | Action::Unrecorded(..) => {}
+            Action::Python(python) => self.set_python(python),
             Action::SelectMachine(index) => {
                 Rc::make_mut(&mut self.check).select_machine(index);
                 (self.is_typing, self.followed) = (false, None);

@@ -2,11 +2,13 @@
 
 use std::rc::Rc;
 
-use coordinator_saga::TEMPLATES;
+use coordinator_learn::solution::Language;
+use coordinator_saga::Code;
 use yew::prelude::*;
 
 use super::{
     Store, emit,
+    findings::prose,
     headline::{self, Tone},
     on,
     opening::open_files,
@@ -16,7 +18,7 @@ use crate::{
     pages::lab::{
         files_menu::{self, item},
         frame::Command,
-        saved::Draft,
+        saved::{Draft, examples},
         versions::Versions,
     },
     platform::clipboard,
@@ -71,9 +73,13 @@ fn answer(state: &State) -> Html {
 
 /// Names the file or the link, and its format.
 fn origin(state: &State) -> Html {
-    let is_known = state.shared.as_ref().is_none_or(|it| it.attachment.is_some());
-    let review = state.check.review.as_ref().filter(|_| is_known);
-    let format = review.map(|it| format!(", {}", it.format.name())).unwrap_or_default();
+    let format = state.check.review.as_ref().and_then(|review| match &state.shared {
+        Some(_) if review.code.is_some() => review.code.as_ref().map(Code::name),
+        Some(shared) => shared.attachment.as_ref().map(|_| review.format.name()),
+        None => review.code.is_none().then(|| review.format.name()),
+    });
+    let format = state.language().map(Language::name).or(format);
+    let format = format.map(|it| format!(", {it}")).unwrap_or_default();
     let name = format!("{}{format}. ", state.title());
     html! {
         if state.shared.is_some() {
@@ -139,20 +145,27 @@ fn Menu(props: &MenuProps) -> Html {
     let on_open = dispatch.reform(|text: Rc<str>| Action::Replace(Draft::from_text(&text)));
     // Decoding ten files after every keystroke would slow down typing.
     let earlier = use_memo(versions.clone(), |all| files_menu::versions(all, name, &on_open));
-    let examples = TEMPLATES.iter().map(|it| {
+    let examples = examples().map(|it| {
         item(it.name, it.file_name, emit(dispatch, Action::Replace(Draft::of_template(it))))
     });
     let save = open.clone().map(|Draft { name, source, .. }| {
         let label = format!("Save as {name}");
         item(&label, "", dispatch.reform(move |_| files_menu::download(&name, &source).into()))
     });
+    let command_line = match open.as_ref().and_then(Draft::language) {
+        Some(Language::Python) => {
+            "To check it in a terminal or in CI, start with `coordinator saga new python`"
+        }
+        Some(Language::JavaScript) => {
+            "To check it in a terminal or in CI, start with `coordinator saga new javascript`"
+        }
+        None => "To check a file in a terminal or in CI, run `coordinator saga check` on it",
+    };
     files_menu::menu(html! {
         <>
             <h2>{ "Your definition" }</h2>
             <ul>{ item("Paste another definition", "", emit(dispatch, Action::Front(Pane::Start))) }{ save }</ul>
-            <p class="about">
-                { "To check a file in a terminal or in CI, run " }<code>{ "coordinator saga check" }</code>{ " on it." }
-            </p>
+            <p class="about">{ prose(command_line) }</p>
             <h2>{ "Examples" }</h2>
             <ul>{ for examples }</ul>
             { (*earlier).clone() }

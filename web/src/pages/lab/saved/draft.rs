@@ -3,8 +3,11 @@
 use std::rc::Rc;
 
 use coordinator_core::workflow::Bounds;
-use coordinator_saga::{Assumptions, Settings, TEMPLATES, Template};
+use coordinator_learn::solution::Language;
+use coordinator_saga::{Assumptions, Settings, Template};
 use serde::{Deserialize, Serialize};
+
+use super::{EXERCISES, examples, syntax};
 
 /// The largest number of failures that a bound can be set to.
 pub(in crate::pages::lab) const MAX_FAILURES: u8 = 3;
@@ -14,7 +17,7 @@ pub(in crate::pages::lab) const MAX_FAILURES: u8 = 3;
 pub(in crate::pages::lab) struct Draft {
     /// The file name.
     pub(in crate::pages::lab) name: Rc<str>,
-    /// The definition, with Unix line endings.
+    /// The definition or the code, with Unix line endings.
     pub(in crate::pages::lab) source: Rc<str>,
     /// The text of the assumptions file. Empty if every assumption is inferred.
     pub(in crate::pages::lab) assumptions: Rc<str>,
@@ -92,15 +95,19 @@ impl Draft {
         self.source.trim().is_empty()
     }
 
-    /// Returns whether the source is an unchanged example.
+    /// Returns the language of the source, unless it is a definition.
+    pub(in crate::pages::lab) fn language(&self) -> Option<Language> {
+        syntax::language(&self.name, &self.source)
+    }
+
+    /// Returns whether the source is an unchanged example or exercise.
     pub(in crate::pages::lab) fn is_example(&self) -> bool {
-        TEMPLATES.iter().any(|it| *it.source == *self.source)
+        examples().chain(EXERCISES).any(|it| *it.source == *self.source)
     }
 
     /// Returns the file name after an edit. An example gives up its name, and a default name follows the syntax.
     pub(in crate::pages::lab) fn name_after(&self, source: &str) -> Rc<str> {
-        let is_example =
-            TEMPLATES.iter().any(|it| *it.file_name == *self.name) && self.is_example();
+        let is_example = examples().any(|it| *it.file_name == *self.name) && self.is_example();
         let is_unnamed = *self.name == *default_name(&self.source);
         if is_example || is_unnamed { default_name(source).into() } else { self.name.clone() }
     }
@@ -117,5 +124,9 @@ impl Draft {
 }
 
 fn default_name(source: &str) -> &'static str {
-    if source.trim_start().starts_with('{') { "saga.json" } else { "saga.yaml" }
+    match syntax::language("", source) {
+        Some(language) => language.file_name(),
+        None if source.trim_start().starts_with('{') => "saga.json",
+        None => "saga.yaml",
+    }
 }

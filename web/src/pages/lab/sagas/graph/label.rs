@@ -59,7 +59,13 @@ impl Label {
             _ = write!(description, ", {caption}");
             parts.push((Style::Caption, caption));
         }
-        if let Node::State(id) = node
+        if let Some(lines) = path.lines.get(&node).filter(|it| !it.is_empty()) {
+            let numbers: Vec<String> = lines.iter().map(u32::to_string).collect();
+            let noun = if lines.len() == 1 { "line" } else { "lines" };
+            let text = format!("{noun} {}", numbers.join(", "));
+            _ = write!(description, ", {text}");
+            parts.push((Style::Caption, text));
+        } else if let Node::State(id) = node
             && let line @ 1.. = workflow.state(id).line
         {
             _ = write!(description, ", line {line}");

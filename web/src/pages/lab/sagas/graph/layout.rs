@@ -121,7 +121,8 @@ impl Layout {
             (!edge.is_implied || path.taken.contains(index))
                 && grid.footers.get(&edge.from) != Some(&edge.to)
         };
-        let mut shown: Vec<_> = outline.edges.iter().enumerate().filter(is_shown).collect();
+        let mut shown: Vec<_> =
+            outline.edges.iter().chain(&path.extra).enumerate().filter(is_shown).collect();
         // Earlier edges get the straighter routes.
         shown.sort_by_key(|(_, edge)| (edge.kind, grid.cells[&edge.from]));
         let edges: Vec<&Edge> = shown.iter().map(|it| it.1).collect();

@@ -3,9 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use coordinator_core::workflow::{
-    Errors, Interruption, Kind, Lane, Role, State, StateId, Workflow,
-};
+use coordinator_core::workflow::{Errors, Interruption, Kind, Lane, Role, StateId, Workflow};
 
 /// A box in the graph.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -72,7 +70,14 @@ struct Builder<'a> {
 }
 
 /// Returns whether a state has a node.
-pub(super) const fn is_drawn(state: &State) -> bool {
+pub(super) fn is_drawn(workflow: &Workflow, id: StateId) -> bool {
+    let state = workflow.state(id);
+    // In recorded code, a choice and its branches only name the signals and results.
+    if let Some(choice) = workflow.reactions().and_then(|it| it.choice)
+        && (choice == id || workflow.state(choice).kind.successors().contains(&id))
+    {
+        return false;
+    }
     state.line != 0 || matches!(state.kind, Kind::Task { .. } | Kind::Compensate { .. })
 }
 
@@ -88,7 +93,7 @@ impl Outline {
         let (mut nodes, mut ends) = (vec![Node::Start], BTreeSet::new());
         builder.connect(Node::Start, vec![Point::Before(definition.start)], None, false);
         let states = (0..=u16::MAX).map(StateId).zip(&definition.states);
-        for (id, state) in states.filter(|(_, state)| is_drawn(state)) {
+        for (id, state) in states.filter(|(id, _)| is_drawn(workflow, *id)) {
             nodes.push(Node::State(id));
             if state.kind == (Kind::Pass { next: None }) && builder.thread(id) == Thread::Main {
                 ends.insert(Node::State(id));
@@ -147,7 +152,7 @@ impl Builder<'_> {
         while let Some((point, is_join)) = pending.pop() {
             match point {
                 _ if !seen.insert(point) => {}
-                Point::Before(id) if is_drawn(self.workflow.state(id)) => {
+                Point::Before(id) if is_drawn(self.workflow, id) => {
                     targets.push((Node::State(id), is_join));
                 }
                 Point::Before(id) => {
@@ -188,13 +193,13 @@ impl Builder<'_> {
         for catcher in workflow.state(id).kind.catchers() {
             let to = vec![Point::Before(catcher.next)];
             // An optional step carries on through an added state, which would double each of its arrows.
-            let is_implied = !is_drawn(workflow.state(catcher.next))
+            let is_implied = !is_drawn(workflow, catcher.next)
                 && self.targets(to.clone()) == self.targets(self.exits(id));
             self.connect(from, to, Some(&catcher.errors), is_implied);
         }
         let mut inner = id;
         while let Thread::Lane(parallel, _) = self.thread(inner)
-            && !is_drawn(workflow.state(parallel))
+            && !is_drawn(workflow, parallel)
         {
             for catcher in workflow.state(parallel).kind.catchers() {
                 self.connect(from, vec![Point::Before(catcher.next)], Some(&catcher.errors), true);

@@ -31,6 +31,10 @@ pub(super) struct Path {
     /// Indices into the outline's edges.
     pub(super) taken: BTreeSet<usize>,
     pub(super) notes: BTreeMap<Node, Vec<Note>>,
+    /// The lines from which recorded code makes each call.
+    pub(super) lines: BTreeMap<Node, BTreeSet<u32>>,
+    /// The edges that recorded code takes and the outline lacks. Their indices follow those of the outline's edges.
+    pub(super) extra: Vec<Edge>,
 }
 
 struct Walk<'a> {
@@ -81,6 +85,7 @@ impl Walk<'_> {
         let (workflow, mut events) = (self.workflow, vec![]);
         let mut execution = Execution::start(workflow, &mut events);
         self.follow(&events);
+        self.note_lines(&execution);
         for next in &run.moves {
             events.clear();
             match *next {
@@ -98,13 +103,14 @@ impl Walk<'_> {
                     }
                 }
                 Move::Choose { state, branch } => {
-                    if is_drawn(workflow.state(state)) {
+                    if is_drawn(workflow, state) {
                         self.touch(Node::State(state));
                     }
                     execution.choose(workflow, branch, &mut events);
                 }
                 Move::Interrupt(interruption) => {
                     let text = match interruption {
+                        _ if workflow.is_crash(interruption) => "the process crashes",
                         Interruption::Deadline => "the deadline passes",
                         Interruption::Cancellation => "the user cancels",
                     };
@@ -118,16 +124,29 @@ impl Walk<'_> {
                 }
             }
             self.follow(&events);
+            self.note_lines(&execution);
+        }
+    }
+
+    fn note_lines(&mut self, execution: &Execution) {
+        let workflow = self.workflow;
+        for task in execution.calls(workflow).iter().filter(|_| workflow.reactions().is_some()) {
+            let lines = self.path.lines.entry(Node::State(workflow.caller(task))).or_default();
+            lines.extend(Some(execution.line_of(workflow, task)).filter(|it| *it > 0));
         }
     }
 
     fn follow(&mut self, events: &[Event]) {
+        let cause = self.recent.last().copied().filter(|_| self.workflow.reactions().is_some());
+        let kind = if self.is_raised { EdgeKind::Error } else { EdgeKind::Next };
         for event in events {
             match *event {
                 Event::Entered(id) => {
                     let state = self.workflow.state(id);
-                    if is_drawn(state) {
-                        self.enter(Node::State(id));
+                    match cause {
+                        _ if !is_drawn(self.workflow, id) => {}
+                        Some(from) => self.react(from, Node::State(id), kind),
+                        None => self.enter(Node::State(id)),
                     }
                     self.is_raised |= matches!(state.kind, Kind::Fail { .. });
                 }
@@ -135,6 +154,21 @@ impl Walk<'_> {
                 Event::Called(_) | Event::Retried { .. } => {}
             }
         }
+    }
+
+    /// Visits a node of recorded code, whose outline has only the usual edges.
+    fn react(&mut self, from: Node, to: Node, kind: EdgeKind) {
+        let all = || self.outline.edges.iter().chain(&self.path.extra);
+        let known = all().position(|it| (it.from, it.to, it.kind) == (from, to, kind));
+        if from != to {
+            let index = known.unwrap_or_else(|| all().count());
+            let errors = "this failure".into();
+            let edge = Edge { from, to, kind, errors, is_join: false, is_implied: true };
+            self.path.extra.extend(known.is_none().then_some(edge));
+            self.path.taken.insert(index);
+        }
+        self.is_raised = false;
+        self.touch(to);
     }
 
     /// Visits a node. Events do not say where control came from, so this takes the edge from the most recently active

@@ -3,13 +3,13 @@
 use std::{mem, rc::Rc};
 
 use coordinator_core::scenario::Link;
-use coordinator_saga::{Attachment, Settings, TEMPLATES};
+use coordinator_saga::{Attachment, Settings};
 
 use super::{Detail, Offer, Pane, Shared, State};
 use crate::{
     pages::lab::{
         sagas::played::{Played, covering},
-        saved::Draft,
+        saved::{Draft, EXERCISES, examples},
     },
     routes::saga::Content,
     run::model::labels,
@@ -21,7 +21,7 @@ impl State {
             Content::Saved if self.shared.is_none() => {}
             Content::Saved => self.restart(),
             Content::Template(id) => {
-                if let Some(template) = TEMPLATES.iter().find(|it| it.id == id) {
+                if let Some(template) = examples().chain(EXERCISES).find(|it| it.id == id) {
                     return self.replace(&Draft::of_template(template));
                 }
                 self.restart();

@@ -4,7 +4,6 @@ use coordinator_learn::solution::Language;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
-use super::{Store, dispatching, on, state::Action};
 use crate::platform::{focus, runner};
 
 /// The state of the download.
@@ -21,43 +20,46 @@ pub(super) enum Python {
     Ready,
 }
 
-/// Checks whether Python is needed and cached, and starts the engine in the background.
+/// Checks whether Python is needed and cached, and starts the engine in the background. After the download, the element
+/// that matches `next` gets the focus.
 #[hook]
-pub(super) fn use_engine(state: &Store) {
-    let dispatch = state.dispatcher();
-    let unchecked = state.slot().filter(|_| state.python == Python::Unknown);
-    use_effect_with(unchecked.map(|slot| slot.language), move |language| {
+pub(super) fn use_engine(
+    language: Option<Language>,
+    python: &Python,
+    set: Callback<Python>,
+    next: &'static str,
+) {
+    use_effect_with(language.filter(|_| *python == Python::Unknown), move |language| {
         let Some(language) = *language else { return };
         spawn_local(async move {
             if language == Language::Python {
-                dispatch.dispatch(match runner::python_status().await {
-                    Ok(status) if status.cached => Action::Python(Python::Ready),
-                    Ok(status) => Action::Python(Python::Missing(status.bytes, None)),
-                    Err(error) => Action::Python(Python::Failed(error.message)),
+                set.emit(match runner::python_status().await {
+                    Ok(status) if status.cached => Python::Ready,
+                    Ok(status) => Python::Missing(status.bytes, None),
+                    Err(error) => Python::Failed(error.message),
                 });
             }
             runner::prepare(language).await;
         });
     });
-    // The button that was pressed has gone, and the next step is another button.
+    // The button that was pressed has gone.
     let was_waiting = use_mut_ref(|| false);
-    use_effect_with(state.python.clone(), move |python| {
+    use_effect_with(python.clone(), move |python| {
         let is_waiting = matches!(python, Python::Loading(..) | Python::Failed(_));
         if *python != Python::Unknown && was_waiting.replace(is_waiting) && focus::is_lost() {
-            let _ = focus::give_first(".python-download button")
-                || focus::give_first(".run-button:enabled");
+            let _ = focus::give_first(".python-download button") || focus::give_first(next);
         }
     });
 }
 
 /// Renders the download button or its progress. It is empty once Python is ready.
-pub(super) fn download(state: &Store) -> Html {
-    match &state.python {
+pub(super) fn download(python: &Python, set: Callback<Python>) -> Html {
+    match python {
         Python::Unknown | Python::Ready => html! {},
         Python::Failed(error) => html! {
             <div class="told python-download">
                 <p role="alert">{ error }</p>
-                <button type="button" onclick={on(state, Action::Python(Python::Unknown))}>{ "Try again" }</button>
+                <button type="button" onclick={set.reform(|_| Python::Unknown)}>{ "Try again" }</button>
             </div>
         },
         Python::Missing(bytes, error) => html! {
@@ -67,7 +69,7 @@ pub(super) fn download(state: &Store) -> Html {
                 } else {
                     <p>{ "To run and check Python in this browser, download it once. The site is then also saved for offline use." }</p>
                 }
-                <button type="button" class="primary" onclick={start(state, *bytes)}>
+                <button type="button" class="primary" onclick={start(set, *bytes)}>
                     { format!("Download Python ({} MB)", megabytes(*bytes)) }
                 </button>
             </div>
@@ -81,8 +83,7 @@ pub(super) fn download(state: &Store) -> Html {
     }
 }
 
-fn start(state: &Store, bytes: u32) -> Callback<MouseEvent> {
-    let set = dispatching(state, Action::Python);
+fn start(set: Callback<Python>, bytes: u32) -> Callback<MouseEvent> {
     Callback::from(move |_| {
         let set = set.clone();
         set.emit(Python::Loading(0, bytes));

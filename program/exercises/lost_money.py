@@ -1,0 +1,40 @@
+# This checkout can keep a customer's money
+# for an order that it has cancelled. Fix it.
+from coordinator_saga import Saga
+
+
+def checkout(order):
+    undo = []
+    try:
+        undo.append(release)
+        reserve(order)
+        charge(order)
+        undo.append(refund)
+    except Exception:
+        for compensate in reversed(undo):
+            try:
+                compensate(order)
+            except Exception:
+                open_ticket(order)
+        return "cancelled"
+    return "confirmed"
+
+
+# The check replaces these calls to the services.
+def reserve(order): ...
+def release(order): ...
+def charge(order): ...
+def refund(order): ...
+def open_ticket(order): ...
+
+
+saga = Saga(
+    checkout,
+    args=["order-42"],
+    steps={reserve: release, charge: refund},
+    handovers=[open_ticket],
+    succeeded=lambda status: status == "confirmed",
+)
+
+if __name__ == "__main__":
+    saga.record()

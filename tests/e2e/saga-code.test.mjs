@@ -1,0 +1,88 @@
+// Check my saga with Python and JavaScript functions, and the exercise of task 11.
+import assert from 'node:assert/strict';
+import { assertAccessible } from './harness/axe.mjs';
+import { editor, markedLines, setSource, source } from './harness/editor.mjs';
+import { sharedLink } from './harness/header.mjs';
+import { eventually, setTimeLimits } from './harness/patience.mjs';
+import { button, stage } from './harness/play.mjs';
+import { STILL, file, showsSource } from './harness/programs.mjs';
+import { DEFECTS, SAGA, cards, findings, pick, verdict } from './harness/saga.mjs';
+import { suite } from './harness/suite.mjs';
+
+const SURVIVES_FAILURES = /^No .*crash/;
+const UNREADABLE = 'The file cannot be checked';
+
+/** Returns the model answer of the exercise, which registers the refund before the charge. */
+const solved = (text) => text.replace(/^(.*charge\(order\);?\n)(.*undo\.\w+\(refund\);?\n)/m, '$2$1');
+
+/** Opens the exercise from its lesson, and returns its source. */
+async function openExercise(page, url, language) {
+  await page.addInitScript(setTimeLimits, { record: 600 });
+  await page.goto(`${url}learn/tasks/saga-with-compensation.html`);
+  await page.getByRole('link', { name: `in ${language}`, exact: true }).click();
+  await editor(page).waitFor();
+  return source(page);
+}
+
+suite('a saga that is written as code', (test) => {
+  test('in JavaScript has a defect, passes once fixed, and shares its findings without its code', async ({ page, url, browserContext }) => {
+    const text = await openExercise(page, url, 'JavaScript');
+    await verdict(page, DEFECTS);
+    await cards(page).getByText(/^charge stays applied/).first().waitFor();
+    await page.getByRole('region', { name: 'Steps' }).getByRole('button', { name: /^charge, line 10,.*stays applied/ }).waitFor();
+    await assertAccessible(page);
+    const link = await sharedLink(page);
+
+    await setSource(page, solved(text));
+    await verdict(page, SURVIVES_FAILURES);
+    await page.reload();
+    await showsSource(page, solved(text));
+    await button(page, 'Watch the crash').click();
+    await stage(page).waitFor();
+
+    const other = await (await browserContext()).newPage();
+    await other.goto(link);
+    await verdict(other, DEFECTS);
+    await cards(other).getByRole('button', { name: /^charge stays applied/, pressed: true }).waitFor();
+    await cards(other).getByText(/^Fix: /).waitFor();
+    assert.equal(await other.locator('iframe').count(), 0, 'a link starts no runner');
+  }, STILL);
+
+  test('in Python waits for the download, has a defect, and passes once fixed', async ({ page, url }) => {
+    const text = await openExercise(page, url, 'Python');
+    await verdict(page, 'Download Python to check this function');
+    await button(page, /^Download Python/).click();
+    await cards(page).getByText(/^charge stays applied/).first().waitFor();
+    await setSource(page, solved(text));
+    await verdict(page, SURVIVES_FAILURES);
+
+    await setSource(page, `raise ValueError("planted")\n${text}`);
+    await findings(page).getByText('ValueError: planted').waitFor();
+    await eventually(async () => assert.deepEqual(await markedLines(page, 'has-error'), [1]));
+    await button(page, 'Files').click();
+    await button(page, /^A checkout function in Python/).click();
+    await verdict(page, SURVIVES_FAILURES);
+  }, STILL);
+
+  test('gets instructions or an error instead of an earlier verdict', async ({ page, open }) => {
+    await page.addInitScript(setTimeLimits, { record: 600 });
+    await open(`${SAGA}/javascript`);
+    await verdict(page, SURVIVES_FAILURES);
+    const text = await source(page);
+    await setSource(page, `let = = 1;\n${text}`);
+    await verdict(page, UNREADABLE);
+    await findings(page).getByText(/^SyntaxError/).waitFor();
+
+    await page.evaluate(setTimeLimits, { record: 1 });
+    await setSource(page, `for (;;);\n${text}`);
+    await findings(page).getByText(/did not finish within 1 s/).waitFor();
+    await page.evaluate(setTimeLimits, { record: 600 });
+    await setSource(page, text.replace('await saga.record();', ''));
+    await findings(page).getByText(/add await saga.record\(\);/).waitFor();
+
+    await pick(page, file('mine.py', 'def checkout(order):\n    charge(order)\n'));
+    await verdict(page, 'Declare the steps of this function');
+    await setSource(page, 'from temporalio import workflow\n');
+    await findings(page).getByText(/coordinator saga check --exec/).waitFor();
+  }, STILL);
+});
