@@ -265,3 +265,25 @@ fn kept_assumptions_are_announced_and_can_be_reset() {
     state.update(Action::ResetAssumptions);
     assert_eq!((&*state.draft.assumptions, &state.notice), ("", &None));
 }
+
+#[test]
+fn code_that_cannot_be_recorded_has_no_earlier_verdict() {
+    let mut state = opened(TEMPLATES[0].source);
+    assert_eq!(headline::of(&state).0, Tone::Passed);
+    state.update(Action::Type("def checkout(): pass".into()));
+    assert_eq!((&*state.draft.name, state.language()), ("main.py", Some(Language::Python)));
+    let (revision, problem) = (state.check.revision, Problem::Worker("stopped".into()));
+    state.update(Action::Unrecorded(revision - 1, problem.clone()));
+    assert_eq!(headline::of(&state).0, Tone::Pending);
+    state.update(Action::Unrecorded(revision, problem));
+    assert_eq!(headline::of(&state).0, Tone::Failed);
+    assert!(state.check.machine().is_none() && state.played.is_none());
+}
+
+#[test]
+fn no_code_runs_while_a_link_is_open() {
+    let url = opened(TEMPLATES[0].source).share().unwrap().0;
+    let mut state = received(&url);
+    state.draft = Draft::unnamed("def checkout(): pass");
+    assert_eq!(state.language(), None);
+}
