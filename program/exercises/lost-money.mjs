@@ -9,6 +9,8 @@ async function checkout(order) {
     await reserve(order);
     await charge(order);
     undo.push(refund);
+    undo.push(recall);
+    await ship(order);
   } catch {
     for (const compensate of undo.reverse()) {
       try {
@@ -27,12 +29,21 @@ async function reserve(order) {}
 async function release(order) {}
 async function charge(order) {}
 async function refund(order) {}
+async function ship(order) {}
+async function recall(order) {}
 async function openTicket(order) {}
 
 const saga = new Saga(checkout, {
   args: ['order-42'],
-  calls: { reserve, release, charge, refund, openTicket },
-  steps: { reserve: 'release', charge: 'refund' },
+  calls: {
+    reserve, release, charge, refund,
+    ship, recall, openTicket,
+  },
+  steps: {
+    reserve: 'release',
+    charge: 'refund',
+    ship: 'recall',
+  },
   handovers: ['openTicket'],
   succeeded: (status) => status === 'confirmed',
 });

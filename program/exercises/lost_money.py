@@ -10,6 +10,8 @@ def checkout(order):
         reserve(order)
         charge(order)
         undo.append(refund)
+        undo.append(recall)
+        ship(order)
     except Exception:
         for compensate in reversed(undo):
             try:
@@ -25,13 +27,19 @@ def reserve(order): ...
 def release(order): ...
 def charge(order): ...
 def refund(order): ...
+def ship(order): ...
+def recall(order): ...
 def open_ticket(order): ...
 
 
 saga = Saga(
     checkout,
     args=["order-42"],
-    steps={reserve: release, charge: refund},
+    steps={
+        reserve: release,
+        charge: refund,
+        ship: recall,
+    },
     handovers=[open_ticket],
     succeeded=lambda status: status == "confirmed",
 )

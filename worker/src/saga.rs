@@ -95,7 +95,7 @@ pub(crate) struct SagaCheck {
 }
 
 impl SagaCheck {
-    pub(crate) fn new(input: Input, settings: Settings) -> Result<Self, Answer> {
+    pub(crate) fn new(input: Input, settings: Settings) -> Result<Self, Box<Answer>> {
         let mut saved = Assumptions::default();
         let (checker, origin) = match input {
             Input::File { source, assumptions } => {
@@ -233,7 +233,7 @@ mod tests {
 
     use super::*;
 
-    fn check(template: usize, assumptions: &str) -> Result<SagaCheck, Answer> {
+    fn check(template: usize, assumptions: &str) -> Result<SagaCheck, Box<Answer>> {
         let source = TEMPLATES[template].source.into();
         SagaCheck::new(Input::File { source, assumptions: assumptions.into() }, Settings::default())
     }
@@ -273,6 +273,6 @@ mod tests {
 
     #[test]
     fn unreadable_assumptions_are_not_ignored() {
-        assert!(matches!(check(0, "version: 9"), Err(Answer::BadAssumptions(_))));
+        assert!(check(0, "version: 9").is_err_and(|it| matches!(*it, Answer::BadAssumptions(_))));
     }
 }

@@ -49,6 +49,11 @@ impl Machine {
         finding < self.report().defects.len()
     }
 
+    /// Returns the finding that a plain function does not survive a crash, and its position.
+    pub(super) fn crash(&self) -> Option<(usize, &FindingReport)> {
+        self.findings().enumerate().find(|it| it.1.kind == FindingKind::MustNotCrash)
+    }
+
     /// Returns the edit that removes a finding.
     pub(super) fn fix(&self, finding: usize) -> Option<&Fix> {
         let requirement = finding.checked_sub(self.report().defects.len());

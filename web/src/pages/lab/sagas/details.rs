@@ -1,7 +1,7 @@
 //! The requirements on the services, and the assumptions and bounds of the check.
 
 use coordinator_core::num::bounded;
-use coordinator_saga::{Settings, Verdict};
+use coordinator_saga::{ServiceRequirements, Settings, Verdict};
 use yew::prelude::*;
 
 use super::{
@@ -22,7 +22,8 @@ pub(super) fn view(props: &FindingsProps) -> Html {
     let machine = props.check.machine();
     let link = |name: &str, detail| props.button(name, "plain", Action::ShowDetail(detail));
     let Some(detail) = props.detail else {
-        let count = machine.map_or(0, |it| it.report().requirements.len());
+        let count =
+            machine.iter().flat_map(|it| services(it)).map(|it| it.requirements.len()).sum();
         let name = labels::count(count, "requirement", "requirements") + " on your services";
         return html! {
             <p class="saga-links">
@@ -46,13 +47,19 @@ pub(super) fn view(props: &FindingsProps) -> Html {
     }
 }
 
+/// Returns the requirements of each service. Surviving a crash is not one of them.
+fn services(machine: &Machine) -> impl Iterator<Item = &ServiceRequirements> {
+    let crash = machine.crash().and_then(|it| it.0.checked_sub(machine.report().defects.len()));
+    machine.review.services.iter().filter(move |it| it.requirements != crash.as_slice())
+}
+
 fn requirements(props: &FindingsProps, machine: &Machine) -> Html {
     let first = machine.report().defects.len();
     html! {
         <div class="saga-results saga-requirements" inert={props.check.is_stale()}>
             <h2>{ "Requirements on your services" }</h2>
             <p class="about">{ "The saga itself cannot guarantee these, so they do not fail the check. A pass relies on them." }</p>
-            for group in &machine.review.services {
+            for group in services(machine) {
                 <h3>{ &group.service }</h3>
                 <ul aria-label={group.service.clone()}>
                     { for group.requirements.iter().map(|it| card(props, machine, &[first + it])) }

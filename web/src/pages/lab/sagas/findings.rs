@@ -2,7 +2,6 @@
 
 use std::rc::Rc;
 
-use coordinator_core::workflow::FindingKind;
 use coordinator_saga::{FindingReport, Fix, Question, Settings, Verdict};
 use yew::prelude::*;
 
@@ -128,8 +127,7 @@ fn problem(props: &FindingsProps) -> Html {
 
 /// Renders the reason why a plain function needs more than a pass, with the button that plays its crash.
 fn crash(props: &FindingsProps, machine: &Machine) -> Option<Html> {
-    let mut findings = machine.findings().enumerate();
-    let (index, finding) = findings.find(|it| it.1.kind == FindingKind::MustNotCrash)?;
+    let (index, finding) = machine.crash()?;
     Some(html! {
         <div class="saga-card">
             <p><b>{ prose(&finding.message) }</b></p>
@@ -155,11 +153,12 @@ fn results(props: &FindingsProps, machine: &Machine) -> Html {
         Verdict::Inconclusive if questions.is_empty() => {
             message("", &report.summary, &props.button("Check again", "", Action::Retry))
         }
-        Verdict::Passed if cards.is_empty() => message(
-            "",
-            &format!("{}. {}", report.summary, details::bounds(props.settings)),
-            &calm(),
-        ),
+        Verdict::Passed if cards.is_empty() => {
+            // The last sentence is about the crash, which has its own card.
+            let rest = machine.crash().and_then(|_| report.summary.rsplit_once(". "));
+            let summary = rest.map_or(&*report.summary, |it| it.0);
+            message("", &format!("{summary}. {}", details::bounds(props.settings)), &calm())
+        }
         // The summary says more than the headline only if the search was incomplete.
         Verdict::Defects if report.summary.contains(';') => message("", &report.summary, &html! {}),
         Verdict::Passed | Verdict::Inconclusive | Verdict::Defects => html! {},

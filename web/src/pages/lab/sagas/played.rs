@@ -37,7 +37,11 @@ impl Path {
     pub(super) fn new(workflow: &Workflow, run: Run) -> Result<Self, String> {
         let scenario = workflow_scenario(workflow, &run);
         let scenario = scenario.map_err(|why| format!("This run cannot be played: {why}."))?;
-        let caption = failures(&run.describe(workflow));
+        let mut caption = failures(&run.describe(workflow));
+        // Any other start is the name of a task, whose case must be kept.
+        if caption.starts_with("the ") {
+            caption.replace_range(..1, "T");
+        }
         let outcome = run.outcome(workflow).into();
         Ok(Self { run: run.into(), outcome, scenario, caption, titled: None })
     }

@@ -147,6 +147,10 @@ fn kind(workflow: &Workflow, outline: &Outline, node: Node) -> (Shape, String) {
             Role::NoEffect => (Shape::Plain, "no effect"),
             Role::Handover => (Shape::Handover, "to a person"),
         },
+        // The endings of recorded code are named after their outcome.
+        Kind::Pass { .. } | Kind::Fail { .. } if workflow.reactions().is_some() => {
+            (Shape::Terminal, "")
+        }
         Kind::Pass { .. } if outline.ends.contains(&node) => (Shape::Terminal, "succeeds"),
         Kind::Pass { next: Some(next) } if is_added_failure(workflow.state(next)) => {
             (Shape::Terminal, "fails")
