@@ -72,11 +72,11 @@ struct Builder<'a> {
 /// Returns whether a state has a node.
 pub(super) fn is_drawn(workflow: &Workflow, id: StateId) -> bool {
     let state = workflow.state(id);
-    // In recorded code, a choice and its branches only name the signals and results.
-    if let Some(choice) = workflow.reactions().and_then(|it| it.choice)
-        && (choice == id || workflow.state(choice).kind.successors().contains(&id))
-    {
-        return false;
+    // Recorded code never enters the states that name its signals and results, or that group its concurrent calls.
+    if let Some(reactions) = workflow.reactions() {
+        let is_branch = |choice| workflow.state(choice).kind.successors().contains(&id);
+        return !matches!(state.kind, Kind::Choice { .. } | Kind::Parallel { .. })
+            && !reactions.choice.is_some_and(is_branch);
     }
     state.line != 0 || matches!(state.kind, Kind::Task { .. } | Kind::Compensate { .. })
 }
