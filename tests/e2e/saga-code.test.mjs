@@ -41,10 +41,14 @@ suite('a saga that is written as code', (test) => {
     await stage(page).waitFor();
 
     const other = await (await browserContext()).newPage();
-    await other.goto(link);
+    // The form in which the CLI prints a link.
+    await other.goto(link.replace('lab.html#/lab/', '#/play/').replace(/\?review=.*/, ''));
+    await stage(other).waitFor();
+    await other.keyboard.press('End');
+    await other.getByRole('link', { name: 'Open the findings' }).click();
     await verdict(other, DEFECTS);
     await cards(other).getByRole('button', { name: /^charge stays applied/, pressed: true }).waitFor();
-    await cards(other).getByText(/^Fix: /).waitFor();
+    await cards(other).getByText(/^Fix: Register refund before/).waitFor();
     assert.equal(await other.locator('iframe').count(), 0, 'a link starts no runner');
   }, STILL);
 

@@ -162,11 +162,12 @@ impl SagaCheck {
 
     fn review(&self) -> Review {
         let mut review = self.checker.review();
+        let is_code = review.code.is_some();
         for machine in &mut review.machines {
             match &self.origin {
                 Origin::Source(_) | Origin::Code => {}
                 Origin::Link(Some(attachment)) => attachment.qualify(machine, self.settings),
-                Origin::Link(None) => qualify_bare(machine),
+                Origin::Link(None) => qualify_bare(machine, is_code),
             }
         }
         review
@@ -215,11 +216,12 @@ fn of_link(
     })
 }
 
-/// Adapts the review of a link without an attachment, whose format and open questions are unknown.
-fn qualify_bare(review: &mut MachineReview) {
+/// Adapts the review of a link without an attachment, whose format and open questions are unknown. The model of code
+/// names its kit, so its advice stands.
+fn qualify_bare(review: &mut MachineReview, is_code: bool) {
     let report = &mut review.report;
     let alerts = report.requirements.iter_mut().filter(|it| it.kind == FindingKind::MustAlert);
-    for finding in report.defects.iter_mut().chain(alerts) {
+    for finding in report.defects.iter_mut().chain(alerts).filter(|_| !is_code) {
         finding.fix = "Open the definition itself to get advice".into();
     }
     if report.verdict == Verdict::Passed {

@@ -166,6 +166,9 @@ fn actions(ConclusionProps { run, dispatch, offer, .. }: &ConclusionProps) -> Ht
         let is_first = run.entry.is_some_and(|it| it.id == FIRST.id);
         lesson = if is_first {
             Some(("Check your own saga", routes::saga::home()))
+        } else if routes::lab::is_workflow(run.scenario()) {
+            let url = routes::lab::of(&Link::new(run.scenario().clone()));
+            url.map(|url| ("Open the findings", url))
         } else {
             next_actions::lesson(run).map(|url| ("Open the lesson", url))
         };

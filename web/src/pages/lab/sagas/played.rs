@@ -102,8 +102,7 @@ pub(super) fn covering(mut settings: Settings, scenario: &Scenario) -> Settings 
 /// Counts the failing steps of a run, and the failed attempts of its recovery. One outage may count as one attempt.
 fn failure_counts(scenario: &Scenario, has_outage: bool) -> Option<(usize, usize)> {
     let program = scenario.program.as_ref()?;
-    // A recording cannot be searched beyond its own bounds, which the attachment has.
-    let workflow = program.workflow().filter(|it| it.reactions().is_none())?;
+    let workflow = program.workflow()?;
     let mut failures = serde_json::from_str::<ModelText>(program.text()).ok()?.decisions.failures;
     // A link may name a task that does not exist.
     failures.retain(|it| usize::from(it.0.0) < workflow.definition().tasks.len());
@@ -111,6 +110,10 @@ fn failure_counts(scenario: &Scenario, has_outage: bool) -> Option<(usize, usize
     let (steps, recovery): (Vec<_>, Vec<_>) = failures
         .chunk_by(|one, other| one.0 == other.0)
         .partition(|it| workflow.is_forward(it[0].0));
+    // A recording's bounds count requests, not attempts, and it cannot be searched beyond them.
+    if workflow.reactions().is_some() {
+        return Some((steps.len(), recovery.len()));
+    }
     let outages = recovery.iter().filter(|it| has_outage && is_outage(workflow, it));
     let uncounted = outages.map(|it| it.len() - 1).max().unwrap_or(0);
     Some((steps.len(), recovery.iter().map(|it| it.len()).sum::<usize>() - uncounted))
