@@ -49,6 +49,26 @@ class Interception(unittest.TestCase):
         """)
         self.assertEqual((follow(recording)["end"]["kind"], follow(recording)["end"]["line"]), ("unsupported", 5))
 
+    def test_an_override_in_a_subclass_is_replaced_too(self):
+        recording = record("""
+            class Gateway:
+                def pay(self): os._exit(70)
+            class Bank(Gateway):
+                def pay(self): os._exit(70)
+            def checkout(): Bank().pay()
+            saga = Saga(checkout, steps={Gateway.pay: None})
+        """)
+        self.assertEqual(follow(recording, "pay")["end"], {"kind": "succeeded"})
+
+    def test_the_notes_mention_decorators_and_repeated_requests(self):
+        recording = record("""
+            hold = functools.wraps(os.getcwd)(lambda: os._exit(70))
+            def checkout(): hold(); hold()
+            saga = Saga(checkout, steps={hold: None})
+        """)
+        for text in ("decorator", "one request"):
+            self.assertIn(text, " ".join(recording["notes"]))
+
     def test_wrong_arguments_fail_as_the_real_call_would(self):
         self.assertIn("TypeError", follow(record("def checkout(key): reserve()"))["end"]["detail"])
 
@@ -91,6 +111,40 @@ class Requests(unittest.TestCase):
         self.assertTrue(started(recording, "charge!")[0]["blind"])
         self.assertFalse(started(recording, "charge", "reserve!")[0]["blind"])
 
+    def test_a_missing_id_is_blind_in_any_form(self):
+        body = """
+            def checkout(key):
+                payment = None
+                try:
+                    payment = charge("card")
+                    reserve(key)
+                except Exception:
+                    refund(%s)
+        """
+        for arguments, after_failure, after_result in (
+            ("{'payment': {'id': payment}}", True, False),
+            ("f'/charges/{payment}'", True, False),
+            ("payment, key", True, False),
+            ("None", True, True),
+            ("key, None", False, False),
+        ):
+            recording = record(body % arguments)
+            blind = [started(recording, *it)[0]["blind"] for it in (["charge!"], ["charge", "reserve!"])]
+            self.assertEqual(blind, [after_failure, after_result], arguments)
+
+    def test_a_compensation_with_a_value_of_another_step_is_unsupported(self):
+        for arguments in ("held", "'bob', 100"):
+            body = f"def checkout(key):\n held = reserve('bob', 100); charge('alice', 100)\n refund({arguments})"
+            end = follow(record(body), "reserve", "charge")["end"]
+            self.assertEqual((end["kind"], end["line"]), ("unsupported", 4))
+
+    def test_a_branch_on_an_undeclared_result_is_a_problem(self):
+        for test in ("not it.ok", "it['status'] == 'paid'", "it != 0", "it.get('error')", "'error' in it"):
+            problems = record(f"def checkout(key):\n it = charge(key)\n if {test}: pass")["problems"]
+            self.assertEqual([it["line"] for it in problems], [4], test)
+        for test in ("it", "it.id", "it is None", "refund(it.token)"):
+            self.assertEqual(record(f"def checkout(key):\n it = charge(key)\n if {test}: pass")["problems"], [], test)
+
     def test_results_and_refusals_reach_the_function(self):
         options = "results={reserve: one_of(1, lambda key: key)}, refusals={reserve: [returns(0)]}, succeeded=bool"
         recording = record("def checkout(key): return reserve(key)", options)
@@ -124,6 +178,16 @@ class Loops(unittest.TestCase):
         recording = record(self.RETRY % "__import__('datetime').datetime.now().year < 9999")
         self.assertNotIn("retry", targets(recording))
         self.assertEqual(follow(recording, *["reserve!"] * 10)["end"]["kind"], "unsupported")
+
+    def test_polling_is_followed_until_the_code_gives_up(self):
+        body = "def checkout(key):\n for _ in range(%d):\n  if status(key): return\n ticket(key)"
+        for limit, last in ((5, ["ticket"]), (60, ["ticket"]), (10**9, "skip")):
+            recording = record(body % limit, "no_effect=[status], results={status: one_of(True, False)}")
+            target = 0
+            while target != "skip" and names(recording, recording["nodes"][target]) == ["status"]:
+                edges = recording["nodes"][target]["edges"]
+                target = next(it["to"] for it in edges if (it["on"], it["index"]) == ("result", 1))
+            self.assertEqual(target if target == "skip" else names(recording, recording["nodes"][target]), last)
 
     def test_a_bare_except_does_not_keep_an_endless_loop_alive(self):
         for statement in ("status(key)", "while True: key += ''"):
@@ -184,6 +248,11 @@ class Concurrency(unittest.TestCase):
         calls = "asyncio.to_thread(reserve, key), asyncio.to_thread(charge, key)"
         recording = record(f"async def checkout(key): await asyncio.gather({calls})")
         self.assertEqual(follow(recording, "charge", "reserve")["end"]["kind"], "succeeded")
+
+    def test_a_rollback_that_outlives_the_function_is_a_problem(self):
+        (problem,) = self.record("await reserve(key)", "asyncio.create_task(release(key))")["problems"]
+        self.assertEqual(problem["line"], 4)
+        self.assertIn("await it", problem["message"])
 
     def test_a_forgotten_await(self):
         (problem,) = self.record("await reserve(key)", "charge(key)")["problems"]

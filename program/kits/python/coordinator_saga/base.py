@@ -129,7 +129,7 @@ class BaseSaga(ABC):
                 call.line = own.co_firstlineno
             elif self.declared_file == code.co_filename:
                 call.line = self.declared_line
-        explorer = Explorer(bounds, code.co_firstlineno)
+        explorer = Explorer(bounds, code.co_filename, code.co_firstlineno)
         explorer.notes.update(f"`{it.name}` is declared to have no errors" for it in declared if it.errors == ())
         self._explore(explorer, declared, code)
         place = {"name": name, "file": _relative(code.co_filename), "line": code.co_firstlineno}

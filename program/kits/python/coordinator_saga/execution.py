@@ -23,8 +23,8 @@ from .watchdog import ENDLESS, Stop, Watchdog
 MAX_CALLBACKS = 100_000
 # A task that outlives the function, and only sleeps, is left after this many callbacks.
 MAX_CALLBACKS_AFTER_END = 2_000
-# After this many failures, each takes an hour, so that a retry loop reaches any deadline.
-QUICK_FAILURES = 200
+# After this many inputs, each takes an hour, so that a retry loop or a polling loop reaches any deadline.
+QUICK_INPUTS = 200
 
 
 @dataclass
@@ -51,7 +51,6 @@ class Execution:
         self._timers: list[Call] = []
         self._end: Ending | None = None
         self._error: BaseException | None = None
-        self._failures = 0
         self._is_in_thread = False
 
     def run(self) -> None:
@@ -141,6 +140,8 @@ class Execution:
         timers = [it.call for it in self.loop.timers()]
         cancelled = [it for it in self._calls if it.handle.cancelled()]
         self._calls = [it for it in self._calls if it not in cancelled]
+        if self._end:
+            self._report_detached(self._calls + ([blocking] if blocking else []))
         reaction = Reaction(
             starts=self._starts + [it for it in timers if it not in self._timers],
             abandons=cancelled + [it for it in self._timers if it not in timers],
@@ -157,10 +158,15 @@ class Execution:
             raise Stop
         self._setup.watchdog.restart()
         self.loop.epoch += 1
-        self._failures += event.on == "failure"
-        if self._failures > QUICK_FAILURES:
+        if self.loop.epoch > QUICK_INPUTS:
             self.loop.now += 3600
         return event
+
+    def _report_detached(self, calls: list[Call]) -> None:
+        for call in calls:
+            if call.declared and call.declared.role in ("compensation", "handover"):
+                message = f"`{call.declared.name}` can run after the function has ended, when its task may be cancelled"
+                self._setup.explorer.report(call.line, f"{message}; await it")
 
     def _deliver(self, event: Input) -> None:
         call = event.call
@@ -183,8 +189,8 @@ class Execution:
         if declared is None:
             name = hook.function.__qualname__
             self.reject(f"`{name}` is called on another object or with other arguments than declared; declare them")
-        if self._failures == QUICK_FAILURES and self._reads_date():
-            self.reject("this retry loop may end at a date, which is not simulated; use `time.monotonic()`")
+        if self.loop.epoch >= QUICK_INPUTS and self._reads_date():
+            self.reject("this loop may end at a date, which is not simulated; use `time.monotonic()`")
         target = hook.targets[declared]
         parameters = hook.parameters(target, args, kwargs)
         line = lines.of_call(self._file, self.loop.stack(), declared.name)

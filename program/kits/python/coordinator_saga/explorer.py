@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Generator
 from typing import NamedTuple
 
-from . import retries, tree
+from . import lines, retries, tree
 from .declaration import Declared
-from .matching import Request, Unsupported
+from .matching import Request, Requests, Unsupported
 from .run import Bounds, Run
 from .runtime import Input, Reaction, Runtime, unsupported
 from .tree import Edge, Node
@@ -29,22 +29,27 @@ class _Path(NamedTuple):
 class Explorer:
     """Records one function. A runtime may add to `notes`, and call `report` and `give_up`."""
 
-    def __init__(self, bounds: Bounds, line: int) -> None:
+    def __init__(self, bounds: Bounds, file: str, line: int) -> None:
         self.notes: set[str] = set()
         self.reached: set[str | None] = set()
         """The names of the calls that any run has made."""
         self._bounds = bounds
+        self._file = file
         self._line = line
+        self._given_results: set[Declared] = set()
         self._nodes: list[Node] = []
         self._problems: dict[str, int] = {}
         self._unexplored = [_Path(Edge("start"), None)]
         self._expected: dict[Declared, dict[str, Request]] | None = None
-        self._endless: set[tuple[str | None, int, int]] = set()
+        self._endless: set[tuple[str | None, int, str, int]] = set()
         self._has_given_up = False
 
     def report(self, line: int, message: str) -> None:
         """Adds a problem, which prevents a pass."""
         self._problems.setdefault(message, line)
+
+    def _report_here(self, message: str) -> None:
+        self.report(lines.of_call(self._file, lines.on_stack(self._file)), message)
 
     def give_up(self, line: int, message: str) -> None:
         """Adds a problem, and starts no further execution."""
@@ -65,7 +70,7 @@ class Explorer:
         return {**tree.to_json(self._nodes), "notes": [f"{it}." for it in sorted(self.notes)], "problems": problems}
 
     def _execute(self, runtime: Runtime, path: _Path) -> None:
-        run = Run(self._bounds, self.notes)
+        run = Run(self._bounds, self.notes, Requests(self._given_results), self._report_here)
         walk = self._walk(run, path)
         next(walk)
         errors: list[Exception] = []
@@ -152,14 +157,15 @@ class Explorer:
     def _follow(self, run: Run, edge: Edge) -> Generator[Input, Reaction, Reaction | str]:
         """Gives the function an input, and returns its reaction, or the target of an edge that has no node."""
         pending = run.find(edge)
-        if pending and edge.on == "failure" and run.failures_of(pending).total >= retries.RECORDED_FAILURES:
-            loop = (pending.key.name, pending.call.line, edge.index)
+        can_repeat = edge.on == "failure" or edge.index > 0
+        if pending and can_repeat and run.outcomes(pending, edge.on).total >= retries.RECORDED_ATTEMPTS:
+            loop = (pending.key.name, pending.call.line, edge.on, edge.index)
             is_known = edge.to is None and loop in self._endless
-            limit = retries.CONFIRMING_FAILURES if is_known else retries.MAX_FAILURES
+            limit = retries.CONFIRMING_ATTEMPTS if is_known else retries.MAX_ATTEMPTS
             last = yield from retries.exhaust(run, pending, edge, limit)
             if last is None:
                 self._endless.add(loop)
-            return last or "retry"
+            return last or ("retry" if edge.on == "failure" else "skip")
         reaction = yield run.take(edge)
         if pending and not pending.call.declared and not pending.is_pause and not run.count_timeout(reaction):
             return "skip"

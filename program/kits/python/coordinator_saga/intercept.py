@@ -126,6 +126,27 @@ class Hook:
         return code.replace(co_consts=tuple(self if it == "hook" else it for it in code.co_consts))
 
 
+def _subclasses(base: type) -> set[type]:
+    found = set(type.__subclasses__(base))
+    return found.union(*map(_subclasses, found))
+
+
+def _overrides(method: Any) -> list[FunctionType]:
+    """Returns the methods of subclasses that take the place of `method`."""
+    if not isinstance(method, FunctionType) or "." not in method.__qualname__.rpartition("<locals>.")[2]:
+        return []
+    name = method.__name__
+    owners = [it for it in _subclasses(object) if _member(it, name) is method]
+    members = [_member(it, name) for owner in owners for it in _subclasses(owner)]
+    return [it for it in members if isinstance(it, FunctionType) and it is not method]
+
+
+def _member(owner: type, name: str) -> object:
+    """Returns the attribute that a class defines or inherits, without running any of its code."""
+    member = next((vars(it)[name] for it in owner.__mro__ if name in vars(it)), None)
+    return member.__func__ if isinstance(member, staticmethod) else member
+
+
 @contextmanager
 def intercepting(declared: list[Declared], on_call: Any) -> Iterator[dict[FunctionType, Hook]]:
     """Sends each call of the declared functions to `on_call(hook, args, kwargs)`."""
@@ -134,6 +155,10 @@ def intercepting(declared: list[Declared], on_call: Any) -> Iterator[dict[Functi
         target = resolve(call.target)
         assert target is not None, "`name_of` has accepted it"
         hooks.setdefault(target.function, Hook(target.function, on_call)).targets[call] = target
+    for call in declared:
+        for function in _overrides(call.target):
+            if not any(it.target is function for it in declared):
+                hooks.setdefault(function, Hook(function, on_call)).targets[call] = Target(function, (), {})
     originals = {function: function.__code__ for function in hooks}
     try:
         for function, hook in hooks.items():

@@ -13,6 +13,7 @@ from .values import Snapshot
 MAX_REQUESTS = 100
 # A compensation cannot find its step by a parameter with such a name.
 _MEASURE = re.compile(r"(\w+_)?(amount|cents|count|currency|price|qty|quantity|total)")
+_ID = re.compile(r"(\w+_)?(id|ref|reference)")
 
 
 class Unsupported(Exception):
@@ -37,7 +38,9 @@ class Request:
 class Requests:
     """The requests of one run. `expected` has those of the first run, which has no faults."""
 
-    def __init__(self) -> None:
+    def __init__(self, given_results: set[Declared]) -> None:
+        self._given_results = given_results
+        """The steps whose compensation has received their result in any run so far."""
         self.made: dict[Declared, dict[str, Request]] = {}
         self.expected: Mapping[Declared, Mapping[str, Request]] = {}
 
@@ -56,10 +59,11 @@ class Requests:
             # A rollback may also cover the items that this run has not reached.
             candidates += [Request(0, text, it.arguments) for text, it in expected.items() if text not in made]
         if not candidates:
-            return 1, _is_blind(call, Request(1, "", {}))
+            return 1, self._is_blind(call, step, Request(1, "", {}))
         matches = candidates if len(candidates) == 1 else _matches(call, candidates)
         if not matches:
-            matches = [it for it in made.values() if _is_blind(call, it)][-1:]
+            has_gap = any(it.has_gap for it in _own_arguments(call).values())
+            matches = [it for it in made.values() if has_gap and not it.has_returned][-1:]
         if not matches and len(made) <= 1 and not _identifiers(call.arguments) - _shared(candidates):
             matches = candidates[:1]
         if len(matches) != 1:
@@ -68,7 +72,54 @@ class Requests:
                 f"{'several' if matches else 'none'} of those calls alone; pass it the item or the result of one call"
             ))
         request = self.number(step, matches[0].text, matches[0].arguments)
-        return request.instance, _is_blind(call, request)
+        is_blind = self._is_blind(call, step, request)
+        other = None if is_blind or matches[0].instance == 0 else self._confused_with(call, step, request)
+        if other:
+            raise Unsupported(call, (
+                f"the compensation of `{step.name}` gets a value of `{other.name}`, so it may undo the wrong thing; "
+                f"pass it the arguments or the result of `{step.name}`"
+            ))
+        return request.instance, is_blind
+
+    def _all(self) -> list[tuple[Declared, Request]]:
+        tables = (self.made, self.expected)
+        return [(call, it) for table in tables for call, requests in table.items() for it in requests.values()]
+
+    def _is_blind(self, call: Call, step: Declared, request: Request) -> bool:
+        """Returns whether a compensation has an empty value in place of the one that identifies its request."""
+        arguments = _own_arguments(call)
+        values = _identifiers(arguments)
+        own = _identifiers(request.arguments)
+        if _mentions(values, request.results - own):
+            self._given_results.add(step)
+        gaps = [name for name, it in arguments.items() if it.has_gap]
+        if not gaps or _mentions(values, own | request.results):
+            return False
+        if any(_ID.fullmatch(it) for it in gaps):
+            return True
+        if request.has_returned:
+            # Any other value may be derived from the result.
+            return all("None" in it for it in values)
+        # A value that another call has too, such as the id of the order, may be enough to find the request.
+        return step in self._given_results or not any(values & _identifiers(it.arguments) for _, it in self._all())
+
+    def _confused_with(self, call: Call, step: Declared, request: Request) -> Declared | None:
+        """Returns another step if a compensation has a value of that step in place of one of its own."""
+        arguments = _own_arguments(call)
+        values, own = _identifiers(arguments), _identifiers(request.arguments)
+        if _mentions(values, request.results - own):
+            return None
+        for other, its in self._all():
+            if other is step or other.role != "step":
+                continue
+            foreign = _identifiers(its.arguments)
+            if not _mentions(values, own) and values & (its.results - foreign):
+                return other
+            is_swapped = len(call.arguments) == len(request.arguments) and bool(own - foreign - values)
+            is_complete = not any(it.has_gap for it in arguments.values())
+            if is_complete and values & (foreign - own) and (is_swapped or not _mentions(values, own)):
+                return other
+        return None
 
 
 def _matches(call: Call, requests: list[Request]) -> list[Request]:
@@ -96,9 +147,11 @@ def _identifiers(arguments: Mapping[str, Snapshot]) -> set[str]:
     return {scalar for name, it in arguments.items() if not _MEASURE.fullmatch(name) for scalar in it.scalars}
 
 
-def _is_blind(call: Call, request: Request) -> bool:
+def _own_arguments(call: Call) -> Mapping[str, Snapshot]:
     # The receiver of a method is usually a client, unless it is the only argument.
-    arguments = {name: it for name, it in call.arguments.items() if name != "self"} or call.arguments
-    if request.has_returned or not any(it.has_gap for it in arguments.values()):
-        return False
-    return not _identifiers(arguments) & _identifiers(request.arguments)
+    return {name: it for name, it in call.arguments.items() if name != "self"} or call.arguments
+
+
+def _mentions(values: set[str], wanted: set[str]) -> bool:
+    """Returns whether one of `values` is one of `wanted`, or contains it as a URL contains an id."""
+    return bool(values & wanted) or any(len(it) > 2 and it in value for it in wanted for value in values)

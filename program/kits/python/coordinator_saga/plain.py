@@ -40,6 +40,9 @@ class Saga(BaseSaga):
     def _explore(self, explorer: Explorer, declared: list[Declared], code: CodeType) -> None:
         self._check_arguments(declared)
         failures = {it: _failures(it) for it in declared}
+        decorated = ", ".join(f"`{it.name}`" for it in declared if hasattr(it.target, "__wrapped__"))
+        if decorated:
+            explorer.notes.add(f"A decorator is part of its call, and is not checked: {decorated}")
         thread = threading.get_ident()
         execution: Execution
 

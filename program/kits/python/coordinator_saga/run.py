@@ -2,22 +2,23 @@
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import NamedTuple
 
 from .matching import MAX_REQUESTS, Request, Requests, Unsupported
+from .placeholder import Placeholder
 from .runtime import Call, Failure, Input, Reaction
 from .tree import Edge, Entry, Node
-from .values import Placeholder, Snapshot, digest
+from .values import Snapshot, digest
 
 MAX_CONCURRENT = 4
 VARIED_FAILURES = 2
 VARIED_RESULTS = 2
 
 RETRIES = "After the first failures of a call that the code repeats, it either succeeds or fails in the same way again"
-POLLING = f"A request that is repeated returns its first declared result after {VARIED_RESULTS} calls"
+POLLING = f"After {VARIED_RESULTS} calls, a repeated request returns its first declared result or the previous one"
+REPEATS = "Calls of a step with equal arguments are one request, which one compensation undoes"
 TIMERS = (
     "Apart from pauses after a failure, at most one timer in a run fires while a call is in progress. "
     "If it cancels the call, that counts as a failure"
@@ -41,12 +42,12 @@ class Key(NamedTuple):
     is_recovery: bool
 
 
-class Failures(NamedTuple):
-    """The failures of one request: their number, the last one, and the length of the run's history at that time."""
+class Outcomes(NamedTuple):
+    """The failures or the results of one request: their number, the last one, and the history's length then."""
 
-    total: int
-    last: Failure | None
-    position: int
+    total: int = 0
+    last: Failure | int | None = None
+    position: int = 0
 
 
 @dataclass(eq=False)
@@ -62,15 +63,16 @@ class Pending:
 
 
 class Run:
-    def __init__(self, bounds: Bounds, notes: set[str]) -> None:
+    def __init__(self, bounds: Bounds, notes: set[str], requests: Requests, report: Callable[[str], None]) -> None:
         self.bounds = bounds
         self.notes = notes
-        self.requests = Requests()
+        self.requests = requests
+        self.report = report
         self.pending: list[Pending] = []
         self.history: list[Call] = []
-        self.failed: dict[Key, Failures] = {}
+        self.failed: dict[Key, Outcomes] = {}
         self.overtaken: set[Key] = set()
-        self.returned: Counter[Key] = Counter()
+        self.returned: dict[Key, Outcomes] = {}
         self.received: set[str | None] = set()
         """The names of the signals so far, and None for a cancellation."""
         self.early: set[str] = set()
@@ -154,8 +156,9 @@ class Run:
 
     def _results(self, pending: Pending, skipped_by: str | None) -> Iterator[Edge]:
         assert pending.call.declared is not None
+        total, last, _ = self.outcomes(pending, "result")
         for index in range(len(pending.call.declared.results) or 1):
-            is_polling = index > 0 and self.returned[pending.key] >= VARIED_RESULTS
+            is_polling = index not in (0, last) and total >= VARIED_RESULTS
             yield self._edge("result", pending, index, skipped_by or (POLLING if is_polling else None))
 
     def _failures(self, pending: Pending, skipped_by: str | None) -> Iterator[Edge]:
@@ -163,7 +166,7 @@ class Run:
             return
         if not self._may_fail(pending.key, {*self.failed, *self.overtaken}):
             skipped_by = TIMERS
-        total, last, _ = self.failures_of(pending)
+        total, last, _ = self.outcomes(pending, "failure")
         varied = self.bounds.recovery if pending.key.is_recovery else VARIED_FAILURES
         for index, failure in enumerate(pending.call.failures):
             if not failure.retried or pending.call.attempts is not None:
@@ -185,8 +188,8 @@ class Run:
     def _is_busy(self) -> bool:
         return any(not it.is_cancelled for it in self._calls())
 
-    def failures_of(self, pending: Pending) -> Failures:
-        return self.failed.get(pending.key, Failures(0, None, 0))
+    def outcomes(self, pending: Pending, on: str) -> Outcomes:
+        return (self.failed if on == "failure" else self.returned).get(pending.key, Outcomes())
 
     def find(self, edge: Edge) -> Pending | None:
         return next((it for it in self.pending if it.entry is edge.call), None)
@@ -202,17 +205,20 @@ class Run:
                 self.early.add("signal")
             return Input(edge.on, signal=edge.signal)
         self.pending.remove(pending)
+        total = self.outcomes(pending, edge.on).total + 1
         if edge.on == "failure":
             failure = pending.call.failures[edge.index]
-            self.failed[pending.key] = Failures(self.failures_of(pending).total + 1, failure, len(self.history))
+            self.failed[pending.key] = Outcomes(total, failure, len(self.history))
             self.is_disturbed = True
             return failure_input(pending.call, failure)
         if not pending.call.declared and self._is_busy() and not pending.is_pause:
             self.early.add("timer")
             self.is_disturbed = True
-        self.returned[pending.key] += 1
-        result = result_input(pending.call, edge.index, pending.key.instance)
-        if pending.request and pending.call.declared and pending.call.declared.compensation:
+        self.returned[pending.key] = Outcomes(total, edge.index, len(self.history))
+        result = self.result_input(pending.call, edge.index, pending.key.instance)
+        if pending.request and pending.call.declared and pending.call.declared.role == "step":
+            if pending.request.has_returned:
+                self.notes.add(REPEATS)
             pending.request.has_returned = True
             pending.request.results |= Snapshot(result.value).scalars
         return result
@@ -228,14 +234,17 @@ class Run:
             self.notes.add(TIMERS)
         return bool(allowed) or not keys
 
-
-def result_input(call: Call, index: int, instance: int) -> Input:
-    declared = call.declared
-    if declared is None:
-        return Input("result", call)
-    if not declared.results:
-        return Input("result", call, Placeholder(f"{declared.name}-{instance}"))
-    return Input("result", call, declared.sample(declared.results[index], call.args, call.kwargs))
+    def result_input(self, call: Call, index: int, instance: int) -> Input:
+        declared = call.declared
+        if declared is None:
+            return Input("result", call)
+        if declared.results:
+            return Input("result", call, declared.sample(declared.results[index], call.args, call.kwargs))
+        message = (
+            f"the function tests the result of `{declared.name}`, which is not declared; "
+            "declare it in `results`, and a result that reports a failure in `refusals` with `returns(...)`"
+        )
+        return Input("result", call, Placeholder.of(f"{declared.name}-{instance}", lambda: self.report(message)))
 
 
 def failure_input(call: Call, failure: Failure) -> Input:

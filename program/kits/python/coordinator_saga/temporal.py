@@ -96,7 +96,7 @@ class Saga(BaseSaga):
         explorer.explore(lambda respond: Execution(self, worker, explorer, calls, signals).run(respond))
         if self.cancellation and RAISES_ON_LATE_CANCELLATION:
             # A recording has one reaction to a cancellation, so the other form of it must get the same one.
-            late = Explorer(explorer._bounds, code.co_firstlineno)
+            late = Explorer(explorer._bounds, code.co_filename, code.co_firstlineno)
             late.explore(lambda respond: Execution(self, worker, late, calls, signals, cancels_late=True).run(respond))
             for (reaction, line), (other, _) in zip(_reactions(explorer), _reactions(late)):
                 if reaction != other:

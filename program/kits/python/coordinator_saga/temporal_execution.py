@@ -15,11 +15,11 @@ from temporalio.workflow import ActivityCancellationType
 from . import lines
 from .declaration import Declared
 from .explorer import Explorer
+from .placeholder import Placeholder
 from .runtime import Call, Ending, Input, Reaction, Respond, Signal, failed, unsupported
 from .temporal_failures import Policy
 from .temporal_instance import Instance, Worker
 from .temporal_samples import sample
-from .values import Placeholder
 from .watchdog import Stop, Watchdog
 
 if TYPE_CHECKING:

@@ -13,33 +13,16 @@ from collections import deque
 from collections.abc import Mapping, Set
 from functools import cache
 from types import SimpleNamespace
-from typing import Any, NoReturn
+from typing import Any
 
 MAX_VALUES = 100_000
 _ADDRESS = re.compile(r" at 0x[0-9a-fA-F]+")
+_NONE = re.compile(r"\bNone\b")
 _LIBRARY = os.path.dirname(inspect.__file__)
 
 
 class TooLarge(Exception):
     """A value has too many parts to be compared."""
-
-
-class Placeholder(str):
-    """The result of a call that has no declared one. Each of its fields and items is the placeholder itself."""
-
-    def __getattr__(self, name: str) -> Placeholder:
-        if name.startswith("_"):
-            raise AttributeError(name)
-        return self
-
-    def __getitem__(self, key: Any) -> str:
-        return super().__getitem__(key) if isinstance(key, slice) else self
-
-    def __call__(self, *args: object, **kwargs: object) -> Placeholder:
-        return self
-
-    def __iter__(self) -> NoReturn:
-        raise TypeError(f"the function iterates over the placeholder {self}; declare a sample in `results`")
 
 
 class Snapshot:
@@ -49,7 +32,7 @@ class Snapshot:
         self.scalars: set[str] = set()
         """The strings, numbers and other indivisible values in it."""
         self.has_gap = False
-        """Whether the value, or one of its own fields, is None or empty."""
+        """Whether any part of it is None or empty, or a string in which None was formatted."""
         self._size = 0
         try:
             self.text = self._describe(value, ())
@@ -65,10 +48,12 @@ class Snapshot:
         if self._size > MAX_VALUES:
             raise TooLarge
         if value is None or (isinstance(value, (str, bytes, list, tuple, dict, set)) and not value):
-            self.has_gap |= len(parents) <= 1
+            self.has_gap = True
             return "set()" if isinstance(value, set) else repr(value)
         if isinstance(value, bool):
             return repr(value)
+        if isinstance(value, str) and _NONE.search(value):
+            self.has_gap = True
         if isinstance(value, (str, int, float, enum.Enum)):
             self.scalars.add(_without_addresses(str(value)))
             return _without_addresses(repr(value))
