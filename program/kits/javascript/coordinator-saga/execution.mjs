@@ -29,6 +29,8 @@ const MAX_CALLS = 3_000;
 const MAX_TIMERS = 10_000;
 /** The number of calls that succeed after a run is over, so that a synchronous loop ends even if it catches every error. */
 const GRACE_CALLS = 1_000;
+/** The names of fields on which code usually branches. */
+const STATUS = /^(is_?)?(ok|success(ful)?|succeeded|failed|failure|status(_?code)?|errors?|state|outcome|approved|accepted|declined|rejected|valid)$/i;
 
 /** @param {Timer} a @param {Timer} b */
 const byDue = (a, b) => a.due - b.due;
@@ -60,7 +62,7 @@ export class Execution {
   constructor(recorder, driver) {
     this.recorder = recorder;
     this.driver = driver;
-    this.requests = new Requests(recorder.baseline);
+    this.requests = new Requests(recorder.declaration.calls, recorder.baseline);
   }
 
   async run() {
@@ -82,7 +84,8 @@ export class Execution {
     };
     const threw = (/** @type {unknown} */ error) => void (this.#ending = this.#failed(error));
     try {
-      const result = Reflect.apply(saga, thisArg, typeof args === 'function' ? args() : args);
+      this.requests.inputs = typeof args === 'function' ? args() : args;
+      const result = Reflect.apply(saga, thisArg, this.requests.inputs);
       if (isThenable(result)) Promise.resolve(result).then(returned, threw);
       else returned(result);
     } catch (error) {
@@ -167,6 +170,9 @@ export class Execution {
     if (on === 'result') {
       const result = this.#result(call.declared, index, call.args, call.key);
       call.results.push(result);
+      if (call.declared.role === 'step' && call.results.length === 2) {
+        this.recorder.notes.add(`\`${call.declared.name}\` succeeds twice with equal arguments, which count as one request that one compensation undoes`);
+      }
       return call.resolve(result);
     }
     this.isRecovering = true;
@@ -180,13 +186,21 @@ export class Execution {
 
   /** @param {Declared} declared @param {number} index @param {unknown[]} args @param {string} key */
   #result({ name, results }, index, args, key) {
-    if (!results) return placeholder(key);
+    if (!results) return placeholder(key, (field) => this.#readPlaceholder(name, field));
     const result = results[index];
     try {
       return typeof result === 'function' ? result(...args) : result;
     } catch (error) {
       return this.unsupported(0, `the function in \`results\` for \`${name}\` threw ${describe(error)}`);
     }
+  }
+
+  /** A proxy cannot observe a comparison, so the name of the field decides. @param {string} name @param {string} field */
+  #readPlaceholder(name, field) {
+    const { recorder } = this;
+    if (!STATUS.test(field)) return void recorder.notes.add('A call without `results` returns a placeholder, so a test of its fields takes only one branch');
+    const remedy = 'declare `results`, and `refusals` with returns(value)';
+    recorder.problem(recorder.lineIn(new Error().stack), `the code reads \`${field}\` of the result of \`${name}\`, which is only a placeholder; ${remedy}`);
   }
 
   /** Handles a call of a declared function. @param {Declared} declared @param {unknown[]} args */
@@ -233,6 +247,16 @@ export class Execution {
     }
   }
 
+  /** Finds the request that a compensation undoes, or ends the run. @param {Declared} declared @param {string} step @param {unknown[]} args @param {number} line */
+  #undone({ name }, step, args, line) {
+    const found = this.requests.undone(step, args);
+    if (!found) return void this.unsupported(line, `\`${name}\` could undo several requests of \`${step}\`; pass it a value that only one of them has`);
+    const { instance, blind, lacksId, hasResult, other } = found;
+    if (other) return void this.unsupported(line, `\`${name}\` has a value of \`${other}\`, but none that identifies \`${step}\`; pass it an id from the arguments or the result of \`${step}\``);
+    if (hasResult) this.recorder.needResult.add(name);
+    return { instance, blind, lacksId };
+  }
+
   /** @param {Declared} declared @param {unknown[]} args @returns {Call | undefined} */
   #begin(declared, args) {
     const { name, role, undoes } = declared;
@@ -247,8 +271,8 @@ export class Execution {
     this.#beforeFailure = undefined;
     const { request, instance: own } = this.#request(declared, args);
     request.isMade = true;
-    const target = undoes ? this.requests.undone(undoes, args) : { instance: own, blind: false };
-    if (!target) return void this.unsupported(line, `\`${name}\` could undo several requests of \`${undoes}\`; pass it a value that only one of them has`);
+    const target = undoes ? this.#undone(declared, undoes, args, line) : { instance: own, blind: false };
+    if (!target) return undefined;
     if (this.calls.length === MAX_CONCURRENT) return void this.unsupported(line, `more than ${MAX_CONCURRENT} calls are in progress at once; use a smaller input`);
     const key = `${name}-${target.instance}`;
     if (this.calls.some((other) => other.key === key)) {

@@ -15,10 +15,10 @@ const MAX_EXECUTIONS = 50_000;
 const MAX_NODES = 190_000;
 /** The number of failures of a forward request, and of results of any request, for which every alternative is tried. */
 const FULL_ATTEMPTS = 2;
-/** From this failure of a request on, one execution repeats the failure until the function does something else. */
+/** From this failure or polling result of a request on, one execution repeats it until the function does something else. */
 const FAST_FORWARD = 10;
 const UNLIMITED = 1_000;
-/** The number of failures after which a retry loop that also makes other calls is given up. */
+/** The number of failures or polling results after which a loop that also makes other calls is given up. */
 const MAX_SLOW_RETRIES = 30;
 const REMEDY = 'pass random values and times as arguments, and keep no state between runs';
 
@@ -26,6 +26,8 @@ const REMEDY = 'pass random values and times as arguments, and keep no state bet
 class Walk {
   /** @type {Map<string, { count: number, last: number, isRecovery: boolean }>} The requests that have used the budget. */
   #failed = new Map();
+  /** @type {Map<string, { count: number, last: number }>} The latest sample result of each request, and how many in a row were not the first. */
+  #polled = new Map();
   /** @type {Map<Call | Timer, number>} The calls and timers that earlier nodes have started. */
   #started = new Map();
   #hasOvertaken = false;
@@ -44,8 +46,8 @@ class Walk {
   choose(execution, only) {
     const repeated = this.#repeat(execution);
     if (repeated || execution.isOver) return repeated;
-    const slow = execution.calls.find((call) => (this.#failed.get(call.key)?.count ?? 0) >= MAX_SLOW_RETRIES);
-    if (slow) return void execution.unsupported(slow.line, `\`${slow.declared.name}\` is retried more than ${MAX_SLOW_RETRIES} times with other calls in between; limit the loop`);
+    const slow = execution.calls.find(({ key }) => [this.#failed, this.#polled].some((it) => (it.get(key)?.count ?? 0) >= MAX_SLOW_RETRIES));
+    if (slow) return void execution.unsupported(slow.line, `\`${slow.declared.name}\` is repeated more than ${MAX_SLOW_RETRIES} times with other calls in between; limit the loop`);
     const timers = only ? [] : [...execution.timers];
     const changes = this.#changes(execution.calls, timers);
     const edges = execution.calls.flatMap((call) => this.#edges(call, Boolean(only) && call !== only));
@@ -74,19 +76,25 @@ class Walk {
       record.count += 1;
       record.last = edge.index;
       if (record.count >= FAST_FORWARD) this.#repeating = { edge, count: record.count };
+    } else if (call) {
+      const count = edge.index > 0 ? (this.#polled.get(call.key)?.count ?? 0) + 1 : 0;
+      this.#polled.set(call.key, { count, last: edge.index });
+      if (count >= FAST_FORWARD) this.#repeating = { edge, count };
     }
     return { ...edge, timer };
   }
 
-  /** Returns the previous failure again, if the function has only repeated the call. @param {Execution} execution */
+  /** Returns the previous outcome again, if the function has only repeated the call. @param {Execution} execution */
   #repeat(execution) {
     const repeating = this.#repeating;
     const fresh = execution.calls.filter((call) => !this.#started.has(call));
     if (!repeating || fresh.length !== 1 || fresh[0].id !== repeating.edge.call) return (this.#repeating = undefined);
     repeating.count += 1;
-    this.recorder.notes.add(`A call that has failed ${FAST_FORWARD} times keeps failing until the function gives up; ${UNLIMITED} attempts count as unlimited`);
+    const isPolling = repeating.edge.on === 'result';
+    if (isPolling) this.recorder.notes.add(`A call that is polled ${FAST_FORWARD} times keeps its result until the function gives up; a run with the same result ${UNLIMITED} times is left out`);
+    else this.recorder.notes.add(`A call that has failed ${FAST_FORWARD} times keeps failing until the function gives up; ${UNLIMITED} attempts count as unlimited`);
     if (repeating.count < UNLIMITED) return repeating.edge;
-    repeating.edge.to = 'retry';
+    repeating.edge.to = isPolling ? 'skip' : 'retry';
     execution.isOver = true;
     return undefined;
   }
@@ -131,9 +139,11 @@ class Walk {
       if (note) this.recorder.notes.add(note);
       return { on, call: call.id, index, to: note ? 'skip' : undefined };
     };
-    const polling = call.results.length >= FULL_ATTEMPTS && `After ${FULL_ATTEMPTS} results, a repeated call returns only its first sample result`;
-    const results = (call.declared.results ?? [0]).map((_, index) => edge('result', index, index > 0 && polling));
     const { count = 0, last = 0 } = this.#failed.get(call.key) ?? {};
+    // Mixing failures with a repeated result would make the number of runs exponential.
+    const previous = count === 0 ? this.#polled.get(call.key)?.last : 0;
+    const polling = call.results.length >= FULL_ATTEMPTS && `After ${FULL_ATTEMPTS} results, a repeated call returns its first sample result or, unless it has failed, its previous one`;
+    const results = (call.declared.results ?? [0]).map((_, index) => edge('result', index, index > 0 && index !== previous && polling));
     const isNarrow = count >= (call.isRecovery ? this.recorder.host.compensationFailures : FULL_ATTEMPTS);
     const narrowing = isNarrow && 'After its first failures, a retried call either succeeds or fails in the same way again';
     const failures = call.declared.failures.map((_, index) => index);
@@ -181,12 +191,14 @@ class Walk {
 export class Recorder {
   /** @type {Node[]} */
   nodes = [];
-  /** @type {{ line: number, name?: string }[]} */
+  /** @type {{ line: number, name?: string, blind?: boolean, lacksId?: boolean }[]} */
   calls = [];
   /** @type {Edge[][]} The paths that remain to be followed. */
   paths = [[]];
   /** @type {Set<string>} */
   notes = new Set();
+  /** @type {Set<string | undefined>} The compensations that receive their step's result in some run. */
+  needResult = new Set();
   /** @type {Requests | undefined} The requests of the run without faults. */
   baseline;
   /** Whether the function returns no promise, so that its calls need not either. */
@@ -313,7 +325,7 @@ export class Recorder {
       file: this.place.file,
       line: this.place.line,
       declared: [...calls.values()].map(({ name, role, fields }) => ({ name, role, ...fields })),
-      calls: this.calls,
+      calls: this.calls.map(({ lacksId, ...call }) => (lacksId && this.needResult.has(call.name) ? { ...call, blind: true } : call)),
       nodes: this.nodes.map((node) => ({ ...node, edges: node.edges?.filter(({ to }) => to !== undefined) })),
       notes: [...this.notes],
       problems: [...this.#problems].map(([message, line]) => ({ line, message })),

@@ -15,13 +15,19 @@ export const isObject = (value) => typeof value === 'object' && value !== null;
 /** @param {any} value */
 export const isThenable = (value) => typeof value?.then === 'function';
 
-/** Returns the result of a call without a declared one. Each of its fields is the placeholder itself. @param {string} text */
-export function placeholder(text) {
+/**
+ * Returns the result of a call without a declared one. Each of its fields is the placeholder itself.
+ * @param {string} text
+ * @param {(field: string) => void} onRead
+ */
+export function placeholder(text, onRead) {
   /** @type {object} */
   const proxy = new Proxy({}, {
     get(_, key) {
       if (key === Symbol.toPrimitive || key === 'toString' || key === 'toJSON') return () => text;
-      return key === 'then' || typeof key === 'symbol' ? undefined : proxy;
+      if (key === 'then' || typeof key === 'symbol') return undefined;
+      onRead(key);
+      return proxy;
     },
   });
   placeholders.set(proxy, text);
