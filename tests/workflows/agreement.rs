@@ -17,7 +17,7 @@ use crate::{
 };
 
 /// Returns the seeds to try. `WORKFLOWS=n` tries more.
-fn seeds(usual: u64) -> std::ops::Range<u64> {
+pub(crate) fn seeds(usual: u64) -> std::ops::Range<u64> {
     0..std::env::var("WORKFLOWS").map_or(usual, |count| count.parse().unwrap())
 }
 

@@ -3,6 +3,7 @@
 
 mod agreement;
 mod builder;
+mod code;
 mod findings;
 mod generate;
 mod recovery;

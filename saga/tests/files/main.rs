@@ -2,6 +2,7 @@
 #![cfg(test)]
 
 mod assumptions;
+mod code;
 mod discovery;
 mod fixes;
 mod fuzz;

@@ -1,0 +1,182 @@
+//! The search and the simulator must agree about generated recordings of code.
+
+use coordinator_core::{
+    scenario::{Link, Scenario},
+    simulate::workflow_scenario,
+    workflow::{FindingKind, Workflow},
+};
+use coordinator_saga::{Checker, MachineReview, Settings, Verdict};
+use serde_json::{Value, json};
+
+use crate::{
+    agreement::{play, seeds},
+    generate::Random,
+};
+
+const NAMES: [&str; 6] = ["a", "b", "note", "undo_a", "undo_b", "alert"];
+const FIRST_RECOVERY: usize = 3;
+const TIMER: usize = NAMES.len();
+
+/// The calls in progress, and the forward and the recovery call that have failed.
+#[derive(Clone, Default)]
+struct Path {
+    pending: Vec<usize>,
+    failed: [Option<usize>; 2],
+}
+
+/// Adds a random reaction and its subtree, and returns its index.
+fn node(nodes: &mut Vec<Value>, random: &mut Random, mut path: Path, depth: usize) -> usize {
+    let index = nodes.len();
+    let abandons = Vec::from_iter(path.pending.pop_if(|_| random.one_in(6)));
+    let mut starts = Vec::new();
+    for _ in 0..if depth == 0 { 0 } else { 1 + usize::from(random.one_in(3)) } {
+        let call = if index == 0 { random.below(2) } else { random.below(TIMER + 1) };
+        if path.pending.len() < 2 && !path.pending.contains(&call) {
+            starts.push(call);
+            path.pending.push(call);
+        }
+    }
+    nodes.push(json!({ "abandons": abandons, "starts": starts }));
+    if depth == 0 {
+        nodes[index]["end"] = match random.below(12) {
+            0 => json!({ "kind": "stuck", "line": 7 }),
+            1 => json!({ "kind": "task-failure", "error": "TypeError", "line": 8 }),
+            2..7 => json!({ "kind": "succeeded" }),
+            label => json!({ "kind": "failed", "label": (label % 2).to_string() }),
+        };
+        return index;
+    }
+    let mut inputs = Vec::new();
+    for &call in &path.pending {
+        let mut next = path.clone();
+        next.pending.retain(|it| *it != call);
+        inputs.push((json!({ "on": "result", "call": call }), next.clone()));
+        let failed = &mut next.failed[usize::from(call >= FIRST_RECOVERY)];
+        if call != TIMER && *failed.get_or_insert(call) == call {
+            let failure =
+                |index| (json!({ "on": "failure", "call": call, "index": index }), next.clone());
+            inputs.extend((0..3).map(failure));
+        }
+    }
+    let signal = json!({ "on": "signal", "name": "stop", "line": 9 });
+    let others = [signal, json!({ "on": "cancel" })].into_iter().filter(|_| random.one_in(4));
+    inputs.extend(others.map(|edge| (edge, path.clone())));
+    let edge = |(mut edge, next): (Value, Path)| {
+        let depth = if random.one_in(5) { 0 } else { depth - 1 };
+        edge["to"] = node(nodes, random, next, depth).into();
+        edge
+    };
+    let edges: Vec<Value> = inputs.into_iter().map(edge).collect();
+    nodes[index]["edges"] = edges.into();
+    index
+}
+
+fn check(seed: u64, depth: usize) -> (Workflow, MachineReview) {
+    let (mut nodes, mut random) = (Vec::new(), Random::new(seed));
+    node(&mut nodes, &mut random, Path::default(), depth);
+    let call = |(line, name): (u32, &str)| {
+        let failures = json!([
+            { "name": "Error", "kind": "error", "retried": true },
+            { "name": "Timeout", "kind": "timeout", "retried": true },
+            { "name": "Declined", "kind": (["refusal", "negative"][random.below(2)]) },
+        ]);
+        json!({ "name": name, "line": line, "attempts": 1 + random.below(2), "failures": failures })
+    };
+    let calls: Vec<Value> = (1..).zip(NAMES).map(call).chain([json!({ "line": 10 })]).collect();
+    let recording = json!({
+        "kit": (["python", "temporal"][random.below(2)]), "name": "saga", "file": "main.py", "line": 1,
+        "declared": [
+            { "name": "a", "role": "step", "compensation": "undo_a" },
+            { "name": "b", "role": "step", "compensation": "undo_b" },
+            { "name": "note", "role": "no-effect" },
+            { "name": "undo_a", "role": "compensation" },
+            { "name": "undo_b", "role": "compensation" },
+            { "name": "alert", "role": "handover" },
+        ],
+        "calls": calls, "nodes": nodes,
+    });
+    let text = recording.to_string().replacen('{', "{\"saga-code\":1,", 1);
+    let checker = Checker::of_code(&text, &text, Settings::default()).unwrap();
+    let workflow = checker.document().machines[0].workflow().unwrap().clone();
+    (workflow, checker.finish().machines.remove(0))
+}
+
+#[test]
+fn the_simulator_reproduces_every_finding_of_code() {
+    let mut kinds = std::collections::BTreeSet::new();
+    for seed in seeds(120) {
+        let (workflow, review) = check(seed, 3);
+        assert!(!review.stopped_early || !review.gaps.is_empty(), "seed {seed}");
+        for finding in review.report.defects.iter().chain(&review.report.requirements) {
+            let violated = play(&workflow, &finding.run, seed);
+            let property = match finding.kind {
+                FindingKind::FailedWorkflowTask
+                | FindingKind::WaitsForever
+                | FindingKind::MustNotCrash => Some("S5"),
+                kind => (kind.is_defect() || kind == FindingKind::MustAlert).then_some("S1"),
+            };
+            let is_right = property.is_none_or(|it| violated.contains(&it));
+            assert!(
+                is_right,
+                "seed {seed}: {}: {:?}: {violated:?}",
+                finding.message, finding.failures
+            );
+            kinds.insert(finding.kind);
+        }
+    }
+    assert!(kinds.len() >= 12, "{kinds:?}");
+}
+
+#[test]
+fn a_link_has_the_reactions_and_the_same_defects() {
+    for seed in seeds(5) {
+        let (workflow, review) = check(seed, 3);
+        let scenario = workflow_scenario(&workflow, &review.report.defects[0].run).unwrap();
+        assert_eq!(Scenario::from_text(&scenario.to_text()).unwrap(), scenario);
+        let opened = Link::parse(&Link::new(scenario).shareable().unwrap()).unwrap().scenario;
+        let opened = opened.program.as_ref().unwrap().workflow().unwrap().clone();
+        assert_eq!(opened, workflow);
+        let again = Checker::of_workflow(opened, Vec::new(), Settings::default()).finish();
+        let messages = |it: &MachineReview| {
+            Vec::from_iter(it.report.defects.iter().map(|it| it.message.clone()))
+        };
+        assert_eq!(messages(&again.machines[0]), messages(&review));
+    }
+}
+
+#[test]
+fn a_model_that_is_cut_down_to_one_run_plays_it_but_never_passes() {
+    let (workflow, review) = check(1, 4);
+    let run = &review.report.defects[0].run;
+    let part = workflow.restricted_to(run);
+    let size = |it: &Workflow| it.reactions().unwrap().nodes.len();
+    assert!(size(&part) <= run.moves.len() + 1 && size(&part) < size(&workflow));
+    assert_eq!(run.outcome(&part), run.outcome(&workflow));
+    let again = Checker::of_workflow(part, Vec::new(), Settings::default()).finish();
+    assert!(again.machines[0].stopped_early && again.machines[0].report.verdict != Verdict::Passed);
+}
+
+#[test]
+fn reactions_that_loop_or_refer_to_nothing_are_rejected() {
+    let (workflow, _) = check(0, 2);
+    let reactions = serde_json::to_value(workflow.reactions()).unwrap();
+    let open = |node: Value| {
+        let mut reactions = reactions.clone();
+        reactions["nodes"][0] = node;
+        Workflow::with_reactions(
+            workflow.definition().clone(),
+            serde_json::from_value(reactions).unwrap(),
+        )
+    };
+    assert!(open(json!({ "calls": [[0, 1]] })).is_ok());
+    for wrong in [
+        json!({ "calls": [[200, 1]] }),
+        json!({ "edges": [[{ "success": 0 }, { "node": 0 }]] }),
+        json!({ "edges": [[{ "success": 0 }, "retry"]] }),
+        json!({ "edges": [[{ "branch": 99 }, "skip"]] }),
+        json!({ "end": { "failed": 999 } }),
+        json!({ "end": { "succeeded": [0, [200], []] } }),
+    ] {
+        assert!(open(wrong.clone()).is_err(), "{wrong}");
+    }
+}
