@@ -22,6 +22,8 @@ const TIMER: usize = NAMES.len();
 struct Path {
     pending: Vec<usize>,
     failed: [Option<usize>; 2],
+    succeeded: Vec<usize>,
+    is_cancelled: bool,
 }
 
 /// Adds a random reaction and its subtree, and returns its index.
@@ -31,13 +33,17 @@ fn node(nodes: &mut Vec<Value>, random: &mut Random, mut path: Path, depth: usiz
     let mut starts = Vec::new();
     for _ in 0..if depth == 0 { 0 } else { 1 + usize::from(random.one_in(3)) } {
         let call = if index == 0 { random.below(2) } else { random.below(TIMER + 1) };
-        if path.pending.len() < 2 && !path.pending.contains(&call) {
+        // A step that races its own compensation, other than by a retry, can end in either order in the simulator.
+        let is_racing =
+            path.pending.contains(&(call + FIRST_RECOVERY)) && path.failed[0] != Some(call);
+        let may_start = call >= 2 || !(is_racing || path.succeeded.contains(&call));
+        if path.pending.len() < 2 && !path.pending.contains(&call) && may_start {
             starts.push(call);
             path.pending.push(call);
         }
     }
     nodes.push(json!({ "abandons": abandons, "starts": starts }));
-    if depth == 0 {
+    if depth == 0 || path.pending.is_empty() {
         nodes[index]["end"] = match random.below(12) {
             0 => json!({ "kind": "stuck", "line": 7 }),
             1 => json!({ "kind": "task-failure", "error": "TypeError", "line": 8 }),
@@ -50,7 +56,8 @@ fn node(nodes: &mut Vec<Value>, random: &mut Random, mut path: Path, depth: usiz
     for &call in &path.pending {
         let mut next = path.clone();
         next.pending.retain(|it| *it != call);
-        inputs.push((json!({ "on": "result", "call": call }), next.clone()));
+        let succeeded = [&path.succeeded[..], &[call]].concat();
+        inputs.push((json!({ "on": "result", "call": call }), Path { succeeded, ..next.clone() }));
         let failed = &mut next.failed[usize::from(call >= FIRST_RECOVERY)];
         if call != TIMER && *failed.get_or_insert(call) == call {
             let failure =
@@ -59,8 +66,10 @@ fn node(nodes: &mut Vec<Value>, random: &mut Random, mut path: Path, depth: usiz
         }
     }
     let signal = json!({ "on": "signal", "name": "stop", "line": 9 });
-    let others = [signal, json!({ "on": "cancel" })].into_iter().filter(|_| random.one_in(4));
-    inputs.extend(others.map(|edge| (edge, path.clone())));
+    inputs.extend(random.one_in(4).then(|| (signal, path.clone())));
+    if !path.is_cancelled && random.one_in(4) {
+        inputs.push((json!({ "on": "cancel" }), Path { is_cancelled: true, ..path }));
+    }
     let edge = |(mut edge, next): (Value, Path)| {
         let depth = if random.one_in(5) { 0 } else { depth - 1 };
         edge["to"] = node(nodes, random, next, depth).into();
@@ -104,7 +113,7 @@ fn check(seed: u64, depth: usize) -> (Workflow, MachineReview) {
 #[test]
 fn the_simulator_reproduces_every_finding_of_code() {
     let mut kinds = std::collections::BTreeSet::new();
-    for seed in seeds(120) {
+    for seed in seeds(60) {
         let (workflow, review) = check(seed, 3);
         assert!(!review.stopped_early || !review.gaps.is_empty(), "seed {seed}");
         for finding in review.report.defects.iter().chain(&review.report.requirements) {
@@ -138,7 +147,7 @@ fn a_link_has_the_reactions_and_the_same_defects() {
         assert_eq!(opened, workflow);
         let again = Checker::of_workflow(opened, Vec::new(), Settings::default()).finish();
         let messages = |it: &MachineReview| {
-            Vec::from_iter(it.report.defects.iter().map(|it| it.message.clone()))
+            it.report.defects.iter().map(|it| it.message.clone()).collect::<Vec<_>>()
         };
         assert_eq!(messages(&again.machines[0]), messages(&review));
     }

@@ -14,6 +14,7 @@ use crate::{
 
 /// The calls in progress with their lines, oldest first, and then the pending choice if there is one.
 type Running = Vec<(u32, Thread)>;
+type Failed = (TaskId, TaskSet);
 
 /// The reason why an execution of recorded code has stopped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -37,23 +38,28 @@ impl<'a> Interpreter<'a, '_> {
         self.react(last, Vec::new(), None)
     }
 
-    /// Carries out a reaction. `failed` is the task whose failure it follows, so a call of that task is a retry.
-    fn react(&mut self, node: u16, mut running: Running, failed: Option<TaskId>) -> Progress<'a> {
+    /// Carries out a reaction. `failed` is the task whose failure it follows, with the tasks that were called before
+    /// it. A call of that task is a retry, which keeps its place among them.
+    fn react(&mut self, node: u16, mut running: Running, failed: Option<Failed>) -> Progress<'a> {
         let workflow = self.workflow;
         let Some(own) = reaction(workflow, node) else { return self.stop(Stop::Unrecorded) };
         self.abandon(&mut running, own.abandons.iter().copied().collect());
+        let older = failed.map_or(0, |(_, older)| {
+            running.iter().filter(|(_, it)| !(it.calls(workflow) & older).is_empty()).count()
+        });
         for &(task, line) in &own.calls {
             let state = workflow.caller(task);
             if running.iter().any(|(_, thread)| waits_at(thread, state)) {
                 return self.stop(Stop::Unrecorded);
             }
-            let is_retry = failed == Some(task);
+            let is_retry = failed.is_some_and(|it| it.0 == task);
             self.events.push(if is_retry {
                 Event::Retried { state, is_limited: true }
             } else {
                 Event::Entered(state)
             });
-            running.push((line, self.first_attempt(task)));
+            let place = if is_retry { older } else { running.len() };
+            running.insert(place, (line, self.first_attempt(task)));
         }
         if let Some(end) = &own.end {
             self.abandon(&mut running, workflow.task_ids().collect());
@@ -109,7 +115,12 @@ impl<'a> Interpreter<'a, '_> {
             let catcher = catchers.find(|it| error.is_some_and(|error| it.errors.contains(error)));
             let handler = Some(catcher.map_or(target, |it| it.next));
             self.history.causes.push(Cause::Failure { task, failure, handler });
-            return self.follow(node, running, input);
+            let older = running[..place].iter().map(|(_, it)| it.calls(self.workflow));
+            let failed = (task, older.fold(TaskSet::EMPTY, |all, tasks| all | tasks));
+            return match self.target(node, input) {
+                Some(Target::Node(next)) => self.react(next, running, Some(failed)),
+                _ => self.follow(node, running, input),
+            };
         };
         running.insert(place, (line, again));
         Progress::Waiting(Thread::Reacting { node, running })
@@ -148,9 +159,8 @@ impl<'a> Interpreter<'a, '_> {
     }
 
     fn follow(&mut self, node: u16, running: Running, input: Input) -> Progress<'a> {
-        let failed = if let Input::Failure(task, _) = input { Some(task) } else { None };
         match self.target(node, input) {
-            Some(Target::Node(next)) => self.react(next, running, failed),
+            Some(Target::Node(next)) => self.react(next, running, None),
             Some(Target::Skip) => self.stop(Stop::Skipped),
             Some(Target::Retry) | None => self.stop(Stop::Unrecorded),
         }

@@ -3,7 +3,7 @@
 use alloc::{format, vec::Vec};
 
 use super::{Finding, FindingKind};
-use crate::{Event, Interruption, Run, Script, TaskSet, Workflow};
+use crate::{Event, Interruption, Move, Run, Script, TaskSet, Workflow};
 
 /// Returns the finding for code that is not durable. Its run crashes during the second step, or else the first.
 pub(crate) fn finding(workflow: &Workflow) -> Option<Finding> {
@@ -19,8 +19,9 @@ pub(crate) fn finding(workflow: &Workflow) -> Option<Finding> {
     let lost = Run { loses_late_requests: true, ..run.clone() };
     let run = if lost.outcome(workflow).applied.is_empty() { run } else { lost };
     let applied = run.outcome(workflow).applied;
+    let has_crashed = run.moves.contains(&Move::Interrupt(Interruption::Deadline));
     let stay = workflow.stay_applied(applied);
-    (!applied.is_empty()).then(|| Finding {
+    (has_crashed && !applied.is_empty()).then(|| Finding {
         kind: FindingKind::MustNotCrash,
         state: None,
         line: 0,

@@ -41,9 +41,9 @@ pub(super) fn message(
     let stay = workflow.stay_applied(evidence.applied);
     let (event, noun) = evidence.cause.map(|it| phrases(workflow, it)).unwrap_or_default();
     let when = if event.is_empty() { String::new() } else { format!(" when {event}") };
-    let is_code = workflow.reactions().is_some();
     let rest = if evidence.applied.is_empty() { String::new() } else { format!(", and {stay}") };
     let missing = workflow.names(evidence.missing);
+    let is_code = workflow.reactions().is_some();
     match kind {
         FindingKind::IgnoredFailure if is_code => {
             format!("The saga succeeds without {missing}{when}{rest}")
@@ -85,16 +85,21 @@ pub(super) fn message(
         FindingKind::FailureAfterPivot => {
             format!("{stay}: the saga gives up after its pivot{when}")
         }
+        _ => about_task(workflow, kind, state).unwrap_or_default(),
+    }
+}
+
+/// Returns the message of a finding that does not depend on the steps that stay applied.
+fn about_task(workflow: &Workflow, kind: FindingKind, state: Option<StateId>) -> Option<String> {
+    let name = state.map_or("", |state| &workflow.state(state).name);
+    Some(match kind {
         FindingKind::NoTimeout => format!("The saga can wait forever: {name} has no timeout"),
         FindingKind::EndlessLoop => "The saga can loop forever without calling a task".into(),
         FindingKind::NotIdempotent => {
             format!("{name} can take effect twice: it is retried, but is not idempotent")
         }
-        _ => {
-            let task = state.and_then(|state| workflow.callee(state));
-            task.map(|task| requirement(workflow, kind, task)).unwrap_or_default()
-        }
-    }
+        _ => requirement(workflow, kind, workflow.callee(state?)?),
+    })
 }
 
 fn requirement(workflow: &Workflow, kind: FindingKind, task: TaskId) -> String {

@@ -37,7 +37,9 @@ pub(super) struct Observations {
 impl Observations {
     pub(super) fn observe(&mut self, event: &Event, at: u32) {
         self.faults.observe(event);
-        self.has_begun |= matches!(event, Event::Wrote { .. } | Event::Sent { .. });
+        // A plain function writes nothing.
+        self.has_begun |=
+            matches!(event, Event::Wrote { .. } | Event::Armed { .. } | Event::Noted { .. });
         let Event::Noted { note, .. } = *event else { return };
         match note {
             Note::Applied { saga, step } | Note::Compensated { saga, step } => {

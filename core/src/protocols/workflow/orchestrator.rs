@@ -93,8 +93,11 @@ impl Orchestrator {
     /// Returns the timers of the interruptions that can happen now.
     fn interruptions(&self, plan: &Plan) -> Vec<u8> {
         let is_possible = |it: &Interruption| {
-            !(*it == Interruption::Cancellation && plan.decisions.never_cancels)
-                && !plan.workflow.is_crash(*it)
+            let is_excluded = match it {
+                Interruption::Cancellation => plan.decisions.never_cancels,
+                Interruption::Deadline => plan.workflow.is_crash(*it),
+            };
+            !is_excluded
                 && self.execution.as_ref().is_some_and(|run| run.may_interrupt(&plan.workflow, *it))
         };
         Interruption::ALL.into_iter().filter(is_possible).map(|it| plan.timer_of(it)).collect()
