@@ -2,7 +2,11 @@
 
 use coordinator_workflow::{Event, Finding, FindingKind, Move, TaskId, Workflow};
 
-use super::{findings::declared_name, recording::Kit};
+use super::{
+    findings::declared_name,
+    recording::Kit,
+    tasks::{BLIND, WAIT},
+};
 
 /// The parts of the advice that depend on the kit.
 pub(super) struct Words {
@@ -47,9 +51,6 @@ pub(crate) fn fix(workflow: &Workflow, finding: &Finding) -> Option<String> {
     let name = task.map_or("", |it| declared_name(&workflow.task(it).name));
     let Words { no_effect, retry, .. } = words;
     Some(match finding.kind {
-        FindingKind::MustTolerateNothingToUndo
-        | FindingKind::MustRejectLateRequest
-        | FindingKind::MustSucceed => return None,
         FindingKind::MustBeIdempotent | FindingKind::NotIdempotent => format!(
             "Send an idempotency key with {name}, and return the first result for a repeated key. \
              Then list it in `idempotent`"
@@ -71,9 +72,20 @@ pub(crate) fn fix(workflow: &Workflow, finding: &Finding) -> Option<String> {
              still take effect, but returns no result"
         ),
         FindingKind::NoCompensation => format!(
-            "Call a compensation for {name}, and declare it in `steps`. If nothing can undo it, make it \
+            "No run calls a compensation of {name}. Register one before {name} is called. If nothing can undo it, make it \
              the last step, and retry it or alert a person. If it leaves nothing to undo, list it in {no_effect}"
         ),
+        FindingKind::IgnoredFailure if finding.failures == 0 => format!(
+            "The run compensates {} and still returns. Compensate only after a failure, and raise, or declare \
+             `succeeded`",
+            declared_names(workflow, finding.missing.iter())
+        ),
+        FindingKind::MustSucceed if name == WAIT => {
+            "Give the wait a timeout, and roll back when it passes".into()
+        }
+        FindingKind::MustTolerateNothingToUndo
+        | FindingKind::MustRejectLateRequest
+        | FindingKind::MustSucceed => return None,
         FindingKind::IgnoredFailure => format!(
             "Roll back and report a failure. If the function already reports it in its result, declare \
              `succeeded`. If the saga is complete without {}, list it in `optional`",
@@ -112,7 +124,13 @@ fn skipped(
     let place = |task: TaskId| events.iter().position(|it| *it == Event::Called(task));
     let has_rolled_back =
         workflow.task_ids().any(|it| !workflow.is_forward(it) && place(it).is_some());
-    if finding.applied.iter().eq([failed]) {
+    let is_blind = |it: TaskId| workflow.task(it).name.ends_with(BLIND) && place(it).is_some();
+    if let Some(blind) = workflow.task_ids().find(|it| is_blind(*it)) {
+        format!(
+            "Pass {} the id of its step, which is missing in this run",
+            declared_name(&workflow.task(blind).name)
+        )
+    } else if finding.applied.iter().eq([failed]) {
         format!(
             "Register {undo} before calling {name}, and catch every error. A call that fails or times out may have taken effect"
         )

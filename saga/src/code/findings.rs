@@ -1,10 +1,11 @@
 //! Locates the findings of recorded code at the calls of their own runs.
 
 use coordinator_workflow::{
-    Event, Execution, Finding, FindingKind, Interruption, Move, TaskId, Workflow,
+    Event, Execution, Finding, FindingKind, Interruption, Move, Run, Script, TaskId, TaskSet,
+    Workflow,
 };
 
-use super::tasks::BLIND;
+use super::tasks::{BLIND, WAIT};
 use crate::report::causes::original;
 
 /// Returns the findings with their precise lines and causes, and without those that repeat another for a later item.
@@ -28,6 +29,34 @@ pub(crate) fn refine(workflow: &Workflow, findings: &[Finding]) -> Vec<Finding> 
         }
     }
     refined
+}
+
+/// Returns the requirement that a signal arrives, if the code can wait for one without a timeout.
+pub(crate) fn awaited_signal(workflow: &Workflow) -> Option<Finding> {
+    workflow.reactions()?;
+    let wait = workflow.task_ids().find(|it| workflow.task(*it).name == WAIT)?;
+    let run = Script::default().run(workflow).ok()?;
+    let is_wait = |it: &Move| matches!(it, Move::Finish { task, .. } if *task == wait);
+    let before = run.moves.iter().position(is_wait).map(|it| run.moves[..it].into());
+    let applied = before.map(|moves| Run { moves, ..Run::default() }.outcome(workflow).applied);
+    let consequence =
+        applied.filter(|it| !it.is_empty()).map(|it| format!(", or {}", workflow.stay_applied(it)));
+    let state = workflow.caller(wait);
+    Some(Finding {
+        kind: FindingKind::MustSucceed,
+        state: Some(state),
+        line: workflow.state(state).line,
+        message: format!(
+            "The saga waits for a signal without a timeout, so one must arrive{}",
+            consequence.unwrap_or_default()
+        ),
+        errors: Vec::new(),
+        handler: None,
+        applied: applied.unwrap_or_default(),
+        missing: TaskSet::EMPTY,
+        failures: 0,
+        run,
+    })
 }
 
 /// Returns the name under which a task is declared.

@@ -219,6 +219,7 @@ impl<'a> Folder<'a, '_> {
         }
         let place = self.branches.iter().position(|it| *it == state);
         self.is_too_large |= place.is_none();
+        // Without a place, the whole import fails.
         let branch = place.and_then(|it| u8::try_from(it).ok()).unwrap_or_default();
         let is_cause = edge.is_fault || self.is_detour(node, edge);
         (if is_cause { Input::Detour(branch) } else { Input::Branch(branch) }, self.target(edge))

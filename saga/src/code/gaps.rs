@@ -1,11 +1,13 @@
 //! Finds the reasons why a recording cannot show that its function is sound.
 
+use std::collections::BTreeSet;
+
 use coordinator_workflow::{Bounds, Workflow};
 
 use super::{
     advice::Words,
     recording::{Declared, End, Recording, Role},
-    tree::Tree,
+    tree::{Node, Tree},
 };
 use crate::{Error, error::quoted};
 
@@ -42,6 +44,8 @@ pub(super) fn find(
     }
     if gaps.is_empty() {
         gaps.extend(without_success(recording, tree));
+        gaps.extend(early_return(recording, tree));
+        gaps.extend(routine_handover(tree));
     }
     if gaps.is_empty() {
         let unreached = recording.declared.iter().filter(|it| !is_reached(it, tree, bounds));
@@ -92,6 +96,38 @@ fn without_success(recording: &Recording, tree: &Tree<'_>) -> Option<Error> {
     Some(Error::new(line, 0, format!("the run without faults does not succeed{ending}")))
 }
 
+/// Finds a run without faults that returns part-way. Only a test of success shows whether it has given up.
+fn early_return(recording: &Recording, tree: &Tree<'_>) -> Option<Error> {
+    let names = |node: &Node<'_>| -> BTreeSet<&str> {
+        let steps = node.called.iter().filter_map(|it| tree.tasks.get(it).declared);
+        steps.filter(|it| !it.optional).map(|it| it.name.as_str()).collect()
+    };
+    let is_success = |it: &&Node<'_>| !it.has_fault && matches!(it.end, Some(End::Succeeded {}));
+    let runs: BTreeSet<BTreeSet<&str>> = tree.nodes.iter().filter(is_success).map(names).collect();
+    let all: BTreeSet<&str> = runs.iter().flatten().copied().collect();
+    let partial = runs.iter().filter(|it| !it.is_empty() && !recording.judged);
+    let step = quoted(partial.flat_map(|it| all.difference(it)).next()?);
+    let message = format!(
+        "a run without faults returns without calling {step}, and may have given up: declare `succeeded`, \
+         or list {step} in `optional`"
+    );
+    Some(Error::new(recording.line, 0, message))
+}
+
+/// Finds a handover in the usual run, which would excuse every failure after it.
+fn routine_handover(tree: &Tree<'_>) -> Option<Error> {
+    tree.usual_run(0).flat_map(|it| &it.calls).find_map(|&(task, line)| {
+        let name =
+            quoted(&tree.tasks.get(task).declared.filter(|it| it.role == Role::Handover)?.name);
+        let advice = "declare it as a step or as a call without an effect";
+        Some(Error::new(
+            line,
+            0,
+            format!("the handover {name} is called although nothing has failed: {advice}"),
+        ))
+    })
+}
+
 fn is_reached(declared: &Declared, tree: &Tree<'_>, bounds: Bounds) -> bool {
     let is_excluded = match declared.role {
         Role::Handover => bounds.steps == 0 || bounds.compensations == 0,
@@ -104,7 +140,9 @@ fn is_reached(declared: &Declared, tree: &Tree<'_>, bounds: Bounds) -> bool {
 
 fn never_called(recording: &Recording, declared: &Declared) -> Error {
     let advice = match declared.role {
-        Role::Compensation | Role::Handover => "call it, or declare the refusal that leads to it",
+        Role::Compensation | Role::Handover => {
+            "call it, declare the refusal that leads to it, allow more failures"
+        }
         Role::Step | Role::NoEffect => "declare `args` or `results` that lead to it",
     };
     let (name, line) =

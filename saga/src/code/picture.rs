@@ -66,8 +66,9 @@ impl<'a, 'b> Picture<'a, 'b> {
         &self.tasks[usize::from(task.0)].name
     }
 
-    /// Adds a state. Validation rejects the definition long before the ids run out.
+    /// Adds a state.
     pub(super) fn add(&mut self, name: &str, line: u32, kind: Kind) -> StateId {
+        // Validation rejects the definition long before the ids run out.
         let id = StateId(u16::try_from(self.states.len()).unwrap_or(u16::MAX));
         self.states.push(State { name: name.into(), line, kind });
         id

@@ -26,6 +26,9 @@ pub(super) struct Recording {
     pub(super) name: String,
     pub(super) file: String,
     pub(super) line: u32,
+    /// Whether the user has declared a test of success.
+    #[serde(default)]
+    pub(super) judged: bool,
     pub(super) declared: Vec<Declared>,
     pub(super) calls: Vec<Call>,
     pub(super) nodes: Vec<Node>,

@@ -12,7 +12,8 @@ use super::recording::{Call, Declared, Failure, FailureKind, Recording, Role};
 pub(super) const MAX_FAILURES: usize = Workflow::MAX_RULES / 3;
 /// The end of the name of a compensation that cannot find its step.
 pub(super) const BLIND: &str = " (without an id)";
-/// A larger number of retries only repeats the same states.
+/// The name of the task that stands for waiting when only a signal can continue the function.
+pub(super) const WAIT: &str = "wait for a signal";
 const MAX_RETRIES: u8 = 10;
 
 /// The properties that distinguish one task from another.
@@ -54,6 +55,7 @@ impl Request<'_> {
     pub(super) fn retrier(&self) -> Option<Retrier> {
         let call = self.call.filter(|it| it.attempts != Some(1))?;
         let retried = errors(call).filter(|(failure, _)| failure.retried).filter_map(|it| it.1);
+        // A larger number of retries only repeats the same states.
         let clamp = |attempts: u64| u8::try_from(attempts - 1).unwrap_or(u8::MAX).min(MAX_RETRIES);
         Some(Retrier { errors: Errors::Only(retried.collect()), retries: call.attempts.map(clamp) })
     }
@@ -64,7 +66,7 @@ impl Request<'_> {
             (Some(declared), _) => declared.name.clone(),
             (None, Some(_)) if line == 0 => "timer".into(),
             (None, Some(_)) => format!("timer on line {line}"),
-            (None, None) => "wait for a signal".into(),
+            (None, None) => WAIT.into(),
         };
         let number = if number > 1 { format!("[{number}]") } else { String::new() };
         let blind = if self.call.is_some_and(|it| it.blind) { BLIND } else { "" };
@@ -151,7 +153,7 @@ impl<'a> Tasks<'a> {
         )
     }
 
-    /// Returns the task that stands for waiting when only a signal can continue the function.
+    /// Returns the task that is named [`WAIT`].
     pub(super) fn of_wait(&mut self, line: u32) -> Option<TaskId> {
         let (is_recovery, is_blind) = (false, false);
         let key =

@@ -37,6 +37,7 @@ pub(super) struct Node<'a> {
     /// The steps that the run has called, or that a fault has kept it from calling.
     pub(super) owed: TaskSet,
     pub(super) called: TaskSet,
+    pub(super) has_fault: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -65,6 +66,7 @@ struct Path<'a> {
     /// The different handovers and calls without an effect so far, which the importer numbers.
     requests: Vec<&'a Call>,
     is_troubled: bool,
+    is_cancelled: bool,
 }
 
 impl<'a> Tree<'a> {
@@ -182,6 +184,9 @@ impl<'a> Tree<'a> {
                 (Event::Result(task, *index), is_early)
             }
             recording::Edge::Signal { name, line, .. } => (Event::Signal(name, *line), false),
+            recording::Edge::Cancel { .. } if std::mem::replace(&mut path.is_cancelled, true) => {
+                return Err("cancels a run for the second time");
+            }
             recording::Edge::Cancel { .. } => (Event::Cancellation, true),
         };
         Ok(Edge { event, to: edge.to(), is_fault })
@@ -215,7 +220,9 @@ impl<'a> Tree<'a> {
             let (called, owed, ahead) = (node.called, node.owed, node.ahead.unwrap_or_default());
             for Edge { to, is_fault, .. } in node.edges.clone() {
                 if let To::Node(child) = to {
+                    let has_fault = is_fault || self.nodes[index].has_fault;
                     let child = &mut self.nodes[child];
+                    child.has_fault = has_fault;
                     (child.called, child.owed) =
                         (called, if is_fault { owed | ahead } else { owed });
                 }

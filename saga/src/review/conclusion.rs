@@ -39,8 +39,9 @@ pub(crate) fn conclude(
     let is_searched = results.len() == readings(machine).count();
     let is_certain =
         |it: &Finding| is_searched && outcomes.iter().all(|other| other.has(workflow, it));
-    let (defects, requirements): (Vec<_>, Vec<_>) =
+    let (defects, mut requirements): (Vec<_>, Vec<_>) =
         causes::refine(workflow, &first.findings).into_iter().partition(is_defect);
+    requirements.extend(crate::code::findings::awaited_signal(workflow));
     review.findings = defects.into_iter().filter(is_certain).collect();
     review.questions = questions::open(answers, &outcomes, workflow.has_more_alternatives());
     review.services = services(workflow, &requirements);

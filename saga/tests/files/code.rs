@@ -58,7 +58,8 @@ fn each_defect_has_its_kind_and_the_line_of_its_cause() {
         ),
     ] {
         let defects = after(old, new).report.defects;
-        assert_eq!(Vec::from_iter(defects.iter().map(|it| (it.kind, it.line))), [(kind, line)]);
+        let found: Vec<_> = defects.iter().map(|it| (it.kind, it.line)).collect();
+        assert_eq!(found, [(kind, line)]);
     }
 }
 
@@ -77,6 +78,27 @@ fn a_gap_prevents_a_pass_and_names_its_line() {
     }
     let failing = after(r#"{"kind":"succeeded"}"#, r#"{"kind":"failed","label":"x","line":5}"#);
     assert!(failing.gaps[0].message.starts_with("the run without faults does not succeed"));
+}
+
+/// A signal makes the workflow return after `charge`, without calling `ship`.
+const EARLY: &str = r#"{"saga-code":1,"kit":"temporal","name":"pay","file":"main.py","line":1,"judged":false,
+"declared":[{"name":"charge","role":"step"},{"name":"ship","role":"step"}],"calls":[{"name":"charge"},{"name":"ship","line":5}],
+"nodes":[{"starts":[0],"edges":[{"on":"result","call":0,"to":1}]},
+{"edges":[{"on":"signal","name":"approve","line":3,"to":2},{"on":"signal","name":"reject","to":4}]},
+{"starts":[1],"edges":[{"on":"result","call":1,"to":3}]},{"end":{"kind":"succeeded"}},{"end":{"kind":"succeeded"}}]}"#;
+
+#[test]
+fn an_early_return_and_a_routine_handover_prevent_a_pass() {
+    let check = |old, new| {
+        let text = EARLY.replace('\n', "").replace(old, new);
+        review(&text, &text)
+    };
+    assert!(check("", "").gaps[0].message.contains("returns without calling `ship`"));
+    let judged = check("false", "true").report;
+    assert_eq!(judged.verdict, Verdict::Passed);
+    assert!(judged.requirements[0].message.ends_with("one must arrive, or charge stays applied"));
+    let handover = check(r#""ship","role":"step""#, r#""ship","role":"handover""#);
+    assert_eq!((handover.report.verdict, handover.gaps[0].line), (Verdict::Inconclusive, 5));
 }
 
 #[test]

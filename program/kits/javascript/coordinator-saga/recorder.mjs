@@ -317,13 +317,14 @@ export class Recorder {
   #print() {
     if (this.#isPrinted) return;
     this.#isPrinted = true;
-    const { saga, calls } = this.declaration;
+    const { saga, calls, succeeded } = this.declaration;
     this.host.print({
       'saga-code': 1,
       kit: 'javascript',
       name: saga.name.replace(/^bound /, '') || 'saga',
       file: this.place.file,
       line: this.place.line,
+      judged: succeeded !== undefined,
       declared: [...calls.values()].map(({ name, role, fields }) => ({ name, role, ...fields })),
       calls: this.calls.map(({ lacksId, ...call }) => (lacksId && this.needResult.has(call.name) ? { ...call, blind: true } : call)),
       nodes: this.nodes.map((node) => ({ ...node, edges: node.edges?.filter(({ to }) => to !== undefined) })),

@@ -133,7 +133,8 @@ class BaseSaga(ABC):
         explorer.notes.update(f"`{it.name}` is declared to have no errors" for it in declared if it.errors == ())
         self._explore(explorer, declared, code)
         place = {"name": name, "file": _relative(code.co_filename), "line": code.co_firstlineno}
-        return {"kit": self.kit, **place, "declared": [it.to_json() for it in declared], **explorer.to_json()}
+        roles = {"judged": self.succeeded is not None, "declared": [it.to_json() for it in declared]}
+        return {"kit": self.kit, **place, **roles, **explorer.to_json()}
 
     def record(self) -> None:
         """Prints the recording for `coordinator saga check --exec`."""
