@@ -208,10 +208,11 @@ impl<'a> Tasks<'a> {
             // A compensation runs in the service of its step, even if it cannot find the step's effect.
             let host = undone.iter().next().map_or(request, |step| self.get(step)).declared;
             let other = if request.call.is_some() { "Timer" } else { "Client" };
-            let service = host.map(|it| it.service.as_ref().unwrap_or(&it.name).as_str());
+            let service =
+                host.map(|it| it.service.clone().unwrap_or_else(|| format!("{} service", it.name)));
             Task {
                 name: unique(&request.name(), &mut names),
-                service: service.unwrap_or(other).into(),
+                service: service.unwrap_or_else(|| other.into()),
                 role,
                 idempotent: request.declared.and_then(|it| it.idempotent),
                 failures: request.failures(),

@@ -108,7 +108,7 @@ function resolve(options, name, role) {
     fallback: own(options.fallbacks),
     optional: options.optional?.includes(name),
     idempotent: options.idempotent?.includes(name) || undefined,
-    service: path[0],
+    service: path.length > 1 ? path[0] : undefined,
   };
   const synchronous = options.synchronous?.includes(name);
   return { name, role, real: holder[key], owner: path.length > 0 ? holder : undefined, key, results, failures, synchronous, fields };
