@@ -43,7 +43,7 @@ fn node(nodes: &mut Vec<Value>, random: &mut Random, mut path: Path, depth: usiz
         }
     }
     nodes.push(json!({ "abandons": abandons, "starts": starts }));
-    if depth == 0 || path.pending.is_empty() {
+    if depth == 0 {
         nodes[index]["end"] = match random.below(12) {
             0 => json!({ "kind": "stuck", "line": 7 }),
             1 => json!({ "kind": "task-failure", "error": "TypeError", "line": 8 }),
@@ -66,7 +66,7 @@ fn node(nodes: &mut Vec<Value>, random: &mut Random, mut path: Path, depth: usiz
         }
     }
     let signal = json!({ "on": "signal", "name": "stop", "line": 9 });
-    inputs.extend(random.one_in(4).then(|| (signal, path.clone())));
+    inputs.extend((inputs.is_empty() || random.one_in(4)).then(|| (signal, path.clone())));
     if !path.is_cancelled && random.one_in(4) {
         inputs.push((json!({ "on": "cancel" }), Path { is_cancelled: true, ..path }));
     }

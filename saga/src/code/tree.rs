@@ -67,6 +67,8 @@ struct Path<'a> {
     requests: Vec<&'a Call>,
     is_troubled: bool,
     is_cancelled: bool,
+    /// The wait for a signal that a cancellation has just ended.
+    wait: Option<TaskId>,
 }
 
 impl<'a> Tree<'a> {
@@ -114,6 +116,7 @@ impl<'a> Tree<'a> {
         paths: &mut [Option<Box<Path<'a>>>],
     ) -> Result<Node<'a>, &'static str> {
         let mut node = Node { end: own.end.as_ref(), ..Node::default() };
+        node.abandons.extend(path.wait.take());
         for call in &own.abandons {
             node.abandons.push(path.finish(*call)?);
         }
@@ -136,27 +139,30 @@ impl<'a> Tree<'a> {
         if let (Some(End::Failed { label, .. }), false) = (&own.end, path.is_troubled) {
             self.routine.insert(label);
         }
+        let signal = own.edges.iter().find_map(|it| match it {
+            recording::Edge::Signal { line, .. } => Some(*line),
+            _ => None,
+        });
+        let mut wait = None;
+        if let (Some(line), true) = (signal, node.pending.is_empty()) {
+            wait = self.tasks.of_wait(line);
+            let Some(wait) = wait else {
+                self.overflow.get_or_insert(line);
+                return Ok(Node::default());
+            };
+            node.calls.push((wait, line));
+        }
         for edge in &own.edges {
             let mut next = path.clone();
             let resolved = self.edge(edge, &mut next)?;
             if node.edges.iter().any(|it| it.event == resolved.event) {
                 return Err("has two edges for one input");
             }
+            next.wait = wait.filter(|_| resolved.event == Event::Cancellation);
             if let To::Node(child) = resolved.to {
                 paths[child] = Some(Box::new(next));
             }
             node.edges.push(resolved);
-        }
-        let signal = node.edges.iter().find_map(|it| match it.event {
-            Event::Signal(_, line) => Some(line),
-            _ => None,
-        });
-        if let (Some(line), true) = (signal, node.pending.is_empty()) {
-            let Some(wait) = self.tasks.of_wait(line) else {
-                self.overflow.get_or_insert(line);
-                return Ok(Node::default());
-            };
-            node.calls.push((wait, line));
         }
         Ok(node)
     }

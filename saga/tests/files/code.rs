@@ -102,6 +102,18 @@ fn an_early_return_and_a_routine_handover_prevent_a_pass() {
 }
 
 #[test]
+fn a_cancellation_ends_the_wait_for_a_signal() {
+    let text = r#"{"saga-code":1,"kit":"temporal","name":"pay","file":"main.py","line":1,
+"declared":[{"name":"charge","role":"step","compensation":"refund"},{"name":"refund","role":"compensation"}],
+"calls":[{"name":"charge"},{"name":"refund"}],
+"nodes":[{"starts":[0],"edges":[{"on":"result","call":0,"to":1}]},
+{"edges":[{"on":"signal","name":"approve","to":2},{"on":"cancel","to":3}]},{"end":{"kind":"succeeded"}},
+{"starts":[1],"edges":[{"on":"result","call":1,"to":4}]},{"end":{"kind":"failed","label":""}}]}"#;
+    let text = text.replace('\n', "");
+    assert_eq!(review(&text, &text).report.verdict, Verdict::Passed);
+}
+
+#[test]
 fn a_run_that_was_not_recorded_prevents_a_pass() {
     let failing = r#""line":6,"failures":[{"name":"Error","kind":"error"}]"#;
     let text = edited(r#""line":6"#, failing);
