@@ -15,7 +15,10 @@ pub(super) fn language(name: &str, source: &str) -> Option<Language> {
         "js" | "mjs" => Some(Syntax::Code(Language::JavaScript)),
         _ => None,
     };
-    match source.lines().find_map(of_line).or_else(by_name)? {
+    // A line of a docstring or a comment can look like any language, but hardly like the import of a kit.
+    let kits = ["coordinator_saga", "coordinator-saga.mjs"];
+    let imports = source.lines().filter(|line| kits.iter().any(|it| line.contains(it)));
+    match imports.chain(source.lines()).find_map(of_line).or_else(by_name)? {
         Syntax::Code(language) => Some(language),
         Syntax::Other => None,
     }
@@ -54,6 +57,11 @@ mod tests {
             ("saga.yaml", "import time  # it's virtual\n", python),
             ("a.mjs", "# Mine\nasync def checkout():\n    pass\n", python),
             ("saga.yaml", "import { Saga } from './coordinator-saga.mjs';\n", javascript),
+            (
+                "a.py",
+                "\"\"\"A\nfunction that pays.\"\"\"\nfrom coordinator_saga import Saga\n",
+                python,
+            ),
             ("a.JS", "checkout();\n", javascript),
             ("a.py", "", python),
             ("a.yaml", "Resources:\n  Code: |\n    def handler():\n", None),
