@@ -153,6 +153,7 @@ class BaseSaga(ABC):
         outage: bool = True,
         strict: bool = False,
         base_url: str | None = None,
+        exec_timeout: int | None = None,
     ) -> None:
         """Checks the saga with the program `coordinator`, whose flags have the same names as these arguments.
 
@@ -168,7 +169,8 @@ class BaseSaga(ABC):
         # A browser cannot start processes, so it does not load this module.
         from .check import failure
 
-        flags = {"--no-outage": not outage, "--strict": strict, "--base-url": base_url}
+        seconds = None if exec_timeout is None else str(exec_timeout)
+        flags = {"--no-outage": not outage, "--strict": strict, "--base-url": base_url, "--exec-timeout": seconds}
         message = failure(self, (step_failures, compensation_failures), flags)
         if message is not None:
             raise AssertionError(message)

@@ -21,7 +21,7 @@ CLEANUP_LINES = 10_000
 MAX_SECONDS = 10
 
 ENDLESS = "the function loops without making a declared call; give this loop a limit"
-BLOCKED = f"the function has waited here for {MAX_SECONDS} seconds; declare the call that waits"
+BLOCKED = f"no declared call was made for {MAX_SECONDS} seconds; limit the loop, or declare the call that waits"
 
 
 class Stop(BaseException):
