@@ -148,7 +148,16 @@ fn a_change_to_a_crate_selects_the_tests_of_the_crates_that_use_it() {
             let mut used = list(&user["dependencies"]).iter().chain([*user]);
             used.any(|it| it["name"] == package["name"])
         };
-        for target in packages.iter().filter(uses_it).flat_map(targets) {
+        // Of the tests that span crates, only one uses the importers.
+        let is_importer = text(&package["name"]) == "coordinator-saga";
+        let affected = |user: &JsonValue| -> Vec<String> {
+            if is_importer && text(&user["name"]) == "coordinator-tests" {
+                vec!["--test=workflows".into()]
+            } else {
+                targets(user)
+            }
+        };
+        for target in packages.iter().filter(uses_it).flat_map(affected) {
             let is_selected = selected.iter().any(|part| part.split(' ').next() == Some(&target));
             assert!(
                 is_selected || EXEMPT.contains(&target.as_str()),
