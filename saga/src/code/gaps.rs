@@ -6,7 +6,7 @@ use coordinator_workflow::{Bounds, Workflow};
 
 use super::{
     advice::Words,
-    recording::{Declared, End, Recording, Role},
+    recording::{Declared, End, Kit, Recording, Role},
     tree::{Node, Tree},
 };
 use crate::{Error, error::quoted};
@@ -50,6 +50,12 @@ pub(super) fn find(
     if gaps.is_empty() {
         let unreached = recording.declared.iter().filter(|it| !is_reached(it, tree, bounds));
         gaps.extend(unreached.map(|it| never_called(recording, it)));
+    }
+    // A Temporal workflow can still be cancelled, and its requirements state that its activities must succeed.
+    let is_infallible = recording.calls.iter().all(|it| it.failures.is_empty());
+    if gaps.is_empty() && is_infallible && recording.kit != Kit::Temporal {
+        let message = "no call can fail, so no failure was tried: declare `errors` or `refusals`";
+        gaps.push(Error::new(recording.line, 0, message));
     }
     gaps
 }

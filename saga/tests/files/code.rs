@@ -102,6 +102,14 @@ fn an_early_return_and_a_routine_handover_prevent_a_pass() {
 }
 
 #[test]
+fn a_plain_function_whose_calls_cannot_fail_does_not_pass() {
+    let text = EARLY.replace('\n', "").replace("false", "true").replace("temporal", "python");
+    let review = review(&text, &text);
+    assert_eq!(review.report.verdict, Verdict::Inconclusive);
+    assert!(review.gaps[0].message.starts_with("no call can fail"));
+}
+
+#[test]
 fn a_cancellation_ends_the_wait_for_a_signal() {
     let text = r#"{"saga-code":1,"kit":"temporal","name":"pay","file":"main.py","line":1,
 "declared":[{"name":"charge","role":"step","compensation":"refund"},{"name":"refund","role":"compensation"}],
