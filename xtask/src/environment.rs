@@ -25,6 +25,8 @@ pub(crate) struct Environment {
     log: Option<File>,
     /// Whether programs run at low priority.
     gives_way: bool,
+    /// Whether Cargo writes its progress bar to the log.
+    has_progress_bar: bool,
 }
 
 impl Environment {
@@ -37,12 +39,12 @@ impl Environment {
         for tool in tools::ALL {
             folders.extend(tool.programs_folder()?);
         }
-        Ok(Self { folders, log: None, gives_way: false })
+        Ok(Self { folders, ..Self::plain() })
     }
 
     /// Returns the user's unmodified environment.
     pub(crate) fn plain() -> Self {
-        Self { folders: Vec::new(), log: None, gives_way: false }
+        Self { folders: Vec::new(), log: None, gives_way: false, has_progress_bar: false }
     }
 
     /// Returns a copy that sends all output to a new file.
@@ -51,12 +53,17 @@ impl Environment {
             fs::create_dir_all(folder)?;
         }
         let log = File::create(file).with_context(|| format!("cannot write {}", file.display()))?;
-        Ok(Self { folders: self.folders.clone(), log: Some(log), gives_way: self.gives_way })
+        Ok(Self { folders: self.folders.clone(), log: Some(log), ..*self })
     }
 
     /// Makes programs run at low priority, if `nice` is available.
     pub(crate) fn giving_way(self) -> Self {
         Self { gives_way: cfg!(unix) && which("nice").is_some(), ..self }
+    }
+
+    /// Makes Cargo write its progress bar, without colours, although the output is not a terminal.
+    pub(crate) fn with_progress_bar(self) -> Self {
+        Self { has_progress_bar: true, ..self }
     }
 
     /// Returns a command that runs in the workspace root.
@@ -79,6 +86,11 @@ impl Environment {
             Command::new(program)
         };
         command.current_dir(crate::files::root());
+        if self.has_progress_bar {
+            let settings =
+                [("PROGRESS_WHEN", "always"), ("PROGRESS_WIDTH", "80"), ("COLOR", "never")];
+            command.envs(settings.map(|(name, value)| (format!("CARGO_TERM_{name}"), value)));
+        }
         if let Some(log) = &self.log {
             command.stdout(log.try_clone()?).stderr(log.try_clone()?);
         }
@@ -123,7 +135,7 @@ mod tests {
 
     fn of(folders: &[&str]) -> Environment {
         let folders = folders.iter().map(PathBuf::from).collect();
-        Environment { folders, log: None, gives_way: false }
+        Environment { folders, ..Environment::plain() }
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! Locates the workspace, the user's cache and programs on the PATH.
 use std::ffi::OsStr;
-use std::fs;
+use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::LazyLock;
@@ -87,6 +87,49 @@ pub(crate) fn publish(draft: &Path, target: &Path) -> Result<()> {
     remove(target)?;
     fs::rename(draft, target)
         .with_context(|| format!("cannot move {} into place", target.display()))
+}
+
+/// Returns the files at or below `path` in order, without the files and folders that have a `skipped` name.
+pub(crate) fn below(path: &Path, skipped: &[&str]) -> Result<Vec<PathBuf>> {
+    let (mut files, mut pending) = (Vec::new(), vec![path.to_owned()]);
+    while let Some(next) = pending.pop() {
+        if next.is_dir() {
+            for entry in
+                fs::read_dir(&next).with_context(|| format!("cannot read {}", next.display()))?
+            {
+                let entry = entry?;
+                if !skipped.iter().any(|name| entry.file_name() == *name) {
+                    pending.push(entry.path());
+                }
+            }
+        } else if next.exists() || next == path {
+            // Editors mark an open file with a link that points nowhere.
+            files.push(next);
+        }
+    }
+    files.sort();
+    Ok(files)
+}
+
+/// Copies the contents of one folder into another, without the files and folders that have a `skipped` name.
+pub(crate) fn copy(from: &Path, to: &Path, skipped: &[&str]) -> Result<()> {
+    for file in below(from, skipped)? {
+        let copy = to.join(file.strip_prefix(from)?);
+        fs::create_dir_all(copy.parent().expect("the file is inside the folder"))?;
+        fs::copy(&file, &copy).with_context(|| format!("cannot write {}", copy.display()))?;
+    }
+    Ok(())
+}
+
+/// Locks a folder until the result is dropped. Prints `holder` if it has to wait.
+pub(crate) fn lock(folder: &Path, holder: &str) -> Result<File> {
+    fs::create_dir_all(folder).with_context(|| format!("cannot create {}", folder.display()))?;
+    let file = File::create(folder.join("lock"))?;
+    if file.try_lock().is_err() {
+        println!("{holder}; waiting for it");
+        file.lock()?;
+    }
+    Ok(file)
 }
 
 pub(crate) fn remove(folder: &Path) -> Result<()> {

@@ -17,6 +17,7 @@ mod process;
 mod python;
 mod serve;
 mod setup;
+mod stamp;
 mod test;
 mod toolchain;
 mod tools;

@@ -80,11 +80,7 @@ fn pack_crates(environment: &Environment, folder: &Path) -> Result<()> {
 fn pack_site(environment: &Environment, folder: &Path) -> Result<()> {
     let name = format!("coordinator-site-{VERSION}");
     let site = folder.join(&name);
-    for (path, bytes) in page::read(&page::folder())? {
-        let file = site.join(path);
-        fs::create_dir_all(file.parent().expect("the file is inside the site"))?;
-        fs::write(&file, bytes).with_context(|| format!("cannot write {}", file.display()))?;
-    }
+    files::copy(&page::folder(), &site, &[])?;
     copy_licences(&site)?;
     let archive = format!("{name}.tar.gz");
     run(environment.own("tar")?.current_dir(folder).args(["-czf", &archive, &name]))?;

@@ -1,4 +1,5 @@
 //! Builds the site, either for a host ([`build`]) or quickly for this machine ([`preview`]).
+mod archive;
 mod editor;
 mod html;
 pub(crate) mod preview;
@@ -14,7 +15,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result};
 
-use crate::files::root;
+use crate::files::{self, root};
 use crate::process::hash;
 pub(crate) use release::{build, build_generators};
 
@@ -30,22 +31,11 @@ pub(crate) fn is_built() -> bool {
 
 /// Reads every file below a folder, keyed by its relative URL.
 pub(crate) fn read(folder: &Path) -> Result<BTreeMap<String, Vec<u8>>> {
-    let mut files = BTreeMap::new();
-    let mut folders = vec![folder.to_owned()];
-    while let Some(next) = folders.pop() {
-        let entries =
-            fs::read_dir(&next).with_context(|| format!("cannot read {}", next.display()))?;
-        for entry in entries {
-            let path = entry?.path();
-            if path.is_dir() {
-                folders.push(path);
-            } else {
-                let name = path.strip_prefix(folder)?.to_string_lossy().replace('\\', "/");
-                files.insert(name, fs::read(&path)?);
-            }
-        }
-    }
-    Ok(files)
+    let read = |path: PathBuf| {
+        let name = path.strip_prefix(folder)?.to_string_lossy().replace('\\', "/");
+        Ok((name, fs::read(&path)?))
+    };
+    files::below(folder, &[])?.into_iter().map(read).collect()
 }
 
 /// Reads a text file of the workspace.

@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail, ensure};
 
+use crate::stamp::{self, Inputs};
 use crate::{files, setup};
 
 /// The number of output lines shown when a program fails.
@@ -51,15 +52,8 @@ pub(crate) fn run_if_changed(command: &mut Command, input: &Path, output: &Path)
     version
         .arg("--version")
         .envs(command.get_envs().filter_map(|(name, value)| Some((name, value?))));
-    let key = hash(&(format!("{command:?}"), output_of(&mut version), bytes));
-    let stamp = output.with_added_extension("stamp");
-    if output.exists() && fs::read_to_string(&stamp).is_ok_and(|last| last == key) {
-        return Ok(());
-    }
-    // A tool that fails or is interrupted may leave half of its output.
-    fs::write(&stamp, "")?;
-    run_quietly(command)?;
-    Ok(fs::write(stamp, key)?)
+    let inputs = Inputs::new().value(&(format!("{command:?}"), output_of(&mut version), bytes));
+    stamp::update(output, output, &inputs, || run_quietly(command))
 }
 
 /// Returns 16 hexadecimal digits that change with the content.
@@ -96,7 +90,13 @@ pub(crate) fn run_logged(command: &mut Command, name: &str) -> Result<()> {
     let path = folder.join(format!("{name}.txt"));
     let log = File::create(&path).with_context(|| format!("cannot write {}", path.display()))?;
     command.stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log);
-    let status = with_progress(name, &path, || command.status())
+    let start = Instant::now();
+    let report = || {
+        let tail = tail(&path);
+        let line = tail.trim().lines().last().unwrap_or("running").trim();
+        println!("set-up:   {name}, {}: {line:.70}", setup::shown(start.elapsed()));
+    };
+    let status = with_progress(report, || command.status())
         .with_context(|| format!("cannot run `{shown}`"))?;
     if !status.success() {
         bail!("`{shown}` failed ({status}):\n{}\n(full log: {})", tail(&path), path.display());
@@ -104,16 +104,14 @@ pub(crate) fn run_logged(command: &mut Command, name: &str) -> Result<()> {
     Ok(())
 }
 
-fn with_progress<T>(name: &str, log: &Path, work: impl FnOnce() -> T) -> T {
-    let start = Instant::now();
+/// Runs `work`, and calls `report` periodically until it returns.
+pub(crate) fn with_progress<T>(report: impl Fn() + Send, work: impl FnOnce() -> T) -> T {
     thread::scope(|scope| {
         // Dropping the sender at the end of this closure stops the thread.
         let (_running, finished) = mpsc::channel::<()>();
         scope.spawn(move || {
             while finished.recv_timeout(PROGRESS_INTERVAL) == Err(RecvTimeoutError::Timeout) {
-                let tail = tail(log);
-                let line = tail.trim().lines().last().unwrap_or("running").trim();
-                println!("set-up:   {name}, {}: {line:.70}", setup::shown(start.elapsed()));
+                report();
             }
         });
         work()

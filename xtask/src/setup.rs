@@ -4,11 +4,10 @@
 //! packages follow, while nothing else writes to the terminal. The slow work runs last, unattended.
 mod requirement;
 
-use std::fs::File;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Result, bail, ensure};
 
 use crate::apt;
 use crate::environment::Environment;
@@ -29,7 +28,8 @@ pub(crate) fn set_up_all(purposes: &[Purpose]) -> Result<Environment> {
         println!("set-up: everything is installed");
         return Environment::find();
     }
-    let _lock = lock()?;
+    // Two clones must not install the same thing at once.
+    let _lock = files::lock(&cache()?, "set-up: another one is running on this machine")?;
     println!("set-up: tools are installed in {}", cache()?.display());
     // Check again: another clone may have installed some while this one waited for the lock.
     for requirement in missing(&wanted)? {
@@ -129,19 +129,6 @@ pub(crate) fn shown(time: Duration) -> String {
         10..60 => format!("{seconds} s"),
         _ => format!("{} min {} s", seconds / 60, seconds % 60),
     }
-}
-
-/// Locks the cache, so that two clones do not install the same thing at once.
-fn lock() -> Result<File> {
-    let folder = cache()?;
-    std::fs::create_dir_all(&folder)
-        .with_context(|| format!("cannot create {}", folder.display()))?;
-    let file = File::create(folder.join("lock"))?;
-    if file.try_lock().is_err() {
-        println!("set-up: another one is running on this machine; waiting for it");
-        file.lock()?;
-    }
-    Ok(file)
 }
 
 #[cfg(test)]

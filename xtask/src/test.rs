@@ -3,6 +3,7 @@ mod changed;
 mod native;
 mod saga_code;
 mod steps;
+mod times;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -123,7 +124,7 @@ pub(crate) fn test(words: &[&str]) -> Result<ExitCode> {
         joined.flatten().collect::<Vec<_>>()
     });
     done.sort_by_key(|done| STEPS.iter().position(|step| step.name == done.name));
-    println!("\n{}", summary(&done));
+    println!("\n{}{}", times::slowest(), summary(&done));
     println!("in all {}", shown(start.elapsed()));
     let passed = done.iter().all(|done| !done.outcome.is_bad());
     Ok(if passed { ExitCode::SUCCESS } else { ExitCode::FAILURE })
@@ -131,7 +132,7 @@ pub(crate) fn test(words: &[&str]) -> Result<ExitCode> {
 
 /// Runs the set-up. Returns the environment and the purposes whose tools are still missing.
 fn set_up(purposes: &[Purpose]) -> (Environment, Vec<Purpose>) {
-    match setup::set_up_all(purposes) {
+    match times::timed(SET_UP, || setup::set_up_all(purposes)) {
         Ok(environment) => return (environment, Vec::new()),
         Err(error) => eprintln!("\nerror: {error:#}\n"),
     }
@@ -248,10 +249,10 @@ impl fmt::Display for Outcome {
     }
 }
 
-/// Returns one line per step, the steps to rerun and the totals.
+/// Returns the table of steps, the steps to rerun and the totals.
 fn summary(done: &[Done]) -> String {
     use std::fmt::Write;
-    let mut text = String::new();
+    let mut text = format!("{:<12} {:>13}  Result\n", "Step", "Elapsed");
     for Done { name, outcome, took } in done {
         let _ = writeln!(text, "{name:<12} {:>13}  {outcome}", shown(*took));
     }

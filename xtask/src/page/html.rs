@@ -31,6 +31,13 @@ pub(super) struct Pages<'a> {
 impl Pages<'_> {
     /// Writes every page into a folder that already holds the worker. `learn` runs `coordinator-site`.
     pub(super) fn write(&self, folder: &Path, mut learn: Command) -> Result<()> {
+        self.write_application(folder)?;
+        self.add_learn_arguments(&mut learn, folder)?;
+        run(&mut learn)
+    }
+
+    /// Writes the pages that use the template into a folder that already holds the worker.
+    pub(super) fn write_application(&self, folder: &Path) -> Result<()> {
         let Self { template, policy, stylesheet, editor, start, index_head, index_body } = self;
         let write = |name: &str, attribute: &str, head: &str, body: &str| -> Result<()> {
             let page = fill(template, attribute, &format!("{policy}{head}"), body)?;
@@ -46,9 +53,14 @@ impl Pages<'_> {
             let head = format!("{icon}{stylesheet}{scripts}{}", start(name)?);
             write(name, &format!(r#" data-mounts="{name}""#), &head, "")?;
         }
-        write("embed", "", &format!("{icon}{stylesheet}{}", script("embed_loader.js")), "")?;
-        let head = format!("{policy}{stylesheet}{}", start("learn")?);
-        run(learn.arg("build").arg(folder.join("learn")).args(["--head-tags", &head]))
+        write("embed", "", &format!("{icon}{stylesheet}{}", script("embed_loader.js")), "")
+    }
+
+    /// Adds the arguments with which `coordinator-site` writes Learn into a folder.
+    pub(super) fn add_learn_arguments(&self, learn: &mut Command, folder: &Path) -> Result<()> {
+        let head = format!("{}{}{}", self.policy, self.stylesheet, (self.start)("learn")?);
+        learn.arg("build").arg(folder.join("learn")).args(["--head-tags", &head]);
+        Ok(())
     }
 }
 

@@ -13,7 +13,7 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 use super::html::{self, POLICY, Pages};
 use super::scripts::esbuild;
 use super::split::Chunks;
-use super::{editor, folder, hash, read, runner, source, wasm};
+use super::{archive, editor, folder, hash, read, runner, source, wasm};
 use crate::environment::Environment;
 use crate::files::{self, built, root};
 use crate::process::{in_parallel, output_of, run, run_if_changed};
@@ -40,6 +40,7 @@ pub(crate) fn build(environment: &Environment) -> Result<()> {
     environment.say("[3/3] writing the pages")?;
     write_pages(environment, &site, &assets, &chunks)?;
     write_service_worker(environment, &site, &assets)?;
+    archive::write(&wasm::work_folder("modules")?, &site)?;
     files::publish(&site, &folder())?;
     environment.say(&format!("the site is in {}", folder().display()))
 }

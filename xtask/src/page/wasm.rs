@@ -10,14 +10,14 @@ use crate::files::built;
 use crate::process::run_if_changed;
 use crate::toolchain::WASM;
 
-/// Returns the command that compiles the binaries of some packages for the browser.
+/// Returns the command that compiles some packages for the browser. `--bin` selects among their binaries.
 pub(super) fn compile(
     environment: &Environment,
     profile: &str,
     packages: &[&str],
 ) -> Result<Command> {
     let mut command = environment.command("cargo")?;
-    command.args(["build", "--locked", "--bins", "--target", WASM, "--profile", profile]);
+    command.args(["build", "--locked", "--target", WASM, "--profile", profile]);
     command.args(packages.iter().map(|package| format!("--package={package}")));
     Ok(command)
 }

@@ -78,7 +78,7 @@ impl Purpose {
             Self::Serve => {
                 let packages = npm::SERVED;
                 let needs_npm = !packages.into_iter().all(npm::is_installed) && !npm::has_client();
-                [Target(WASM), Tool(&tools::WASM_BINDGEN)]
+                [Target(WASM)]
                     .into_iter()
                     .chain(needs_npm.then_some(NODE))
                     .chain(packages.map(Packages))
@@ -86,7 +86,13 @@ impl Purpose {
             }
             Self::Build => extend(
                 Self::Serve,
-                &[NODE, Tool(&tools::WASM_SPLIT), Tool(&tools::WASM_OPT), Packages("web/offline")],
+                &[
+                    NODE,
+                    Tool(&tools::WASM_BINDGEN),
+                    Tool(&tools::WASM_SPLIT),
+                    Tool(&tools::WASM_OPT),
+                    Packages("web/offline"),
+                ],
             ),
             Self::Test => extend(
                 Self::Build,
@@ -245,11 +251,11 @@ mod tests {
     }
 
     #[test]
-    fn serving_needs_only_rust_tools_and_npm_packages() {
+    fn serving_needs_only_the_target_and_npm_packages() {
         let mut tools = names(&[Purpose::Serve]);
         tools.retain(|name| !name.starts_with("the npm packages"));
         tools.retain(|name| npm::has_client() || name != "nodejs");
-        assert_eq!(tools, ["Rust for wasm32-unknown-unknown", "wasm-bindgen-cli"]);
+        assert_eq!(tools, ["Rust for wasm32-unknown-unknown"]);
     }
 
     #[test]

@@ -5,6 +5,7 @@ use std::process::{Command, Stdio};
 use anyhow::{Result, ensure};
 use tinyjson::JsonValue;
 
+use super::times::timed;
 use super::{Parts, SECOND_ENGINE, Verdict};
 use crate::environment::Environment;
 use crate::files::{built, root};
@@ -18,14 +19,17 @@ const CONCURRENT_TARGETS: usize = 2;
 
 /// Runs the given parts, which `changed.txt` describes, or else every target.
 pub(super) fn run(environment: &Environment, parts: &Parts) -> Result<Verdict> {
-    let parts = parts.clone().map_or_else(|| all_targets(environment), Ok)?;
+    let parts = parts
+        .clone()
+        .map_or_else(|| timed("native: compiling", || all_targets(environment)), Ok)?;
     // A deleted page has no proofs.
     let parts: Vec<_> =
         parts.iter().filter(|it| it.starts_with("--") || root().join(it).exists()).collect();
     in_parallel(CONCURRENT_TARGETS, &parts, |part| {
         // The output is captured so that concurrent targets do not interleave.
-        let output =
-            command(environment, part)?.stdout(Stdio::piped()).stderr(Stdio::piped()).output()?;
+        let mut command = command(environment, part)?;
+        command.stdout(Stdio::piped()).stderr(Stdio::piped());
+        let output = timed(&format!("native: {part}"), || command.output())?;
         let text = String::from_utf8_lossy(&[output.stderr, output.stdout].concat()).into_owned();
         environment.say(&text)?;
         ensure!(output.status.success(), "the tests of `{part}` failed");

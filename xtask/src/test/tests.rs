@@ -92,7 +92,8 @@ fn the_summary_counts_and_says_what_to_run_again() {
     ];
     assert_eq!(
         summary(&all),
-        "fmt              1 min 1 s  passed\n\
+        "Step               Elapsed  Result\n\
+         fmt              1 min 1 s  passed\n\
          deny             1 min 1 s  skipped: it is not installed\n\
          page             1 min 1 s  FAILED\n\
          e2e              1 min 1 s  NOT RUN, since page failed\n\

@@ -1,0 +1,17 @@
+//! Does the work of `wasm-bindgen --target=web --no-typescript` for the quick build.
+//!
+//! `wasm-bindgen-cli` also contains a test runner with an HTTP server and a TLS client, which take most of its compile
+//! time.
+use anyhow::{Result, bail};
+use wasm_bindgen_cli_support::Bindgen;
+
+fn main() -> Result<()> {
+    let arguments: Vec<_> = std::env::args_os().skip(1).collect();
+    let [module, folder] = &arguments[..] else { bail!("usage: xtask-bindgen MODULE FOLDER") };
+    Bindgen::new()
+        .web(true)?
+        .input_path(module)
+        .typescript(false)
+        .omit_default_module_path(false)
+        .generate(folder)
+}

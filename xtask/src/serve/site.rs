@@ -1,0 +1,197 @@
+//! The files that have been built so far, and the response to each URL.
+use std::collections::BTreeMap;
+use std::io::Cursor;
+use std::path::PathBuf;
+use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
+
+use tiny_http::{Header, Response};
+
+use super::waiting;
+use crate::page::preview::Part;
+
+/// The contents of files, by relative URL. They are served from memory, so that no URL can reach another file.
+type Files = BTreeMap<String, Vec<u8>>;
+
+/// The state of a part's build.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Status {
+    Queued,
+    Building { step: &'static str, log: PathBuf },
+    Ready,
+    Failed { error: String },
+}
+
+struct State {
+    files: Files,
+    parts: BTreeMap<Part, Status>,
+}
+
+/// The site, shared by the build and the server.
+pub(super) struct Site {
+    state: Mutex<State>,
+    changed: Condvar,
+}
+
+impl Site {
+    pub(super) fn complete(files: Files) -> Self {
+        Self::new(files, &Status::Ready)
+    }
+
+    pub(super) fn pending() -> Self {
+        Self::new(Files::new(), &Status::Queued)
+    }
+
+    fn new(files: Files, status: &Status) -> Self {
+        let parts = Part::ALL.map(|part| (part, status.clone())).into();
+        Self { state: Mutex::new(State { files, parts }), changed: Condvar::new() }
+    }
+
+    fn lock(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(super) fn set(&self, part: Part, status: Status) {
+        self.lock().parts.insert(part, status);
+        self.changed.notify_all();
+    }
+
+    /// Adds a part's files, and marks it as ready.
+    pub(super) fn publish(&self, part: Part, files: Files) {
+        self.lock().files.extend(files);
+        self.set(part, Status::Ready);
+    }
+
+    pub(super) fn parts(&self) -> BTreeMap<Part, Status> {
+        self.lock().parts.clone()
+    }
+
+    /// Answers a request. A page that is not ready is replaced by one that shows the progress. The request for any
+    /// other file waits for the build, because the page that made it is already open.
+    pub(super) fn respond(&self, url: &str) -> Response<Cursor<Vec<u8>>> {
+        let path = url.split('?').next().unwrap_or(url);
+        let index = if path.ends_with('/') { "index.html" } else { "" };
+        let name = format!("{}{index}", path.trim_start_matches('/'));
+        let is_page = media_type(&name) == HTML || name == "learn";
+        let mut state = self.lock();
+        loop {
+            let needed = || Part::needed_by(&name).iter().map(|part| &state.parts[part]);
+            if needed().all(|status| *status == Status::Ready) {
+                return file(&state.files, &name);
+            }
+            let has_failed = needed().any(|status| matches!(status, Status::Failed { .. }));
+            if has_failed || is_page {
+                let page = waiting::page(Part::needed_by(&name), &state.parts);
+                let status = if has_failed { 500 } else { 503 };
+                return content(page.into(), HTML).with_status_code(status);
+            }
+            state = self.changed.wait(state).unwrap_or_else(PoisonError::into_inner);
+        }
+    }
+}
+
+fn file(files: &Files, name: &str) -> Response<Cursor<Vec<u8>>> {
+    if let Some(bytes) = files.get(name) {
+        content(bytes.clone(), media_type(name))
+    } else if files.contains_key(&format!("{name}/index.html")) {
+        let location = header("Location", &format!("/{name}/"));
+        Response::from_string("").with_status_code(302).with_header(location)
+    } else {
+        Response::from_string("Not found").with_status_code(404)
+    }
+}
+
+fn content(bytes: Vec<u8>, media_type: &str) -> Response<Cursor<Vec<u8>>> {
+    Response::from_data(bytes)
+        .with_header(header("Content-Type", media_type))
+        .with_header(header("Cache-Control", "no-cache"))
+}
+
+fn header(name: &str, value: &str) -> Header {
+    Header::from_bytes(name, value).expect("the HTTP parser accepts only ASCII URLs")
+}
+
+const HTML: &str = "text/html; charset=utf-8";
+
+fn media_type(name: &str) -> &'static str {
+    match name.rsplit('.').next() {
+        Some("html") => HTML,
+        Some("css") => "text/css",
+        Some("js") => "text/javascript",
+        Some("wasm") => "application/wasm",
+        Some("json" | "webmanifest") => "application/json",
+        Some("svg") => "image/svg+xml",
+        Some("png") => "image/png",
+        Some("gz") => "application/gzip",
+        _ => "text/plain; charset=utf-8",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::thread;
+
+    use super::*;
+
+    fn files(names: &[&str]) -> Files {
+        names.iter().map(|name| ((*name).to_owned(), (*name).into())).collect()
+    }
+
+    fn get(site: &Site, url: &str) -> (u16, String) {
+        let response = site.respond(url);
+        (response.status_code().0, String::from_utf8(response.into_reader().into_inner()).unwrap())
+    }
+
+    #[test]
+    fn only_the_files_of_the_site_are_served() {
+        let site = Site::complete(files(&["index.html", "learn/index.html", "app_bg.wasm"]));
+        for (url, status, header, body) in [
+            ("/?x=1", 200, "text/html", "index.html"),
+            ("/learn/", 200, "no-cache", "learn/index.html"),
+            ("/app_bg.wasm", 200, "application/wasm", "app_bg.wasm"),
+            ("/learn", 302, "Location: /learn/", ""),
+            ("/../Cargo.toml", 404, "text/plain", "Not found"),
+        ] {
+            let response = site.respond(url);
+            assert_eq!(response.status_code(), status, "{url}");
+            assert!(response.headers().iter().any(|it| it.to_string().contains(header)), "{url}");
+            assert_eq!(response.into_reader().into_inner(), body.as_bytes());
+        }
+    }
+
+    #[test]
+    fn a_page_is_served_once_every_part_that_it_needs_is_ready() {
+        let site = Site::pending();
+        let statuses = || ["/", "/embed.html", "/learn/", "/lab.html"].map(|it| get(&site, it).0);
+        assert_eq!(statuses(), [503; 4]);
+        site.publish(Part::Play, files(&["index.html", "embed.html", "lab.html"]));
+        assert_eq!(statuses(), [200, 503, 503, 503]);
+        site.publish(Part::Lab, Files::new());
+        assert_eq!(statuses(), [200, 200, 503, 503]);
+        site.publish(Part::Learn, files(&["learn/index.html"]));
+        assert_eq!(statuses(), [200; 4]);
+    }
+
+    #[test]
+    fn a_request_from_an_open_page_waits_for_its_file_or_for_a_failure() {
+        let site = Site::pending();
+        site.publish(Part::Play, Files::new());
+        thread::scope(|scope| {
+            let built = scope.spawn(|| get(&site, "/learn/directory.txt"));
+            let failed = scope.spawn(|| get(&site, "/embed.js"));
+            site.publish(Part::Learn, files(&["learn/directory.txt"]));
+            site.set(Part::Lab, Status::Failed { error: String::new() });
+            assert_eq!(built.join().unwrap(), (200, "learn/directory.txt".to_owned()));
+            assert_eq!(failed.join().unwrap().0, 500);
+        });
+    }
+
+    #[test]
+    fn a_failure_is_shown_as_text_on_the_pages_that_need_the_part() {
+        let site = Site::pending();
+        site.publish(Part::Play, files(&["index.html"]));
+        site.set(Part::Learn, Status::Failed { error: "saga.md:3: <b> & more".to_owned() });
+        let (status, page) = get(&site, "/learn/tasks/saga.html");
+        assert_eq!((status, get(&site, "/").0), (500, 200));
+        assert!(page.contains("saga.md:3: &lt;b> &amp; more"), "{page}");
+    }
+}
