@@ -1,4 +1,4 @@
-//! Imports the saga file, which `docs/sagas.md` describes and `docs/saga.schema.json` specifies.
+//! Imports the saga file, which `docs/saga-file.md` describes and `docs/saga.schema.json` specifies.
 
 mod fix;
 mod lower;

@@ -1,4 +1,4 @@
-// Installs the CLI in the ways that docs/cli.md describes.
+// Installs the CLI in the ways that docs/install.md describes.
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

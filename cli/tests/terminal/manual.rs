@@ -1,5 +1,8 @@
 //! Runs the command lines in the documentation.
 
+#[cfg(unix)]
+mod sessions;
+
 use std::{fs, path::Path};
 
 use crate::heard::program;

@@ -105,5 +105,5 @@ fn a_file_without_effects_gets_no_verdict() {
 
 #[test]
 fn the_manual_shows_the_first_template() {
-    assert!(include_str!("../../../docs/sagas.md").contains(TEMPLATES[0].source));
+    assert!(include_str!("../../../docs/saga-file.md").contains(TEMPLATES[0].source));
 }
