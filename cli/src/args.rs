@@ -1,4 +1,4 @@
-//! The command-line arguments. Their help text is the manual.
+//! The command-line arguments and their help text.
 
 mod conflicts;
 pub(crate) mod explain;

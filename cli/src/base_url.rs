@@ -10,7 +10,7 @@ use crate::{answer::Problem, input::ROUTE};
 const VARIABLE: &str = "COORDINATOR_BASE_URL";
 
 /// The URL of a Coordinator site, without a fragment. It is empty if none was given.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(crate) struct BaseUrl(String);
 
 impl BaseUrl {
@@ -32,6 +32,13 @@ impl BaseUrl {
     /// Returns the URL of a fragment.
     pub(crate) fn join(&self, fragment: &str) -> String {
         format!("{}{fragment}", self.0)
+    }
+
+    /// Returns the URL of a page, given its path from the root of the site.
+    pub(crate) fn page(&self, path: &str) -> String {
+        let url = self.0.split_once('?').map_or(&*self.0, |(url, _)| url);
+        let folder = url.trim_end_matches(|it| it != '/');
+        format!("{folder}{path}")
     }
 
     /// Replaces each fragment with its URL.

@@ -15,6 +15,7 @@ mod completions;
 mod cost;
 mod explain;
 mod export;
+mod help;
 mod input;
 mod lab;
 mod list;
@@ -33,14 +34,14 @@ mod worlds;
 
 use std::process::ExitCode;
 
-use clap::{CommandFactory, Parser, error::ErrorKind};
+use clap::{CommandFactory, FromArgMatches, error::ErrorKind};
 
 use answer::{Answer, Problem};
 use args::{Args, Command};
 use base_url::BaseUrl;
 
 fn main() -> ExitCode {
-    match Args::try_parse() {
+    match help::command().try_get_matches().and_then(|matches| Args::from_arg_matches(&matches)) {
         Ok(args) => answer::give(execute(&args)),
         Err(usage) => help_or_error(&usage),
     }

@@ -6,6 +6,7 @@ mod edges;
 mod layers;
 mod numbers;
 mod paths;
+mod printed;
 mod shape;
 mod sources;
 mod words;
@@ -72,6 +73,11 @@ fn the_core_is_deterministic_and_needs_no_std() {
 #[test]
 fn docs_use_the_words_of_the_field() {
     check(docs::vague_docs);
+}
+
+#[test]
+fn printed_paths_of_manuals_still_resolve() {
+    show(&printed::broken(&sources::all()));
 }
 
 #[test]

@@ -9,6 +9,7 @@ mod cost;
 mod explain;
 mod export;
 mod heard;
+mod help;
 mod kits;
 mod lab;
 mod list;
