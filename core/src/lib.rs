@@ -47,6 +47,9 @@
 //! To check every schedule and every fault of a scenario, start a [`Job`](job::Job). It runs the searches in [`explore`]
 //! on the model checker in [`checker`], which [`tla_models`] tests against published TLA+ specifications.
 //!
+//! To run and check a protocol of your own, use [`ProtocolId::custom`](protocols::ProtocolId::custom). The `examples`
+//! folder has a program for each of these tasks.
+//!
 //! Read [`protocol`] first, then `protocols/two_phase.rs` alongside its papers, then [`world`].
 #![no_std]
 #![warn(clippy::std_instead_of_core, clippy::std_instead_of_alloc, clippy::alloc_instead_of_core)]

@@ -33,7 +33,7 @@ pub use cost::{Case, Convention, Costs, Described, Formula};
 pub(crate) use declarations::AttemptHorizons;
 pub use erased::{AnyMessage, AnyNode, AnyRecord, Code, Erased};
 pub use family::{Ended, FamilyInfo, PropertyInfo, ProtocolFamily};
-pub(crate) use info::states;
+pub(crate) use info::{CUSTOM, states};
 pub use info::{
     Choice, MAX_OPTIONS, MistakeInfo, OptionInfo, OptionKind, Options, ProtocolInfo, TimerInfo,
     Variant, WorkOutcomeInfo,
@@ -129,7 +129,8 @@ pub trait Machine: Copy + Debug + Eq + Hash + Send + Sync + 'static {
     }
 }
 
-/// A protocol: a state machine and its metadata.
+/// A protocol: a state machine and its metadata. [`ProtocolId::custom`](crate::protocols::ProtocolId::custom) lets you
+/// run and check your own.
 pub trait Protocol: Machine<Config: Configuration> {
     /// Name, source, roles, options, assumptions and the published costs.
     const INFO: ProtocolInfo;

@@ -2,6 +2,7 @@
 //! module.
 
 // The modules are declared outside the macro so that rustfmt finds them.
+mod custom;
 pub mod external;
 pub mod kv;
 pub mod paxos_commit;
@@ -13,15 +14,18 @@ pub mod three_phase;
 pub mod two_phase;
 pub mod workflow;
 
-use alloc::{borrow::Cow, format, vec::Vec};
+use alloc::{borrow::Cow, format, string::String, vec::Vec};
 use core::{
+    any::TypeId,
     fmt,
     hash::{Hash, Hasher},
     marker::PhantomData,
 };
 
+pub use custom::InvalidProtocol;
+
 use crate::protocol::{
-    BY_PROGRAM, Code, Configuration, Configured, Options, Process, ProcessSet, Protocol,
+    BY_PROGRAM, Code, Configuration, Configured, Erased, Options, Process, ProcessSet, Protocol,
     ProtocolInfo, Role, Script, Setup, Variant, WORKFLOW, wire::EXTERNAL,
 };
 
@@ -38,7 +42,8 @@ macro_rules! protocols {
         const ALL: &[ProtocolId] = &[$(ProtocolId::of::<$module::$name>()),*];
 
         impl ProtocolId {
-            /// Calls `visitor` with the protocol that this id names.
+            /// Calls `visitor` with the protocol that this id names. For a [custom](Self::custom) protocol, that is
+            /// [`Erased`], which runs the code in the [`Setup`].
             pub fn with<V: Visit>(self, visitor: V) -> V::Out {
                 $(
                     if self == Self::of::<$module::$name>() {
@@ -53,6 +58,9 @@ macro_rules! protocols {
                 }
                 if self == Self::WORKFLOW {
                     return visitor.visit::<workflow::Orchestration>();
+                }
+                if self.is_custom() {
+                    return visitor.visit::<Erased>();
                 }
                 unreachable!("an id is made only for what is in the registry, not for {self:?}")
             }
@@ -71,7 +79,7 @@ protocols! {
     kv::KeyValue,
 }
 
-/// A handle to a registered protocol. Handles are equal if their ids are.
+/// A handle to a registered or [custom](Self::custom) protocol. Handles are equal if they refer to the same code.
 ///
 /// A handle refers only to its own protocol's code, so a binary that never consults the registry links no other
 /// protocol.
@@ -80,14 +88,23 @@ pub struct ProtocolId(&'static dyn Registered);
 
 /// The operations that a run needs from its protocol. Use [`ProtocolId::with`] for all others.
 trait Registered: Sync {
+    fn code_id(&self) -> TypeId;
     fn info(&self) -> &'static ProtocolInfo;
     fn step_names(&self, options: &Options, step: u8) -> (Cow<'static, str>, Cow<'static, str>);
     fn processes(&self, options: &Options, participants: u8) -> (Code, Configured, Vec<Process>);
+    /// Validates the processes of a run. Tests do that for the built-in protocols.
+    fn check(&self, _setup: &Setup) -> Result<(), String> {
+        Ok(())
+    }
 }
 
 struct Of<P>(PhantomData<fn() -> P>);
 
 impl<P: Protocol> Registered for Of<P> {
+    fn code_id(&self) -> TypeId {
+        TypeId::of::<Self>()
+    }
+
     fn info(&self) -> &'static ProtocolInfo {
         const { &P::INFO }
     }
@@ -105,7 +122,7 @@ impl<P: Protocol> Registered for Of<P> {
 
 impl PartialEq for ProtocolId {
     fn eq(&self, other: &Self) -> bool {
-        self.info().id == other.info().id
+        self.code_id() == other.code_id()
     }
 }
 
@@ -136,6 +153,16 @@ impl ProtocolId {
     /// Returns the handle for a protocol type.
     pub(crate) const fn of<P: Protocol>() -> Self {
         Self(&Of::<P>(PhantomData))
+    }
+
+    /// Returns a value that tells apart handles with the same id.
+    pub(crate) fn code_id(self) -> TypeId {
+        self.0.code_id()
+    }
+
+    /// Validates the processes of a setup of this protocol.
+    pub(crate) fn check(self, setup: &Setup) -> Result<(), String> {
+        self.0.check(setup)
     }
 
     /// Returns whether the protocol needs a [program](crate::protocol::Program).

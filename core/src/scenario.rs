@@ -223,7 +223,8 @@ pub enum Invalid {
     /// The script is invalid.
     #[error("invalid script: {0}")]
     Script(#[from] ScriptError),
-    /// The program is missing or invalid, or was given for a protocol that takes none.
+    /// The program is missing or invalid, or was given for a protocol that takes none; or the processes of a
+    /// [custom](ProtocolId::custom) protocol are invalid.
     #[error("{0}")]
     Program(String),
     /// The options contradict each other.
@@ -330,6 +331,7 @@ impl Draft {
             return Err(Invalid::TooMany(self.interventions.len()));
         }
         let setup = self.setup();
+        self.protocol.check(&setup).map_err(Invalid::Program)?;
         for (place, intervention) in self.interventions.iter().enumerate() {
             intervention
                 .check(&setup, info)

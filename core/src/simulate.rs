@@ -34,7 +34,9 @@ pub use workflow::workflow_scenario;
 use crate::{
     event::{Event, MessageId},
     fault::ActionError,
-    protocol::{Effect, Erased, Note, OutcomeStatus, ProcessId, ProcessSet, Setup, WorkOutcome},
+    protocol::{
+        Effect, Erased, Note, OutcomeStatus, ProcessId, ProcessSet, Program, Setup, WorkOutcome,
+    },
     scenario::{MAX_STEPS, Scenario},
     trace::{End, Tick, Trace},
     world::{Action, World},
@@ -197,9 +199,10 @@ impl<'a> Simulation<'a> {
         let Some((_, Action::Advance(id))) = self.actions.last() else { return false };
         let node = self.world.node(*id);
         let work = node.running.as_ref().map_or(0, |running| running.work.len());
-        let Some(program) = &self.setup.program else { return false };
-        let flights = if program.is_external() { self.world.network().flights().len() } else { 0 };
-        node.log.records().len().max(work).max(flights) > MAX_BACKLOG
+        let may_flood =
+            self.setup.is_custom() || self.setup.program.as_ref().is_some_and(Program::is_external);
+        let flights = if may_flood { self.world.network().flights().len() } else { 0 };
+        !self.setup.is_built_in() && node.log.records().len().max(work).max(flights) > MAX_BACKLOG
     }
 
     fn lacks_reply(&self) -> bool {
@@ -221,8 +224,7 @@ impl<'a> Simulation<'a> {
         }
         let is_repeat =
             |it: &Event| matches!(it, Event::Sent { .. } | Event::Noted { note: Note::Keeps, .. });
-        if self.setup.program.is_none() || self.outlook().is_some_and(|it| it.iter().all(is_repeat))
-        {
+        if self.setup.is_built_in() || self.outlook().is_some_and(|it| it.iter().all(is_repeat)) {
             return false;
         }
         let attempts = u32::from(self.setup.attempt_horizons().greatest()) + 1;

@@ -178,7 +178,7 @@ fn work_ended(setup: &Setup, name: &str, work: Work, outcome: WorkOutcome) -> St
             return match outcome {
                 WorkOutcome::Done => format!("{name} is ready to vote YES."),
                 // Unlike the built-in protocols, a program may retry.
-                WorkOutcome::Failed if setup.program.is_some() => {
+                WorkOutcome::Failed if !setup.is_built_in() => {
                     format!("{name} fails to prepare: it can try again or vote NO.")
                 }
                 WorkOutcome::Refused | WorkOutcome::Failed => {

@@ -25,7 +25,7 @@ pub use blocking::{Blocking, Bound};
 pub use faults::Unrepaired;
 pub use monitor::Monitor;
 pub use program::ProgramReason;
-pub(crate) use program::failure;
+pub(crate) use program::{RUNS, failure};
 pub(crate) use rule::{PropertyKind, PropertySet};
 pub use saga::{HalfDone, Place, SagaReason, StepCounts};
 pub(crate) use summary::{Conflicts, Summary};

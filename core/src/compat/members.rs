@@ -192,11 +192,12 @@ impl ProtocolId {
     }
 }
 
-/// Orders protocols as the registry does, followed by those that take a program.
+/// Orders protocols as the registry does, followed by the others.
 impl Ord for ProtocolId {
     fn cmp(&self, other: &Self) -> Ordering {
         let position = |id: &Self| Self::all().take_while(|it| it != id).count();
-        (position(self), self.info().id).cmp(&(position(other), other.info().id))
+        let key = |id: &Self| (position(id), id.info().id, id.code_id());
+        key(self).cmp(&key(other))
     }
 }
 

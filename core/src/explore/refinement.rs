@@ -233,7 +233,7 @@ impl<const W: usize> Refinement<W> {
     /// are finite, so a long chain of messages can outlast one where synchronous timing assumes that it does not.
     fn plain_violation(&self) -> Option<Witness> {
         let scenario = &self.query.scenario;
-        if scenario.program.is_none() || !self.target.is_about_properties() {
+        if scenario.is_built_in() || !self.target.is_about_properties() {
             return None;
         }
         let plain =
@@ -251,8 +251,7 @@ impl<const W: usize> Refinement<W> {
             return QueryResult::Unfinished;
         }
         let needs_property = self.target.is_about_properties() || self.target == Target::Undecided;
-        let may_be_spurious =
-            self.target == Target::Blocked && self.query.scenario.program.is_some();
+        let may_be_spurious = self.target == Target::Blocked && !self.query.scenario.is_built_in();
         for number in states {
             let Some(witness) = self.witness(*number) else {
                 return QueryResult::Limit(QueryLimit::Interventions);

@@ -192,9 +192,10 @@ fn case(scenario: &Scenario) -> String {
         ProtocolFamily::Transactions => "shard",
     };
     let (count, plural) = (scenario.votes.len(), if scenario.votes.len() == 1 { "" } else { "s" });
-    let protocol = match scenario.program {
-        Some(_) => String::new(),
-        None => format!("the built-in {} and ", scenario.info().name.to_lowercase()),
+    let protocol = if scenario.is_built_in() {
+        format!("the built-in {} and ", scenario.info().name.to_lowercase())
+    } else {
+        String::new()
     };
     format!("{protocol}{count} {noun}{plural}")
 }

@@ -6,7 +6,7 @@ use coordinator_lab as lab;
 use coordinator_workflow::{Task, Workflow};
 
 use super::{
-    ProcessId, Setup,
+    ProcessId, ProtocolInfo, Setup,
     program::{ROLES, role_of},
 };
 use crate::num::bounded;
@@ -42,6 +42,22 @@ impl AttemptHorizons {
 }
 
 impl Setup {
+    /// Returns whether the protocol is one of the registry. Searches trust only those to declare their timers and states
+    /// truthfully, and to keep their logs and retries bounded.
+    pub(crate) const fn is_built_in(&self) -> bool {
+        self.program.is_none() && !self.is_custom()
+    }
+
+    /// Returns whether the protocol is implemented in another crate.
+    pub(crate) const fn is_custom(&self) -> bool {
+        self.config.custom.is_some()
+    }
+
+    /// Returns the metadata of a program or a custom protocol.
+    pub(crate) fn user_info(&self) -> Option<&ProtocolInfo> {
+        self.program.as_ref().map(super::Program::info).or(self.config.custom)
+    }
+
     /// Returns the context in which a process runs a Lab source.
     pub(crate) fn lab_context(&self, me: ProcessId) -> lab::Context {
         ROLES.into_iter().fold(lab::Context::new(me.0), |context, role| {

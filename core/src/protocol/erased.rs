@@ -1,6 +1,6 @@
 //! Type erasure for protocols, so that the simulator is compiled once instead of once per protocol.
 //!
-//! Searches use interned ids instead; see `explore/schedules/processes.rs`.
+//! Searches use interned ids instead (`explore/schedules/processes.rs`), and these types only for custom protocols.
 
 use alloc::{boxed::Box, sync::Arc, vec::Vec};
 use core::{
@@ -220,15 +220,20 @@ fn erase<M: Machine>(effect: Effect<M::Message, M::Record>) -> Effect<AnyMessage
 trait State: Any + Send + Sync {
     fn copy(&self) -> Box<dyn State>;
     fn is(&self, other: &dyn Any) -> bool;
+    fn hash_into(&self, state: &mut dyn Hasher);
 }
 
-impl<T: Any + Send + Sync + Clone + Eq> State for T {
+impl<T: Any + Send + Sync + Clone + Eq + Hash> State for T {
     fn copy(&self) -> Box<dyn State> {
         Box::new(self.clone())
     }
 
     fn is(&self, other: &dyn Any) -> bool {
         other.downcast_ref() == Some(self)
+    }
+
+    fn hash_into(&self, mut state: &mut dyn Hasher) {
+        self.hash(&mut state);
     }
 }
 
@@ -276,8 +281,7 @@ impl RecordInfo for AnyRecord {
     }
 }
 
-/// Implements comparison by the wrapped value. Hashes are consistent but collide often, so these types suit simulation,
-/// not search.
+/// Implements comparison and hashing by the wrapped value.
 macro_rules! compare {
     ($($name:ident: $said:expr),*) => {$(
         impl PartialEq for $name {
@@ -291,7 +295,7 @@ macro_rules! compare {
 
         impl Hash for $name {
             fn hash<H: Hasher>(&self, state: &mut H) {
-                $said(self).hash(state);
+                self.0.hash_into(state);
             }
         }
 

@@ -10,6 +10,9 @@ use super::{
 /// The maximum number of options in a protocol.
 pub const MAX_OPTIONS: usize = 16;
 
+/// The id of every custom protocol.
+pub(crate) const CUSTOM: &str = "custom";
+
 /// The metadata of a protocol.
 #[derive(Clone, Debug)]
 pub struct ProtocolInfo {
@@ -57,6 +60,31 @@ pub struct ProtocolInfo {
 }
 
 impl ProtocolInfo {
+    /// The defaults for a [custom](crate::protocols::ProtocolId::custom) protocol: atomic commitment with the votes YES
+    /// and NO, 1 to 64 participants, and no options, timers or named states.
+    pub const CUSTOM: Self = Self {
+        id: CUSTOM,
+        name: "Custom protocol",
+        about: "",
+        source: "",
+        assumptions: "",
+        how_it_fails: "",
+        family: ProtocolFamily::AtomicCommit,
+        independent: |_| false,
+        options: &[],
+        variants: &[Variant { id: CUSTOM, name: "Custom protocol", set: &[] }],
+        small_search: &[],
+        timers: Cow::Borrowed(&[]),
+        states: Cow::Borrowed(&[]),
+        mistakes: &[],
+        outcomes: &WorkOutcomeInfo::VOTES,
+        script: None,
+        participants: (1, 64),
+        check: |_, _| Ok(()),
+        describe: |_, _| {},
+        costs: |_| Costs::without("There are no published cost formulas for a custom protocol."),
+    };
+
     /// Returns the index of an option.
     pub fn option(&self, id: &str) -> Option<usize> {
         self.options.iter().position(|option| option.id == id)

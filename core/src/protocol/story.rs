@@ -50,9 +50,9 @@ impl Setup {
         self.task(step).map_or_else(|| format!("{noun} {number}"), |task| task.name.clone())
     }
 
-    /// Returns whether the protocol is a user's program, in the Lab's language or another.
+    /// Returns whether the protocol is a user's code: a program in any language, or a custom protocol.
     pub(crate) fn has_source(&self) -> bool {
-        self.program.as_ref().is_some_and(|it| it.is_lab() || it.is_external())
+        self.is_custom() || self.program.as_ref().is_some_and(|it| it.is_lab() || it.is_external())
     }
 
     pub(crate) fn story_role(&self, id: ProcessId) -> Option<StoryRole> {

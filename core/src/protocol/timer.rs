@@ -7,7 +7,7 @@ use core::fmt::Debug;
 pub struct Timer<T = u8> {
     /// The entry in [`ProtocolInfo::timers`](super::ProtocolInfo::timers).
     pub kind: T,
-    /// The number of consecutive earlier timeouts, which the simulator uses for backoff. A built-in protocol may
+    /// The number of consecutive earlier timeouts, which the simulator uses for backoff. A `Protocol` may
     /// distinguish only the first attempt from later ones, because searches treat all its retries as identical.
     pub attempt: u8,
 }

@@ -49,7 +49,7 @@ pub(super) fn bounds(check: &Check) -> Vec<BoundReport> {
         ("Proof", proof(check)),
         (
             "Retries",
-            (scenario.program.is_none() && !is_answered_by_proof).then(|| {
+            (scenario.is_built_in() && !is_answered_by_proof).then(|| {
                 "a message and its retry are treated as one message while both are in flight".into()
             }),
         ),
@@ -117,7 +117,8 @@ pub(super) fn protocol(scenario: &Scenario) -> String {
     let mut options = Vec::new();
     for (option, (value, usual)) in info.options.iter().zip(values) {
         let is_bound = info.small_search.iter().any(|(id, _)| *id == option.id);
-        if is_bound || (value != usual && option.id != "mistake") {
+        let is_named_mistake = option.id == "mistake" && mistake(scenario).is_some();
+        if is_bound || (value != usual && !is_named_mistake) {
             options.push(match option.kind {
                 OptionKind::Choice(choices) => {
                     format!("{}: {}", option.id, choices[usize::from(value)].id)

@@ -227,9 +227,11 @@ impl Link {
         }
     }
 
-    /// Like `address`, but returns `None` if the link would be too long to parse, as with a long program.
+    /// Like `address`, but returns `None` if the link would be too long to parse, as with a long program, or if
+    /// the protocol is a [custom](crate::protocols::ProtocolId::custom) one.
     pub fn shareable(&self) -> Option<String> {
-        Some(self.address()).filter(|address| address.len() <= MAX_LENGTH)
+        let opens = !self.scenario.protocol.is_custom();
+        opens.then(|| self.address()).filter(|address| address.len() <= MAX_LENGTH)
     }
 
     /// Returns the code without the route prefix.

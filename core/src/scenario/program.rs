@@ -38,6 +38,11 @@ impl Draft {
         self.program.as_ref().map_or_else(|| self.protocol.info(), Program::info)
     }
 
+    /// Returns whether the protocol is one of the registry, as [`Setup::is_built_in`] does.
+    pub(crate) fn is_built_in(&self) -> bool {
+        self.program.is_none() && !self.protocol.is_custom()
+    }
+
     /// Creates a failure-free run of a program in which every participant votes YES.
     pub fn of_program(program: &Program, participants: u8) -> Self {
         let protocol = match (program.is_external(), program.is_lab()) {

@@ -45,7 +45,10 @@ use super::{
     phrases::{self, Names},
     program::{self, LANGUAGE, Language, WORKFLOWS},
 };
-use crate::protocol::{OptionKind, WorkOutcome};
+use crate::{
+    protocol::{OptionKind, WorkOutcome},
+    protocols::ProtocolId,
+};
 
 /// An error from parsing a text scenario.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
@@ -87,15 +90,20 @@ impl Scenario {
     /// Parses a scenario in the text format. If a setting is given twice, the last value applies, and
     /// [`Self::overridden_settings`] reports the other.
     pub fn from_text(text: &str) -> Result<Self, TextError> {
-        Self::read(text, Some(&LANGUAGE))
+        Self::read(text, Some(&LANGUAGE), None)
     }
 
     /// Like `from_text`, but without support for the protocol `lab`.
     pub fn from_text_without_program(text: &str) -> Result<Self, TextError> {
-        Self::read(text, Some(&WORKFLOWS))
+        Self::read(text, Some(&WORKFLOWS), None)
     }
 
-    fn read(text: &str, language: Option<&Language>) -> Result<Self, TextError> {
+    /// Parses a scenario. If `custom` is given, it is the protocol, whatever the text names.
+    pub(super) fn read(
+        text: &str,
+        language: Option<&Language>,
+        custom: Option<ProtocolId>,
+    ) -> Result<Self, TextError> {
         let (text, program) = program::taken_out(text.trim_start_matches('\u{feff}'), END);
         let mut lines = lines(&text);
         let Some((line, _, Some(id))) =
@@ -103,7 +111,9 @@ impl Scenario {
         else {
             return Err(TextError::NoProtocol);
         };
-        let (protocol, options) = protocol_named(id, language)
+        let (protocol, options) = custom
+            .map(|it| (it, it.info().defaults()))
+            .or_else(|| protocol_named(id, language))
             .ok_or_else(|| TextError::Line { line, why: format!("unknown protocol `{id}`") })?;
         let mut draft = Draft { options, ..Draft::new(protocol, DEFAULT_PARTICIPANTS) };
         draft.read_program(program.as_deref(), language)?;

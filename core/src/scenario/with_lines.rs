@@ -2,7 +2,7 @@
 
 use alloc::string::{String, ToString};
 
-use super::{Draft, Scenario, TextError};
+use super::{Draft, Scenario, TextError, program::LANGUAGE};
 use crate::protocol::Program;
 
 impl Scenario {
@@ -12,11 +12,19 @@ impl Scenario {
     /// Returns the reason why a line is invalid.
     pub fn with_lines(&self, lines: &[impl AsRef<str>]) -> Result<Self, String> {
         let mut text = self.to_text();
+        let custom = Some(self.protocol).filter(|it| it.is_custom());
+        let read = |text: &str| Self::read(text, Some(&LANGUAGE), custom);
+        // An option that is called `seed`, for example, would be read back as another setting.
+        if custom.is_some() && read(&text).as_ref() != Ok(self) {
+            let why = "this scenario cannot be written as text, because a name in its protocol is ambiguous there: \
+                use `Draft::with` instead";
+            return Err(why.into());
+        }
         for line in lines {
             text += &line.as_ref().replace('\n', " ");
             text.push('\n');
         }
-        let changed = Self::from_text(&text).map_err(|why| match why {
+        let changed = read(&text).map_err(|why| match why {
             // Omit the line number, which refers to generated text that the user has not seen.
             TextError::Line { why, .. } => why,
             why => why.to_string(),

@@ -68,8 +68,8 @@ struct Promises {
 impl Promises {
     fn new(setup: &Setup) -> Self {
         // A store's shard votes on several transactions, and never enters a decided state.
-        let program = setup.program.as_ref().filter(|_| setup.script.transactions.is_empty());
-        let undecided = program.map(|_| setup.with_role(Role::Participant));
+        let applies = !setup.is_built_in() && setup.script.transactions.is_empty();
+        let undecided = applies.then(|| setup.with_role(Role::Participant));
         Self { undecided: undecided.unwrap_or_default(), yes: ProcessSet::EMPTY }
     }
 

@@ -293,7 +293,7 @@ impl Run<'_> {
             is_input && it.is_idle() && !it.has(|event| matches!(event, Event::Changed { .. }))
         };
         let ignored = last(&is_ignored);
-        if self.trace.setup.program.is_none() && self.verdict.violated().is_none() {
+        if self.trace.setup.is_built_in() && self.verdict.violated().is_none() {
             return [vote, ignored].into_iter().flatten().collect();
         }
         let acts = |it: &Reaction<'_>| !it.is_idle() && !it.is_restart();

@@ -49,7 +49,7 @@ impl Monitor {
             }
             ProtocolFamily::Saga => Memory::Saga(saga::Observations::new(info, setup)),
         };
-        let has_code = setup.program.is_some() && !is_workflow;
+        let has_code = !setup.is_built_in() && !is_workflow;
         Self { memory, program: has_code.then_some(ProgramReason::Runs) }
     }
 

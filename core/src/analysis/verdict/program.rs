@@ -9,7 +9,7 @@ use crate::{
     trace::Trace,
 };
 
-pub(super) const RUNS: PropertyInfo =
+pub(crate) const RUNS: PropertyInfo =
     PropertyInfo { id: "RUNS", name: "the program runs without failing" };
 
 /// The result of checking a Lab program for runtime errors. Steps are counted from 0.

@@ -76,8 +76,8 @@ pub(super) fn appearance(
     if view.activity == Activity::Down {
         view.status = unobserved("");
     }
-    // Only the timers of a Lab program can starve.
-    if setup.program.is_none() {
+    // Only the timers of a user's protocol can starve.
+    if setup.is_built_in() {
         view.steady = vec![];
     }
     (view, awaited)

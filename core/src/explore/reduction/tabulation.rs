@@ -202,7 +202,7 @@ impl Tabulation {
         let anywhere =
             self.query.grain == Grain::Effect || fails_writes || self.query.budget.unbounded;
         let stops = is_up && budget.halts() && (is_idle || anywhere);
-        let waits = self.setup.program.is_some()
+        let waits = !self.setup.is_built_in()
             && self.query.timing == Timing::Synchronous
             && !self.query.budget.unbounded;
         let simple = [

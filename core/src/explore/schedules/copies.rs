@@ -56,7 +56,7 @@ impl Schedules {
             for envelope in &self.transitions.change(change).sent {
                 if !self.copies.is_full(&flights, *envelope) {
                     flights.insert(flights.partition_point(|it| it < envelope), *envelope);
-                } else if self.setup.program.is_some() {
+                } else if !self.setup.is_built_in() {
                     exceeded.push(*envelope);
                 }
             }

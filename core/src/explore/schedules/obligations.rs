@@ -74,7 +74,7 @@ impl Schedules {
                 );
             }
         } else if self.target.is_about_blocking() {
-            let promised = self.setup.program.as_ref().map(|_| self.rest(state).monitor.promised());
+            let promised = (!self.setup.is_built_in()).then(|| self.rest(state).monitor.promised());
             for id in self.setup.ids().filter(|id| self.is_up(state, *id)) {
                 let in_doubt =
                     self.node(state, id).in_doubt || promised.is_some_and(|it| it.contains(id));

@@ -55,7 +55,7 @@ impl<const W: usize> Packed<W> {
             steps.push(Planned::Step(*step));
             before = after;
         }
-        Plan { steps, may_pause: self.0.setup.program.is_some(), is_exact: true }
+        Plan { steps, may_pause: !self.0.setup.is_built_in(), is_exact: true }
     }
 
     /// Calls `found` with hashes of parts of a state: each process with the remaining faults, and its status with the

@@ -48,7 +48,7 @@ impl<P: Protocol> Local<P> {
 
     /// Marks the armed timers after the system has been idle.
     fn wait(&mut self, setup: &Setup) {
-        let timers = setup.program.as_ref().map_or(&[][..], |it| &it.info().timers);
+        let timers = setup.user_info().map_or(&[][..], |it| &it.timers);
         let is_long =
             |kind: &u8| timers.iter().any(|it| it.timeouts < timers[usize::from(*kind)].timeouts);
         self.survivors = self.overdue.iter().copied().filter(is_long).collect();
@@ -84,7 +84,7 @@ impl<P: Protocol> Local<P> {
         self.overdue.retain(|kind| armed.contains(kind) && !is_restarted(*kind));
         self.survivors.retain(|kind| self.overdue.contains(kind));
         if !matches!(stimulus, Stimulus::Rival | Stimulus::Flush) {
-            self.is_paused = setup.program.is_some() && pauses(events, &self.node);
+            self.is_paused = !setup.is_built_in() && pauses(events, &self.node);
         }
     }
 }
@@ -118,7 +118,7 @@ impl<P: Protocol> ProcessesOf<P> {
             log_bytes: 0,
             horizons: setup.attempt_horizons(),
             repeat_rule: RepeatRule::new(setup, budget),
-            caps_work: budget.unbounded && setup.program.is_some(),
+            caps_work: budget.unbounded && !setup.is_built_in(),
             has_capped_log: false,
             compacts: detail == Detail::Relevant && budget.log_restores == 0,
             detail,

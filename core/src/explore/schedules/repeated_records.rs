@@ -24,7 +24,7 @@ use crate::{
 /// The copies of a record that a search stores.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum RepeatRule {
-    /// Every copy, because the protocol is built in or an older log may be restored.
+    /// Every copy, because the protocol is not a program or an older log may be restored.
     All,
     /// The latest copy, because nothing can read the others.
     Latest,

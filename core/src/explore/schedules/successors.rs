@@ -24,7 +24,7 @@ pub(super) type Found<'a> = &'a mut dyn FnMut(ScheduleStep, Row);
 impl Schedules {
     /// Calls `found` with every enabled step and its resulting state.
     pub(super) fn every_successor(&mut self, state: Row, found: Found<'_>) {
-        if self.setup.program.is_some()
+        if !self.setup.is_built_in()
             && self.setup.ids().any(|id| self.node(&state, id).records > MAX_RECORDS)
         {
             self.is_truncated = true;
@@ -181,7 +181,7 @@ impl Schedules {
         let matters = || match node.next_write_is_forced {
             Some(true) => left.failed_writes > 0,
             Some(false) => left.halts(),
-            None => self.query.grain == Grain::Step && self.setup.program.is_some() && left.halts(),
+            None => self.query.grain == Grain::Step && !self.setup.is_built_in() && left.halts(),
         };
         if node.lazy && matters() {
             let after = self.reacted(state, id, Stimulus::Flush, None, EnvironmentStep::None);

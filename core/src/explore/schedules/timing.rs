@@ -1,9 +1,9 @@
 //! Decides when a timer may fire.
 //!
 //! Synchronous timing assumes that a timeout is longer than any chain of messages and local work. Each protocol
-//! declares which processes a timer waits for (`awaits`). The search trusts this for built-in protocols. A Lab program
-//! may get it wrong, so it is searched again with `awaits` ignored. An incorrect declaration can therefore add
-//! schedules, but cannot hide any.
+//! declares which processes a timer waits for (`awaits`). The search trusts this for built-in protocols. A program or a
+//! custom protocol may get it wrong, so it is searched again with `awaits` ignored. An incorrect declaration can
+//! therefore add schedules, but cannot hide any.
 
 use coordinator_workflow::Interruption;
 
@@ -80,9 +80,9 @@ impl Schedules {
         self.networks.value(state[NETWORK]).is_empty() && self.is_quiet(state, &[])
     }
 
-    /// Returns whether this pass relies on the `awaits` of a Lab program, and so proves nothing.
+    /// Returns whether this pass relies on the `awaits` of a user's protocol, and so proves nothing.
     pub(in crate::explore) fn trusts_awaits(&self) -> bool {
-        self.setup.program.is_some() && self.timer_rule == TimerRule::Awaited
+        !self.setup.is_built_in() && self.timer_rule == TimerRule::Awaited
     }
 
     /// Switches to [`TimerRule::Overdue`]. Retries cannot pile up under it, so copies are counted as far as possible.

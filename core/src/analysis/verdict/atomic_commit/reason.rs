@@ -180,7 +180,7 @@ impl NonTriviality {
                 format!("A timeout occurred at step {}.", step + 1)
             }
             // A program may retry after a failure, and then vote YES.
-            Self::VotedNo(no) if trace.setup.program.is_some() && has_failed_work(trace) => {
+            Self::VotedNo(no) if !trace.setup.is_built_in() && has_failed_work(trace) => {
                 format!("An attempt by {} to prepare did not succeed.", trace.setup.names(no))
             }
             Self::VotedNo(no) => format!("{} voted NO.", trace.setup.names(no)),
