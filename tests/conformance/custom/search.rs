@@ -1,0 +1,117 @@
+//! A search trusts no declaration of a custom protocol. [`Twisted`](super::twisted::Twisted) lies in all of them.
+
+use coordinator_core::{
+    explore::{Method, QueryError},
+    protocol::{Decision, Input, OutcomeStatus, ProcessId, Status, WorkOutcome},
+    report::SearchResult,
+    scenario::Scenario,
+    simulate::simulate,
+};
+
+use super::{
+    check, finished, scenario,
+    twisted::{Event, Out, twist},
+};
+use crate::examples::own_protocol::{Message, Record, State};
+
+twist!(Unchanged {});
+
+fn violated(scenario: Scenario, settings: &str) -> Option<&'static str> {
+    finished(&check(scenario, settings)).witness()?.property
+}
+
+fn result(scenario: Scenario, settings: &str) -> SearchResult {
+    finished(&check(scenario, settings)).report().check.search.result
+}
+
+#[test]
+fn false_declarations_do_not_fail_a_correct_protocol() {
+    for settings in ["crashes=1 recoveries=1", "losses=1 duplicates=1", "unbounded=true votes=all"]
+    {
+        assert_eq!(result(scenario::<Unchanged>(2), settings), SearchResult::None, "{settings}");
+    }
+}
+
+#[test]
+fn participants_are_not_taken_to_be_interchangeable() {
+    // The bug shows only if p1 votes NO and p2 votes YES, which symmetry would skip.
+    twist!(IgnoresFirstVote {
+        fn step(_: ProcessId, _: &mut State, mut input: Event, _: &mut Out) -> Option<Event> {
+            if let Input::Message { from: ProcessId(1), message: Message::Vote(vote) } = &mut input {
+                *vote = WorkOutcome::Done;
+            }
+            Some(input)
+        }
+    });
+    let scenario = scenario::<IgnoresFirstVote>(2);
+    for method in [Method::Exact, Method::Reduced, Method::Monotonic] {
+        let job = finished(&check(scenario.clone(), "votes=all goal=safety").method(method));
+        let votes = job.witness().map(|it| &it.scenario.votes[..]);
+        assert_eq!(votes, Some(&[WorkOutcome::Refused, WorkOutcome::Done][..]), "{method:?}");
+    }
+    let refused = check(scenario, "symmetry=true goal=safety").start().err();
+    assert_eq!(refused, Some(QueryError::NotInterchangeable));
+}
+
+#[test]
+fn a_wrong_awaits_hides_no_timeout() {
+    // Every process starts after a timeout, and a participant commits if another one fires while it prepares.
+    twist!(Impatient {
+        fn step(me: ProcessId, state: &mut State, input: Event, out: &mut Out) -> Option<Event> {
+            match (&input, *state) {
+                (Input::Start, _) => out.arm(me.0.min(1)),
+                (Input::Timeout(_), State::Idle) if me.0 == 0 => return Some(Input::Start),
+                (Input::Timeout(_), State::Preparing) => *state = State::Decided(Decision::Commit),
+                _ => return Some(input),
+            }
+            None
+        }
+    });
+    assert_eq!(violated(scenario::<Impatient>(1), "goal=violated(AC3)"), Some("AC3"));
+}
+
+#[test]
+fn counting_the_attempts_of_a_timer_is_reported() {
+    twist!(GivesUp {
+        fn step(_: ProcessId, state: &mut State, input: Event, _: &mut Out) -> Option<Event> {
+            if matches!(input, Input::Timeout(timer) if timer.attempt == 200) {
+                *state = State::Decided(Decision::Abort);
+            }
+            Some(input)
+        }
+    });
+    for settings in ["crashes=1", "unbounded=true", "crashes=1 goal=violated(AC1)"] {
+        let job = finished(&check(scenario::<GivesUp>(1), settings));
+        let witness = job.witness().expect(settings);
+        assert_eq!(witness.property, Some("RUNS"));
+        assert!(witness.why.contains("`Timer::attempt`"), "{}", witness.why);
+    }
+}
+
+#[test]
+fn a_participant_that_denies_its_doubt_is_blocked() {
+    twist!(Denies {
+        fn status(status: &mut Status) {
+            if status.outcome_status == OutcomeStatus::InDoubt {
+                status.outcome_status = OutcomeStatus::NotInvolved;
+            }
+        }
+    });
+    let job = finished(&check(scenario::<Denies>(1), "crashes=1 goal=blocked"));
+    let trace = simulate(&job.witness().expect("a crash blocks it").scenario);
+    assert_eq!(trace.blocked_at(trace.len()).len(), 1);
+}
+
+#[test]
+fn an_endless_log_is_inconclusive() {
+    twist!(LogsRetries {
+        fn step(_: ProcessId, state: &mut State, input: Event, out: &mut Out) -> Option<Event> {
+            if matches!((&input, state), (Input::Timeout(_), State::Ready)) {
+                out.force(Record::Prepared);
+            }
+            Some(input)
+        }
+    });
+    let job = finished(&check(scenario::<LogsRetries>(1), "crashes=1").goal_only());
+    assert_eq!(job.report().check.search.result, SearchResult::Limit);
+}
