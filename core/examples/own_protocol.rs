@@ -170,8 +170,8 @@ impl<const LOGS_FIRST: bool> PresumedAbort<LOGS_FIRST> {
             (
                 State::Collecting(_),
                 Input::Timeout(_) | Input::Message { message: Message::Vote(_), .. },
-            ) => Decision::Abort,
-            (State::Idle, Input::Message { message: Message::Inquiry, .. }) => Decision::Abort,
+            )
+            | (State::Idle, Input::Message { message: Message::Inquiry, .. }) => Decision::Abort,
             (State::Decided(decision), Input::Message { from, message: Message::Inquiry }) => {
                 out.send(*from, Message::Outcome(decision));
                 return state;

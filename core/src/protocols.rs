@@ -22,11 +22,12 @@ use core::{
     marker::PhantomData,
 };
 
+use custom::Custom;
 pub use custom::InvalidProtocol;
 
 use crate::protocol::{
-    BY_PROGRAM, Code, Configuration, Configured, Erased, Options, Process, ProcessSet, Protocol,
-    ProtocolInfo, Role, Script, Setup, Variant, WORKFLOW, wire::EXTERNAL,
+    BY_PROGRAM, CUSTOM, Code, Configuration, Configured, Erased, Options, Process, ProcessSet,
+    Protocol, ProtocolInfo, Role, Script, Setup, Variant, WORKFLOW, wire::EXTERNAL,
 };
 
 /// Runs generic code for the protocol that an id names.
@@ -120,6 +121,28 @@ impl<P: Protocol> Registered for Of<P> {
     }
 }
 
+impl<P: Protocol> Registered for Custom<P> {
+    fn code_id(&self) -> TypeId {
+        TypeId::of::<Self>()
+    }
+
+    fn info(&self) -> &'static ProtocolInfo {
+        Self::INFO
+    }
+
+    fn step_names(&self, options: &Options, step: u8) -> (Cow<'static, str>, Cow<'static, str>) {
+        P::step_names(&P::Config::of(options), step)
+    }
+
+    fn processes(&self, options: &Options, participants: u8) -> (Code, Configured, Vec<Process>) {
+        Self::instantiate(options, participants)
+    }
+
+    fn check(&self, setup: &Setup) -> Result<(), String> {
+        Self::check_setup(setup)
+    }
+}
+
 impl PartialEq for ProtocolId {
     fn eq(&self, other: &Self) -> bool {
         self.code_id() == other.code_id()
@@ -153,6 +176,29 @@ impl ProtocolId {
     /// Returns the handle for a protocol type.
     pub(crate) const fn of<P: Protocol>() -> Self {
         Self(&Of::<P>(PhantomData))
+    }
+
+    /// Returns a handle for your own atomic commit protocol, for use in a [`Draft`](crate::scenario::Draft).
+    /// `examples/own_protocol.rs` is a complete example.
+    ///
+    /// The handle equals only handles of the same type. Its [`info`](Self::info) has the id `custom` and one variant,
+    /// whatever `P` declares. Links and files cannot contain the code, so reports have no link to a witness, and parsers
+    /// reject the link, JSON and text of such a run.
+    ///
+    /// [`Draft::build`](crate::scenario::Draft::build) validates the processes. An invalid effect, such as a message to
+    /// a process that does not exist, stops its process and violates the property `RUNS`. The methods of `P` must be
+    /// deterministic, and their panics are not caught.
+    ///
+    /// # Errors
+    /// If [`Protocol::INFO`] is inconsistent, or is not that of an atomic commit protocol.
+    pub fn custom<P: Protocol>() -> Result<Self, InvalidProtocol> {
+        Custom::<P>::check_info()?;
+        Ok(Self(Custom::<P>::HANDLE))
+    }
+
+    /// Returns whether the handle comes from [`Self::custom`].
+    pub(crate) fn is_custom(self) -> bool {
+        self.info().id == CUSTOM
     }
 
     /// Returns a value that tells apart handles with the same id.

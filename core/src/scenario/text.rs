@@ -360,7 +360,7 @@ mod tests {
 
     #[test]
     fn phrases_of_timers_are_unlike_each_other() {
-        for protocol in crate::protocols::ProtocolId::all() {
+        for protocol in ProtocolId::all() {
             let timers = &protocol.info().timers;
             for (place, timer) in timers.iter().enumerate() {
                 let unlike = timers[..place].iter().all(|other| other.awaits != timer.awaits);
@@ -384,7 +384,7 @@ mod tests {
             "patience-ticks",
             "slow",
         ];
-        for protocol in crate::protocols::ProtocolId::all() {
+        for protocol in ProtocolId::all() {
             for option in protocol.info().options {
                 assert!(!CHOICES.contains(&option.id) && option.id != "seed", "{}", option.id);
             }

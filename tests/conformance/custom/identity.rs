@@ -95,13 +95,13 @@ fn no_link_or_file_opens_another_run() {
     assert!(Format::RustTest.write(&trace).contains("protocol: custom"));
     assert!(tla(&broken, None).is_err());
 
-    let mut texts = Vec::from_iter(Format::ALL.iter().map(|format| format.write(&trace)));
+    let mut texts: Vec<_> = Format::ALL.iter().map(|format| format.write(&trace)).collect();
     texts.push(Run::of(&Played::new(link).unwrap()).link);
     texts.push(ShrinkReport::new(&broken, &shrink(&broken)).link);
     let runs = [(Under::its_own(broken.clone()), trace)];
     texts.push(Comparison::new(&runs, Convention::RStar).runs.remove(0).link);
     let codes = texts.iter().flat_map(|text| text.split("#/play/").skip(1));
-    let codes = Vec::from_iter(codes.filter_map(|it| it.split(['<', '`']).next()));
+    let codes: Vec<_> = codes.filter_map(|it| it.split(['<', '`']).next()).collect();
     assert!(codes.len() >= 5);
     for code in codes {
         assert_eq!(Link::parse(code), Err(LinkError::Protocol("custom".into())));
