@@ -12,33 +12,40 @@ import { watch } from '../e2e/harness/problems.mjs';
 const { SERVED } = process.env;
 const sees = (page, text) => page.getByText(text).filter({ visible: true }).first().waitFor();
 
-/** Starts the server on a free port. `ready` resolves to its URL and its output up to that point. */
+/** Starts the server on a free port. `printed` resolves to the first match of a pattern in its output. */
 function startServer() {
   const child = spawn('cargo', ['xtask', 'serve', '--port', '0'], { cwd: new URL('../..', import.meta.url) });
-  const ready = new Promise((resolve, reject) => {
-    let output = '';
-    const collect = (text) => {
-      output += text;
-      const url = /Coordinator is at (\S+) /.exec(output)?.[1];
-      if (url) resolve({ url, output });
+  const streams = [child.stdout, child.stderr];
+  let output = '';
+  for (const stream of streams) stream.on('data', (text) => (output += text));
+  const printed = (pattern) => new Promise((resolve, reject) => {
+    const look = () => {
+      const match = pattern.exec(output);
+      if (match) resolve(match);
+      else if (output.includes('Fix the error')) reject(new Error(`the build failed:\n${output}`));
     };
-    child.stdout.on('data', collect);
-    child.stderr.on('data', collect);
+    look();
+    for (const stream of streams) stream.on('data', look);
     child.on('error', reject);
     child.on('close', (status) => reject(new Error(`cargo xtask serve exited with status ${status}:\n${output}`)));
   });
-  return { ready, stop: () => child.kill() };
+  return { printed, stop: () => child.kill() };
 }
 
 describe('cargo xtask serve', () => {
   let server;
   let site = { url: SERVED };
   let browser;
+  /** A page that was opened before the build finished. */
+  let early;
   before(async () => {
     browser = await launch();
     if (SERVED) return;
     server = startServer();
-    site = await server.ready;
+    const [, url] = await server.printed(/Coordinator is at (\S+) /);
+    early = await browser.newPage();
+    await early.goto(new URL('lab.html#/saga/parallel', url).href);
+    site = { url, output: (await server.printed(/Everything is ready/)).input };
   });
   after(async () => {
     server?.stop();
@@ -61,6 +68,10 @@ describe('cargo xtask serve', () => {
 
   // The hyphen excludes crate names in Cargo's progress lines, such as proc-macro-warning.
   test('prints no warning', { skip: Boolean(SERVED) }, () => assert.doesNotMatch(site.output, /(?<!-)warning/i));
+  test('a page that was opened during the build loads by itself', { skip: Boolean(SERVED) }, () => {
+    early.setDefaultTimeout(PATIENCE_MS);
+    return sees(early, 'This saga can end half done');
+  });
   visit('Play shows a run', '#/play/2pc-coordinator-crash', async (page) => {
     await sees(page, 'The coordinator crashes before it decides');
     await page.keyboard.press('End');
@@ -78,6 +89,11 @@ describe('cargo xtask serve', () => {
   visit('a saga is checked', 'lab.html#/saga/parallel', (page) => sees(page, 'This saga can end half done'));
   visit('a Learn task is interactive', 'learn/tasks/three-phase-commit.html', (page) =>
     page.locator('[data-block][data-live]').first().waitFor());
+  visit('the manual offers the sources', 'learn/manual/install.html', async (page) => {
+    const download = page.waitForEvent('download');
+    await page.getByRole('link', { name: 'coordinator-source.tar.gz' }).click();
+    assert.equal(await (await download).failure(), null);
+  });
   visit('an embedded run opens', 'embed.html#/embed/2pc-commit', (page) =>
     page.getByLabel('Position in the run').waitFor());
 });
