@@ -15,6 +15,11 @@ pub(crate) struct Complaint {
 
 impl Display for Complaint {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        write!(f, "docs/{}:{}: {}", self.path, self.line, self.what)
+        write!(f, "{}:{}: {}", file(&self.path), self.line, self.what)
     }
+}
+
+/// Converts a path that is relative to `docs` to one that is relative to the project root.
+pub(crate) fn file(path: &str) -> String {
+    path.strip_prefix("../").map_or_else(|| format!("docs/{path}"), str::to_owned)
 }

@@ -1,4 +1,4 @@
-//! Builds the search index from the pages, their lists and the library of runs.
+//! Builds the search index from the pages, their lists, the library of runs and the manual.
 
 use coordinator_core::{
     scenario::{Entry as Run, LIBRARY},
@@ -8,6 +8,7 @@ use coordinator_learn::directory::{Directory, Entry};
 
 use crate::{
     body::Body,
+    manual::{self, Manual},
     page::{Kind, Page},
 };
 
@@ -16,13 +17,20 @@ const ORDER: [Kind; 6] =
     [Kind::Concept, Kind::Interview, Kind::Task, Kind::Mistake, Kind::Challenge, Kind::Reference];
 
 /// Builds the index of all pages and runs.
-pub(crate) fn of(pages: &[(Page, Body)]) -> Directory {
+pub(crate) fn of(pages: &[(Page, Body)], manual: &Manual) -> Directory {
     let in_order = ORDER
         .into_iter()
         .flat_map(|kind| pages.iter().filter(move |(page, _)| page.kind == kind))
         .map(|(page, body)| of_page(page, body));
     let lists = Kind::ALL.into_iter().map(of_list);
-    Directory::new(in_order.chain(LIBRARY.iter().map(of_run)).chain(lists))
+    let course: Vec<Found<'_>> = in_order.chain(LIBRARY.iter().map(of_run)).chain(lists).collect();
+    let texts = course.iter().flat_map(|(_, parts)| parts).map(|(_, text)| *text);
+    let manual = manual::search::entries(manual, texts);
+    let manual = manual.iter().map(|(entry, parts)| {
+        (entry.clone(), parts.iter().map(|(part, text)| (*part, text.as_str())).collect())
+    });
+    // The manual is last, so that the course wins a tie.
+    Directory::new(course.into_iter().chain(manual))
 }
 
 type Found<'a> = (Entry, Vec<(Part, &'a str)>);

@@ -1,19 +1,12 @@
 //! Highlights the code blocks of a rendered page.
 
 use coordinator_core::lab::{self, Class};
-use egui_code_editor::{Syntax, Token, TokenType};
+use hl_lite::{Kind, Lang};
 
 use crate::body::escaped;
 
 const OPEN: &str = r#"<code class="language-"#;
 const CLOSE: &str = "</code>";
-
-/// The keywords of the lessons that the library's SQL grammar lacks.
-const POSTGRESQL: &str = "BEGIN COMMIT ROLLBACK PREPARE PREPARED TRANSACTION RETURNING RETURN RETURNS CONFLICT DO \
-                          NOTHING ON FOR NOWAIT FUNCTION DECLARE IF THEN END LANGUAGE INTO BY KEY";
-const JAVASCRIPT: &str = "async await break case catch class const continue default delete else export extends false \
-                          for from function if import in instanceof let new null of return static super switch this \
-                          throw true try typeof undefined while yield";
 
 /// Highlights every code block whose language is known. Matching on tags is safe because authors cannot write HTML and
 /// all text is escaped.
@@ -34,38 +27,88 @@ fn block(html: &str) -> Option<String> {
     let code = unescaped(code);
     let code = match language {
         "lab" => lab_code(&code),
-        _ => other_code(&code, &syntax(language)?),
+        "sql" => sql(&code),
+        "console" => console(&code),
+        "diff" => diff(&code),
+        _ => other_code(&code, Lang::from_slug(language)?),
     };
     Some(format!("{language}\">{code}{CLOSE}{rest}"))
 }
 
-fn syntax(language: &str) -> Option<Syntax> {
-    let (mut syntax, keywords) = match language {
-        "python" => (Syntax::python(), ""),
-        "sql" => (Syntax::sql(), POSTGRESQL),
-        "javascript" => (Syntax::new("JavaScript"), JAVASCRIPT),
-        "json" => (Syntax::new("JSON"), "true false null"),
-        "toml" => (Syntax::new("TOML").with_comment("#"), "true false"),
-        "sh" => (Syntax::new("Shell").with_comment("#"), ""),
-        _ => return None,
-    };
-    syntax.keywords.extend(keywords.split_whitespace());
-    syntax.hyperlinks.clear();
-    Some(syntax)
-}
-
-fn other_code(code: &str, syntax: &Syntax) -> String {
-    let token = |token: &Token| {
-        let class = match token.ty() {
-            TokenType::Keyword | TokenType::Special | TokenType::Type => Some("keyword"),
-            TokenType::Comment(_) => Some("comment"),
-            TokenType::Str(_) | TokenType::Numeric(_) => Some("literal"),
-            TokenType::Function => Some("name"),
+fn other_code(code: &str, language: Lang) -> String {
+    let token = |token: &hl_lite::Span<'_>| {
+        let class = match token.kind {
+            Kind::Keyword | Kind::Tag => Some("keyword"),
+            Kind::Comment => Some("comment"),
+            Kind::String | Kind::Number | Kind::Constant => Some("literal"),
+            Kind::Function | Kind::Type | Kind::Property => Some("name"),
             _ => None,
         };
-        span(class, token.buffer())
+        span(class, token.text)
     };
-    Token::default().tokens(syntax, code).iter().map(token).collect()
+    hl_lite::highlight(language, code).iter().map(token).collect()
+}
+
+/// Highlights SQL, which the library lacks. The lessons write keywords in capitals, so no list of them is needed.
+fn sql(mut code: &str) -> String {
+    let is_word = |char: char| char.is_alphanumeric() || char == '_';
+    let mut html = String::new();
+    while let Some(first) = code.chars().next() {
+        let (class, end) = if code.starts_with("--") {
+            (Some("comment"), code.find('\n'))
+        } else if let Some(rest) = code.strip_prefix('\'') {
+            (Some("literal"), rest.find('\'').map(|length| length + 2))
+        } else if is_word(first) {
+            let end = code.find(|char| !is_word(char));
+            let class = match first {
+                'A'..='Z' => Some("keyword"),
+                '0'..='9' => Some("literal"),
+                _ => None,
+            };
+            (class, end)
+        } else {
+            (None, Some(first.len_utf8()))
+        };
+        let (token, rest) = code.split_at(end.unwrap_or(code.len()));
+        html += &span(class, token);
+        code = rest;
+    }
+    html
+}
+
+/// Highlights the commands of a terminal session, which follow `$ `, and leaves their output plain.
+fn console(code: &str) -> String {
+    let mut html = String::new();
+    let mut lines = code.split_inclusive('\n');
+    while let Some(line) = lines.next() {
+        let Some(command) = line.strip_prefix("$ ") else {
+            html += &escaped(line);
+            continue;
+        };
+        let mut command = command.to_owned();
+        while command.ends_with("\\\n")
+            && let Some(next) = lines.next()
+        {
+            command += next;
+        }
+        let (prompt, command) = (span(Some("prompt"), "$ "), other_code(&command, Lang::Bash));
+        html.extend([&prompt, r#"<span class="code-command">"#, &command, "</span>"]);
+    }
+    html
+}
+
+fn diff(code: &str) -> String {
+    let line = |line: &str| {
+        let is_header = ["+++ ", "--- ", "@@"].iter().any(|start| line.starts_with(start));
+        let class = match line.chars().next() {
+            _ if is_header => Some("comment"),
+            Some('+') => Some("added"),
+            Some('-') => Some("removed"),
+            _ => None,
+        };
+        span(class, line)
+    };
+    code.split_inclusive('\n').map(line).collect()
 }
 
 /// Uses the Lab's own lexer, as its editor does.
@@ -126,6 +169,27 @@ mod tests {
             assert!(html.contains(part), "{html}");
         }
         assert!(!highlighted("text", "SELECT 1").contains("<span"));
+    }
+
+    #[test]
+    fn only_the_commands_of_a_session_and_the_changes_of_a_diff_are_marked() {
+        let session = highlighted("console", "$ a \\\n  'b'\nit's # output\n");
+        let end =
+            "<span class=\"code-literal\">&#39;b&#39;</span>\n</span>it&#39;s # output\n</code>";
+        assert!(session.ends_with(end), "{session}");
+        let diff = highlighted("diff", "--- a\n-b\n+c\n d\n");
+        for part in ["comment\">--- a", "removed\">-b", "added\">+c\n</span> d"] {
+            assert!(diff.contains(part), "{diff}");
+        }
+    }
+
+    #[test]
+    fn unfinished_code_is_kept() {
+        for language in ["sql", "console", "diff", "python", "json"] {
+            for code in ["", "'", "é 'é", "-- é", "$ a \\\n", "\"\\"] {
+                assert_eq!(text(&highlighted(language, code)), code, "{language}");
+            }
+        }
     }
 
     #[test]

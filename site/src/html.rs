@@ -5,6 +5,7 @@ mod course;
 mod glossary;
 mod layout;
 mod lists;
+pub(crate) mod manual;
 
 use std::{collections::BTreeMap, fmt::Write};
 
@@ -43,7 +44,13 @@ const DOWN: &str = r#"<svg class="glyph" viewBox="0 0 24 24" width="18" height="
 const SEARCH_ICON: &str = r#"<svg class="glyph" viewBox="0 0 24 24" width="18" height="18" aria-hidden="true"><path d="M11 4a7 7 0 100 14 7 7 0 000-14zM16 16l5 5"/></svg>"#;
 
 impl Frame<'_> {
+    /// Renders a page of Learn with this main content.
     fn around(&self, main: &str) -> String {
+        self.document("Learn", &main_element(main))
+    }
+
+    /// Renders a page with `body` between the header and the footer. `area` follows the title in the browser's tab.
+    fn document(&self, area: &str, body: &str) -> String {
         let (title, summary) = (escaped(self.title), escaped(self.summary));
         let to_learn = self.to_learn;
         let to_root = format!("{to_learn}../");
@@ -57,7 +64,7 @@ impl Frame<'_> {
 <head>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-<title>{title} · Learn · Coordinator</title>
+<title>{title} · {area} · Coordinator</title>
 <meta name="description" content="{summary}">
 <link rel="icon" href="data:,">
 {head_tags}<link rel="stylesheet" href="{to_learn}learn.css">
@@ -76,14 +83,17 @@ impl Frame<'_> {
 </nav>
 <div class="site-tools" data-live="tools"><a class="icon-button" href="{to_learn}search.html" aria-label="Search">{SEARCH_ICON}</a></div>
 </header>
-<main id="text" tabindex="-1">
-{main}
-</main>
+{body}
+<footer class="site-footer"><a href="{to_learn}manual/index.html">Manual</a> <a href="{to_learn}manual/install.html">Install</a></footer>
 </body>
 </html>
 "##
         )
     }
+}
+
+fn main_element(content: &str) -> String {
+    format!("<main id=\"text\" tabindex=\"-1\">\n{content}\n</main>")
 }
 
 /// Renders a complete page.

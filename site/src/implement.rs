@@ -126,8 +126,8 @@ fn section(task: &ProgramTask, pages: &[Page]) -> String {
 <details><summary>Specification and checks</summary>{rules}<h4>Checks</h4><ol class="implement-checks">{checks}</ol></details>
 <details><summary>API reference</summary>{api}</details>
 <details><summary>Work in a terminal instead</summary>
-<p>Install the command-line program with <code>cargo install --locked --path cli</code> in a checkout of Coordinator. Then run:</p>
-{commands}{baseline}</details>
+<p><a href="{TO_LEARN}manual/install.html">Install the command line</a> from the source archive on this site. Then run:</p>
+{commands}{baseline}<p>The manual has <a href="{TO_LEARN}manual/tutorial-solve-a-task.html">a tutorial</a>, and a guide to <a href="{TO_LEARN}manual/programs.html">programs in other languages</a>.</p></details>
 {answers}</section>
 "#
     )

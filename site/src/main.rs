@@ -1,4 +1,4 @@
-//! Generates the pages of Learn from Markdown. A wrong number, an unsolvable exercise or a broken link fails the build.
+//! Generates Learn and the manual from Markdown. A wrong number, an unsolvable exercise or a broken link fails the build.
 
 mod body;
 mod claims;
@@ -9,6 +9,7 @@ mod figures;
 mod highlight;
 mod html;
 mod implement;
+mod manual;
 mod order;
 mod page;
 mod programs;
@@ -35,13 +36,14 @@ use crate::{
     body::{Body, Piece},
     complaint::Complaint,
     figures::Figures,
+    manual::Manual,
     page::{Kind, Page},
     references::References,
     runs::Runs,
 };
 
 #[derive(Parser)]
-#[command(about = "Generates the pages of Learn from the Markdown in docs/")]
+#[command(about = "Generates Learn and the manual from the Markdown in docs/")]
 struct Arguments {
     #[command(subcommand)]
     command: Command,
@@ -147,13 +149,16 @@ fn listed(complaints: &[Complaint]) -> String {
 }
 
 fn check(files: &[PathBuf], search: bool) -> Result<String> {
-    let is_of = |path: &str, file: &Path| Path::new("docs").join(path).starts_with(file);
+    let is_of = |path: &str, file: &Path| Path::new(&complaint::file(path)).starts_with(file);
     let is_asked = |path: &str| files.is_empty() || files.iter().any(|file| is_of(path, file));
     let searches = |page: &Page| search && is_asked(&page.path);
     let Site { pages, mut complaints, .. } = Site::read(&root()?, &Runs::default(), searches);
-    if let Some(none) =
-        files.iter().find(|file| !pages.iter().any(|(page, _)| is_of(&page.path, file)))
-    {
+    let manual = Manual::read(&root()?, &pages, &mut complaints);
+    let paths: Vec<&str> =
+        pages.iter().map(|(page, _)| &*page.path).chain(manual.paths()).collect();
+    let mut known = paths.clone();
+    known.extend(complaints.iter().map(|complaint| &*complaint.path));
+    if let Some(none) = files.iter().find(|file| !known.iter().any(|path| is_of(path, file))) {
         bail!(
             "{} matches no valid page; pass a Markdown file or a folder such as docs/tasks",
             none.display()
@@ -161,18 +166,23 @@ fn check(files: &[PathBuf], search: bool) -> Result<String> {
     }
     complaints.retain(|complaint| is_asked(&complaint.path));
     if complaints.is_empty() {
-        Ok(format!("{} pages, no errors", pages.len()))
+        Ok(format!("{} pages, no errors", paths.len()))
     } else {
         bail!(listed(&complaints))
     }
 }
 
-const STYLE: &str =
-    concat!(include_str!("learn.css"), include_str!("course.css"), include_str!("lesson.css"));
+const STYLE: &str = concat!(
+    include_str!("learn.css"),
+    include_str!("course.css"),
+    include_str!("lesson.css"),
+    include_str!("manual.css")
+);
 
 fn build(out: &Path, head_tags: &str) -> Result<String> {
     let (root, runs) = (root()?, Runs::default());
-    let Site { pages: read, tasks, complaints } = Site::read(&root, &runs, |_| false);
+    let Site { pages: read, tasks, mut complaints } = Site::read(&root, &runs, |_| false);
+    let manual = Manual::read(&root, &read, &mut complaints);
     if !complaints.is_empty() {
         bail!(listed(&complaints));
     }
@@ -212,8 +222,9 @@ fn build(out: &Path, head_tags: &str) -> Result<String> {
     let about = "Choose a run and a goal, then share the task as a link. Your draft is saved in this browser.";
     let builder = html::shell("Make a task", about, "task-builder", head_tags);
     write("task-builder.html", &builder)?;
-    write("search.html", &html::search(&read, head_tags))?;
-    write("directory.txt", &directory::of(&read).text())?;
+    write("search.html", &html::search(&read, &manual, head_tags))?;
+    write("directory.txt", &directory::of(&read, &manual).text())?;
+    manual.write(out, head_tags)?;
     write("learn.css", STYLE)?;
     for (name, picture) in figures.files() {
         write(&format!("figures/{name}"), &picture)?;

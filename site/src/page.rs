@@ -221,7 +221,7 @@ pub(crate) fn read_all(docs: &Path) -> (Vec<Page>, Vec<Complaint>) {
 }
 
 /// Returns a folder's Markdown files sorted by name, or an empty list if the folder does not exist.
-fn files(folder: &Path) -> Vec<PathBuf> {
+pub(crate) fn files(folder: &Path) -> Vec<PathBuf> {
     let entries = fs::read_dir(folder).into_iter().flatten().flatten();
     let mut files: Vec<PathBuf> = entries.map(|entry| entry.path()).collect();
     files.retain(|file| file.extension().is_some_and(|extension| extension == "md"));

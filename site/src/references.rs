@@ -10,7 +10,7 @@ use coordinator_core::{
 use coordinator_learn::run;
 
 use crate::{
-    claims,
+    claims, manual,
     page::{Kind, Page},
     runs::Runs,
 };
@@ -71,6 +71,7 @@ impl References<'_> {
                 found(format!("{TO_ROOT}lab.html#/{rest}"), "to-run")
             }
             "lab" => Err(format!("the Lab has no view `{rest}`: write `lab:saga`")),
+            "manual" => found(manual::link(self.root, rest)?, "to-page"),
             "test" => self.test(rest).and_then(|address| found(address, "to-test")),
             "http" | "https" => found(link.to_owned(), "to-elsewhere"),
             _ => {

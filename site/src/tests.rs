@@ -3,6 +3,7 @@ use std::path::Path;
 use super::*;
 
 mod implement;
+mod manual;
 mod scope;
 
 /// The folder of the project.
@@ -12,7 +13,8 @@ fn project() -> PathBuf {
 
 #[test]
 fn the_texts_say_what_is_so() {
-    let Site { pages, complaints, .. } = Site::read(&project(), &Runs::default(), |_| false);
+    let Site { pages, mut complaints, .. } = Site::read(&project(), &Runs::default(), |_| false);
+    Manual::read(&project(), &pages, &mut complaints);
     assert!(complaints.is_empty(), "{}", listed(&complaints));
     assert!(!pages.is_empty());
 }
@@ -41,7 +43,8 @@ fn prerequisites_come_first_and_the_fast_track_includes_its_own() {
 fn questions_find_their_answers_among_the_first() {
     let (pages, _) = page::read_all(&project().join("docs"));
     let pages: Vec<(Page, Body)> = pages.into_iter().map(|page| (page, Body::default())).collect();
-    let directory = directory::of(&pages);
+    let manual = Manual::read(&project(), &pages, &mut Vec::new());
+    let directory = directory::of(&pages, &manual);
     for (question, address) in [
         ("why does 2PC block", "learn/interview/when-does-2pc-block.html#answer"),
         (
@@ -98,7 +101,7 @@ fn complaints(text: &str) -> Vec<String> {
 #[test]
 fn numbers_conditions_and_cells_are_held_against_the_runs() {
     let right = "It takes `= messages` or `= messages @ 2pc-presumed-commit`, [p1 waits](<claim: blocked(p1) @ x1>), \
-                 [it blocks](<cell: 2pc F1 = S B>), [a run](run:2pc-abort), [itself](task:a), \
+                 [it blocks](<cell: 2pc F1 = S B>), [a run](run:2pc-abort), [itself](task:a), [a manual](manual:cli), \
                  [kept](test:site/src/tests.rs#the_texts_say_what_is_so).";
     assert_eq!(complaints(right), [""; 0]);
     for (text, wrong) in [
@@ -114,6 +117,8 @@ fn numbers_conditions_and_cells_are_held_against_the_runs() {
         ("[x](<cell: 2pc F9 = S>)", "6: the fault matrix has no column `F9`; it has F0 to F6"),
         ("[x](concept:blocking)", "6: there is no concept `blocking`"),
         ("[x](test:site/src/tests.rs#nothing)", "6: `site/src/tests.rs` has no test `nothing`"),
+        ("[x](manual:nothing)", "6: there is no manual `docs/nothing.md`"),
+        ("[x](manual:cli#nothing)", "6: `docs/cli.md` has no heading with the anchor `#nothing`"),
         ("[x](lab:sagas)", "6: the Lab has no view `sagas`"),
         ("[x](elsewhere.html)", "6: unsupported link `elsewhere.html`"),
         ("<b>x</b>", "6: HTML is not allowed: write Markdown"),

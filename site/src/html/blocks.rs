@@ -270,7 +270,9 @@ impl Writer<'_, '_> {
         let commands = commands.collect::<Vec<_>>().join("\n");
         let commands = Self::details(
             "Check from the command line",
-            &format!("<p>Every command must succeed:</p><pre><code>{commands}</code></pre>"),
+            &format!(
+                r#"<p><a href="{TO_ROOT}learn/manual/install.html">Install the command line</a> first. Every command must succeed:</p><pre><code>{commands}</code></pre>"#
+            ),
         );
         let text = |text: &str| format!("<pre><code>{}</code></pre>", escaped(text));
         let begin = Self::details("Starter code", &text(start.text()));

@@ -29,13 +29,14 @@ const RESOURCES: [(&str, &str, &str); 4] = [
 ];
 
 /// The URL and title of the remaining resources.
-const MORE: [(&str, &str); 6] = [
+const MORE: [(&str, &str); 7] = [
     ("reference/start-here.html", "A preview in eight questions"),
     ("tasks/index.html", "Task summaries"),
     ("challenges/index.html", "Challenges"),
     ("reference/lecture.html", "For a lecture"),
     ("task-builder.html", "Make a task"),
     ("reference/index.html", "Reference"),
+    ("manual/cli.html", "Command line"),
 ];
 
 /// Returns Learn's home page.

@@ -11,9 +11,7 @@ pub(super) fn has_cards(page: &Page) -> bool {
 
 /// Lays out a page's HTML. Matching on tags is safe because authors cannot write HTML and all text is escaped.
 pub(super) fn arrange(page: &Page, html: &str) -> String {
-    let html = html
-        .replace("<pre>", r#"<pre tabindex="0">"#)
-        .replace("<table>", r#"<table tabindex="0">"#);
+    let html = scrollable(html);
     if !has_cards(page) {
         return html;
     }
@@ -22,6 +20,11 @@ pub(super) fn arrange(page: &Page, html: &str) -> String {
         .replace("</blockquote>\n", "</blockquote></div>")
         .replace(r#"</blockquote></div><div class="card-grid">"#, "</blockquote>");
     if page.slug == COMPARISON { fold_tables(&html) } else { html }
+}
+
+/// Lets the keyboard scroll code blocks and tables.
+pub(super) fn scrollable(html: &str) -> String {
+    html.replace("<pre>", r#"<pre tabindex="0">"#).replace("<table>", r#"<table tabindex="0">"#)
 }
 
 /// Folds each section that has a table and follows the `compare` block, which already summarises it.

@@ -7,6 +7,7 @@ use coordinator_core::scenario::LIBRARY;
 use super::{Frame, blocks, heading};
 use crate::{
     body::{Body, Piece, escaped},
+    manual::Manual,
     page::{Kind, Page},
     references::TO_LEARN,
 };
@@ -30,6 +31,12 @@ pub(crate) fn list(kind: Kind, pages: &[(Page, Body)], head_tags: &str) -> Strin
     }
     if matches!(kind, Kind::Interview | Kind::Mistake) {
         main += &common_mistakes(pages);
+    }
+    if kind == Kind::Reference {
+        let _ = write!(
+            main,
+            r#"<p>The command line, the file formats and the libraries are in <a href="{TO_LEARN}manual/index.html">the manual</a>.</p>"#
+        );
     }
     main += &if kind == Kind::Concept {
         super::glossary::glossary(pages)
@@ -149,7 +156,7 @@ fn folded<'a>(heading: &str, links: impl Iterator<Item = (String, &'a str)>) -> 
 }
 
 /// Renders the search page, which lists everything if JavaScript is unavailable.
-pub(crate) fn search(pages: &[(Page, Body)], head_tags: &str) -> String {
+pub(crate) fn search(pages: &[(Page, Body)], manual: &Manual, head_tags: &str) -> String {
     let mut main = format!(
         r#"<nav class="crumbs" aria-label="You are here"><a href="index.html">Learn</a></nav><h1>Search</h1><div class="search-page">{SEARCH}</div><h2>All pages and runs</h2>"#
     );
@@ -158,9 +165,10 @@ pub(crate) fn search(pages: &[(Page, Body)], head_tags: &str) -> String {
         let links = of_kind.map(|page| (page.address(), page.front.title.as_str()));
         main += &folded(kind.heading(), links);
     }
+    main += &folded("Manual", manual.items().map(|item| (item.address(), item.title.as_str())));
     let runs = LIBRARY.iter().map(|run| (format!("../#/play/{}", run.id), run.title));
     main += &folded("Runs", runs);
-    let summary = "Search the lessons, runs, mistakes and concepts by question, symptom or term.";
+    let summary = "Search the lessons, runs, concepts and the manual by question, symptom or term.";
     Frame { title: "Search", summary, to_learn: "", head_tags, data: None }.around(&main)
 }
 

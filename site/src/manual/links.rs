@@ -1,0 +1,203 @@
+//! Checks the links of the manuals, and rewrites them for the site.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    mem,
+    path::Path,
+};
+
+use pulldown_cmark::{Event, LinkType, Tag, TagEnd};
+
+use super::{
+    ARCHIVE,
+    document::{Document, anchor, plain_text},
+    file_name,
+};
+use crate::{
+    body::{Body, escaped},
+    complaint::{self, Complaint},
+    page::Page,
+    references::{TO_LEARN, TO_ROOT},
+};
+
+/// The targets of links.
+pub(super) struct Links<'a> {
+    root: &'a Path,
+    pages: &'a [(Page, Body)],
+    /// The anchors of each published document, by its path.
+    anchors: BTreeMap<String, Vec<String>>,
+    /// The linked files in `docs` that are not Markdown, which are published unchanged.
+    pub(super) attachments: BTreeSet<String>,
+}
+
+enum Target {
+    /// A page or file of the site, by its URL relative to the manual.
+    Site(String),
+    /// Another site.
+    External,
+    /// A file or folder that is not published, by its path in the repository.
+    Source(String),
+}
+
+impl<'a> Links<'a> {
+    pub(super) fn new(root: &'a Path, documents: &[Document], pages: &'a [(Page, Body)]) -> Self {
+        let anchors = documents.iter().map(|it| (it.path.clone(), it.anchors.clone())).collect();
+        Self { root, pages, anchors, attachments: BTreeSet::new() }
+    }
+
+    /// Replaces the links and images of a document by their published form.
+    pub(super) fn rewrite(&mut self, document: &mut Document, complaints: &mut Vec<Complaint>) {
+        let mut events = mem::take(&mut document.events);
+        // Links do not nest, so at most one is open.
+        let mut closing = None;
+        for index in 0..events.len() {
+            let (before, rest) = events.split_at_mut(index + 1);
+            let (event, line) = &mut before[index];
+            let mut complain = |what| complaints.push(document.complaint(*line, what));
+            match event {
+                Event::Start(Tag::Image { dest_url, .. }) => {
+                    match self.target(dest_url, &document.path) {
+                        Ok(Target::Site(url)) => *dest_url = url.into(),
+                        Ok(_) => {
+                            complain(format!("the image `{dest_url}` must be a file in docs/"))
+                        }
+                        Err(what) => complain(what),
+                    }
+                }
+                Event::Start(Tag::Link { link_type: LinkType::Email, .. }) => {}
+                Event::Start(Tag::Link { dest_url, .. }) => {
+                    match self.target(dest_url, &document.path) {
+                        Ok(Target::Site(url)) => *dest_url = url.into(),
+                        Ok(Target::External) => {
+                            let url = escaped(dest_url);
+                            let tag = format!(
+                                r#"<a class="to-elsewhere" href="{url}" rel="external noreferrer">"#
+                            );
+                            *event = Event::InlineHtml(tag.into());
+                        }
+                        Ok(Target::Source(file)) => {
+                            closing = Some(source_note(&file, &plain_text(rest, TagEnd::Link)));
+                            *event = Event::InlineHtml("".into());
+                            document.names_source = true;
+                        }
+                        Err(what) => complain(what),
+                    }
+                }
+                Event::End(TagEnd::Link) => {
+                    if let Some(note) = closing.take() {
+                        *event = Event::InlineHtml(note.into());
+                    }
+                }
+                _ => {}
+            }
+        }
+        document.events = events;
+    }
+
+    /// Resolves a link in the document at `from`, or explains why it is broken.
+    fn target(&mut self, link: &str, from: &str) -> Result<Target, String> {
+        if link.starts_with("https://") || link.starts_with("http://") {
+            return Ok(Target::External);
+        }
+        let (file, anchor) = split(link);
+        let path = resolved(from, file).ok_or_else(|| {
+            format!(
+                "unsupported link `{link}`: use `https://` or a relative path within the repository"
+            )
+        })?;
+        if let Some(anchors) = self.anchors.get(&path) {
+            return Ok(Target::Site(file_name(&path) + &fragment(&path, anchor, anchors)?));
+        }
+        if let Some((page, body)) = self.pages.iter().find(|(page, _)| page.path == path) {
+            let fragment = fragment_in_learn(&path, anchor, body)?;
+            return Ok(Target::Site(format!("{TO_LEARN}{}{fragment}", page.address())));
+        }
+        let file = complaint::file(&path);
+        let on_disk = self.root.join(&file);
+        if file == ARCHIVE {
+            Ok(Target::Site(format!("{TO_ROOT}{ARCHIVE}")))
+        } else if !on_disk.exists() {
+            Err(format!("broken link `{link}`: there is no file `{file}`"))
+        } else if is_markdown(&path) {
+            fragment_in_file(self.root, &path, anchor).map(|_| Target::Source(file))
+        } else if on_disk.is_file() && !path.starts_with("../") {
+            self.attachments.insert(path.clone());
+            Ok(Target::Site(path))
+        } else {
+            Ok(Target::Source(file))
+        }
+    }
+}
+
+/// Renders the path that follows the text of a link to an unpublished file, unless the text already has it.
+fn source_note(file: &str, text: &str) -> String {
+    if text.contains(file) {
+        return String::new();
+    }
+    format!(" (<code>{}</code>)", escaped(file))
+}
+
+/// Splits a link into its file and its anchor, either of which may be empty.
+pub(super) fn split(link: &str) -> (&str, &str) {
+    link.split_once('#').unwrap_or((link, ""))
+}
+
+pub(super) fn is_markdown(path: &str) -> bool {
+    Path::new(path).extension().is_some_and(|extension| extension == "md")
+}
+
+/// Returns the path that a link in the document at `from` refers to. Both paths are relative to `docs`. Returns `None`
+/// if the link is not relative, or leaves the repository.
+pub(super) fn resolved(from: &str, link: &str) -> Option<String> {
+    if link.is_empty() {
+        return Some(from.into());
+    }
+    if link.starts_with('/') || link.contains(':') {
+        return None;
+    }
+    let from = complaint::file(from);
+    let mut parts: Vec<&str> = from.split('/').collect();
+    parts.pop();
+    for part in link.split('/') {
+        match part {
+            "" | "." => {}
+            ".." => _ = parts.pop()?,
+            part => parts.push(part),
+        }
+    }
+    let file = parts.join("/");
+    Some(file.strip_prefix("docs/").map_or_else(|| format!("../{file}"), str::to_owned))
+}
+
+/// Returns `#anchor`, or an empty string for an empty anchor. Fails if the file at `path` does not have it.
+fn fragment(path: &str, anchor: &str, anchors: &[String]) -> Result<String, String> {
+    if anchor.is_empty() {
+        Ok(String::new())
+    } else if anchors.iter().any(|it| it == anchor) {
+        Ok(format!("#{anchor}"))
+    } else {
+        Err(format!("`{}` has no heading with the anchor `#{anchor}`", complaint::file(path)))
+    }
+}
+
+/// Works like [`fragment`], but reads the anchors from the file.
+pub(super) fn fragment_in_file(root: &Path, path: &str, anchor: &str) -> Result<String, String> {
+    if anchor.is_empty() {
+        return Ok(String::new());
+    }
+    let document = Document::read(&root.join("docs"), path, &mut Vec::new())?;
+    fragment(path, anchor, &document.anchors)
+}
+
+/// Translates GitHub's anchor of a heading to Learn's, which treats punctuation and repeats differently.
+fn fragment_in_learn(path: &str, wanted: &str, body: &Body) -> Result<String, String> {
+    let mut anchors = Vec::new();
+    for section in &body.sections {
+        let own = anchor(&section.words, &anchors);
+        if own == wanted {
+            return Ok(format!("#{}", section.id));
+        }
+        anchors.push(own);
+    }
+    fragment(path, wanted, &anchors)
+}

@@ -1,0 +1,85 @@
+//! The manual's entries in the search index: one for each page, and one for each section.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use coordinator_core::text_index::Part;
+use coordinator_learn::directory::Entry;
+
+use super::{Manual, address, document::Section, file_name};
+
+/// The words that people add to a query when they look for a manual.
+const NAMES: [&str; 3] = ["manual", "documentation", "docs"];
+/// The number of times that a section must use a word to count as being about it.
+const FREQUENT: usize = 3;
+
+/// An entry and its searchable text.
+type Found = (Entry, Vec<(Part, String)>);
+
+/// Returns the entries of the pages, followed by those of the sections. `course` is all other text in the index.
+pub(crate) fn entries<'a>(manual: &Manual, course: impl Iterator<Item = &'a str>) -> Vec<Found> {
+    let course: BTreeSet<&str> = course.flat_map(words).collect();
+    let course: BTreeSet<String> = course.into_iter().map(str::to_ascii_lowercase).collect();
+    let (mut pages, mut sections) = (Vec::new(), Vec::new());
+    for document in &manual.documents {
+        let Some((introduction, rest)) = document.sections.split_first() else { continue };
+        let url = format!("learn/{}", address(&document.path));
+        let Some(item) = manual.item(document) else {
+            let names = NAMES.map(|name| (Part::Name, name.into()));
+            pages.push((entry(&url, document.title(), sentence(introduction)), names.into()));
+            continue;
+        };
+        let mut parts = body(introduction, &course);
+        parts.extend([
+            (Part::Title, file_name(&document.path).replace(".html", "")),
+            (Part::Title, item.title.clone()),
+            (Part::Title, document.title().into()),
+            (Part::Summary, item.description.clone()),
+            (Part::Summary, NAMES.join(" ")),
+        ]);
+        pages.push((entry(&url, &item.title, &item.description), parts));
+        for section in rest {
+            let title = format!("{} › {}", item.title, section.heading);
+            let mut parts = body(section, &course);
+            parts.push((Part::Summary, section.heading.clone()));
+            sections
+                .push((entry(&format!("{url}#{}", section.id), &title, sentence(section)), parts));
+        }
+    }
+    pages.extend(sections);
+    pages
+}
+
+fn entry(address: &str, title: &str, about: &str) -> Entry {
+    Entry {
+        kind: "Manual".into(),
+        address: address.into(),
+        title: title.into(),
+        about: about.into(),
+    }
+}
+
+/// Returns the first sentence of a section.
+fn sentence(section: &Section) -> &str {
+    let lead = section.lead.as_str();
+    lead.find(". ").map_or(lead, |end| &lead[..=end])
+}
+
+/// Returns the words of a section. A frequent word that the course never uses, such as "SARIF", counts as a topic of the
+/// section. Other frequent words do not, because the section would then displace the course's pages.
+fn body(section: &Section, course: &BTreeSet<String>) -> Vec<(Part, String)> {
+    let text = section.words.to_ascii_lowercase();
+    let mut counts = BTreeMap::<&str, usize>::new();
+    for word in words(&text) {
+        *counts.entry(word).or_default() += 1;
+    }
+    let (mut topics, mut others) = (String::new(), String::new());
+    for (word, count) in counts {
+        let is_topic = count >= FREQUENT && !course.contains(word);
+        if is_topic { &mut topics } else { &mut others }.extend([word, " "]);
+    }
+    vec![(Part::Summary, topics), (Part::Body, others)]
+}
+
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|char: char| !char.is_ascii_alphanumeric()).filter(|word| !word.is_empty())
+}

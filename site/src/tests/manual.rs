@@ -1,0 +1,153 @@
+//! The manual: its links, errors and search entries.
+
+use super::*;
+
+const CONTENTS: &str = "# Manual\n\n## Guides\n\n- [First](a.md): The first.\n- [Outer](../OUTER.md): The second.\n\
+                        - [Lab](reference/lab.md): A page of Learn.\n";
+
+/// Publishes a small project in which `files` replace the defaults. Returns its folder and its errors.
+fn publish(files: &[(&str, &str)]) -> (tempfile::TempDir, Vec<String>) {
+    let folder = tempfile::tempdir().unwrap();
+    let root = folder.path();
+    let defaults = [
+        ("docs/README.md", CONTENTS),
+        ("docs/a.md", "# A\n"),
+        ("docs/a.json", "{}"),
+        ("docs/images/a.png", "picture"),
+        ("docs/reference/lab.md", "+++\ntitle = \"Lab\"\nsummary = \"\"\n+++\n## Read/write\n"),
+        (
+            "OUTER.md",
+            "# Outer\n\n## `--flag`, v1.2 & é\n\n## Same\n\n## Same\n\n[back](docs/a.md#a)\n",
+        ),
+        ("core/README.md", "# Core\n"),
+    ];
+    for (name, text) in defaults.iter().chain(files) {
+        fs::create_dir_all(root.join(name).parent().unwrap()).unwrap();
+        fs::write(root.join(name), text).unwrap();
+    }
+    let Site { pages, .. } = Site::read(root, &Runs::default(), |_| false);
+    let mut complaints = Vec::new();
+    Manual::read(root, &pages, &mut complaints).write(&root.join("out"), "").unwrap();
+    (folder, complaints.iter().map(Complaint::to_string).collect())
+}
+
+#[test]
+fn links_are_rewritten_and_attachments_are_copied() {
+    let cases = [
+        ("[x](README.md#guides)", r#"<a href="index.html#guides">x</a>"#),
+        ("[x](../OUTER.md#same-1)", r#"<a href="outer.html#same-1">x</a>"#),
+        ("[x](./../OUTER.md#--flag-v12--é)", r#"href="outer.html#--flag-v12--%C3%A9""#),
+        ("<a id=\"old\"></a>[x](#old)", r#"<span id="old"></span><a href="a.html#old">"#),
+        ("[x](reference/lab.md#readwrite)", r#"href="../reference/lab.html#read-write""#),
+        ("[x](a.json)", r#"<a href="a.json">"#),
+        ("![x](images/a.png)", r#"<img src="images/a.png" alt="x""#),
+        ("[x](../coordinator-source.tar.gz)", r#"<a href="../../coordinator-source.tar.gz">x"#),
+        ("[x](../core/README.md#core).", "<p>x (<code>core/README.md</code>).</p>"),
+        ("See [core](../core/).", "<p>See core.</p>"),
+        (
+            "[x](https://example.org)",
+            r#"href="https://example.org" rel="external noreferrer">x</a>"#,
+        ),
+        ("<!-- a\nnote -->\n\n`<b>`", r#"<code class="short">&lt;b&gt;</code>"#),
+        ("```rust,no_run\nfn a() {}\n```", r#"<span class="code-keyword">fn</span>"#),
+    ];
+    let text = format!("# A\n\n{}\n", cases.map(|(markdown, _)| markdown).join("\n\n"));
+    let (folder, errors) = publish(&[("docs/a.md", &text)]);
+    assert_eq!(errors, [""; 0]);
+    let read =
+        |name: &str| fs::read_to_string(folder.path().join("out/manual").join(name)).unwrap();
+    let page = read("a.html");
+    for (markdown, html) in cases {
+        assert!(page.contains(html), "{markdown}: {page}");
+    }
+    assert!(page.contains("the source archive") && !page.contains("note --"));
+    assert!(read("outer.html").contains(r#"<a href="a.html#a">back</a>"#));
+    assert!(read("index.html").contains(r#"<a href="../reference/lab.html">Lab</a>"#));
+    assert!(read("lab.html").contains("url=../reference/lab.html"));
+    assert_eq!([read("a.json"), read("images/a.png")], ["{}", "picture"]);
+}
+
+#[test]
+fn an_error_in_a_manual_names_its_file_and_line() {
+    for (markdown, error) in [
+        ("[x](docs/b.md)", "broken link `docs/b.md`: there is no file `docs/b.md`"),
+        ("[x](#nothing)", "`OUTER.md` has no heading with the anchor `#nothing`"),
+        ("[x](docs/a.md#b)", "`docs/a.md` has no heading"),
+        ("[x](docs/reference/lab.md#read-write)", "`docs/reference/lab.md` has no heading"),
+        ("[x](core/README.md#b)", "`core/README.md` has no heading"),
+        ("[x](../OUTER.md)", "unsupported link"),
+        ("[x](/OUTER.md)", "unsupported link"),
+        ("[x](javascript:a)", "unsupported link"),
+        ("![x](docs/b.png)", "broken link"),
+        ("![x](https://example.org/a.png)", "the image"),
+        ("Replace <name>.", "HTML is not allowed"),
+        ("<div>\na\n</div>", "HTML is not allowed"),
+        ("<a id=\"a\" href=\"b\"></a>", "HTML is not allowed"),
+        ("## Text", "the page's layout uses the anchor `#text`"),
+    ] {
+        let (_, errors) = publish(&[("OUTER.md", &format!("# Outer\n\n{markdown}\n"))]);
+        let expected = format!("OUTER.md:3: {error}");
+        assert!(errors.len() == 1 && errors[0].starts_with(&expected), "{markdown}: {errors:?}");
+    }
+}
+
+#[test]
+fn the_contents_list_every_manual_once() {
+    let with = |entry: &str| format!("{CONTENTS}- {entry}\n");
+    for (file, text, error) in [
+        ("docs/b.md", "# B\n".into(), "docs/b.md:1: the manual's contents omit this file"),
+        ("docs/a.md", String::new(), "docs/a.md:1: missing title"),
+        ("docs/README.md", with("[B](b.md): B."), "docs/README.md:8: cannot read `docs/b.md`"),
+        ("docs/README.md", with("[A](a.md): A."), "docs/README.md:8: another page is also"),
+        ("docs/README.md", with("[A](a.json): A."), "docs/README.md:8: write each entry as"),
+        ("docs/README.md", with("Only text"), "docs/README.md:8: write each entry as"),
+    ] {
+        let (_, errors) = publish(&[(file, &text)]);
+        assert!(errors.first().is_some_and(|it| it.starts_with(error)), "{text}: {errors:?}");
+    }
+}
+
+/// Returns the pages of Learn, with their Markdown in place of their words, which saves simulating their runs.
+fn course() -> Vec<(Page, Body)> {
+    let (pages, _) = page::read_all(&project().join("docs"));
+    let with_body = |page: Page| {
+        let body = Body { words: page.text.clone(), ..Body::default() };
+        (page, body)
+    };
+    pages.into_iter().map(with_body).collect()
+}
+
+#[test]
+fn search_finds_the_manual_and_keeps_the_course_first() {
+    let pages = course();
+    let manual = Manual::read(&project(), &pages, &mut Vec::new());
+    let directory = directory::of(&pages, &manual);
+    for (query, start) in [
+        ("manual", "index.html"),
+        ("install", "install.html"),
+        ("CLI manual", "cli.html"),
+        ("command line", "cli.html"),
+        ("exit status", "cli.html#exit-statuses"),
+        ("SARIF", "sagas.html#"),
+        ("check a saga in CI", "tutorial-saga-in-ci.html"),
+    ] {
+        let found = directory.find(query);
+        let first: Vec<&str> = found.entries.iter().take(3).map(|it| it.address.as_str()).collect();
+        let start = format!("learn/manual/{start}");
+        assert!(first.iter().any(|it| it.starts_with(&start)), "{query}: {first:?}");
+        assert_eq!(found.missing, None, "{query}");
+    }
+    for query in ["saga", "sagas", "timeout", "crash", "lost message", "manual intervention"] {
+        let found = directory.find(query);
+        assert!(found.entries.iter().take(3).all(|it| it.kind != "Manual"), "{query}: {found:?}");
+    }
+}
+
+#[test]
+fn the_manuals_that_the_generator_links_to_exist() {
+    let manual = Manual::read(&project(), &course(), &mut Vec::new());
+    for name in ["install", "cli", "programs", "tutorial-solve-a-task"] {
+        let address = format!("manual/{name}.html");
+        assert!(manual.items().any(|item| item.address() == address), "{address}");
+    }
+}
