@@ -1,4 +1,4 @@
-//! The search index of library runs and Learn pages.
+//! The search index of library runs, Learn pages and the manual.
 
 use std::cmp::Reverse;
 
@@ -10,6 +10,9 @@ const HEAD: &str = "directory 1";
 
 /// The [`Entry::kind`] of a glossary page.
 const CONCEPT: &str = "Concept";
+
+/// The [`Entry::kind`] of a page or section of the manual.
+const MANUAL: &str = "Manual";
 
 /// A page or run in the search index.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -77,12 +80,14 @@ impl Directory {
         Ok(Self { entries: entries.lines().map(entry).collect(), index })
     }
 
-    /// Searches the index. A concept whose title is the query, or begins with it, comes first.
+    /// Searches the index. A concept whose title is the query, or begins with it, comes first. An entry of the
+    /// manual precedes the first three other results only if its title or URL has every word of the query.
     pub fn find(&self, query: &str) -> Answer<'_> {
         let found = self.index.find(query);
         let missing = missing(&found);
         let mut entries: Vec<_> =
             found.texts.iter().filter_map(|place| self.entries.get(*place)).collect();
+        keep_course_first(&mut entries, query);
         let query = words(query);
         entries.sort_by_cached_key(|entry| {
             // A title may end with an abbreviation, as in "Two-phase commit (2PC)".
@@ -92,6 +97,19 @@ impl Directory {
         });
         Answer { entries, missing }
     }
+}
+
+/// Moves the manual's passing mentions behind the best other results. The manual uses most terms of the course, so it
+/// would otherwise displace the pages that explain them.
+fn keep_course_first(entries: &mut [&Entry], query: &str) {
+    const BEST: usize = 3;
+    let others = entries.iter().enumerate().filter(|(_, entry)| entry.kind != MANUAL);
+    let end = others.take(BEST).last().map_or(0, |(index, _)| index + 1);
+    let is_about_query = |entry: &Entry| {
+        let parts = vec![(Part::Title, entry.title.as_str()), (Part::Title, &entry.address)];
+        TextIndex::new(vec![parts]).find(query).unknown.is_empty()
+    };
+    entries[..end].sort_by_cached_key(|entry| entry.kind == MANUAL && !is_about_query(entry));
 }
 
 /// Splits a text into words in lower case.
@@ -138,6 +156,22 @@ mod tests {
         assert_eq!(read.find("blocked").entries, directory().find("blocked").entries);
         assert_eq!(Directory::parse("directory 2\n\n"), Err(OtherVersion));
         assert_eq!(Directory::parse("<!doctype html>"), Err(OtherVersion));
+    }
+
+    #[test]
+    fn the_manual_precedes_the_course_only_with_a_matching_title() {
+        let entry = |kind: &str, title: &'static str, body| {
+            let entry = Entry { kind: kind.into(), title: title.into(), ..Entry::default() };
+            (entry, vec![(Part::Title, title), (Part::Body, body)])
+        };
+        let directory = Directory::new([
+            entry(MANUAL, "Exports", "a lost vote"),
+            entry(MANUAL, "Lost votes", ""),
+            entry("Task", "Commit", "a lost vote"),
+        ]);
+        let found = directory.find("lost vote").entries;
+        let titles: Vec<&str> = found.iter().map(|entry| entry.title.as_str()).collect();
+        assert_eq!(titles, ["Lost votes", "Commit", "Exports"]);
     }
 
     #[test]

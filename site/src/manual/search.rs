@@ -9,6 +9,8 @@ use super::{Manual, address, document::Section, file_name};
 
 /// The words that people add to a query when they look for a manual.
 const NAMES: [&str; 3] = ["manual", "documentation", "docs"];
+/// Terms of the manual, each with the words that people search for. The index does not match "status" to "statuses".
+const ALIASES: [(&str, &str); 2] = [("command line", "CLI"), ("exit status", "status code")];
 /// The number of times that a section must use a word to count as being about it.
 const FREQUENT: usize = 3;
 
@@ -33,14 +35,14 @@ pub(crate) fn entries<'a>(manual: &Manual, course: impl Iterator<Item = &'a str>
             (Part::Title, file_name(&document.path).replace(".html", "")),
             (Part::Title, item.title.clone()),
             (Part::Title, document.title().into()),
-            (Part::Summary, item.description.clone()),
+            (Part::Summary, with_aliases(&item.description)),
             (Part::Summary, NAMES.join(" ")),
         ]);
         pages.push((entry(&url, &item.title, &item.description), parts));
         for section in rest {
             let title = format!("{} › {}", item.title, section.heading);
             let mut parts = body(section, &course);
-            parts.push((Part::Summary, section.heading.clone()));
+            parts.push((Part::Summary, with_aliases(&section.heading)));
             sections
                 .push((entry(&format!("{url}#{}", section.id), &title, sentence(section)), parts));
         }
@@ -56,6 +58,12 @@ fn entry(address: &str, title: &str, about: &str) -> Entry {
         title: title.into(),
         about: about.into(),
     }
+}
+
+fn with_aliases(text: &str) -> String {
+    let text = text.to_ascii_lowercase();
+    let aliases = ALIASES.iter().filter(|(term, _)| text.contains(term)).map(|(_, alias)| *alias);
+    aliases.chain([text.as_str()]).collect::<Vec<_>>().join(" ")
 }
 
 /// Returns the first sentence of a section.

@@ -137,9 +137,9 @@ fn search_finds_the_manual_and_keeps_the_course_first() {
         assert!(first.iter().any(|it| it.starts_with(&start)), "{query}: {first:?}");
         assert_eq!(found.missing, None, "{query}");
     }
-    for query in ["saga", "sagas", "timeout", "crash", "lost message", "manual intervention"] {
-        let found = directory.find(query);
-        assert!(found.entries.iter().take(3).all(|it| it.kind != "Manual"), "{query}: {found:?}");
+    for query in ["saga", "sagas", "timeout", "crash", "lost message", "refund runs twice"] {
+        let first = &directory.find(query).entries[..3];
+        assert!(first.iter().all(|it| it.kind != "Manual"), "{query}: {first:?}");
     }
 }
 

@@ -1,0 +1,62 @@
+// The manual: the ways to it, its navigation, and its layout.
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { assertAccessible } from './harness/axe.mjs';
+import { DEVICES } from './harness/layout.mjs';
+import { live } from './harness/learn.mjs';
+import { eventually } from './harness/patience.mjs';
+import { DIST, suite } from './harness/suite.mjs';
+
+/** @typedef {import('playwright-core').Page} Page */
+
+/** @type {(page: Page, name: string) => import('playwright-core').Locator} */
+const navigation = (page, name) => page.getByRole('navigation', { name, exact: true });
+/** @type {(page: Page, name: string | RegExp) => Promise<void>} */
+const showsTitle = (page, name) => page.getByRole('heading', { level: 1, name }).waitFor();
+/** @type {(folder: string) => string[]} */
+const pagesIn = (folder) => readdirSync(join(DIST, folder), { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.html'));
+
+suite('the manual', (test) => {
+  test('is reached from the footer, and its search finds a section', async ({ page, open }) => {
+    const lacksFooter = (name) => !readFileSync(join(DIST, 'learn', name), 'utf8').includes('<footer class="site-footer">');
+    assert.deepEqual(pagesIn('learn').filter(lacksFooter), []);
+    await open('learn/concepts/goal.html');
+    await live(page);
+    await page.getByRole('contentinfo').getByRole('link', { name: 'Manual' }).click();
+    await showsTitle(page, 'Manual');
+    await page.getByRole('searchbox').fill('exit status');
+    const first = page.getByRole('search').getByRole('link').first();
+    await eventually(async () => assert.match(await first.textContent(), /^Command line › Exit status/));
+    await assertAccessible(page);
+    await first.click();
+    await page.locator(':is(h2, h3):target', { hasText: 'Exit status' }).waitFor();
+    await live(page);
+    await navigation(page, 'Manual').locator('[aria-current]', { hasText: 'Command line' }).waitFor();
+    await assertAccessible(page);
+    await page.getByRole('contentinfo').getByRole('link', { name: 'Install' }).click();
+    await showsTitle(page, /^Install/);
+    await live(page);
+  }, { ...DEVICES.desktop, colorScheme: 'dark' });
+
+  test('can be browsed on a phone without JavaScript, and no page overflows', async ({ page, url }) => {
+    await page.goto(`${url}learn/manual/install.html`);
+    const pages = navigation(page, 'Manual');
+    await pages.getByRole('button').click();
+    assert.deepEqual(await pages.locator('summary').allTextContents(), ['Getting started', 'Guides', 'Reference', 'Internals']);
+    await pages.getByText('Reference', { exact: true }).click();
+    await pages.getByRole('link', { name: 'Command line' }).click();
+    await showsTitle(page, /command line/i);
+    const sections = navigation(page, 'On this page');
+    await sections.getByRole('button').click();
+    await sections.getByRole('link', { name: /^Exit status/ }).click();
+    await page.locator(':is(h2, h3):target', { hasText: 'Exit status' }).waitFor();
+
+    await page.goto(`${url}learn/manual/lab.html`, { waitUntil: 'commit' });
+    await page.waitForURL(/reference\/lab.html$/);
+    for (const name of pagesIn('learn/manual').filter((it) => it !== 'lab.html')) {
+      await page.goto(`${url}learn/manual/${name}`);
+      assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), DEVICES.phone.viewport.width, name);
+    }
+  }, { ...DEVICES.phone, javaScriptEnabled: false });
+});
