@@ -229,5 +229,5 @@ fn build(out: &Path, head_tags: &str) -> Result<String> {
     for (name, picture) in figures.files() {
         write(&format!("figures/{name}"), &picture)?;
     }
-    Ok(format!("wrote {} pages to {}", pages.len(), out.display()))
+    Ok(format!("wrote {} pages to {}", pages.len() + manual.documents.len(), out.display()))
 }

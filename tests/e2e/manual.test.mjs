@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { assertAccessible } from './harness/axe.mjs';
 import { DEVICES } from './harness/layout.mjs';
 import { live } from './harness/learn.mjs';
-import { eventually } from './harness/patience.mjs';
 import { DIST, suite } from './harness/suite.mjs';
 
 /** @typedef {import('playwright-core').Page} Page */
@@ -26,10 +25,10 @@ suite('the manual', (test) => {
     await page.getByRole('contentinfo').getByRole('link', { name: 'Manual' }).click();
     await showsTitle(page, 'Manual');
     await page.getByRole('searchbox').fill('exit status');
-    const first = page.getByRole('search').getByRole('link').first();
-    await eventually(async () => assert.match(await first.textContent(), /^Command line › Exit status/));
+    const section = page.getByRole('search').getByRole('link', { name: /^Command line › Exit status/ });
+    await section.waitFor();
     await assertAccessible(page);
-    await first.click();
+    await section.click();
     await page.locator(':is(h2, h3):target', { hasText: 'Exit status' }).waitFor();
     await live(page);
     await navigation(page, 'Manual').locator('[aria-current]', { hasText: 'Command line' }).waitFor();

@@ -59,7 +59,7 @@ impl<'a> Links<'a> {
                     match self.target(dest_url, &document.path) {
                         Ok(Target::Site(url)) => *dest_url = url.into(),
                         Ok(_) => {
-                            complain(format!("the image `{dest_url}` must be a file in docs/"))
+                            complain(format!("the image `{dest_url}` must be a file in docs/"));
                         }
                         Err(what) => complain(what),
                     }
