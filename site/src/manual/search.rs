@@ -72,20 +72,28 @@ fn sentence(section: &Section) -> &str {
     lead.find(". ").map_or(lead, |end| &lead[..=end])
 }
 
-/// Returns the words of a section. A frequent word that the course never uses, such as "SARIF", counts as a topic of the
-/// section. Other frequent words do not, because the section would then displace the course's pages.
+/// Returns the words of a section. A word that the course never uses, such as "SARIF", ranks higher if it is frequent or
+/// in the heading. Other words do not, because the section would then displace the course's pages.
 fn body(section: &Section, course: &BTreeSet<String>) -> Vec<(Part, String)> {
     let text = section.words.to_ascii_lowercase();
     let mut counts = BTreeMap::<&str, usize>::new();
     for word in words(&text) {
         *counts.entry(word).or_default() += 1;
     }
-    let (mut topics, mut others) = (String::new(), String::new());
+    let mut parts = Vec::new();
+    let mut others = String::new();
     for (word, count) in counts {
-        let is_topic = count >= FREQUENT && !course.contains(word);
-        if is_topic { &mut topics } else { &mut others }.extend([word, " "]);
+        let is_own = !course.contains(word);
+        if is_own && words(&section.heading).any(|it| it.eq_ignore_ascii_case(word)) {
+            parts.push((Part::Title, word.into()));
+        } else if is_own && count >= FREQUENT {
+            parts.push((Part::Summary, word.into()));
+        } else {
+            others.extend([word, " "]);
+        }
     }
-    vec![(Part::Summary, topics), (Part::Body, others)]
+    parts.push((Part::Body, others));
+    parts
 }
 
 fn words(text: &str) -> impl Iterator<Item = &str> {
