@@ -31,7 +31,7 @@ pub(crate) struct Section {
     pub(crate) id: String,
     pub(crate) level: HeadingLevel,
     pub(crate) heading: String,
-    /// The first paragraph as plain text, or an empty string if there is none.
+    /// The paragraph that directly follows the heading as plain text, or an empty string.
     pub(super) lead: String,
     /// The plain words, for search.
     pub(super) words: String,
@@ -128,8 +128,10 @@ impl Document {
                     let (lead, words) = Default::default();
                     self.sections.push(Section { id, level, heading, lead, words });
                 }
-                (Event::Start(Tag::Paragraph), Some(section)) if section.lead.is_empty() => {
-                    section.lead = plain_text(rest, TagEnd::Paragraph);
+                (Event::End(TagEnd::Heading(_)), Some(section)) => {
+                    if let Some((Event::Start(Tag::Paragraph), _)) = rest.first() {
+                        section.lead = plain_text(rest, TagEnd::Paragraph);
+                    }
                 }
                 (Event::Text(text) | Event::Code(text), Some(section)) => {
                     section.words.extend([text, " "]);

@@ -27,7 +27,7 @@ pub(crate) fn entries<'a>(manual: &Manual, course: impl Iterator<Item = &'a str>
         let url = format!("learn/{}", address(&document.path));
         let Some(item) = manual.item(document) else {
             let names = NAMES.map(|name| (Part::Name, name.into()));
-            pages.push((entry(&url, document.title(), sentence(introduction)), names.into()));
+            pages.push((entry(&url, document.title(), &introduction.lead), names.into()));
             continue;
         };
         let mut parts = body(introduction, &course);
@@ -41,10 +41,10 @@ pub(crate) fn entries<'a>(manual: &Manual, course: impl Iterator<Item = &'a str>
         pages.push((entry(&url, &item.title, &item.description), parts));
         for section in rest {
             let title = format!("{} › {}", item.title, section.heading);
+            let about = first_sentence(&section.lead).unwrap_or(&item.description);
             let mut parts = body(section, &course);
             parts.push((Part::Summary, with_aliases(&section.heading)));
-            sections
-                .push((entry(&format!("{url}#{}", section.id), &title, sentence(section)), parts));
+            sections.push((entry(&format!("{url}#{}", section.id), &title, about), parts));
         }
     }
     pages.extend(sections);
@@ -66,10 +66,11 @@ fn with_aliases(text: &str) -> String {
     aliases.chain([text.as_str()]).collect::<Vec<_>>().join(" ")
 }
 
-/// Returns the first sentence of a section.
-fn sentence(section: &Section) -> &str {
-    let lead = section.lead.as_str();
-    lead.find(". ").map_or(lead, |end| &lead[..=end])
+/// Returns the first sentence of a paragraph, or `None` if the paragraph is empty.
+fn first_sentence(text: &str) -> Option<&str> {
+    // A full stop after a space is an argument of a command.
+    let end = text.match_indices(". ").find(|(end, _)| !text[..*end].ends_with(' '));
+    Some(end.map_or(text, |(end, _)| &text[..=end])).filter(|it| !it.is_empty())
 }
 
 /// Returns the words of a section. A word that the course never uses, such as "SARIF", ranks higher if it is frequent or

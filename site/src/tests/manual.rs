@@ -92,6 +92,17 @@ fn an_error_in_a_manual_names_its_file_and_line() {
 }
 
 #[test]
+fn a_search_result_shows_the_opening_sentence_or_the_description_of_its_page() {
+    let text = "# A\n\n## One\n\nRun `a . b` now. Wait.\n\n## Two\n\n```\nb\n```\n\nIt runs.\n";
+    let (folder, _) = publish(&[("docs/a.md", text)]);
+    let manual = Manual::read(folder.path(), &[], &mut Vec::new());
+    let entries = crate::manual::search::entries(&manual, std::iter::empty());
+    let about = |title: &str| entries.iter().find(|it| it.0.title == title).map(|it| &*it.0.about);
+    assert_eq!(about("First › One"), Some("Run a . b now."));
+    assert_eq!(about("First › Two"), Some("The first."));
+}
+
+#[test]
 fn the_contents_list_every_manual_once() {
     let with = |entry: &str| format!("{CONTENTS}- {entry}\n");
     for (file, text, error) in [
