@@ -64,7 +64,7 @@ fn an_unknown_path_selects_everything() {
 #[test]
 fn tests_of_the_site_select_its_build() {
     assert_eq!(steps(&["web/src/app.css"]), ["e2e", "fmt", "js", "page", "tidy"]);
-    assert_eq!(steps(&["ARCHITECTURE.md"]), ["fmt", "tidy"]);
+    assert_eq!(steps(&["docs/screenshot.png"]), ["fmt", "tidy"]);
 }
 
 #[test]
