@@ -15,10 +15,13 @@ pub(super) fn rust_test(trace: &Trace) -> String {
         let _ = writeln!(text, "{line}");
     };
     let name = scenario.info().variant_of(&scenario.options).name;
-    line(&format!(
-        "//! {name}, exported from this run: `{}`.",
-        Link::new(scenario.clone()).address()
-    ));
+    line(&if scenario.protocol.is_custom() {
+        format!(
+            "//! {name}. Text cannot name a custom protocol, so build `run` with `Draft` before you run this test."
+        )
+    } else {
+        format!("//! {name}, exported from this run: `{}`.", Link::new(scenario.clone()).address())
+    });
     line(HEAD);
     line(&format!("const RUN: &str = {};\n", literal(&run)));
     line(TEST);

@@ -212,15 +212,17 @@ impl<'a> Page<'a> {
         let name = Escaped(scenario.info().variant_of(&scenario.options).name);
         let title = Escaped(&scenario.notes.title);
         let colon = if title.0.is_empty() { "" } else { ": " };
-        let link = Link { cursor, ..Link::new(scenario.clone()) }.address();
-        let end = narrate::end(trace);
-        let (end, link, style) = (Escaped(&end), Escaped(&link), Diagram::STYLE);
+        let mut description = narrate::end(trace);
+        if !scenario.protocol.is_custom() {
+            description.extend([" ", &Link { cursor, ..Link::new(scenario.clone()) }.address()]);
+        }
+        let (description, style) = (Escaped(&description), Diagram::STYLE);
         let light = COLOURS.map(|(name, light, _)| format!("--{name}:{light};")).concat();
         let dark = COLOURS.map(|(name, _, dark)| format!("--{name}:{dark};")).concat();
         format!(
             r#"<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {height}" width="{width}" height="{height}" role="img">
 <title>{title}{colon}{name}, a sequence diagram</title>
-<desc>{end} {link}</desc>
+<desc>{description}</desc>
 <style>.st, #light:target ~ .st {{ {light} }}
 @media (prefers-color-scheme: dark) {{ .st {{ {dark} }} }}
 #dark:target ~ .st {{ {dark} }}

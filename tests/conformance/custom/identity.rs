@@ -94,17 +94,16 @@ fn no_link_or_file_opens_another_run() {
     assert!(Scenario::from_json(&Format::Json.write(&trace)).is_err());
     assert!(Format::RustTest.write(&trace).contains("protocol: custom"));
     assert!(tla(&broken, None).is_err());
+    assert!(Format::ALL.iter().all(|format| !format.write(&trace).contains("#/play/")));
 
-    let mut texts: Vec<_> = Format::ALL.iter().map(|format| format.write(&trace)).collect();
-    texts.push(Run::of(&Played::new(link).unwrap()).link);
-    texts.push(ShrinkReport::new(&broken, &shrink(&broken)).link);
+    // These fields are not optional.
     let runs = [(Under::its_own(broken.clone()), trace)];
-    texts.push(Comparison::new(&runs, Convention::RStar).runs.remove(0).link);
-    let codes = texts.iter().flat_map(|text| text.split("#/play/").skip(1));
-    let codes: Vec<_> = codes.filter_map(|it| it.split(['<', '`']).next()).collect();
-    assert!(codes.len() >= 5);
-    for code in codes {
-        assert_eq!(Link::parse(code), Err(LinkError::Protocol("custom".into())));
+    for address in [
+        Run::of(&Played::new(link).unwrap()).link,
+        ShrinkReport::new(&broken, &shrink(&broken)).link,
+        Comparison::new(&runs, Convention::RStar).runs.remove(0).link,
+    ] {
+        assert_eq!(Link::parse(&address), Err(LinkError::Protocol("custom".into())));
     }
 
     let report = finished(&check(broken, "")).report();
