@@ -138,8 +138,7 @@ impl Check {
         query.check()?;
         let target = query.target()?;
         let is_commit = query.scenario.info().family == ProtocolFamily::AtomicCommit;
-        let asks_isolation = matches!(&target, Target::Properties(ids) if ids.contains(&"ISO"));
-        if is_commit && query.budget.rivals == 0 && asks_isolation {
+        if is_commit && query.budget.rivals == 0 && target == Target::Properties(["ISO"].into()) {
             let why =
                 "checking isolation (ISO) needs a competing transaction: set `rivals` to 1 or more";
             return Err(QueryError::GoalNotApplicable(why.into()));

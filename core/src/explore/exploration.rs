@@ -77,8 +77,8 @@ pub enum QueryLimit {
     Replay,
     /// The search found nothing, but the scenario's own run violates a property with faults that the budget allows.
     Run,
-    /// The search could not cover every schedule of a user's program, either because an alternative engine omits some or
-    /// because the program did not reply to a request.
+    /// The search could not cover every schedule of a user's program, because an alternative engine omits some, the
+    /// program did not reply to a request, or a process of a custom protocol was stopped for violating `RUNS`.
     Engine,
     /// An unbounded search needs the complete transition table of each process, and one is too large or infinite.
     Tables,
@@ -91,6 +91,9 @@ impl QueryLimit {
     pub(crate) fn explained(self, query: &Query) -> String {
         if self == Self::Engine && query.has_missing_reply() {
             return "the program did not reply to a request".into();
+        }
+        if self == Self::Engine && query.scenario.protocol.is_custom() {
+            return "a process can fail, and the search cannot follow it from there. Use the goal `violated(RUNS)` to see why".into();
         }
         let external = query.scenario.program.as_ref().and_then(Program::external);
         let specific = external.and_then(|it| match self {

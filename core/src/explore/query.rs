@@ -8,7 +8,6 @@ use thiserror::Error;
 
 use super::{Condition, Goal, Target};
 use crate::{
-    analysis::verdict::RUNS,
     checker::Limits,
     fault::Budget,
     goal::{Atom, Expression, NotSearchable, ParseError},
@@ -231,10 +230,7 @@ impl Query {
         let no_goal = |why| QueryError::NoGoal { text: text.chars().take(80).collect(), why };
         let expression = Expression::parse(text, &self.scenario).map_err(no_goal)?;
         if let Expression::Atom(Atom::Violated(id)) = expression {
-            let Some(id) = id else { return Ok(Target::Violated) };
-            // A custom protocol is stopped where the search cannot follow it, which must not count as a pass.
-            let runs = (self.scenario.protocol.is_custom() && id != RUNS.id).then_some(RUNS.id);
-            return Ok(Target::Properties([id].into_iter().chain(runs).collect()));
+            return Ok(id.map_or(Target::Violated, |id| Target::Properties([id].into())));
         }
         expression.searchable().map_err(QueryError::NotSearchable)?;
         let is_saga = self.scenario.info().family == ProtocolFamily::Saga;

@@ -5,13 +5,16 @@
 //! every reduction, and a monotonic proof is attempted if one could answer it. No method is best for every query, so two
 //! always take turns, and the first conclusive result ends both. The turns are counted in states, which makes the result
 //! independent of the machine and of the caller's slices.
+//!
+//! A process of a custom protocol is stopped where a search cannot follow it, which hides the rest of its runs. If the goal
+//! does not include `RUNS`, finding nothing is therefore conclusive only after a second search has shown that `RUNS` holds.
 
 use alloc::{boxed::Box, rc::Rc};
 
 use coordinator_workflow::Workflow;
 
 use super::{
-    Exploration, Query, QueryError, QueryLimit, QueryResult, Target,
+    Exploration, Goal, Query, QueryError, QueryLimit, QueryResult, Target,
     monotonic::{Claim, Proof},
     options::{self, Options},
     progress::NO_PROGRESS,
@@ -20,7 +23,7 @@ use super::{
     votes::EveryVote,
 };
 use crate::{
-    analysis::verdict::PropertySet,
+    analysis::verdict::{PropertySet, RUNS},
     checker::Progress,
     protocol::{Program, Reached},
 };
@@ -83,6 +86,8 @@ pub(super) struct Strategy {
     /// The search of the fault budget, while it runs.
     search: Option<EveryVote>,
     helper: Helper,
+    /// The search for a violation of `RUNS` that must confirm a result of [`QueryResult::None`], until it has finished.
+    runs: Option<Box<Self>>,
     /// The reason why the latest search was inconclusive.
     limit: Option<QueryLimit>,
     answer: QueryResult,
@@ -119,10 +124,18 @@ impl Strategy {
         }
         // Creating the search validates the query.
         let search = EveryVote::new(&query, target.clone(), Recipe::exact(&query.scenario))?;
+        let includes_runs = target.is_about_properties() && target.covers(RUNS.id);
+        let runs = if query.scenario.protocol.is_custom() && !includes_runs {
+            let query = Query { goal: Goal::Safety, skip: 0, ..query.clone() };
+            Some(Box::new(Self::new(&query, Target::Properties([RUNS.id].into()), plan)?))
+        } else {
+            None
+        };
         let mut strategy = Self {
             query,
             search: matches!(method, Method::Automatic | Method::Exact).then_some(search),
             helper: if method == Method::Exact { Helper::Done } else { Helper::Waiting },
+            runs,
             limit: None,
             answer: QueryResult::Unfinished,
             unproved: PropertySet::MAX,
@@ -242,6 +255,30 @@ impl Strategy {
         0
     }
 
+    /// Gives the search for a violation of `RUNS` its turn, and returns the memory in use.
+    fn confirm(&mut self, mut runs: Box<Self>) -> u64 {
+        self.turns += 1;
+        let bytes = runs.advance(TURN).bytes;
+        match runs.answer() {
+            QueryResult::Unfinished => {
+                self.runs = Some(runs);
+                return bytes;
+            }
+            QueryResult::None => {}
+            QueryResult::Found(_) => self.give_up(QueryLimit::Engine),
+            QueryResult::Limit(limit) => self.give_up(limit),
+        }
+        // A proof for any number of faults needs `RUNS` to hold for any number too.
+        self.proved = runs.proved.and(self.proved);
+        bytes
+    }
+
+    /// Makes the result inconclusive for every property.
+    fn give_up(&mut self, limit: QueryLimit) {
+        self.answer = QueryResult::Limit(limit);
+        (self.unproved, self.proved) = (PropertySet::MAX, None);
+    }
+
     /// Takes one turn, and returns the memory in use.
     fn turn(&mut self) -> u64 {
         self.turns += 1;
@@ -286,19 +323,20 @@ impl Exploration for Strategy {
         for _ in 0..states.div_ceil(TURN) {
             if self.answer == QueryResult::Unfinished {
                 bytes = self.turn();
+            } else if let Some(runs) = self.runs.take_if(|_| self.answer == QueryResult::None) {
+                bytes = self.confirm(runs);
             }
+        }
+        if let (QueryResult::Limit(limit), Some(_)) = (&self.answer, &self.runs) {
+            self.give_up(*limit);
         }
         if self.query.has_missing_reply() {
             // A process that got no reply has halted, so nothing that was found applies to the program.
-            (self.answer, self.unproved) =
-                (QueryResult::Limit(QueryLimit::Engine), PropertySet::MAX);
-            self.proved = None;
+            self.give_up(QueryLimit::Engine);
         }
         let workflow = self.query.scenario.program.as_ref().and_then(Program::workflow);
         if self.answer == QueryResult::None && workflow.is_some_and(Workflow::has_choices) {
-            (self.answer, self.unproved) =
-                (QueryResult::Limit(QueryLimit::Choices), PropertySet::MAX);
-            self.proved = None;
+            self.give_up(QueryLimit::Choices);
         }
         if self.answer != QueryResult::Unfinished {
             (self.search, self.helper) = (None, Helper::Done);
@@ -307,7 +345,8 @@ impl Exploration for Strategy {
     }
 
     fn answer(&mut self) -> QueryResult {
-        self.answer.clone()
+        let is_unconfirmed = self.answer == QueryResult::None && self.runs.is_some();
+        if is_unconfirmed { QueryResult::Unfinished } else { self.answer.clone() }
     }
 
     fn reached(&self) -> &Reached {

@@ -140,7 +140,7 @@ pub fn goal_in_words(query: &Query) -> Result<String, QueryError> {
             expression.sentence(&query.scenario.setup()) + " (counting safety violations only)"
         }
         Target::Expression(expression) => expression.sentence(&query.scenario.setup()),
-        Target::Properties(ids) => format!("{} is violated", any_property(query, &ids)),
+        Target::Properties(ids) => format!("{} is violated", property_labels(query, &ids)),
         // Like the words for any other expression, these are a clause.
         Target::Reached(Condition::State(state)) if matches!(query.goal, Goal::Expression(_)) => {
             format!("a process is in state {state}")
@@ -174,7 +174,7 @@ fn sentence(
         Target::Violated => format!("{a} property can be violated"),
         Target::Safety => format!("{a} safety property can be violated"),
         Target::Properties(ids) => {
-            format!("The {} property {can} be violated", any_property(query, &ids))
+            format!("The {} property {can} be violated", property_labels(query, &ids))
         }
         // This goal also finds a run that never ends, such as one in which an acknowledgement never comes.
         Target::Blocked
@@ -197,11 +197,6 @@ fn sentence(
         }
     };
     format!("{claim}{}.", scope(query, is_found))
-}
-
-/// Lists the properties of a goal as alternatives.
-fn any_property(query: &Query, ids: &[&str]) -> String {
-    ids.iter().map(|id| property_labels(query, &[id])).collect::<Vec<_>>().join(" or ")
 }
 
 /// Lists properties by name and code.

@@ -3,7 +3,7 @@
 use coordinator_core::{
     explore::{Method, QueryError},
     protocol::{Decision, Input, OutcomeStatus, ProcessId, Status, WorkOutcome},
-    report::SearchResult,
+    report::{PropertyResult, SearchResult},
     scenario::Scenario,
     simulate::simulate,
 };
@@ -80,12 +80,57 @@ fn counting_the_attempts_of_a_timer_is_reported() {
             Some(input)
         }
     });
-    for settings in ["crashes=1", "unbounded=true", "crashes=1 goal=violated(AC1)"] {
+    for settings in ["crashes=1", "unbounded=true", "crashes=1 goal=violated(RUNS)"] {
         let job = finished(&check(scenario::<GivesUp>(1), settings));
         let witness = job.witness().expect(settings);
         assert_eq!(witness.property, Some("RUNS"));
         assert!(witness.why.contains("`Timer::attempt`"), "{}", witness.why);
     }
+}
+
+#[test]
+fn no_goal_passes_because_a_process_was_stopped() {
+    // The coordinator is stopped at once, so nothing else ever happens.
+    twist!(Stopped {
+        fn step(me: ProcessId, _: &mut State, input: Event, out: &mut Out) -> Option<Event> {
+            if me.0 == 0 {
+                out.disarm(9);
+            }
+            Some(input)
+        }
+    });
+    for settings in [
+        "goal=blocked",
+        "goal=blocked async=true",
+        "goal=undecided",
+        "goal=commit",
+        "goal=diverged",
+        "goal=in_doubt(p1)",
+        "goal=violated(AC1)",
+        "goal=violated(AC1) unbounded=true",
+    ] {
+        let search = finished(&check(scenario::<Stopped>(1), settings)).report().check.search;
+        assert_eq!(search.result, SearchResult::Limit, "{settings}");
+        assert!(search.sentence.contains("`violated(RUNS)`"), "{}", search.sentence);
+    }
+    let rows = finished(&check(scenario::<Stopped>(1), "goal=safety")).report().check.properties;
+    assert_eq!((&*rows[0].id, rows[0].result), ("RUNS", PropertyResult::Violated));
+    assert!(rows.iter().all(|it| it.result != PropertyResult::Holds), "{rows:?}");
+
+    for settings in ["goal=blocked", "goal=diverged crashes=1", "goal=violated(AC1) unbounded=true"]
+    {
+        assert_eq!(result(scenario::<Unchanged>(1), settings), SearchResult::None, "{settings}");
+    }
+}
+
+#[test]
+fn a_protocol_that_reports_no_decision_fails() {
+    twist!(Silent {
+        fn status(status: &mut Status) {
+            status.outcome_status = OutcomeStatus::NotInvolved;
+        }
+    });
+    assert_eq!(violated(scenario::<Silent>(1), ""), Some("AC5"));
 }
 
 #[test]
