@@ -15,6 +15,7 @@ mod page;
 mod postgres;
 mod process;
 mod python;
+mod release;
 mod serve;
 mod setup;
 mod stamp;
@@ -40,6 +41,9 @@ cargo xtask js                         build the JavaScript package in js/pkg
 cargo xtask package [--no-build]       build and test the crates, the wheel, the npm tarball and an archive of the
                                        site: target/packages; --no-build reuses dist and js/pkg
 cargo xtask package wheel              build and test only the Python wheel: target/wheel
+cargo xtask release record VERSION [--built CHECKOUT]
+                                       write the compatibility fixtures of a release; --built uses a checkout in
+                                       which it is already built
 cargo xtask test [STEP...]             run every check, or only the named steps
 cargo xtask test --changed [REVISION]  run the checks for the files that differ from REVISION (default: main)
 cargo xtask fuzz [TARGET...] [--seconds 300]
@@ -87,6 +91,7 @@ fn run(words: &[&str]) -> Result<ExitCode> {
         ["package"] => package::build_and_package(&setup::set_up_all(&package::PURPOSES)?)?,
         ["package", "--no-build"] => package::package(&setup::set_up_all(&package::PURPOSES)?)?,
         ["package", "wheel"] => package::package_wheel(&setup::set_up(Purpose::Wheel)?)?,
+        ["release", "record", options @ ..] => release::record(options)?,
         ["test", steps @ ..] => return test::test(steps),
         ["fuzz", options @ ..] => fuzz::fuzz(options)?,
         ["bench"] => bench::bench(Scope::All)?,

@@ -1,33 +1,45 @@
-// Records what a released CLI writes. Usage: node cli.mjs EXECUTABLE CHECKOUT FIXTURES
+// Records what a released CLI writes. Usage: node cli.mjs EXECUTABLE CHECKOUT PYTHON_FOLDER FIXTURES
+// The `python3` in PYTHON_FOLDER must have Temporal's SDK.
 // Runs and templates that an earlier release has recorded are left out.
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { delimiter, dirname, join, resolve } from 'node:path';
 import process from 'node:process';
+import { releasesWith } from '../releases.mjs';
+import { unusedFlags } from './flags.mjs';
 
-const [executable, checkout, fixtures] = process.argv.slice(2).map((path) => resolve(path));
+const [executable, checkout, python, fixtures] = process.argv.slice(2).map((path) => resolve(path));
 const scratch = mkdtempSync(join(tmpdir(), 'coordinator-fixtures-'));
+const env = { ...process.env, COORDINATOR_BASE_URL: '', PYTHONDONTWRITEBYTECODE: '1', PATH: python + delimiter + process.env.PATH };
 
 /** Fields whose strings are identifiers. All other strings may be reworded. */
 const IDENTIFIERS = new RegExp(`^(${[
   'id|aliases|protocol|result|ruling|property|blocked|convention|ending|need|class|goal|limit|specification|[A-Z]|[ps]\\d',
-  'format|verdict|kind|machine|task|role|undoes|refusals|visited|applied|missing|repeated',
+  'format|verdict|kind|machine|task|role|undoes|refusals|visited|applied|missing|repeated|kit|file|process|claim|interrupt',
   'ruleId|level|uri|\\$schema',
 ].join('|')})$`);
 /** Fields whose numbers depend on the machine or on how a search is implemented. */
 const STATISTICS = /^(states|transitions|depth|complete_depth|bytes|bytes_per_state|seconds|searches|calls)$/;
+/** Fields that tell a run to a person. A later release may choose other steps and lines. */
+const NARRATIVES = /^(cause|beats|marks)$/;
 /** Model answers that use the parts of a kit that two-phase commit does not. */
 const ANSWERS = [['13', 'python', 'saga.py'], ['13', 'javascript', 'saga.mjs'], ['5', 'python', 'store.py'], ['5', 'javascript', 'store.mjs']];
+/** Starts a line of `commands.txt` whose flag the command always refuses. It is not run, so a later release may accept it. */
+const REFUSED = '# refused: ';
+/** The interpreter of each saga kit. @type {Record<string, string>} */
+const SAGA_KITS = { python: 'python3', javascript: 'node', temporal: 'python3' };
 
 /** @type {(...path: string[]) => string} */
 const read = (...path) => readFileSync(join(...path), 'utf8');
 /** @type {(args: string[], input?: string) => import('node:child_process').SpawnSyncReturns<string>} */
-const run = (args, input) => spawnSync(executable, args, { input, cwd: scratch, encoding: 'utf8', env: { ...process.env, COORDINATOR_BASE_URL: '' } });
+const run = (args, input) => spawnSync(executable, args, { input, cwd: scratch, encoding: 'utf8', env, maxBuffer: Infinity });
 /** @type {(name: string, rows: unknown[]) => void} */
 const saveLines = (name, rows) => writeFileSync(join(fixtures, name), rows.map((row) => `${JSON.stringify(row)}\n`).join(''));
 /** @type {(command: string) => string[]} */
-const templatesOf = (command) => run([command, 'new']).stdout.match(/^\S+/gm) ?? [];
+const templatesOf = (command) => (run([command, 'new']).stdout.match(/^\S+/gm) ?? []).filter((id) => !(id in SAGA_KITS));
+/** @type {(text: string) => any[]} */
+const rowsOf = (text) => text.trim().split('\n').map((line) => JSON.parse(line));
 /** @type {(source: string) => string} */
 const withoutComments = (source) => source.replace(/\s*\/\/.*/g, '');
 
@@ -35,22 +47,19 @@ const withoutComments = (source) => source.replace(/\s*\/\/.*/g, '');
  * Returns the text of a fixture in each earlier release that has it.
  * @param {string} name
  */
-function earlier(name) {
-  const releases = readdirSync(dirname(fixtures)).map((release) => join(dirname(fixtures), release));
-  return releases.filter((release) => release !== fixtures && existsSync(join(release, name))).map((release) => read(release, name));
-}
+const earlier = (name) => releasesWith(name).filter(({ folder }) => folder !== fixtures).map((it) => it.read(name));
 
 /**
  * Replaces prose and statistics by their types, and removes the duplicates that this leaves in arrays.
  * @param {any} value
  * @returns {unknown}
  */
-function pattern(value, key = '') {
+function pattern(value, key = '', isNarrative = false) {
   if (typeof value === 'string') return IDENTIFIERS.test(key) ? value : '<string>';
-  if (typeof value === 'number') return STATISTICS.test(key) ? '<number>' : value;
+  if (typeof value === 'number') return isNarrative || STATISTICS.test(key) ? '<number>' : value;
   if (value === null || typeof value === 'boolean') return value;
-  if (Array.isArray(value)) return [...new Set(value.map((item) => JSON.stringify(pattern(item, key))))].map((item) => JSON.parse(item));
-  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, pattern(item, name)]));
+  if (Array.isArray(value)) return [...new Set(value.map((item) => JSON.stringify(pattern(item, key, isNarrative))))].map((item) => JSON.parse(item));
+  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, pattern(item, name, isNarrative || NARRATIVES.test(name))]));
 }
 
 /** @param {string} line */
@@ -61,7 +70,7 @@ function command(line) {
   const isJson = args.includes('--json') || args.includes('--sarif');
   if (isJson && !stdout) throw new Error(`${line}: ${stderr}`);
   if (status === 2) process.stderr.write(`Recorded as bad input: ${line}: ${stderr}`);
-  return { args, stdin, status, json: isJson ? pattern(JSON.parse(stdout)) : undefined };
+  return { row: { args, stdin, status, json: isJson ? pattern(JSON.parse(stdout)) : undefined }, stdout };
 }
 
 /**
@@ -92,22 +101,53 @@ function saveTemplates(command, pathOf) {
   });
 }
 
+/**
+ * Runs a command that writes a folder, and returns that folder.
+ * @param {string[]} args
+ */
+function written(...args) {
+  const folder = join(mkdtempSync(join(scratch, 'new-')), 'output');
+  const { status, stderr } = run([...args, '--output', folder]);
+  if (status !== 0) throw new Error(`${args.join(' ')}: ${stderr}`);
+  return folder;
+}
+
+/** Copies each kit with its example, beside any programs that were written for it. */
 function saveKits() {
-  rmSync(join(fixtures, 'kits'), { recursive: true, force: true });
-  for (const language of ['python', 'javascript', 'go', 'rust']) {
-    run(['program', 'new', '2pc', '--language', language, '--output', join(fixtures, 'kits', language)]);
-  }
+  const copy = (/** @type {string} */ from, /** @type {string[]} */ ...to) => cpSync(from, join(fixtures, 'kits', ...to), { recursive: true });
+  for (const language of ['python', 'javascript', 'go', 'rust']) copy(written('program', 'new', '2pc', '--language', language), language);
   for (const [task, language, name] of ANSWERS) {
-    run(['program', 'new', '--task', task, '--answer', '--language', language, '--output', `answer-${name}`]);
-    cpSync(join(scratch, `answer-${name}`, name.replace(/^\w+/, 'main')), join(fixtures, 'kits', language, name));
+    copy(join(written('program', 'new', '--task', task, '--answer', '--language', language), name.replace(/^\w+/, 'main')), language, name);
+  }
+  for (const kit of Object.keys(SAGA_KITS)) copy(written('saga', 'new', kit), `saga-${kit}`);
+}
+
+/** Saves the recording that each program of a saga kit prints, as `recordings/KIT/PROGRAM.json`. */
+function saveRecordings() {
+  for (const [kit, interpreter] of Object.entries(SAGA_KITS)) {
+    const [cwd, folder] = [join(fixtures, 'kits', `saga-${kit}`), join(fixtures, 'recordings', kit)];
+    mkdirSync(folder, { recursive: true });
+    for (const name of readdirSync(cwd).filter((it) => !/^(coordinator|test_)/.test(it))) {
+      const { stdout, stderr } = spawnSync(interpreter, [name], { cwd, env, encoding: 'utf8', maxBuffer: Infinity });
+      const recording = stdout?.match(/^\{"saga-code":.*/m);
+      if (!recording) throw new Error(`${join(cwd, name)} printed no recording: ${stderr}`);
+      writeFileSync(join(folder, `${name}.json`), `${recording[0]}\n`);
+    }
   }
 }
+
+const lines = read(fixtures, 'commands.txt').trim().split('\n');
+const allLines = [...lines, ...earlier('commands.txt').flatMap((text) => text.split('\n'))];
+const unused = unusedFlags((args) => run(args).stdout, allLines.map((line) => line.replace(REFUSED, '').split(' ')));
+if (unused.length > 0) throw new Error(`No release has a command with these flags. Add them to commands.txt:\n${unused.join('\n')}`);
 
 const sources = saveTemplates('lab', (id) => `lab/${id}.lab`);
 saveTemplates('saga', (id, text) => `sagas/${id}.${text.startsWith('{') ? 'json' : 'saga.yaml'}`);
 saveKits();
+saveRecordings();
 cpSync(fixtures, scratch, { recursive: true });
-const commands = read(fixtures, 'commands.txt').trim().split('\n').map(command);
+const results = lines.filter((line) => !line.startsWith(REFUSED)).map(command);
+const commands = results.map(({ row }) => row);
 saveLines('commands.jsonl', commands);
 
 /** @type {{ id: string, aliases: string[] }[]} */
@@ -115,9 +155,12 @@ const library = JSON.parse(run(['list', '--json']).stdout).scenarios;
 const golden = readdirSync(join(checkout, 'tests/scenarios')).filter((name) => name.endsWith('.txt'));
 const examples = [...read(checkout, 'docs/scenario-file.md').matchAll(/```json\n(.*?)```/gs)];
 // The scenario files that the commands wrote hold recordings and workflow models.
-const written = commands.flatMap(({ args }) => args.filter((name, index) => args[index - 1] === '--output' && name.endsWith('.run.json')));
+const files = commands.flatMap(({ args }) => args.filter((name, index) => args[index - 1] === '--output' && name.endsWith('.run.json')));
+// Saga code has no `saga run`, so its models come from the first link of each report.
+const links = results.filter(({ row }) => row.args.includes('--exec') && row.args.includes('--json'))
+  .flatMap(({ row, stdout }) => stdout.match(/#\/play\/[^"]+/)?.map((link) => scenario(row.args[row.args.length - 1], link)) ?? []);
 const identity = (/** @type {{ names?: string[], link: string }} */ { names, link }) => `${names} ${link}`;
-const known = new Set(earlier('runs.jsonl').flatMap((text) => text.trim().split('\n').map((line) => identity(JSON.parse(line)))));
+const known = new Set(earlier('runs.jsonl').flatMap(rowsOf).map(identity));
 const runs = [
   ...golden.map((name) => {
     const text = read(checkout, 'tests/scenarios', name).split('\n----')[0].replace(/^#.*\n/gm, '');
@@ -125,7 +168,8 @@ const runs = [
     return { names: entry && [entry.id, ...entry.aliases], text, ...scenario(name, '-', text) };
   }),
   ...examples.map(([, json], index) => scenario(`example ${index + 1}`, '-', json)),
-  ...[...sources, ...written].map((path) => scenario(path, path)),
+  ...[...sources, ...files].map((path) => scenario(path, path)),
+  ...links,
 ];
 saveLines('runs.jsonl', runs.filter((row) => !known.has(identity(row))));
 rmSync(scratch, { recursive: true });

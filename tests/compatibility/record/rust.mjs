@@ -1,10 +1,12 @@
 // Writes the Rust client of a release from rustdoc's JSON. Usage: node rust.mjs DOC_DIRECTORY FIXTURES
-// docs/compatibility.md has the command that writes the JSON.
+// The client leaves out the checks that the client of an earlier release already makes.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import process from 'node:process';
+import { releasesWith } from '../releases.mjs';
 import { Api } from './rust/api.mjs';
 import { Checks } from './rust/checks.mjs';
+import { Client, lastSegment, shortened } from './rust/client.mjs';
 import { Printer } from './rust/syntax.mjs';
 
 /** @typedef {import('./rust/api.mjs').Export} Export */
@@ -21,7 +23,12 @@ const WIDTH = 130;
 const [directory, fixtures] = process.argv.slice(2).map((path) => resolve(path));
 const crateName = (/** @type {string} */ name) => `coordinator_${name}`;
 const api = new Api(directory, [...LIBRARIES, ...APPLICATIONS].map(crateName));
-const lastSegment = (/** @type {string} */ path) => path.slice(path.lastIndexOf(':') + 1);
+
+/**
+ * Returns a file of the client of each earlier release.
+ * @param {string} name
+ */
+const earlier = (name) => releasesWith(`api/${name}.rs`).filter(({ folder }) => folder !== fixtures).map((it) => new Client(it.read(`api/${name}.rs`)));
 
 /**
  * Returns `use` declarations for the paths, one for each module.
@@ -41,11 +48,13 @@ function imports(paths, suffix) {
 }
 
 /**
- * Imports every path, without bringing a name into scope.
+ * Imports every new path, without bringing a name into scope.
  * @param {Export[]} all
+ * @param {Client[]} clients The clients of earlier releases.
  */
-function pathChecks(all) {
-  const paths = (/** @type {boolean} */ optional) => imports(all.filter((it) => it.optional === optional).map(({ path }) => path), ' as _');
+function pathChecks(all, clients) {
+  const added = all.filter(({ path, optional }) => !clients.some((it) => it.imports(optional ? IF_FEATURE : '', path)));
+  const paths = (/** @type {boolean} */ optional) => imports(added.filter((it) => it.optional === optional).map(({ path }) => path), ' as _');
   return [...paths(false), ...paths(true).map((line) => IF_FEATURE + line)];
 }
 
@@ -75,21 +84,23 @@ function itemChecks(owner, all) {
  * @param {string} name
  */
 function library(name) {
-  const all = api.exports(name);
-  const { statements, skipped } = itemChecks(/** @type {Json} */ (api.crates.get(name)), all);
+  const [all, clients] = [api.exports(crateName(name)), earlier(name)];
+  const checks = itemChecks(/** @type {Json} */ (api.crates.get(crateName(name))), all);
   const optional = new Set(all.filter((it) => it.optional).map(({ path }) => path));
   const pathsIn = (/** @type {string} */ text) => [...text.matchAll(/«(.*?)»/g)].map(([, path]) => path);
-  const used = [...new Set(statements.flatMap(({ text }) => pathsIn(text)))];
+  const statements = checks.statements
+    .map((it) => (it.optional || pathsIn(it.text).some((path) => optional.has(path)) ? IF_FEATURE : '') + it.text)
+    .filter((text) => !clients.some((it) => it.has(text)));
+  const used = [...new Set(statements.flatMap(pathsIn))];
   const isUnique = (/** @type {string} */ path) => used.every((other) => other === path || lastSegment(other) !== lastSegment(path));
   const short = new Set(used.filter((path) => /^[A-Z].*[a-z]/.test(lastSegment(path)) && !optional.has(path) && isUnique(path)));
-  const lines = statements.map(({ text, optional: isOptional }) => {
-    const attribute = isOptional || pathsIn(text).some((path) => optional.has(path)) ? IF_FEATURE : '';
-    return attribute + text.replace(/«(.*?)»/g, (_, path) => (short.has(path) ? lastSegment(path) : path));
-  });
-  const notes = [...new Set(skipped)].map((reason) => `// Not checked: ${reason}`);
+  const lines = statements.map((text) => shortened(text, short));
+  // If a trait has changed, this implementation would otherwise conflict with that of an earlier client.
+  if (lines.some((line) => line.includes(' for Implementer<'))) lines.unshift('struct Implementer<T>(std::marker::PhantomData<T>);');
+  const notes = [...new Set(checks.skipped)].map((reason) => `// Not checked: ${reason}`);
   for (const note of notes) process.stderr.write(`${name}: ${note.slice(3)}\n`);
   const others = all.filter(({ path }) => !short.has(path));
-  return [notes, ['use crate::source::*;', ...imports([...short], '')], pathChecks(others), lines];
+  return [notes, ['use crate::source::*;', ...imports([...short], '')], pathChecks(others, clients), lines];
 }
 
 /**
@@ -99,7 +110,7 @@ function library(name) {
 function application(name) {
   const all = api.exports(name);
   const hidden = all.filter(({ item }) => JSON.stringify(item?.attrs ?? []).includes('#[doc(hidden)]')).map(({ path }) => `${path}::`);
-  return pathChecks(all.filter(({ path }) => !hidden.some((prefix) => `${path}::`.startsWith(prefix))));
+  return pathChecks(all.filter(({ path }) => !hidden.some((prefix) => `${path}::`.startsWith(prefix))), earlier('applications'));
 }
 
 /**
@@ -112,7 +123,17 @@ function save(name, sections) {
   writeFileSync(join(fixtures, 'api', `${name}.rs`), `${text}\n`);
 }
 
+/**
+ * Writes the module that includes one file of every release's client.
+ * @param {string} name
+ */
+function saveIndex(name) {
+  const modules = releasesWith(`api/${name}.rs`).map(({ commit }) => `#[path = "${commit}/api/${name}.rs"] mod release_${commit};\n`);
+  writeFileSync(join(fixtures, '..', `${name}.rs`), `// @generated by record/rust.mjs. See docs/compatibility.md.\n\n${modules.join('')}`);
+}
+
 mkdirSync(join(fixtures, 'api'), { recursive: true });
-for (const name of LIBRARIES) save(name, library(crateName(name)));
+for (const name of LIBRARIES) save(name, library(name));
 save('libraries', [LIBRARIES.map((name) => `#[path = "${name}.rs"] mod ${crateName(name)}_client;`)]);
 save('applications', APPLICATIONS.map((name) => application(crateName(name))));
+for (const name of ['libraries', 'applications']) saveIndex(name);

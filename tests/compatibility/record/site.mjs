@@ -1,14 +1,18 @@
 // Records the links, files and storage that a released site writes. Usage: node site.mjs DIST FIXTURES
-// The steps cover what fe747e2b added, and use the labels of its controls. Run cli.mjs first.
+// The steps use the controls of the newest release, so extend them for each kind of data that it adds. Run cli.mjs first.
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
+import { Buffer } from 'node:buffer';
 import process from 'node:process';
+import { inflateRawSync } from 'node:zlib';
 import { launch } from '../../e2e/harness/browser.mjs';
 import { setSource, source } from '../../e2e/harness/editor.mjs';
+import { sharedLink } from '../../e2e/harness/header.mjs';
 import { block, live, predict } from '../../e2e/harness/learn.mjs';
 import { PATIENCE_MS, setTimeLimits } from '../../e2e/harness/patience.mjs';
 import { button, link, seek } from '../../e2e/harness/play.mjs';
 import { STILL, check, download, file, run, showsSource } from '../../e2e/harness/programs.mjs';
+import { DEFECTS, SAGA, pick, verdict } from '../../e2e/harness/saga.mjs';
 import { serve } from '../../e2e/harness/server.mjs';
 import { exercises } from '../exercises.mjs';
 
@@ -18,7 +22,7 @@ const browser = await launch();
 const context = await browser.newContext({ ...STILL, reducedMotion: 'reduce' });
 context.setDefaultTimeout(PATIENCE_MS);
 await context.addInitScript(() => Reflect.deleteProperty(Navigator.prototype, 'serviceWorker'));
-await context.addInitScript(setTimeLimits, {});
+await context.addInitScript(setTimeLimits, { record: 600 });
 const page = await context.newPage();
 /** @type {Record<string, string>} */
 const links = {};
@@ -50,16 +54,16 @@ async function write(path, text) {
   sources[path] = text;
 }
 
-/** Leaves a solution of two stages. */
+/** Leaves a source that belongs to no stage, and a solution of two stages. */
 async function stages() {
-  for (const stage of ['collect-votes', 'survive-a-participant']) {
-    const path = `lab.html#/stage/${stage}`;
+  for (const route of ['lab/own', 'stage/collect-votes', 'stage/survive-a-participant']) {
+    const path = `lab.html#/${route}`;
     await open(path);
-    await write(path, `${await source(page)}// Unfinished: ${stage}\n`);
+    await write(path, `${await source(page)}// Unfinished: ${route}\n`);
   }
 }
 
-/** Leaves a program in each language, a backup and a solved task, and shares a recording. */
+/** Leaves a program in each language, a backup, a solved task and the sequence diagram, and shares a recording. */
 async function programs() {
   await open('lab.html#/program/python');
   await write('lab.html#/program/python', '# Draft: “naïve” 版\n');
@@ -86,10 +90,8 @@ async function programs() {
   await write(own, `${sources[own]}// My program\n`);
   await run(page);
   await seek(page, 12);
-  await button(page, 'Share').click();
-  await page.getByText(/^Copied a link/).waitFor();
-  links.recording = relative(await page.evaluate(() => navigator.clipboard.readText()));
-  links.compareRecording = relative(await link(page, 'Compare this run').evaluate((/** @type {HTMLAnchorElement} */ it) => it.href));
+  links.recording = relative(await sharedLink(page));
+  await page.getByRole('tab', { name: 'Messages' }).click();
 }
 
 /** Leaves a task draft and an attempt at that task, and shares the attempt. */
@@ -120,27 +122,54 @@ async function progress() {
   writeFileSync(join(fixtures, 'coordinator-progress.json'), (await download(page, button(page, 'Save as a file'))).text);
 }
 
-/** Leaves a definition with assumptions, bounds and an earlier version, and shares a finding. The tab stays in the saga view. */
+/** Leaves the details open in Play and in a lesson. */
+async function details() {
+  await open('#/play/2pc-abort');
+  await button(page, 'Sequence diagram').click();
+  await page.waitForFunction(() => localStorage.getItem('coordinator-details'));
+  await open('learn/tasks/two-phase-commit.html');
+  await live(page);
+  await button(page, 'Sequence diagram').first().click();
+  await page.waitForFunction(() => localStorage.getItem('coordinator-learn-details'));
+}
+
+/** Shares a finding in code and an open question. Leaves a definition with answers and settings, and the code as an earlier version. */
 async function saga() {
-  const pick = (/** @type {string[]} */ ...names) => page.getByLabel('Open a file').setInputFiles(names.map((name) => file(name, read(`sagas/${name}`))));
-  await open('lab.html#/saga');
-  await pick('keys.saga.yaml');
-  await showsSource(page, read('sagas/keys.saga.yaml'));
-  await pick('shop.asl.json', 'shop.asl.json.assumptions.yaml');
-  sources['lab.html#/saga'] = read('sagas/shop.asl.json');
-  await showsSource(page, sources['lab.html#/saga']);
+  const fixture = (/** @type {string} */ path) => file(basename(path), read(path));
+  const share = async (/** @type {string} */ name) => (links[name] = relative(await sharedLink(page)));
+  await open(SAGA);
+  await pick(page, fixture('kits/saga-javascript/defect.mjs'));
+  await verdict(page, DEFECTS);
+  await share('code');
+
+  await pick(page, fixture('sagas/open.asl.json'));
+  sources[SAGA] = read('sagas/open.asl.json');
+  await verdict(page, 'The verdict depends on 2 questions');
+  await share('questions');
+  const answer = (/** @type {string} */ name) => button(page.getByRole('group', { name: 'Question' }).first(), name).click();
+  await answer('No');
+  await verdict(page, 'The verdict depends on 1 question');
+  await answer('Yes');
+  await verdict(page, DEFECTS);
+  await button(page, 'What was checked').click();
   await page.getByLabel('Failing compensations').selectOption('2');
-  await page.getByRole('region', { name: 'Findings' }).getByRole('status').getByText(/^Found/).waitFor();
-  await button(page, 'Share').click();
-  await page.getByText(/^Copied a link/).waitFor();
-  links.saga = relative(await page.evaluate(() => navigator.clipboard.readText()));
+  await page.getByLabel(/^Strict/).check();
+  await page.getByLabel(/^Outage/).uncheck();
+  await page.getByText(/The outage of a compensation was not tried/).first().waitFor();
+  await share('saga');
+}
+
+/** Returns the JSON in the attachment of each link that has one. */
+function attachments() {
+  const codes = Object.entries(links).map(([name, url]) => [name, url.split('?review=1')[1]]).filter(([, code]) => code);
+  return Object.fromEntries(codes.map(([name, code]) => [name, JSON.parse(inflateRawSync(Buffer.from(code, 'base64url')).toString())]));
 }
 
 try {
-  for (const step of [stages, programs, customTask, progress, saga]) await step();
+  for (const step of [stages, programs, customTask, progress, details, saga]) await step();
   const storage = await page.evaluate(() => ({ local: { ...localStorage }, session: { ...sessionStorage } }));
   const pages = readdirSync(dist, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.html')).sort();
-  const site = { links, sources, ...storage, pages, exercises: exercises(dist) };
+  const site = { links, attachments: attachments(), sources, ...storage, pages, exercises: exercises(dist) };
   writeFileSync(join(fixtures, 'site.json'), `${JSON.stringify(site, null, 2)}\n`);
 } finally {
   await browser.close();
