@@ -11,8 +11,8 @@ mod transport;
 
 #[allow(deprecated, unused_imports, reason = "the imports of the released paths are the test")]
 #[rustfmt::skip]
-#[path = "../compatibility/fe747e2b/api/applications.rs"]
-mod paths_fe747e2b;
+#[path = "../compatibility/applications.rs"]
+mod released_paths;
 
 use wasm_bindgen_test::wasm_bindgen_test_configure;
 

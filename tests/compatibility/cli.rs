@@ -6,7 +6,7 @@ use serde::Deserialize;
 use serde_json::Value;
 
 use crate::{
-    fixtures::{RELEASES, parse},
+    fixtures::{parse, releases_with},
     subset::missing,
 };
 
@@ -54,7 +54,7 @@ fn difference(folder: &Path, recorded: &Recorded) -> Option<String> {
 /// Runs the selected commands in order, since one may read a file that an earlier one wrote.
 fn replay(test: &str, is_selected: impl Fn(&Recorded) -> bool) {
     let mut failures = Vec::new();
-    for release in RELEASES {
+    for release in releases_with("commands.jsonl") {
         let folder = release.scratch_copy("", test);
         for recorded in release.rows("commands.jsonl").into_iter().filter(&is_selected) {
             if let Some(difference) = difference(&folder, &recorded) {

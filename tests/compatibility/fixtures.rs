@@ -1,23 +1,36 @@
 //! Reads the recorded fixtures.
 
 use std::{
+    borrow::Cow,
     fs, io,
     path::{Path, PathBuf},
 };
 
 use serde::de::DeserializeOwned;
 
-/// The releases whose output was recorded.
-pub(crate) const RELEASES: [Release; 2] = [E5FFDA5, FE747E2B];
-pub(crate) const E5FFDA5: Release = Release("e5ffda5");
-pub(crate) const FE747E2B: Release = Release("fe747e2b");
+pub(crate) const V0_1_2: Release = Release(Cow::Borrowed("e5ffda5"));
+pub(crate) const V0_1_3: Release = Release(Cow::Borrowed("fe747e2b"));
+pub(crate) const V0_1_4: Release = Release(Cow::Borrowed("51396db6"));
 
-/// The fixture directory of one release.
-pub(crate) struct Release(pub(crate) &'static str);
+/// The fixture directory of one release, which is named after its commit.
+pub(crate) struct Release(pub(crate) Cow<'static, str>);
+
+fn root() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/compatibility")
+}
+
+/// Returns the releases that have a fixture.
+pub(crate) fn releases_with(name: &str) -> Vec<Release> {
+    let entries = fs::read_dir(root()).expect("the fixtures exist").flatten();
+    let all = entries.map(|entry| Release(entry.file_name().to_string_lossy().into_owned().into()));
+    let found: Vec<_> = all.filter(|release| release.path(name).exists()).collect();
+    assert!(!found.is_empty(), "no release has {name}");
+    found
+}
 
 impl Release {
     pub(crate) fn path(&self, name: &str) -> PathBuf {
-        Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/compatibility").join(self.0).join(name)
+        root().join(&*self.0).join(name)
     }
 
     pub(crate) fn text(&self, name: &str) -> String {

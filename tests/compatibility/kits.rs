@@ -1,14 +1,14 @@
 //! Checks the released example of each kit, both with the released kit and with the current one.
 //!
-//! These tests need Python, Node.js and Go, which `cargo xtask test` installs.
+//! These tests need Python, Node.js and Go, which `cargo xtask test` installs. `tests/saga_code/released` covers the saga kits.
 
-use std::{fs, path::Path, process::Command};
+use std::{collections::BTreeSet, fs, path::Path, process::Command};
 
 use serde_json::Value;
 
 use crate::{
     cli::coordinator,
-    fixtures::{FE747E2B, parse},
+    fixtures::{parse, releases_with},
 };
 
 /// Runs a command that must succeed, and returns its standard output.
@@ -19,28 +19,33 @@ fn succeed(command: &mut Command) -> String {
     out.into()
 }
 
-/// Checks an example. `build` compiles the folder if necessary, and returns the command that starts the program.
-fn check_example(language: &str, kit: &str, build: impl Fn(&Path) -> Vec<String>) {
-    let folder = FE747E2B.scratch_copy(&format!("kits/{language}"), language);
-    let check = || {
-        let command = build(&folder);
-        for (goal, result) in [("violated", "none"), ("commit", "found")] {
-            let flags = "--participants 1 --crashes 1 --recoveries 1 --reply-timeout 600 --json";
-            let mut cli = coordinator(&folder);
-            cli.args(["program", "check", "--goal", goal]).args(flags.split(' '));
-            let report: Value = parse(&succeed(cli.arg("--").args(&command)));
-            assert_eq!(report["result"], result, "{language}: {goal}");
+/// Checks each release's example. `build` compiles a folder if necessary, and returns the command that starts the program.
+fn check_example(language: &str, extension: &str, build: impl Fn(&Path) -> Vec<String>) {
+    let (kit, example) = (format!("coordinator.{extension}"), format!("main.{extension}"));
+    let read = |folder: &Path, name: &str| fs::read_to_string(folder.join(name)).expect(name);
+    // Releases often share an example or a kit.
+    let mut checked = BTreeSet::new();
+    let kit_folder = format!("kits/{language}");
+    for release in releases_with(&kit_folder) {
+        let folder = release.scratch_copy(&kit_folder, language);
+        let new = ["program", "new", "2pc", "--language", language, "--output", "current"];
+        succeed(coordinator(&folder).args(new));
+        for source in [read(&folder, &kit), read(&folder.join("current"), &kit)] {
+            fs::write(folder.join(&kit), &source).expect("the folder is writable");
+            if checked.insert((read(&folder, &example), source)) {
+                check_program(&folder, &build(&folder));
+            }
         }
-    };
-    check();
+    }
+}
 
-    let new = ["program", "new", "2pc", "--language", language, "--output", "current"];
-    succeed(coordinator(&folder).args(new));
-    let read = |path: &Path| fs::read_to_string(path.join(kit)).expect(kit);
-    let current = read(&folder.join("current"));
-    if current != read(&folder) {
-        fs::write(folder.join(kit), current).expect(kit);
-        check();
+fn check_program(folder: &Path, command: &[String]) {
+    for (goal, result) in [("violated", "none"), ("commit", "found")] {
+        let flags = "--participants 1 --crashes 1 --recoveries 1 --reply-timeout 600 --json";
+        let mut cli = coordinator(folder);
+        cli.args(["program", "check", "--goal", goal]).args(flags.split(' '));
+        let report: Value = parse(&succeed(cli.arg("--").args(command)));
+        assert_eq!(report["result"], result, "{}: {goal}", folder.display());
     }
 }
 
@@ -48,21 +53,19 @@ fn check_example(language: &str, kit: &str, build: impl Fn(&Path) -> Vec<String>
 #[ignore = "long: `cargo xtask test` runs it"]
 fn the_released_python_program_runs() {
     // `-B` keeps the released kit out of the bytecode cache.
-    check_example("python", "coordinator.py", |_| {
-        ["python3", "-B", "main.py"].map(From::from).into()
-    });
+    check_example("python", "py", |_| ["python3", "-B", "main.py"].map(From::from).into());
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test` runs it"]
 fn the_released_javascript_program_runs() {
-    check_example("javascript", "coordinator.mjs", |_| vec!["node".into(), "main.mjs".into()]);
+    check_example("javascript", "mjs", |_| vec!["node".into(), "main.mjs".into()]);
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test` runs it"]
 fn the_released_go_program_runs() {
-    check_example("go", "coordinator.go", |folder| {
+    check_example("go", "go", |folder| {
         let arguments = ["build", "-o", "protocol.exe", "main.go", "coordinator.go"];
         succeed(Command::new("go").args(arguments).current_dir(folder));
         vec![folder.join("protocol.exe").display().to_string()]
@@ -72,11 +75,12 @@ fn the_released_go_program_runs() {
 #[test]
 #[ignore = "long: `cargo xtask test` runs it"]
 fn the_released_rust_program_runs() {
-    check_example("rust", "coordinator.rs", |folder| {
+    check_example("rust", "rs", |folder| {
         // The tests of the current kit compile the same dependencies in this folder, so the executable needs its own name.
         let target = folder.with_file_name("kit-rust-target");
         let manifest =
-            FE747E2B.text("kits/rust/Cargo.toml").replace("\"protocol\"", "\"released\"");
+            fs::read_to_string(folder.join("Cargo.toml")).expect("the kit has a manifest");
+        let manifest = manifest.replace("\"protocol\"", "\"released\"");
         fs::write(folder.join("Cargo.toml"), manifest).expect("the folder is writable");
         let lock = Path::new(env!("CARGO_MANIFEST_DIR")).join("../Cargo.lock");
         fs::copy(lock, folder.join("Cargo.lock")).expect("the workspace has a lock file");

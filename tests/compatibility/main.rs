@@ -20,7 +20,6 @@ mod client_88da739;
 #[path = "e5ffda5/client.rs"]
 mod client_e5ffda5;
 
-#[allow(warnings, clippy::all, clippy::pedantic, clippy::nursery, reason = "generated client")]
+#[allow(warnings, clippy::all, clippy::pedantic, clippy::nursery, reason = "generated clients")]
 #[rustfmt::skip]
-#[path = "fe747e2b/api/libraries.rs"]
-mod api_fe747e2b;
+mod libraries;

@@ -10,11 +10,12 @@ use coordinator_learn::{
     progress::{Change, Record},
     task_link::TaskLink,
 };
+use coordinator_saga::Attachment;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
 use crate::{
-    fixtures::{E5FFDA5, FE747E2B, RELEASES, Release, parse},
+    fixtures::{Release, V0_1_2, V0_1_3, V0_1_4, parse, releases_with},
     subset::missing,
 };
 
@@ -34,6 +35,9 @@ struct Run {
 struct Site {
     links: BTreeMap<String, String>,
     local: BTreeMap<String, String>,
+    /// The content of each link's attachment, by the name of the link.
+    #[serde(default)]
+    attachments: BTreeMap<String, Value>,
 }
 
 fn site(release: &Release) -> Site {
@@ -52,7 +56,9 @@ fn run_in(url: &str) -> Link {
 
 #[test]
 fn links_files_and_library_names_open_the_same_runs() {
-    for run in RELEASES.iter().flat_map(|release| release.rows::<Run>("runs.jsonl")) {
+    for run in
+        releases_with("runs.jsonl").iter().flat_map(|release| release.rows::<Run>("runs.jsonl"))
+    {
         let title = run.file["title"].to_string();
         let scenario = Scenario::from_json(&run.file.to_string()).expect(&title);
         assert_eq!(missing(&run.file, &parse(&scenario.to_json())), None, "{title}");
@@ -77,8 +83,8 @@ fn links_files_and_library_names_open_the_same_runs() {
 
 #[test]
 fn shared_links_keep_their_run_position_and_notes() {
-    let (links, lecture) = (site(&E5FFDA5).links, lecture(&E5FFDA5));
-    assert_eq!(missing(&parse(&E5FFDA5.text("lecture.json")), &parse(&lecture.to_json())), None);
+    let (links, lecture) = (site(&V0_1_2).links, lecture(&V0_1_2));
+    assert_eq!(missing(&parse(&V0_1_2.text("lecture.json")), &parse(&lecture.to_json())), None);
     let play = run_in(&links["play"]);
     assert_eq!((play.cursor, play.check), (Some(9), Some(simulate(&lecture).digest())));
     assert_eq!(play.scenario, lecture);
@@ -87,19 +93,36 @@ fn shared_links_keep_their_run_position_and_notes() {
 
 #[test]
 fn shared_links_keep_their_recording_or_workflow_model() {
-    let links = site(&FE747E2B).links;
-    let [recording, saga] = ["recording", "saga"].map(|name| run_in(&links[name]));
-    for link in [&recording, &saga] {
-        assert_eq!(Some(simulate(&link.scenario).digest()), link.check);
+    for links in [V0_1_3, V0_1_4].map(|release| site(&release).links) {
+        let [recording, saga] = ["recording", "saga"].map(|name| run_in(&links[name]));
+        for link in [&recording, &saga] {
+            assert_eq!(Some(simulate(&link.scenario).digest()), link.check);
+        }
+        assert!(is_recorded(&recording.scenario));
+        assert!(saga.scenario.program.as_ref().is_some_and(|it| it.workflow().is_some()));
     }
-    assert!(is_recorded(&recording.scenario));
-    assert!(saga.scenario.program.as_ref().is_some_and(|it| it.workflow().is_some()));
+}
+
+#[test]
+fn saga_links_keep_their_run_and_attachment() {
+    let mut count = 0;
+    for Site { links, attachments, .. } in releases_with("site.json").iter().map(site) {
+        for (name, content) in attachments {
+            let link = run_in(&links[&name]);
+            assert_eq!(Some(simulate(&link.scenario).digest()), link.check, "{name}");
+            let (_, code) = links[&name].split_once(Attachment::QUERY).expect(&name);
+            let attachment = Attachment::decode(code).expect(&name);
+            assert_eq!(missing(&content, &json!(attachment)), None, "{name}");
+            count += 1;
+        }
+    }
+    assert!(count > 0, "no link has an attachment");
 }
 
 #[test]
 fn a_task_link_keeps_its_run_goal_faults_and_text() {
-    for (release, run) in [(E5FFDA5, lecture(&E5FFDA5)), (FE747E2B, run_in("2pc-commit").scenario)]
-    {
+    let commit = || run_in("2pc-commit").scenario;
+    for (release, run) in [(V0_1_2, lecture(&V0_1_2)), (V0_1_3, commit()), (V0_1_4, commit())] {
         let links = site(&release).links;
         let code = links["task"].rsplit(['#', '/']).next().expect("the link has a code");
         let task = TaskLink::parse(code).expect("the link opens");
@@ -111,13 +134,13 @@ fn a_task_link_keeps_its_run_goal_faults_and_text() {
 
 #[test]
 fn progress_keeps_every_exercise_card_answer_and_program() {
-    for release in RELEASES {
+    for release in releases_with("site.json") {
         let local = site(&release).local;
         for text in [&release.text("coordinator-progress.json"), &local["coordinator-learn"]] {
             let record = Record::parse(text).expect("the progress opens");
             assert_eq!(missing(&parse(text), &parse(&record.text())), None);
         }
     }
-    let undo = &site(&E5FFDA5).local["coordinator-learn-change"];
+    let undo = &site(&V0_1_2).local["coordinator-learn-change"];
     assert_eq!(missing(&parse(undo), &json!(parse::<Change>(undo))), None);
 }

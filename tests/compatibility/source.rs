@@ -1,4 +1,4 @@
-//! The macros of the generated Rust clients, such as `fe747e2b/api`.
+//! The macros of the generated Rust clients, which are in each release's folder `api`.
 //!
 //! Each expands to a function that compiles only while an item is as it was released. Nothing calls these functions, so
 //! the compiler generates no code for them. Generic parameters follow a semicolon, as in `; [T] where T: Clone`.

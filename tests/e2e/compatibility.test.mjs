@@ -4,20 +4,20 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test as nodeTest } from 'node:test';
 import { exercises } from '../compatibility/exercises.mjs';
+import { releasesWith } from '../compatibility/releases.mjs';
 import { source } from './harness/editor.mjs';
-import { block } from './harness/learn.mjs';
+import { block, live } from './harness/learn.mjs';
 import { eventually } from './harness/patience.mjs';
 import { button, card, fragment, library, stage } from './harness/play.mjs';
 import { file, restoreBackup, run, showsSource } from './harness/programs.mjs';
-import { DEFECTS, cards, verdict } from './harness/saga.mjs';
+import { DEFECTS, SAGA, cards, findings, verdict } from './harness/saga.mjs';
 import { DIST, suite } from './harness/suite.mjs';
 
 const read = (path) => readFileSync(new URL(path, import.meta.url));
 const fixture = (name) => JSON.parse(read(`../compatibility/e5ffda5/${name}`));
-const { links, local, session, pages } = fixture('site.json');
+const { links, local, session } = fixture('site.json');
 const lecture = fixture('lecture.json');
 const progress = fixture('coordinator-progress.json');
-const latest = JSON.parse(read('../compatibility/fe747e2b/site.json'));
 const versions = JSON.parse(local['coordinator-lab-versions']);
 const STILL = { reducedMotion: 'reduce' };
 
@@ -34,7 +34,7 @@ const restoreStorage = (page, storage) =>
     Object.assign(sessionStorage, saved.session);
   }, storage);
 
-for (const release of ['88da739', 'e5ffda5', 'fe747e2b']) {
+for (const { commit: release } of releasesWith('client.mjs')) {
   nodeTest(`the JavaScript client of ${release} runs`, async () => {
     const engine = await import('../../js/pkg/coordinator.js');
     await engine.default({ module_or_path: read('../../js/pkg/coordinator_bg.wasm') });
@@ -44,13 +44,14 @@ for (const release of ['88da739', 'e5ffda5', 'fe747e2b']) {
 }
 
 nodeTest('every page, exercise and interview question still exists', () => {
+  const sites = releasesWith('site.json').map((release) => JSON.parse(release.read('site.json')));
   const questions = Object.keys(progress.cards).map((id) => `learn/interview/${id}.html`);
-  assert.deepEqual([...pages, ...latest.pages, ...questions].filter((path) => !existsSync(join(DIST, path))), []);
+  assert.deepEqual([...sites.flatMap((it) => it.pages), ...questions].filter((path) => !existsSync(join(DIST, path))), []);
   const current = exercises(DIST);
-  assert.deepEqual([...progress.solved, ...latest.exercises].filter((id) => !current.includes(id)), []);
+  assert.deepEqual([...progress.solved, ...sites.flatMap((it) => it.exercises ?? [])].filter((id) => !current.includes(id)), []);
 });
 
-suite('data saved by e5ffda5', (test) => {
+suite('data saved by 0.1.2', (test) => {
   test('play, check, embed and compare links open', async ({ page, url }) => {
     await page.goto(url + links.play);
     await shows(page, lecture.title);
@@ -131,9 +132,9 @@ suite('data saved by e5ffda5', (test) => {
   }, STILL);
 });
 
-suite('data saved by fe747e2b', (test) => {
-  const { links, sources } = latest;
+suite('data saved by 0.1.3', (test) => {
   const text = (name) => read(`../compatibility/fe747e2b/${name}`).toString();
+  const { links, sources, local, session } = JSON.parse(text('site.json'));
   const TASK = 'lab.html#/program/task/1/javascript';
   const PROGRAM = 'lab.html#/program/javascript';
 
@@ -159,7 +160,7 @@ suite('data saved by fe747e2b', (test) => {
   }, STILL);
 
   test('the saga, programs and stage solutions open whole', async ({ page, url }) => {
-    await restoreStorage(page, { local: latest.local, session: latest.session });
+    await restoreStorage(page, { local, session });
     await page.goto(`${url}lab.html#/lab/new`);
     await page.getByRole('link', { name: 'My saga', exact: true }).click();
     await showsSource(page, text('sagas/shop.asl.json'));
@@ -183,7 +184,7 @@ suite('data saved by fe747e2b', (test) => {
   }, STILL);
 
   test('answers, the task draft and the attempt open whole', async ({ page, url }) => {
-    await restoreStorage(page, { local: latest.local, session: latest.session });
+    await restoreStorage(page, { local, session });
     await page.goto(`${url}learn/index.html`);
     // Task 4 was also started, but task 1 has the latest answer, and its code has passed.
     await page.getByRole('link', { name: /^Continue: 2\./ }).waitFor();
@@ -205,5 +206,53 @@ suite('data saved by fe747e2b', (test) => {
     await shows(page, /Imported 3 programs/);
     await page.goto(url + TASK);
     await showsSource(page, sources[TASK]);
+  }, STILL);
+});
+
+suite('data saved by 0.1.4', (test) => {
+  const text = (name) => read(`../compatibility/51396db6/${name}`).toString();
+  const { links, sources, local, session } = JSON.parse(text('site.json'));
+
+  async function showsSettings(page) {
+    await button(page, 'What was checked').click();
+    await becomes(() => page.getByLabel('Failing compensations').inputValue(), '2');
+    await becomes(() => Promise.all([/^Strict/, /^Outage/].map((name) => page.getByLabel(name).isChecked())), [true, false]);
+  }
+
+  test('links open with their advice, questions and settings', async ({ page, url }) => {
+    await page.goto(url + links.code);
+    await verdict(page, DEFECTS);
+    await cards(page).getByText(/^Fix: /).first().waitFor();
+    await page.goto(url + links.questions);
+    await verdict(page, 'The verdict depends on 2 questions');
+    await findings(page).getByText('Does Twiddle change something').waitFor();
+    await page.goto(url + links.saga);
+    await cards(page).getByRole('button', { name: /Twiddle/, pressed: true }).waitFor();
+    await showsSettings(page);
+  }, STILL);
+
+  test('storage opens whole', async ({ page, url }) => {
+    await restoreStorage(page, { local, session });
+    await page.goto(url + SAGA);
+    await verdict(page, DEFECTS);
+    await showsSettings(page);
+    await becomes(() => Promise.all(['Frob', 'Twiddle'].map((task) => page.getByLabel(`${task} has an effect`).inputValue())), ['No', 'Yes']);
+    await showsSource(page, sources[SAGA]);
+    await button(page, 'Files').click();
+    await page.getByRole('button', { name: /^defect\.mjs/ }).click();
+    await showsSource(page, text('kits/saga-javascript/defect.mjs'));
+
+    for (const [path, source] of Object.entries(sources).filter(([path]) => path !== SAGA)) {
+      await page.goto(url + path);
+      await showsSource(page, source);
+    }
+    await run(page);
+    await page.getByRole('tab', { name: 'Messages', selected: true }).waitFor();
+
+    for (const path of ['#/play/2pc-commit', 'learn/tasks/two-phase-commit.html']) {
+      await page.goto(url + path);
+      if (path.startsWith('learn')) await live(page);
+      await page.getByRole('button', { name: 'Sequence diagram', pressed: true }).first().waitFor();
+    }
   }, STILL);
 });

@@ -12,7 +12,7 @@ const ARCHITECTURE_BYTES: usize = 20_000;
 pub(crate) fn long_file(source: &Source) -> Vec<Complaint> {
     let length = source.lines_without_tests().count();
     // Users copy a kit as one file, so it cannot be split.
-    let is_kit = source.path.starts_with("program/kits/") && source.path.contains("/coordinator.");
+    let is_kit = source.path.contains("/kits/") && source.path.contains("/coordinator.");
     if !source.is_code() || source.is_generated() || is_kit || length <= FILE_LINES {
         return Vec::new();
     }

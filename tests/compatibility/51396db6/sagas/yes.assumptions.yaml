@@ -1,0 +1,4 @@
+version: 1
+answers:
+  StateMachine:
+    Frob has an effect: yes

@@ -1,0 +1,75 @@
+"""Runs the saga code of each release, both with the released kit and with the current one.
+
+Each result must equal that of the program's released recording, which the `compatibility` test compares with the
+release's own report. See docs/compatibility.md.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from collections.abc import Iterator
+from pathlib import Path
+
+FIXTURES = Path(__file__).resolve().parents[2] / "compatibility"
+CLI = os.path.abspath(os.environ["COORDINATOR"])
+ENVIRONMENT = {**os.environ, "COORDINATOR": CLI, "PYTHONDONTWRITEBYTECODE": "1"}
+
+
+def run(folder: Path, *command: str | Path) -> subprocess.CompletedProcess[str]:
+    return subprocess.run(command, cwd=folder, env=ENVIRONMENT, capture_output=True, text=True)
+
+
+def result(folder: Path, *command: str | Path) -> list[object]:
+    """Checks a program, and returns the exit status, the kind and line of each finding, and the line of each gap."""
+    done = run(folder, CLI, "saga", "check", "--json", "--exec", "--", *command)
+    if done.returncode == 2:
+        # The error starts with its file and line.
+        return [2, done.stderr.split(": ")[1]]
+    (machine,) = json.loads(done.stdout)["machines"]
+    findings = [sorted((it["kind"], it["line"]) for it in machine[key]) for key in ("defects", "requirements")]
+    return [done.returncode, *findings, [gap["line"] for gap in machine["gaps"]]]
+
+
+def kit_files(folder: Path) -> dict[Path, bytes]:
+    paths = (path.relative_to(folder) for path in folder.rglob("*") if path.is_file())
+    return {path: (folder / path).read_bytes() for path in paths if path.parts[0].startswith("coordinator")}
+
+
+def with_each_kit(kit: str, released: Path, current: Path) -> Iterator[Path]:
+    """Yields the released folder, and then its programs beside the current kit, unless that kit is the same."""
+    yield released
+    run(released, CLI, "saga", "new", kit, "--output", current).check_returncode()
+    if kit_files(current) != kit_files(released):
+        shutil.copytree(released, current, ignore=shutil.ignore_patterns("coordinator*"), dirs_exist_ok=True)
+        yield current
+
+
+class Released(unittest.TestCase):
+    def check(self, kit: str, interpreter: str) -> None:
+        releases = [path.parents[1] for path in FIXTURES.glob(f"*/recordings/{kit}")]
+        self.assertTrue(releases)
+        for release in releases:
+            with tempfile.TemporaryDirectory() as current:
+                for folder in with_each_kit(kit, release / "kits" / f"saga-{kit}", Path(current)):
+                    for recording in (release / "recordings" / kit).iterdir():
+                        with self.subTest(program=folder / recording.stem):
+                            expected = result(folder, "cat", recording)
+                            self.assertEqual(result(folder, interpreter, recording.stem), expected)
+                    if any(folder.glob("test_*.py")):
+                        done = run(folder, sys.executable, "-m", "unittest")
+                        self.assertEqual(done.returncode, 0, done.stderr)
+
+    def test_python(self) -> None:
+        self.check("python", sys.executable)
+
+    def test_javascript(self) -> None:
+        self.check("javascript", "node")
+
+    def test_temporal(self) -> None:
+        self.check("temporal", sys.executable)
