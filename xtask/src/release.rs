@@ -56,7 +56,7 @@ pub(crate) fn record(words: &[&str]) -> Result<()> {
         run(node.arg(format!("{FIXTURES}/record/{name}.mjs")).args(inputs).arg(&fixtures))
     };
     script("cli", &[&cli, &checkout, &python::TESTS.programs()?])?;
-    script("client", &[&module])?;
+    script("javascript", &[&module])?;
     script("rust", &[&document(&environment, &checkout, &work.join("api"))?])?;
     script("site", &[&site])?;
     println!("release: {version} is recorded in {FIXTURES}/{commit}");

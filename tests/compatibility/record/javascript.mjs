@@ -1,4 +1,4 @@
-// Runs the JavaScript client of a release against that release. Usage: node client.mjs MODULE_FOLDER FIXTURES
+// Runs the JavaScript client of a release against that release. Usage: node javascript.mjs MODULE_FOLDER FIXTURES
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import process from 'node:process';
