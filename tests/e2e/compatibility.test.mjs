@@ -225,7 +225,7 @@ suite('data saved by 0.1.4', (test) => {
     await cards(page).getByText(/^Fix: /).first().waitFor();
     await page.goto(url + links.questions);
     await verdict(page, 'The verdict depends on 2 questions');
-    await findings(page).getByText('Does Twiddle change something').waitFor();
+    await findings(page).getByText('Does Frob change something').waitFor();
     await page.goto(url + links.saga);
     await cards(page).getByRole('button', { name: /Twiddle/, pressed: true }).waitFor();
     await showsSettings(page);
@@ -246,8 +246,8 @@ suite('data saved by 0.1.4', (test) => {
       await page.goto(url + path);
       await showsSource(page, source);
     }
-    await run(page);
-    await page.getByRole('tab', { name: 'Messages', selected: true }).waitFor();
+    await button(page, 'Run').click();
+    await page.getByRole('button', { name: 'Messages', pressed: true }).waitFor();
 
     for (const path of ['#/play/2pc-commit', 'learn/tasks/two-phase-commit.html']) {
       await page.goto(url + path);

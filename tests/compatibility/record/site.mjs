@@ -91,13 +91,14 @@ async function programs() {
   await run(page);
   await seek(page, 12);
   links.recording = relative(await sharedLink(page));
-  await page.getByRole('tab', { name: 'Messages' }).click();
+  await button(page, 'Messages').click();
 }
 
 /** Leaves a task draft and an attempt at that task, and shares the attempt. */
 async function customTask() {
   await open('learn/task-builder.html');
   await page.getByLabel('Goal', { exact: true }).fill('down(p1)');
+  await page.getByText('Allowed actions: all').click();
   await page.getByRole('checkbox', { name: 'Crash a process' }).check();
   await page.getByLabel('Instructions').fill('Stop p1 & explain “why”.');
   links.task = relative(await link(page, 'Open the task').evaluate((/** @type {HTMLAnchorElement} */ it) => it.href));
@@ -116,7 +117,7 @@ async function progress() {
   await open('learn/tasks/two-phase-commit.html#predict-1');
   await block(page, 'predict-1').getByRole('textbox').fill('12');
   await page.keyboard.press('Enter');
-  await page.getByText(/^1 of \d+ done$/).first().waitFor();
+  await page.waitForFunction(() => localStorage.getItem('coordinator-learn')?.includes('two-phase-commit#predict-1'));
   await open('learn/index.html');
   await page.getByText('Export, import or reset your progress').click();
   writeFileSync(join(fixtures, 'coordinator-progress.json'), (await download(page, button(page, 'Save as a file'))).text);
@@ -155,7 +156,8 @@ async function saga() {
   await page.getByLabel('Failing compensations').selectOption('2');
   await page.getByLabel(/^Strict/).check();
   await page.getByLabel(/^Outage/).uncheck();
-  await page.getByText(/The outage of a compensation was not tried/).first().waitFor();
+  await page.waitForFunction(() => localStorage.getItem('coordinator-saga')?.includes('"outage":false'));
+  await page.locator('.is-stale').first().waitFor({ state: 'detached' });
   await share('saga');
 }
 
