@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { pathToFileURL } from 'node:url';
 import { ROOT, VERSION, run, scratch, unpack } from './harness.mjs';
 
 const LIBRARIES = ['checker', 'core', 'lab', 'program', 'saga', 'workflow'].map((name) => `coordinator-${name}`);
@@ -40,6 +39,8 @@ test('the CLI installs from the crates', () => {
   installAndUse(folder, '--path', `coordinator-${VERSION}`, ...patches);
 });
 
-test('the CLI installs from the last commit', { skip: !existsSync(join(ROOT, '.git')) && 'not a Git checkout' }, () => {
-  installAndUse(scratch(), '--git', pathToFileURL(ROOT).href, 'coordinator');
+test('the CLI installs from the archive on the site', { skip: !existsSync(join(ROOT, '.git')) && 'not a Git checkout' }, () => {
+  const folder = scratch();
+  unpack(join(ROOT, 'dist/coordinator-source.tar.gz'), folder);
+  installAndUse(join(folder, 'coordinator'), '--path', 'cli');
 });

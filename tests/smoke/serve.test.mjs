@@ -2,6 +2,7 @@
 // Set SERVED to the URL of a running server to test only its pages.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
+import { rmSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
 import { launch } from '../e2e/harness/browser.mjs';
 import { startSearch } from '../e2e/harness/check.mjs';
@@ -38,13 +39,16 @@ describe('cargo xtask serve', () => {
   let browser;
   /** A page that was opened before the build finished. */
   let early;
+  let earlyStatus;
   before(async () => {
     browser = await launch();
     if (SERVED) return;
+    // Without its stamp, Learn is written again, so the Lab has to wait even if everything is compiled.
+    rmSync(new URL('../../target/preview-parts/learn.stamp', import.meta.url), { force: true });
     server = startServer();
     const [, url] = await server.printed(/Coordinator is at (\S+) /);
     early = await browser.newPage();
-    await early.goto(new URL('lab.html#/saga/parallel', url).href);
+    earlyStatus = (await early.goto(new URL('lab.html#/saga/parallel', url).href)).status();
     site = { url, output: (await server.printed(/Everything is ready/)).input };
   });
   after(async () => {
@@ -69,6 +73,7 @@ describe('cargo xtask serve', () => {
   // The hyphen excludes crate names in Cargo's progress lines, such as proc-macro-warning.
   test('prints no warning', { skip: Boolean(SERVED) }, () => assert.doesNotMatch(site.output, /(?<!-)warning/i));
   test('a page that was opened during the build loads by itself', { skip: Boolean(SERVED) }, () => {
+    assert.equal(earlyStatus, 503);
     early.setDefaultTimeout(PATIENCE_MS);
     return sees(early, 'This saga can end half done');
   });

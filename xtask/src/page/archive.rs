@@ -5,48 +5,74 @@ use std::process::Command;
 
 use anyhow::Result;
 
-use super::source;
-use crate::files::{self, root};
+use crate::environment::Environment;
+use crate::files::root;
 use crate::process::{output_of, run_quietly};
 use crate::stamp::{self, Inputs};
 
 /// The file's name in the root of the site.
 pub(super) const NAME: &str = "coordinator-source.tar.gz";
-/// The folder that it unpacks to.
-const TOP: &str = "coordinator";
 
-/// Writes the archive into `site`. `work` is a folder for intermediate files.
-pub(super) fn write(work: &Path, site: &Path) -> Result<()> {
-    let archive = work.join(NAME);
-    let git = |arguments: &[&str]| {
-        let mut command = Command::new("git");
-        command.current_dir(root()).args(arguments);
-        command
-    };
-    // Without its own `.git`, the workspace may lie inside an unrelated repository.
-    let is_checkout = root().join(".git").exists();
-    if let Some(commit) = output_of(&mut git(&["rev-parse", "HEAD"])).filter(|_| is_checkout) {
-        // Only committed files, so that a private file in the checkout is never published.
-        stamp::update(&archive, &archive, &Inputs::new().value(&commit), || {
-            let mut command = git(&["archive", &format!("--prefix={TOP}/"), "--output"]);
-            run_quietly(command.arg(&archive).arg(&commit))
-        })?;
-    } else {
-        pack_tree(work)?;
+/// Writes the archive into `site`, or says why it cannot. `work` is a folder for intermediate files.
+pub(super) fn write(environment: &Environment, work: &Path, site: &Path) -> Result<()> {
+    if pack(root(), work, site)? {
+        return Ok(());
     }
-    fs::copy(archive, site.join(NAME))?;
-    Ok(())
+    environment.say(&format!(
+        "note: the site has no {NAME}, because Git cannot read a commit in this folder. Before you deploy the \
+         site, copy that file into its root."
+    ))
 }
 
-/// Archives a workspace that is not a Git checkout, such as an unpacked archive.
-fn pack_tree(work: &Path) -> Result<()> {
-    let ignored = source(".gitignore")?;
-    let mut skipped: Vec<&str> = ignored.lines().filter_map(|it| it.rsplit('/').next()).collect();
-    let target = files::built();
-    skipped.extend([".git"].into_iter().chain(target.file_name().and_then(|it| it.to_str())));
-    let copy = work.join(TOP);
-    files::remove(&copy)?;
-    files::copy(root(), &copy, &skipped)?;
-    run_quietly(Command::new("tar").current_dir(work).args(["-czf", NAME, TOP]))?;
-    files::remove(&copy)
+/// Archives the last commit of a checkout, and returns whether there is one. The working tree is never archived,
+/// because it may hold private files.
+fn pack(checkout: &Path, work: &Path, site: &Path) -> Result<bool> {
+    let git = |arguments: &[&str]| {
+        let mut command = Command::new("git");
+        // Otherwise Git would use any repository that contains the folder.
+        command.current_dir(checkout).arg("--git-dir=.git").args(arguments);
+        command
+    };
+    let Some(commit) = output_of(&mut git(&["rev-parse", "HEAD"])) else { return Ok(false) };
+    let archive = work.join(NAME);
+    stamp::update(&archive, &archive, &Inputs::new().value(&commit), || {
+        run_quietly(
+            git(&["archive", "--prefix=coordinator/", "--output"]).arg(&archive).arg(&commit),
+        )
+    })?;
+    fs::copy(archive, site.join(NAME))?;
+    Ok(true)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::files;
+
+    #[test]
+    fn only_the_committed_files_of_the_folder_s_own_repository_are_archived() {
+        let folder = files::draft_of(&files::built().join("xtask/tests/archive")).unwrap();
+        let [checkout, site] = ["checkout", "site"].map(|name| folder.join(name));
+        for path in [checkout.join("inner"), site.clone()] {
+            fs::create_dir_all(path).unwrap();
+        }
+        for name in ["public", "private"] {
+            fs::write(checkout.join(name), "").unwrap();
+        }
+        for line in [
+            "init",
+            "add public",
+            "-c user.name=test -c user.email=test@example.com commit --no-gpg-sign --message=first",
+        ] {
+            run_quietly(Command::new("git").current_dir(&checkout).args(line.split(' '))).unwrap();
+        }
+        assert!(!pack(&checkout.join("inner"), &folder, &site).unwrap());
+        assert!(!site.join(NAME).exists());
+        assert!(pack(&checkout, &folder, &site).unwrap());
+        let listing = output_of(Command::new("tar").current_dir(&site).args(["-tzf", NAME]));
+        assert_eq!(
+            listing.unwrap().lines().collect::<Vec<_>>(),
+            ["coordinator/", "coordinator/public"]
+        );
+    }
 }

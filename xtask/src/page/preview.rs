@@ -137,7 +137,7 @@ impl Preview {
             Part::Learn => {
                 GENERATOR.compile(environment, &[])?;
                 step("Writing the pages");
-                archive::write(&self.folder, &folder)?;
+                archive::write(environment, &self.folder, &folder)?;
                 self.write_learn(environment, &folder)
             }
         }

@@ -40,7 +40,7 @@ pub(crate) fn build(environment: &Environment) -> Result<()> {
     environment.say("[3/3] writing the pages")?;
     write_pages(environment, &site, &assets, &chunks)?;
     write_service_worker(environment, &site, &assets)?;
-    archive::write(&wasm::work_folder("modules")?, &site)?;
+    archive::write(environment, &wasm::work_folder("modules")?, &site)?;
     files::publish(&site, &folder())?;
     environment.say(&format!("the site is in {}", folder().display()))
 }

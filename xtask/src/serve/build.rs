@@ -61,8 +61,7 @@ fn one(site: &Site, preview: &Preview, environment: &Environment, part: Part) ->
         eprintln!("{diagnostics}");
     }
     let files = result.inspect_err(|error| {
-        // The failed command is of interest only if it did not explain itself.
-        let error = if diagnostics.is_empty() { format!("{error:#}") } else { diagnostics };
+        let error = format!("{diagnostics}\n\n{error:#}").trim_start().to_owned();
         site.set(part, Status::Failed { error });
     })?;
     site.publish(part, files);

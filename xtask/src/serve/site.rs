@@ -65,27 +65,35 @@ impl Site {
         self.lock().parts.clone()
     }
 
-    /// Answers a request. A page that is not ready is replaced by one that shows the progress. The request for any
-    /// other file waits for the build, because the page that made it is already open.
+    /// Answers a request, after waiting for the build if necessary.
     pub(super) fn respond(&self, url: &str) -> Response<Cursor<Vec<u8>>> {
+        let mut state = self.lock();
+        loop {
+            match state.response(url) {
+                Some(response) => return response,
+                None => state = self.changed.wait(state).unwrap_or_else(PoisonError::into_inner),
+            }
+        }
+    }
+}
+
+impl State {
+    /// Returns the response, or `None` if the request must wait. A page that is not ready is replaced by one that shows
+    /// the progress. The request for any other file waits, because the page that made it is already open.
+    fn response(&self, url: &str) -> Option<Response<Cursor<Vec<u8>>>> {
         let path = url.split('?').next().unwrap_or(url);
         let index = if path.ends_with('/') { "index.html" } else { "" };
         let name = format!("{}{index}", path.trim_start_matches('/'));
-        let is_page = media_type(&name) == HTML || name == "learn";
-        let mut state = self.lock();
-        loop {
-            let needed = || Part::needed_by(&name).iter().map(|part| &state.parts[part]);
-            if needed().all(|status| *status == Status::Ready) {
-                return file(&state.files, &name);
-            }
-            let has_failed = needed().any(|status| matches!(status, Status::Failed { .. }));
-            if has_failed || is_page {
-                let page = waiting::page(Part::needed_by(&name), &state.parts);
-                let status = if has_failed { 500 } else { 503 };
-                return content(page.into(), HTML).with_status_code(status);
-            }
-            state = self.changed.wait(state).unwrap_or_else(PoisonError::into_inner);
+        let needed = || Part::needed_by(&name).iter().map(|part| &self.parts[part]);
+        if needed().all(|status| *status == Status::Ready) {
+            return Some(file(&self.files, &name));
         }
+        let has_failed = needed().any(|status| matches!(status, Status::Failed { .. }));
+        let is_page = media_type(&name) == HTML || name == "learn";
+        (has_failed || is_page).then(|| {
+            let page = waiting::page(Part::needed_by(&name), &self.parts);
+            content(page.into(), HTML).with_status_code(if has_failed { 500 } else { 503 })
+        })
     }
 }
 
@@ -175,6 +183,9 @@ mod tests {
     fn a_request_from_an_open_page_waits_for_its_file_or_for_a_failure() {
         let site = Site::pending();
         site.publish(Part::Play, Files::new());
+        for url in ["/learn/directory.txt", "/embed.js"] {
+            assert!(site.lock().response(url).is_none(), "{url}");
+        }
         thread::scope(|scope| {
             let built = scope.spawn(|| get(&site, "/learn/directory.txt"));
             let failed = scope.spawn(|| get(&site, "/embed.js"));

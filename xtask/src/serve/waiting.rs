@@ -21,8 +21,8 @@ pub(super) fn page(needed: &[Part], parts: &BTreeMap<Part, Status>) -> String {
         ),
         None => (
             "This page is being built",
-            "<p>It opens by itself when it is ready. The first build takes a few minutes, most of them for the last \
-             crates.</p>"
+            "<p>It opens by itself when it is ready. The first build takes a few minutes, and the last crates take the \
+             longest to compile.</p>"
                 .to_owned(),
         ),
     };
