@@ -76,7 +76,7 @@ suite('the editor', (test) => {
     const original = `// ü€𝄞\n${await source(page)}`;
     await setSource(page, original.replace('goto WAIT', 'goto WAIX'));
     await page.getByRole('button', { name: /^Error, line/ }).click();
-    assert.equal(await selection(page), 'WAIX');
+    await eventually(async () => assert.equal(await selection(page), 'WAIX'));
     await page.locator('.cm-lintRange-error', { hasText: /^WAIX$/ }).waitFor();
     assert.equal(await page.locator('.number-has-error').count(), 1);
     await button(page, 'Use WAIT').click();

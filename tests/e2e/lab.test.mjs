@@ -33,7 +33,7 @@ suite('the Lab', (test) => {
     await page.keyboard.press('Escape');
     await tabTo(page, error);
     await page.keyboard.press('Enter');
-    assert.equal(await selection(page), 'WAI');
+    await eventually(async () => assert.equal(await selection(page), 'WAI'));
     await page.keyboard.type('WAIT');
     await problems(page).getByText('No errors').waitFor();
     await page.getByText(/^The source has errors/).waitFor({ state: 'detached' });

@@ -213,7 +213,7 @@ suite('a task that a visitor makes', (test) => {
     await open('learn/task-builder.html');
     await button(page, 'Inventory is blocked').click();
     await button(page, 'Checkout is down').click();
-    assert.equal(await goal(page).inputValue(), 'blocked(p1) and down(C)');
+    await eventually(async () => assert.equal(await goal(page).inputValue(), 'blocked(p1) and down(C)'));
     await goal(page).fill('committed(p1)');
     await page.getByText(/`decided\(commit\) by p1`/).waitFor();
   });

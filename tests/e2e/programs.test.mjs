@@ -102,7 +102,7 @@ suite('programs in the Lab', (test) => {
     await error(page).getByText(/TypeError/).waitFor();
     await assertAccessible(page);
     await button(page, `Go to line ${line}`).click();
-    assert.match(await selection(page), /this\.missing\.add/);
+    await eventually(async () => assert.match(await selection(page), /this\.missing\.add/));
   }, STILL);
 
   test('an endless loop is stopped, by the user or by the runner, and the source survives', async ({ page, open }) => {

@@ -9,7 +9,7 @@ const STILL = { reducedMotion: 'reduce' };
 
 /**
  * Runs in the page. Makes Yew miss every 16 ms deadline by advancing `Date.now`, and holds the zero-delay timers that
- * resume its scheduler until `catchUp`.
+ * resume its scheduler until `catchUp`, which runs all the postponed work before it returns.
  */
 function fallBehind() {
   const [now, setTimeout] = [Date.now, window.setTimeout];
@@ -18,8 +18,12 @@ function fallBehind() {
   Date.now = () => now() + (lag += 17);
   window.setTimeout = (run, delay) => (delay === 0 ? -window.heldTimers.push(run) : setTimeout(run, delay));
   window.catchUp = () => {
-    [Date.now, window.setTimeout] = [now, setTimeout];
-    for (const run of window.heldTimers.splice(0)) run();
+    // The timers are restored last. Otherwise a busy machine makes Yew yield again, to a timer that fires after the return.
+    try {
+      while (window.heldTimers.length) window.heldTimers.shift()();
+    } finally {
+      [Date.now, window.setTimeout] = [now, setTimeout];
+    }
   };
 }
 
