@@ -6,18 +6,22 @@ mod measure;
 #[path = "../checker_speed/targets.rs"]
 mod targets;
 
-use js_sys::{ArrayBuffer, WebAssembly::Memory};
+use js_sys::{ArrayBuffer, Reflect, WebAssembly::Memory};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::{console_log, wasm_bindgen_test, wasm_bindgen_test_configure};
+use web_sys::Performance;
 
-wasm_bindgen_test_configure!(run_in_browser);
+// The test runner polls the page, and its driver gives up if the page's thread is busy for 30 seconds. The site also
+// searches in a worker.
+wasm_bindgen_test_configure!(run_in_dedicated_worker);
 
 #[wasm_bindgen_test]
 fn wasm() {
-    let clock = web_sys::window().and_then(|window| window.performance()).expect("a clock");
+    let clock = Reflect::get(&js_sys::global(), &"performance".into()).expect("a clock");
+    let clock: Performance = clock.unchecked_into();
     let memory: Memory = wasm_bindgen::memory().unchecked_into();
     let allocated = || memory.buffer().unchecked_into::<ArrayBuffer>().byte_length().into();
-    // The targets come first, because the memory of a page never shrinks.
+    // The targets come first, because the memory of a module never shrinks.
     let mut lines = targets::automatic("wasm", || clock.now());
     lines.push(targets::total_memory("wasm", allocated()));
     lines.extend(measure::ours("wasm", || clock.now(), || Some(allocated())));

@@ -12,6 +12,8 @@ use crate::setup::{self, Purpose};
 /// Durations in milliseconds, keyed by engine and search.
 type Measured = BTreeMap<(String, String), f64>;
 
+/// The text that precedes each result in a benchmark's output.
+const PREFIX: &str = "checker, ";
 const BROWSER: &str = "wasm, ours";
 const NATIVE: &str = "native, ours";
 
@@ -26,13 +28,13 @@ const TIMES_FASTER: [(&str, f64); 2] = [("stateright DFS", 3.0), ("stateright BF
 pub(crate) fn bench() -> Result<()> {
     let environment = setup::set_up(Purpose::Test)?;
     println!("searches natively and in the browser; keep the machine quiet for some minutes");
-    let said = native("checker-speed", "checker, ")?
-        + &in_browser(&environment, "checker-speed", "checker, ")?;
-    let lines = said.lines().filter_map(|line| line.split_once("checker, ").map(|it| it.1));
-    let lines: Vec<&str> = lines.collect();
+    // The native results are printed first, so that a failure in the browser does not lose them.
+    let native_output = native("checker-speed", PREFIX)?;
+    let mut lines = print_results(&native_output);
+    let browser_output = in_browser(&environment, "checker-speed", PREFIX)?;
+    lines.extend(print_results(&browser_output));
     let mut measured = Measured::new();
     for line in lines.iter().filter(|line| !line.contains(targets::ALL)) {
-        println!("  {line}");
         let ((who, what), ms) = read(line)?;
         measured.insert((who.to_owned(), what.to_owned()), ms);
     }
@@ -61,6 +63,16 @@ pub(crate) fn bench() -> Result<()> {
         );
     }
     Ok(())
+}
+
+/// Prints the results in a benchmark's output, and returns them without their prefix.
+fn print_results(output: &str) -> Vec<&str> {
+    let lines: Vec<&str> =
+        output.lines().filter_map(|line| Some(line.split_once(PREFIX)?.1)).collect();
+    for line in &lines {
+        println!("  {line}");
+    }
+    lines
 }
 
 /// Reads `who: what: 123 states, 12.3 ms, more`.
