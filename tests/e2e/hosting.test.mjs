@@ -12,6 +12,8 @@ import { serve } from './harness/server.mjs';
 
 const assertVersion = async (tab, version) => assert.deepEqual(await versionsIn(tab), [version], tab.url());
 const textOf = (tab, file) => tab.evaluate(async (url) => (await fetch(url)).text(), file);
+const offer = (tab) => button(tab, 'Make available offline (2 MB)');
+const isReady = (tab) => tab.getByText('Ready to work offline.').waitFor();
 const clickReload = (tab) => Promise.all([tab.waitForEvent('load'), button(tab, 'Reload').click()]);
 
 /** Checks for an update, as the browser does after a navigation. Returns whether the update was installed. */
@@ -51,7 +53,18 @@ describe('hosting', () => {
   const test = (name, run, host = {}) => nodeTest(name, async () => {
     const folder = await mkdtemp(join(tmpdir(), 'coordinator-'));
     const requests = [];
-    const server = await serve(folder, '/a/', { onRequest: (path) => requests.push(path), ...host });
+    const held = new Map();
+    /** Delays the responses for a file until the returned function is called. */
+    const hold = (file) => {
+      let release;
+      held.set(`/a/${file}`, new Promise((resolve) => { release = resolve; }));
+      return release;
+    };
+    const onRequest = (path) => {
+      requests.push(path);
+      return held.get(path);
+    };
+    const server = await serve(folder, '/a/', { onRequest, ...host });
     const context = await browser.newContext();
     context.setDefaultTimeout(PATIENCE_MS);
     const open = async (path = '') => {
@@ -63,16 +76,77 @@ describe('hosting', () => {
     const install = async (version, { path = '', ...options } = {}) => {
       await deploy(join(folder, path), version, options);
       const tab = await open(path);
-      await tab.getByText('Ready to work offline.').waitFor();
+      // The legacy page starts the download by itself.
+      if (!options.legacy) await offer(tab).click();
+      await isReady(tab);
       return tab;
     };
     try {
-      await run({ folder, server, context, requests, open, install });
+      await run({ folder, server, context, requests, hold, open, install });
     } finally {
       await context.close();
       await server.close();
       await rm(folder, { recursive: true });
     }
+  });
+
+  test('the download starts on request, and shows its progress on the next page too', async (site) => {
+    await deploy(site.folder, 'v1');
+    const [tab, other] = [await site.open(), await site.open('lab.html')];
+    for (const page of [tab, other]) await offer(page).waitFor();
+    assert.equal(await tab.evaluate(() => navigator.serviceWorker.getRegistration()), undefined);
+    const [first, last] = [site.hold('worker.txt'), site.hold('unchanged.txt')];
+    await offer(tab).click();
+    await button(tab, 'Saving for offline use: 83%').waitFor();
+    await tab.goto(`${site.server.url}learn/task.html`);
+    await button(tab, /^Saving for offline use/).waitFor();
+    first();
+    await button(tab, 'Saving for offline use: 91%').waitFor();
+    last();
+    await isReady(tab);
+    await site.server.close();
+    await tab.reload();
+    for (const page of [tab, other]) await button(page, 'Available offline').waitFor();
+  });
+
+  for (const missing of ['sw.js', 'lab.html']) {
+    test(`a download that lacks ${missing} is reported, and succeeds when it is tried again`, async ({ folder, open, server }) => {
+      await deploy(folder, 'v1');
+      await rm(join(folder, missing));
+      const tab = await open();
+      await offer(tab).click();
+      await tab.getByRole('status').getByText('could not be saved for offline use').waitFor();
+      await button(tab, 'Not saved offline. Try again').waitFor();
+      await deploy(folder, 'v1');
+      await button(tab, 'Try again').click();
+      await isReady(tab);
+      await server.close();
+      await tab.reload();
+      await assertVersion(tab, 'v1');
+    });
+  }
+
+  test('installing the app starts the download', async ({ folder, open }) => {
+    await deploy(folder, 'v1');
+    const tab = await open();
+    await offer(tab).waitFor();
+    await tab.evaluate(() => dispatchEvent(new Event('appinstalled')));
+    await isReady(tab);
+  });
+
+  test('opening the installed app starts the download', async ({ folder, open, context }) => {
+    await deploy(folder, 'v1');
+    // Playwright cannot emulate a display mode.
+    await context.addInitScript(() => { window.matchMedia = (query) => ({ matches: query === '(display-mode: standalone)' }); });
+    await isReady(await open());
+  });
+
+  test('a host that has turned offline use off is not reported as saved', async ({ folder, open }) => {
+    await deploy(folder, 'v1');
+    await retire(folder);
+    const tab = await open();
+    await offer(tab).click();
+    await button(tab, 'Not saved offline. Try again').waitFor();
   });
 
   test('both spellings of a URL open on a host that redirects, online and offline', async ({ install, server }) => {
@@ -197,6 +271,7 @@ describe('hosting', () => {
     await deploy(site.folder, 'v1');
     const tab = await site.open('learn/task.html');
     await assertVersion(tab, 'v1');
+    await offer(tab).waitFor();
     assert.ok(!site.requests.includes('/a/sw.js'));
     await site.install('v2');
     await clickReload(tab);
@@ -258,6 +333,7 @@ describe('hosting', () => {
     await update(first);
     await clickReload(first);
     await assertVersion(first, 'v2');
+    await button(first, 'Available offline').waitFor();
     await site.server.close();
     await assertVersion(second, 'v1');
     await button(second, 'Reload').click();

@@ -1,30 +1,50 @@
 // The real site without a network. `hosting.test.mjs` covers updates and other hosts on a mock site.
 import assert from 'node:assert/strict';
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
+import { assertAccessible } from './harness/axe.mjs';
 import { launch } from './harness/browser.mjs';
 import { startSearch } from './harness/check.mjs';
 import { live } from './harness/learn.mjs';
 import { PATIENCE_MS } from './harness/patience.mjs';
-import { process } from './harness/play.mjs';
+import { link, process } from './harness/play.mjs';
 import { EXAMPLES, RUN, downloadInPage, executeInPage } from './harness/runner.mjs';
 import { serve } from './harness/server.mjs';
 import { DIST } from './harness/suite.mjs';
 
-test('every page works offline after one visit to a host that redirects', async (t) => {
+const BASE = '/some/sub/folder/';
+
+test('the site is downloaded on request, has the stated size, and then works offline', async (t) => {
   const requests = [];
-  const server = await serve(DIST, '/some/sub/folder/', { cleanUrls: true, onRequest: (path) => requests.push(path) });
+  const server = await serve(DIST, BASE, { cleanUrls: true, onRequest: (path) => requests.push(path) });
   t.after(() => server.close());
   const browser = await launch();
   t.after(() => browser.close());
   const page = await browser.newPage({ reducedMotion: 'reduce' });
   page.setDefaultTimeout(PATIENCE_MS);
   await page.goto(server.url);
-  await page.getByText('Ready to work offline.').waitFor({ timeout: 3 * PATIENCE_MS });
-  assert.deepEqual(requests.filter((path) => path.includes('/pyodide-')), [], 'Python is downloaded only on request');
+  const offer = page.locator('.site-footer').getByRole('button', { name: /^Make available offline/ });
+  await offer.waitFor();
+  await assertAccessible(page);
+  // Another screen has another footer, and Python has a cache of its own.
+  await link(page, 'Check every schedule').click();
+  await page.getByText('Advanced', { exact: true }).waitFor();
   await page.evaluate(downloadInPage);
+  const stated = Number(/\((\d+) MB\)/.exec(await offer.textContent())[1]) * 1e6;
+  assert.equal(await page.evaluate(() => navigator.serviceWorker.getRegistration()), undefined);
+
+  requests.length = 0;
+  await offer.click();
+  await page.getByText('Ready to work offline.').waitFor({ timeout: 3 * PATIENCE_MS });
+  assert.deepEqual(requests.filter((path) => /\/pyodide-|\.tar\.gz$/.test(path)), []);
+  // Each page is requested under its file name, and then again after the redirect.
+  const files = [...new Set(requests)].map((path) => statSync(join(DIST, path.replace(BASE, '')), { throwIfNoEntry: false }));
+  const bytes = files.filter((file) => file?.isFile()).reduce((sum, { size }) => sum + size, 0);
+  assert.ok(stated - 1e6 < bytes && bytes <= stated, `${bytes} bytes were downloaded, and ${stated} stated`);
   await server.close();
 
-  await page.reload();
+  await page.goto(server.url);
   await process(page, 'C').waitFor();
   await page.goto(`${server.url}#/check/2pc-coordinator-crash`);
   await startSearch(page);
@@ -34,11 +54,6 @@ test('every page works offline after one visit to a host that redirects', async 
   for (const path of ['lab.html#/lab/', 'compare#/compare/2pc-commit,3pc', 'embed.html#/embed/2pc-abort']) {
     await page.goto(server.url + path);
     await page.getByRole('button', { name: /^Process C, / }).first().waitFor();
-  }
-  await page.goto(`${server.url}lab.html`);
-  for (const [language, source] of Object.entries(EXAMPLES)) {
-    const { error } = await page.evaluate(executeInPage, { language, source, request: RUN });
-    assert.equal(error, undefined);
   }
   for (const path of ['lab.html#/lab/', 'lab.html#/program/python']) {
     await page.goto('about:blank');

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { launch } from './harness/browser.mjs';
-import { eventually, setTimeLimits } from './harness/patience.mjs';
+import { setTimeLimits } from './harness/patience.mjs';
 import { watch } from './harness/problems.mjs';
 import { CHECK, EXAMPLES, LOOP, RUN, downloadInPage, executeInPage, insert } from './harness/runner.mjs';
 import { serve } from './harness/server.mjs';
@@ -187,19 +187,6 @@ suite('the download of Python', (test) => {
     assert.equal((await status(page)).cached, true);
     const names = await page.evaluate(() => caches.keys());
     assert.deepEqual([names.includes(older), names.includes(otherSite)], [false, true]);
-  });
-
-  test('enables offline use, also on a later visit', async ({ page, url }) => {
-    // A real service worker would download the whole site. `offline.test.mjs` covers that.
-    await page.addInitScript(() => {
-      navigator.serviceWorker = { getRegistration: async () => undefined, register: async (script) => (window.registered = script) };
-    });
-    const registers = () => eventually(async () => assert.equal(await page.evaluate(() => window.registered), `${url}sw.js`));
-    await page.goto(`${url}lab.html#/program/python`);
-    await page.getByRole('button', { name: /^Download Python/ }).click();
-    await registers();
-    await page.reload();
-    await registers();
   });
 
   test('rejects a damaged file, and succeeds on the next attempt', async ({ page, url }) => {

@@ -1,13 +1,18 @@
-// Registers the service worker, and shows a notice when the site is ready for offline use or has a new version.
+// Offers offline use in the footer, and shows a notice when the offline copy is ready, has failed or has a new version.
+// Registering the service worker downloads the whole site, so only a click or the installation of the app does it.
 const NOTICE_MS = 6_000;
-// Lets the page finish its own downloads before the worker starts to cache the site.
+// Lets an installed app finish its own downloads before the worker starts to cache the site.
 const REGISTER_DELAY_MS = 3_000;
+const SAVING = 'Saving for offline use';
+const SAVED = 'Available offline';
 
 let workerUrl = '';
 /** @type {ServiceWorkerRegistration | undefined} */
 let registration;
 /** @type {HTMLElement | undefined} */
 let notice;
+let isSaving = false;
+let isOutdated = false;
 
 /**
  * Shows a notice in place of the previous one, and returns it.
@@ -30,6 +35,23 @@ function showNotice(...content) {
 const button = (textContent, onclick, className = '') =>
   Object.assign(document.createElement('button'), { type: 'button', textContent, onclick, className });
 
+/** The control in the footer. It stays one button in every state, so that it keeps the focus. */
+const control = button('', () => save());
+
+/**
+ * @param {string} text
+ * @param {{ isEnabled?: boolean, title?: string }} [options]
+ */
+function showControl(text, { isEnabled = false, title = '' } = {}) {
+  const isFirst = !control.textContent;
+  Object.assign(control, { textContent: text, title }).setAttribute('aria-disabled', String(!isEnabled));
+  if (!isFirst) return;
+  const attach = () => control.isConnected || document.querySelector('.site-footer')?.append(control);
+  // The application renders a new footer for each screen.
+  new MutationObserver(attach).observe(document.body, { childList: true, subtree: true });
+  attach();
+}
+
 function offerUpdate() {
   const later = button('Later', () => notice?.remove());
   showNotice('There is a new version of this page.', button('Reload', reload, 'primary'), later);
@@ -49,6 +71,7 @@ async function watchForUpdates() {
   // The registration may belong to another deployment in a parent folder.
   if (found?.active?.scriptURL !== workerUrl) return;
   registration = found;
+  showControl(SAVED);
   const check = () => {
     if (found.installing) found.installing.onstatechange = check;
     else if (found.waiting) offerUpdate();
@@ -64,20 +87,68 @@ async function watchForUpdates() {
  */
 const logUnavailable = (error) => console.info(`Offline use is not available: ${error.message}`);
 
+/**
+ * Resolves when a worker is active or has failed to install.
+ * @param {ServiceWorker | null} worker
+ */
+async function installation(worker) {
+  while (worker && worker.state !== 'activated' && worker.state !== 'redundant') {
+    await new Promise((resolve) => worker.addEventListener('statechange', resolve, { once: true }));
+  }
+}
+
+/**
+ * Downloads the offline copy, and shows the progress and the result. A new attempt keeps the files of the previous one.
+ * @param {ServiceWorkerRegistration} [started] The registration, if another page has started the download.
+ */
+async function save(started) {
+  if (isSaving || registration) return;
+  isSaving = true;
+  notice?.remove();
+  showControl(`${SAVING}…`);
+  try {
+    const found = started ?? (await navigator.serviceWorker.register(workerUrl, { updateViaCache: 'none' }));
+    await installation(found.installing ?? found.waiting ?? found.active);
+    await watchForUpdates();
+  } catch (error) {
+    logUnavailable(/** @type {Error} */ (error));
+  }
+  isSaving = false;
+  if (!registration) {
+    showControl('Not saved offline. Try again', { isEnabled: true });
+    const problem = 'The site could not be saved for offline use. Check your connection and free disk space.';
+    showNotice(problem, button('Try again', () => save(), 'primary'), button('Close', () => notice?.remove()));
+  } else if (!isOutdated) {
+    const ready = showNotice('Ready to work offline.');
+    setTimeout(() => ready.remove(), NOTICE_MS);
+  }
+}
+
+/** Offers the download with its size. The build writes `offline.json`, and a host removes it to withdraw the offer. */
+async function offerDownload() {
+  const response = await fetch(new URL('offline.json', workerUrl), { cache: 'no-cache' });
+  if (!response.ok) return;
+  const size = `${Math.ceil((await response.json()).bytes / 1e6)} MB`;
+  // Another tab may have finished the download meanwhile.
+  if (registration || isSaving) return;
+  const title = `Stores ${size} on this device. The download is smaller if the host compresses it. Python is downloaded separately.`;
+  showControl(`Make available offline (${size})`, { isEnabled: true, title });
+  addEventListener('appinstalled', () => save());
+  // Safari has no `appinstalled` event, and gives an installed app separate storage.
+  if (matchMedia('(display-mode: standalone)').matches) setTimeout(() => save(), REGISTER_DELAY_MS);
+}
+
 async function connect() {
   const workers = navigator.serviceWorker;
   if (!workers) return;
-  let isFirstInstall = false;
-  let isOutdated = false;
-  workers.onmessage = ({ data }) => {
-    if (data?.type !== 'VERSION') return;
-    isOutdated = data.outdated;
-    if (isOutdated) offerUpdate();
-    else if (isFirstInstall) {
-      const ready = showNotice('Ready to work offline.');
-      setTimeout(() => ready.remove(), NOTICE_MS);
+  workers.onmessage = ({ data, source }) => {
+    if (data?.type === 'VERSION') {
+      isOutdated = data.outdated;
+      if (isOutdated) offerUpdate();
+    } else if (data?.type === 'PROGRESS' && isSaving && !registration) {
+      // Every deployment on this origin reports to every tab.
+      if (/** @type {ServiceWorker} */ (source).scriptURL === workerUrl) showControl(`${SAVING}: ${data.percent}%`);
     }
-    isFirstInstall = false;
   };
   workers.oncontrollerchange = () => watchForUpdates().catch(logUnavailable);
   // To the worker, a page in the back/forward cache is closed, so an old version's files may have been deleted.
@@ -85,18 +156,14 @@ async function connect() {
     if (persisted && isOutdated) location.reload();
     else if (persisted) watchForUpdates().catch(logUnavailable);
   });
-  const hasPython = new Promise((resolve) => addEventListener('coordinator-offline', resolve));
+  const found = await workers.getRegistration();
   await watchForUpdates();
-  // A reader of one Learn page should not have to download the whole site. Pages other than the main one therefore
-  // register the worker only once the user has downloaded Python, which is offered for offline use.
-  if (document.documentElement.dataset.mounts) await hasPython;
-  isFirstInstall = !registration;
-  await new Promise((resolve) => setTimeout(resolve, REGISTER_DELAY_MS));
-  await workers.register(workerUrl, { updateViaCache: 'none' });
+  if (registration) return;
+  await ((found?.installing ?? found?.waiting)?.scriptURL === workerUrl ? save(found) : offerDownload());
 }
 
 /**
- * Enables offline use and update notices. Call it once the page is usable.
+ * Offers offline use and updates. Call it once the page is usable.
  * @param {URL} root The site's root folder.
  */
 export function start(root) {

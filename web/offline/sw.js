@@ -1,6 +1,7 @@
 /*! Includes Workbox, copyright Google LLC, under the MIT licence: https://opensource.org/licenses/MIT */
 // The service worker. It caches the whole site for offline use, and serves each tab the version that the tab was opened
-// with. The build bundles this file and prepends `self.__WB_MANIFEST`, the list of the site's files.
+// with. `page.js` registers it only on request. The build bundles this file and prepends `self.__WB_MANIFEST`, the list
+// of the site's files.
 import { PrecacheController, PrecacheRoute } from 'workbox-precaching';
 import { registerRoute, setCatchHandler } from 'workbox-routing';
 import { reloadLegacyTab } from './legacy-reload.js';
@@ -21,6 +22,26 @@ precache.addToCacheList(manifest);
 const precacheRoute = new PrecacheRoute(precache, { ignoreURLParametersMatching: [/.*/] });
 
 /**
+ * Returns a plugin that tells the open tabs what percentage of the files has been cached.
+ * @returns {import('workbox-core').WorkboxPlugin}
+ */
+function reportProgress() {
+  let cached = 0;
+  let reported = 0;
+  return {
+    async handlerDidComplete({ error }) {
+      if (error) return;
+      cached += 1;
+      const percent = Math.floor((100 * cached) / manifest.length);
+      if (percent === reported) return;
+      reported = percent;
+      const tabs = await worker.clients.matchAll({ includeUncontrolled: true });
+      for (const tab of tabs) tab.postMessage({ type: 'PROGRESS', percent });
+    },
+  };
+}
+
+/**
  * Caches every file. If one is missing or stale, the installation fails, and the next attempt resumes it.
  * @param {ExtendableEvent} event
  */
@@ -28,7 +49,7 @@ async function install(event) {
   await pinLegacyCaches();
   await pin('installing', cacheName);
   await deleteUnusedCaches();
-  const plugins = [reuseUnchangedFiles(cacheName), rejectStaleFiles(precache)];
+  const plugins = [reuseUnchangedFiles(cacheName), rejectStaleFiles(precache), reportProgress()];
   const downloads = Array.from({ length: PARALLEL_DOWNLOADS }, (_, share) => {
     const controller = new PrecacheController({ cacheName, plugins });
     controller.addToCacheList(manifest.filter((_, index) => index % PARALLEL_DOWNLOADS === share));

@@ -81,17 +81,11 @@ async function verify({ name, sha256 }, content) {
   }
 }
 
-/** Makes `offline/page.js` cache the site, without which Python would not work offline. */
-const requestOfflineUse = () => dispatchEvent(new Event('coordinator-offline'));
-
 /** Returns whether Python has been downloaded, and its uncompressed size. */
 export async function pythonStatus() {
   const { folder, files } = await manifest();
   const found = await Promise.all(files.map(({ name }) => saved(folder, name)));
-  const cached = found.every(Boolean);
-  // Resumes the caching of the site if an earlier visit ended too soon.
-  if (cached) requestOfflineUse();
-  return { cached, bytes: sizeOf(files) };
+  return { cached: found.every(Boolean), bytes: sizeOf(files) };
 }
 
 /**
@@ -116,8 +110,6 @@ export async function downloadPython(onProgress, signal) {
     loaded += file.bytes;
     onProgress?.(loaded, total);
   }
-  // Only now, so that the site's files do not slow down the download that the user waits for.
-  requestOfflineUse();
 }
 
 /** Returns the downloaded files by name. Never starts a download. */

@@ -20,19 +20,20 @@ export async function deploy(folder, version, { legacy = false, replaced = {} } 
   // The mock site has no downloads for the registration to wait for.
   const files = siteFiles(version, script.replace('3_000', '0'));
   files['sw.js'] = await (legacy ? legacyWorker(files, version) : builtWorker(files));
+  files['offline.json'] = JSON.stringify({ bytes: 1_200_000 });
   await mkdir(join(folder, 'learn'), { recursive: true });
   for (const name of (await readdir(folder)).filter(isHashed)) await rm(join(folder, name));
   for (const [name, text] of Object.entries({ ...files, ...replaced })) await writeFile(join(folder, name), text);
 }
 
-/** Replaces the worker in `folder` with the one that turns offline use off. */
+/** Replaces the worker in `folder` with the one that turns offline use off, but leaves `offline.json` in place. */
 export const retire = async (folder) => writeFile(join(folder, 'sw.js'), await read('../../../web/offline/retired.js'));
 
 function siteFiles(version, script) {
   const [start, chunk] = [`start-${hash(version)}.js`, `chunk-${hash(version)}.txt`];
   const html = (title, { mounts = title, root = './', starts = true } = {}) => `<!doctype html>
     <html data-version="${version}" data-root="${root}" data-chunk="${chunk}" data-mounts="${mounts}">
-    <title>${title}</title><link rel="icon" href="data:,"><textarea></textarea>
+    <title>${title}</title><link rel="icon" href="data:,"><textarea></textarea><footer class="site-footer"></footer>
     ${starts ? `<script type="module" src="${root}${start}"></script>` : ''}`;
   return {
     'index.html': html('play', { mounts: '' }),

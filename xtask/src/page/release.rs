@@ -28,6 +28,9 @@ const FOR_SIZE: &[&str] = &[
     "--strip-producers",
 ];
 
+/// The source code in the site's root. The site does not need it to work offline.
+const SOURCE_ARCHIVE: &str = "coordinator-source.tar.gz";
+
 /// Builds the site into `dist`. A failed build leaves the previous site in place.
 pub(crate) fn build(environment: &Environment) -> Result<()> {
     let site = files::draft_of(&folder())?;
@@ -151,18 +154,27 @@ fn write_pages(
     pages.write(site, generator("coordinator-site")?)
 }
 
-/// Writes the service worker with Workbox's precache manifest. No file of the site may change afterwards.
+/// Writes the service worker with Workbox's precache manifest, and `offline.json` with the size of that download. No
+/// file of the site may change afterwards.
 fn write_service_worker(environment: &Environment, site: &Path, assets: &str) -> Result<()> {
     for file in ["manifest.webmanifest", "icon.svg", "icon.png"] {
         fs::copy(root().join("web/offline").join(file), site.join(file))?;
     }
-    let entry = |(url, content): (String, Vec<u8>)| manifest_entry(&url, &content, assets);
-    let files = read(site)?.into_iter().filter(|(url, _)| !url.starts_with(runner::PYTHON));
-    let manifest = files.map(entry).collect::<Vec<_>>().join(",");
+    let mut files = read(site)?;
+    files.retain(|url, _| is_precached(url));
+    let entries = files.iter().map(|(url, content)| manifest_entry(url, content, assets));
+    let manifest = entries.collect::<Vec<_>>().join(",");
     run(esbuild(environment, site)?.args(["--format=iife", "web/offline/sw.js"]))?;
     let file = site.join("sw.js");
-    let script = fs::read_to_string(&file)?;
-    Ok(fs::write(file, format!("self.__WB_MANIFEST = [{manifest}];\n{script}"))?)
+    let script = format!("self.__WB_MANIFEST = [{manifest}];\n{}", fs::read_to_string(&file)?);
+    let bytes = script.len() + files.values().map(Vec::len).sum::<usize>();
+    fs::write(file, script)?;
+    Ok(fs::write(site.join("offline.json"), format!(r#"{{"bytes":{bytes}}}"#))?)
+}
+
+/// Returns whether a file belongs to the offline copy. Python has a download and a cache of its own.
+fn is_precached(url: &str) -> bool {
+    !url.starts_with(runner::PYTHON) && url != SOURCE_ARCHIVE
 }
 
 /// Returns a file's entry in the manifest. `web/offline/verify.js` computes the same revision.
@@ -185,6 +197,13 @@ fn manifest_entry(url: &str, content: &[u8], assets: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_offline_copy_omits_python_and_the_source_archive() {
+        let urls =
+            ["runner/python.json", "runner/pyodide-1/pyodide.mjs", "coordinator-source.tar.gz"];
+        assert_eq!(urls.map(is_precached), [true, false, false]);
+    }
 
     #[test]
     fn the_manifest_has_sha_256_revisions_and_integrity_for_webassembly() {

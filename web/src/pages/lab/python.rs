@@ -67,7 +67,7 @@ pub(super) fn download(python: &Python, set: Callback<Python>) -> Html {
                 if let Some(error) = error {
                     <p role="alert">{ error }</p>
                 } else {
-                    <p>{ "To run and check Python in this browser, download it once. The site is then also saved for offline use." }</p>
+                    <p>{ "To run and check Python in this browser, download it once." }</p>
                 }
                 <button type="button" class="primary" onclick={start(set, *bytes)}>
                     { format!("Download Python ({} MB)", megabytes(*bytes)) }
