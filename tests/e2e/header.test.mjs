@@ -1,9 +1,9 @@
-// The header's entries, and the Share dialog.
+// The header's entries, the footer, and the Share dialog.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { closeShare, entries, goTo, openCheck, openShare, sharedLink } from './harness/header.mjs';
 import { DEVICES } from './harness/layout.mjs';
-import { eventually } from './harness/patience.mjs';
+import { eventually, settled } from './harness/patience.mjs';
 import { button, link, showPanel } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
@@ -35,6 +35,31 @@ suite('the header', (test) => {
     await button(page, 'Screen: Play').waitFor();
     assert.ok(await entries(page).isHidden(), 'the list has closed');
   }, { ...DEVICES.phone, ...STILL });
+});
+
+suite('the footer', (test) => {
+  test('is on every screen except a presentation or an embedded run, and links to the manual resolve', async ({ page, open, url }) => {
+    const footer = page.locator('.site-footer');
+    const linked = new Set();
+    const screens = ['#/play/2pc-commit', '#/check/2pc', 'compare.html', 'lab.html#/saga/step-functions',
+      'compare.html#/compare/2pc-commit,3pc', 'lab.html#/program/javascript', 'learn/tasks/two-phase-commit.html'];
+    for (const address of screens) {
+      await open(address);
+      await button(page, 'Help').waitFor();
+      await settled(page);
+      const targets = await footer.getByRole('link').evaluateAll((all) => all.map((it) => [it.textContent, it.href]));
+      const expected = [['Manual', `${url}learn/manual/index.html`], ['Install', `${url}learn/manual/install.html`]];
+      assert.deepEqual(targets.slice(0, 2), expected, address);
+      for (const href of await page.locator('a[href*="manual/"]').evaluateAll((all) => all.map((it) => it.href))) linked.add(href);
+    }
+    for (const name of ['cli', 'programs', 'sagas']) assert.ok(linked.has(`${url}learn/manual/${name}.html`), name);
+    for (const href of linked) assert.equal((await fetch(href)).status, 200, href);
+    for (const address of ['#/present/2pc-commit', 'embed.html#/embed/2pc-abort']) {
+      await page.goto(url + address);
+      await page.locator('main:is(.present, .embed)').waitFor();
+      assert.equal(await footer.count(), 0, address);
+    }
+  }, STILL);
 });
 
 suite('the Share dialog', (test) => {

@@ -32,6 +32,7 @@ use crate::{
         store::{Dispatch, State},
     },
     widgets::controls::{
+        footer::footer,
         help::Help,
         notices::{notice, problem_panel},
         top_bar::{screen_link, top_bar},
@@ -123,6 +124,7 @@ pub fn Check(props: &CheckProps) -> Html {
             </main>
             if is_table { { table_bar(table) } } else if has_bar { { check_bar(check, &settings, state) } }
             <p class="visually-hidden" role="status" aria-live="polite">{ words }</p>
+            { footer() }
             <Help />
         </div>
     }
@@ -227,11 +229,11 @@ fn bar(
 ) -> Html {
     let (name, onclick) = if running { ("Stop", stop) } else { (begin, start) };
     html! {
-        <footer class="check-bar" aria-label="Search">
+        <section class="check-bar" aria-label="Search">
             <button type="button" class={if running { "stop" } else { "primary" }} {onclick}>
                 { name }
             </button>
             <p>{ words }</p>
-        </footer>
+        </section>
     }
 }

@@ -32,7 +32,7 @@ use crate::{
     run::store::Dispatch,
     widgets::{
         conclusion::Look,
-        controls::{help::Help, notices::notice},
+        controls::{footer::footer, help::Help, notices::notice},
         parting,
     },
 };
@@ -114,6 +114,7 @@ fn SideBySide() -> Html {
                 } else {
                     <ManyRuns {like} {settings} asked={state.batch.is_some()} dispatch={dispatch.clone()} />
                 }
+                { footer() }
             </main>
             { transport(&state, &in_all, choices(&state)) }
             <Help />

@@ -20,6 +20,7 @@ use crate::{
     widgets::{
         conclusion::{ConclusionProps, Offer},
         controls::{
+            footer::footer,
             help::Help,
             live_line::live_line,
             picker::Picker,
@@ -112,6 +113,7 @@ pub fn Play(props: &PlayProps) -> Html {
                     if details.panel.is_some() {
                         { lazy(Lazy::Panel((**state).clone().into(), at.clone(), dispatch.clone(), worker.clone())) }
                     }
+                    { footer() }
                 </div>
             </main>
             { live_line(&at, state.playing, state.notice.as_ref().map(|it| &*it.words)) }

@@ -24,6 +24,10 @@ pub fn mounts() -> Option<String> {
 
 /// Returns an attribute of the root element.
 fn root_attribute(attribute: &str) -> Option<String> {
+    // The first view is prerendered natively, without a document.
+    if cfg!(not(target_arch = "wasm32")) {
+        return None;
+    }
     let document = web_sys::window().and_then(|window| window.document());
     document?.document_element()?.get_attribute(attribute)
 }

@@ -8,6 +8,7 @@ pub mod export_formats;
 pub mod exports;
 pub mod field;
 pub mod files_menu;
+pub(crate) mod footer;
 pub mod header;
 pub mod help;
 pub mod icon;

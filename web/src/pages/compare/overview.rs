@@ -15,7 +15,7 @@ use crate::{
     },
     platform::{focus, page},
     routes::{self, Screen, compare, entry_url},
-    widgets::controls::{header::header, help::Help, screens::screens},
+    widgets::controls::{footer::footer, header::header, help::Help, screens::screens},
 };
 use answer::Answer;
 use cases::{FAILURES, PROTOCOLS};
@@ -85,6 +85,7 @@ pub(super) fn Overview() -> Html {
                     <div aria-live="polite" style={row.map(order)}>{ shown.map(Answer::explanation) }</div>
                 </section>
                 { further() }
+                { footer() }
             </main>
             <Help />
         </div>

@@ -16,7 +16,7 @@ use crate::{
         store::{Action as RunAction, Dispatch, State as RunState},
     },
     widgets::{
-        controls::{help::Help, live_line::live_line, transport::transport},
+        controls::{footer::footer, help::Help, live_line::live_line, transport::transport},
         menu::ActionMenu,
     },
 };
@@ -104,6 +104,7 @@ pub(super) fn Frame(props: &FrameProps) -> Html {
             if let Some(player) = props.player.clone() {
                 <Playback ..player />
             }
+            { footer() }
             <Help />
         </div>
     }

@@ -4,7 +4,10 @@ use yew::prelude::*;
 
 use crate::{
     hooks::use_keys::HELP_DIALOG,
-    widgets::lazy::{Lazy, lazy},
+    widgets::{
+        controls::footer::manual_link,
+        lazy::{Lazy, lazy},
+    },
 };
 
 const KEYS: [(&str, &str); 15] = [
@@ -41,7 +44,9 @@ pub fn Help() -> Html {
                 { "This site simulates distributed transactions one message at a time. Take the course in \
                  Learn, experiment in Play, see protocols side by side in Compare, write your own in the \
                  Lab, or find the bugs in a workflow with Check my saga. To inject a fault in Play, use \
-                 Crash, Drop, Delay or Partition. For more choices, click a process, a message or a link." }
+                 Crash, Drop, Delay or Partition. For more choices, click a process, a message or a link. The manual has more on " }
+                { manual_link("playground", "using the site") }{ " and on the " }
+                { manual_link("cli", "command line") }{ "." }
             </p>
             <h3>{ "Keyboard shortcuts while a run is open" }</h3>
             <dl class="keys">

@@ -13,10 +13,10 @@ use crate::run::store::{Action, Dispatch, Speed, State};
 /// Renders the playback bar for the cursors in `range`, with the controls for single steps.
 pub fn transport(state: &State, range: (u32, u32), dispatch: &Dispatch) -> Html {
     html! {
-        <footer class="transport" aria-label="Transport">
+        <section class="transport" aria-label="Transport">
             { beat_controls(state, range, dispatch) }
             { step_controls(state, range, dispatch) }
-        </footer>
+        </section>
     }
 }
 

@@ -18,6 +18,7 @@ use crate::{
     platform::runner::Phase,
     routes,
     run::model::labels,
+    widgets::controls::footer::manual_link,
     widgets::{
         check_notes::check_notes,
         smaller_cases::smaller_cases,
@@ -139,7 +140,8 @@ pub(super) fn refusal(state: &State) -> Html {
             if state.language().is_some() {
                 { "To check the program, choose “Edit a copy” above its source." }
             } else {
-                { "To check the program, run " }<code>{ "coordinator program check" }</code>{ " on it." }
+                { "To check the program, run " }<code>{ "coordinator program check" }</code>{ " on it. See " }
+                { manual_link("programs", "Checking a program") }{ "." }
             }
         </p>
     }

@@ -4,6 +4,7 @@ use coordinator_learn::solution::Language;
 use yew::prelude::*;
 
 use super::task_result::with_code;
+use crate::widgets::controls::footer::manual_link;
 
 /// The id of the popover.
 const ID: &str = "program-api";
@@ -115,6 +116,7 @@ pub(super) fn about(language: Language) -> Html {
                 { section("Effects (a crash can happen between any two)", EFFECTS) }
                 { section("Fields", FIELDS) }
                 <p>{ with_code(STATES) }</p>
+                <p>{ "The manual has the rest, and other languages: " }{ manual_link("programs", "Checking a program") }{ "." }</p>
             </div>
         </div>
     }

@@ -28,6 +28,7 @@ use crate::{
     },
     routes,
     run::model::labels,
+    widgets::controls::footer::manual_link,
 };
 
 /// Renders the toolbar.
@@ -94,7 +95,7 @@ fn menu(state: &Store, worker: &WorkerHandle, send: &Callback<Command>) -> Html 
             </label>
             <p class="about">
                 { "The same file runs in a terminal, in a folder created by " }
-                <code>{ "coordinator program new" }</code>{ "." }
+                <code>{ "coordinator program new" }</code>{ ". See " }{ manual_link("programs", "Checking a program") }{ "." }
             </p>
         </>
     })

@@ -16,6 +16,7 @@ use crate::{
         saved::Draft,
     },
     platform::runner::{self, Monitor},
+    widgets::controls::footer::manual_link,
 };
 
 const PYTHON_DECLARATION: &str = r#"from coordinator_saga import Saga
@@ -125,6 +126,7 @@ pub(super) fn instructions(props: &FindingsProps, obstacle: Obstacle) -> Html {
         <div class="saga-card">
             <p>{ prose(text) }</p>
             { code.map(|it| html! { <pre class="saga-code">{ it }</pre> }) }
+            <p class="about">{ "See " }{ manual_link("saga-code", "Sagas as code") }{ " in the manual." }</p>
         </div>
     }
 }

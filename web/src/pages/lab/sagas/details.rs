@@ -14,7 +14,7 @@ use super::{
 use crate::{
     pages::lab::{files_menu::download, saved::MAX_FAILURES},
     run::model::labels,
-    widgets::controls::field::SelectField,
+    widgets::controls::{field::SelectField, footer::manual_link},
 };
 
 /// Renders the open detail, or else the links to both.
@@ -148,7 +148,8 @@ fn file(props: &FindingsProps, has_rows: bool) -> Html {
             </div>
             <p class="about">
                 { "The file has your answers and corrections. Put " }<code>{ draft.assumptions_name() }</code>
-                { " beside your definition, where the CLI reads it. To load it here, drop it on the page." }
+                { " beside your definition, where the " }{ manual_link("sagas", "command line") }
+                { " reads it. To load it here, drop it on the page." }
             </p>
         </>
     }

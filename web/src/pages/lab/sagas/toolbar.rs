@@ -24,7 +24,10 @@ use crate::{
     platform::clipboard,
     routes,
     run::model::labels,
-    widgets::controls::icon::{Icon, icon},
+    widgets::controls::{
+        footer::manual_link,
+        icon::{Icon, icon},
+    },
 };
 
 /// Renders the headline and the buttons.
@@ -165,7 +168,7 @@ fn Menu(props: &MenuProps) -> Html {
         <>
             <h2>{ "Your definition" }</h2>
             <ul>{ item("Paste another definition", "", emit(dispatch, Action::Front(Pane::Start))) }{ save }</ul>
-            <p class="about">{ prose(command_line) }</p>
+            <p class="about">{ prose(command_line) }{ " See " }{ manual_link("sagas", "Checking a saga") }{ "." }</p>
             <h2>{ "Examples" }</h2>
             <ul>{ for examples }</ul>
             { (*earlier).clone() }

@@ -1,0 +1,17 @@
+//! The site's footer, and other links to the manual.
+
+use yew::prelude::*;
+
+use crate::{platform::page, routes::learn};
+
+/// Renders the footer. In a release build, `web/offline/page.js` appends the control for offline use.
+pub(crate) fn footer() -> Html {
+    html! {
+        <footer class="site-footer">{ manual_link("index", "Manual") }{ manual_link("install", "Install") }</footer>
+    }
+}
+
+/// Renders a link to the manual's page for `docs/<name>.md`.
+pub(crate) fn manual_link(name: &str, text: &'static str) -> Html {
+    html! { <a href={page::root() + &learn::page("manual", name)}>{ text }</a> }
+}
