@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { eventually, settled } from './harness/patience.mjs';
 import {
-  addressAfter, button, cardsShow, choose, fragment, lastStep, menu, problem, process, said, seek, showPanel, stage, step, tab, told,
+  addressAfter, button, cardsShow, choose, fragment, lastStep, menu, playToEnd, problem, process, said, seek, showPanel, stage, step,
+  tab, told,
 } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
@@ -81,9 +82,11 @@ suite('the address', (test) => {
         return replace.apply(this, args);
       };
     });
+    await page.clock.install();
     await open('#/play/2pc-abort');
-    await page.keyboard.press(']');
     await button(page, 'Play').click();
+    await button(page, 'Pause').waitFor();
+    await playToEnd(page);
     const end = await lastStep(page);
     await eventually(async () => assert.equal(await fragment(page), `#/play/2pc-abort@${end}`));
     const steps = await page.evaluate(() => window.written.map((url) => Number(url.split('@')[1])));
