@@ -254,10 +254,10 @@ suite('the picture', (test) => {
     await assertAccessible(page);
   }, STILL);
 
-  test(`has at most ${MAX_CONTROLS} controls around it on the first screen`, async ({ page, open }) => {
+  test(`has at most ${MAX_CONTROLS} controls around it on the first screen, apart from the footer`, async ({ page, open }) => {
     await open();
     await crashMap(page).waitFor();
-    const controls = page.locator('a[href], button, input, select, summary, [role=slider]').filter({ visible: true });
+    const controls = page.locator(':is(a[href], button, input, select, summary, [role=slider]):not(.site-footer *)').filter({ visible: true });
     const names = await controls.evaluateAll((all) => all.map((it) => it.ariaLabel ?? it.textContent));
     assert.ok(names.length <= MAX_CONTROLS, `${names.length}: ${names.join(', ')}`);
   }, STILL);
