@@ -28,9 +28,6 @@ const FOR_SIZE: &[&str] = &[
     "--strip-producers",
 ];
 
-/// The source code in the site's root. The site does not need it to work offline.
-const SOURCE_ARCHIVE: &str = "coordinator-source.tar.gz";
-
 /// Builds the site into `dist`. A failed build leaves the previous site in place.
 pub(crate) fn build(environment: &Environment) -> Result<()> {
     let site = files::draft_of(&folder())?;
@@ -174,7 +171,7 @@ fn write_service_worker(environment: &Environment, site: &Path, assets: &str) ->
 
 /// Returns whether a file belongs to the offline copy. Python has a download and a cache of its own.
 fn is_precached(url: &str) -> bool {
-    !url.starts_with(runner::PYTHON) && url != SOURCE_ARCHIVE
+    !url.starts_with(runner::PYTHON) && url != archive::NAME
 }
 
 /// Returns a file's entry in the manifest. `web/offline/verify.js` computes the same revision.
