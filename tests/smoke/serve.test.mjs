@@ -72,6 +72,7 @@ describe('cargo xtask serve', () => {
 
   // The hyphen excludes crate names in Cargo's progress lines, such as proc-macro-warning.
   test('prints no warning', { skip: Boolean(SERVED) }, () => assert.doesNotMatch(site.output, /(?<!-)warning/i));
+  test('prints no progress bar of Cargo', { skip: Boolean(SERVED) }, () => assert.doesNotMatch(site.output, /\] +\d+\/\d+|\d crates/));
   test('a page that was opened during the build loads by itself', { skip: Boolean(SERVED) }, () => {
     assert.equal(earlyStatus, 503);
     early.setDefaultTimeout(PATIENCE_MS);

@@ -4,6 +4,7 @@
 //! later step is skipped if its inputs are unchanged.
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
+use std::process::Command;
 use std::thread;
 
 use anyhow::{Context, Result};
@@ -30,10 +31,11 @@ const BINDGEN: Tool = Tool { package: "xtask-bindgen", profile: "bindgen" };
 const GENERATOR: Tool = Tool { package: "coordinator-site", profile: "generator" };
 
 impl Tool {
-    fn compile(&self, environment: &Environment, flags: &[&str]) -> Result<()> {
+    /// Returns the command that compiles the program.
+    fn cargo(&self, environment: &Environment) -> Result<Command> {
         let mut cargo = environment.own("cargo")?;
         cargo.args(["build", "--locked", "--package", self.package, "--profile", self.profile]);
-        run(cargo.args(flags))
+        Ok(cargo)
     }
 
     fn path(&self) -> PathBuf {
@@ -117,9 +119,11 @@ impl Preview {
         step(Part::COMPILING);
         match part {
             Part::Play => {
+                // The log should have only the application's progress bar.
+                let mut cargo = BINDGEN.cargo(environment)?;
+                cargo.env("CARGO_TERM_PROGRESS_WHEN", "never");
                 thread::scope(|scope| {
-                    // Quiet, so that the log has only one progress bar.
-                    let bindgen = scope.spawn(|| BINDGEN.compile(environment, &["--quiet"]));
+                    let bindgen = scope.spawn(|| run(&mut cargo));
                     compile(environment, &["app", "worker"])?;
                     bindgen.join().expect("errors are returned")
                 })?;
@@ -135,7 +139,7 @@ impl Preview {
                 self.write_lab(environment, &folder)
             }
             Part::Learn => {
-                GENERATOR.compile(environment, &[])?;
+                run(&mut GENERATOR.cargo(environment)?)?;
                 step("Writing the pages");
                 archive::write(environment, &self.folder, &folder)?;
                 self.write_learn(environment, &folder)

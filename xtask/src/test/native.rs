@@ -26,13 +26,7 @@ pub(super) fn run(environment: &Environment, parts: &Parts) -> Result<Verdict> {
     let parts: Vec<_> =
         parts.iter().filter(|it| it.starts_with("--") || root().join(it).exists()).collect();
     in_parallel(CONCURRENT_TARGETS, &parts, |part| {
-        // The output is captured so that concurrent targets do not interleave.
-        let mut command = command(environment, part)?;
-        command.stdout(Stdio::piped()).stderr(Stdio::piped());
-        let output = timed(&format!("native: {part}"), || command.output())?;
-        let text = String::from_utf8_lossy(&[output.stderr, output.stdout].concat()).into_owned();
-        environment.say(&text)?;
-        ensure!(output.status.success(), "the tests of `{part}` failed");
+        let text = timed(&format!("native: {part}"), || output(environment, part))?;
         // A filter that names a renamed test would otherwise pass.
         let has_run = !part.contains(' ') || text.lines().any(|line| line.ends_with("... ok"));
         ensure!(has_run, "`{part}` selects no test: correct it in xtask/src/test/changed.txt");
@@ -41,24 +35,57 @@ pub(super) fn run(environment: &Environment, parts: &Parts) -> Result<Verdict> {
     Ok(Verdict::Passed)
 }
 
-fn command(environment: &Environment, part: &str) -> Result<Command> {
+/// Runs a part and returns its output, which is captured so that concurrent targets do not interleave.
+fn output(environment: &Environment, part: &str) -> Result<String> {
+    let (mut text, mut has_passed) = (String::new(), true);
+    for mut command in commands(environment, part)? {
+        let output = command.stdout(Stdio::piped()).stderr(Stdio::piped()).output()?;
+        text += &String::from_utf8_lossy(&[output.stderr, output.stdout].concat());
+        has_passed &= output.status.success();
+    }
+    environment.say(&text)?;
+    ensure!(has_passed, "the tests of `{part}` failed");
+    Ok(text)
+}
+
+fn commands(environment: &Environment, part: &str) -> Result<Vec<Command>> {
     if !part.starts_with("--") {
         page::build_generators(environment, &["coordinator-site"])?;
         let mut command = environment.own(built().join("debug/coordinator-site"))?;
         command.args(["check", "--search", part]);
-        return Ok(command);
+        return Ok(vec![command]);
     }
     let mut words = part.split(' ');
-    let mut command = cargo_test(environment)?;
-    // Tests that take long are marked as ignored.
-    command.args(words.next()).args(["--no-fail-fast", "--", "--include-ignored"]).args(words);
+    let target = words.next();
+    let mut commands = vec![cargo_test(environment)?];
+    if target == Some("--lib") {
+        commands.push(core_test(environment)?);
+    }
+    for command in &mut commands {
+        // Tests that take long are marked as ignored.
+        command
+            .args(target)
+            .args(["--no-fail-fast", "--", "--include-ignored"])
+            .args(words.clone());
+    }
+    Ok(commands)
+}
+
+/// Selects the core's own tests, which are all unit tests. Optimising the core again for them would take far longer
+/// than they run.
+fn core_test(environment: &Environment) -> Result<Command> {
+    let mut command = environment.own("cargo")?;
+    command.args(["test", "--package=coordinator-core", "--features=reference-model"]);
+    for package in ["checker", "core", "lab", "workflow"] {
+        command.arg(format!("--config=profile.dev.package.coordinator-{package}.opt-level=0"));
+    }
     Ok(command)
 }
 
-/// Always selects the whole workspace. Fewer packages would enable other features, and compile the core again.
+/// Selects the tests of every package but the core. Fewer packages would enable other features, and compile the core again.
 pub(super) fn cargo_test(environment: &Environment) -> Result<Command> {
     let mut command = environment.own("cargo")?;
-    command.args(["test", "--workspace", SECOND_ENGINE]);
+    command.args(["test", "--workspace", "--exclude=coordinator-core", SECOND_ENGINE]);
     command.env(CASES.0, CASES.1).env("PATH", kits::path()?);
     Ok(command)
 }
