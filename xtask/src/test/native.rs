@@ -75,7 +75,7 @@ fn commands(environment: &Environment, part: &str) -> Result<Vec<Command>> {
 /// than they run.
 fn core_test(environment: &Environment) -> Result<Command> {
     let mut command = environment.own("cargo")?;
-    command.args(["test", "--package=coordinator-core", "--features=reference-model"]);
+    command.args(["test", "--package=coordinator-core", "--all-features"]);
     for package in ["checker", "core", "lab", "workflow"] {
         command.arg(format!("--config=profile.dev.package.coordinator-{package}.opt-level=0"));
     }

@@ -124,12 +124,13 @@ mod tests {
 
     #[test]
     fn every_run_is_found_by_its_names_and_its_title() {
-        for entry in LIBRARY {
+        // `find` would build the index again for each of these queries.
+        let index = TextIndex::new(LIBRARY.iter().map(Entry::parts));
+        for (place, entry) in LIBRARY.iter().enumerate() {
             for name in entry.names() {
-                assert_eq!(first(name), entry.id);
+                assert_eq!(index.find(name).texts.first(), Some(&place), "{name}");
             }
-            let found = find(entry.title);
-            assert!(found.iter().any(|it| it.id == entry.id), "{}", entry.title);
+            assert!(index.find(entry.title).texts.contains(&place), "{}", entry.title);
         }
     }
 }
