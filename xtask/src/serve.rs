@@ -1,5 +1,6 @@
 //! `cargo xtask serve`: builds the site, and serves each page to this machine as soon as it works.
 mod build;
+mod http;
 mod log;
 mod site;
 mod waiting;
@@ -8,8 +9,7 @@ use std::net::{Ipv4Addr, TcpListener};
 use std::thread;
 use std::time::Instant;
 
-use anyhow::{Context, Result, anyhow};
-use tiny_http::Server;
+use anyhow::{Context, Result};
 
 use crate::page;
 use crate::setup::{self, Purpose, shown};
@@ -29,7 +29,6 @@ pub(crate) fn serve(port: u16, release: bool) -> Result<()> {
         Site::pending()
     };
     let address = listener.local_addr()?;
-    let server = Server::from_listener(listener, None).map_err(|error| anyhow!(error))?;
     println!("\nCoordinator is at http://{address}/ (Ctrl+C stops it)\n");
     let site = &site;
     thread::scope(|scope| {
@@ -40,13 +39,7 @@ pub(crate) fn serve(port: u16, release: bool) -> Result<()> {
             );
             scope.spawn(|| build::all(site, &environment, start, &format!("http://{address}/")));
         }
-        for request in server.incoming_requests() {
-            // A request may wait for the build, and a browser may stop reading one response while it waits for another.
-            scope.spawn(move || {
-                let response = site.respond(request.url());
-                request.respond(response)
-            });
-        }
+        http::serve(&listener, &|url| site.respond(url));
     });
     Ok(())
 }

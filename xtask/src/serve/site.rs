@@ -1,11 +1,9 @@
 //! The files that have been built so far, and the response to each URL.
 use std::collections::BTreeMap;
-use std::io::Cursor;
 use std::path::PathBuf;
 use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
 
-use tiny_http::{Header, Response};
-
+use super::http::Response;
 use super::waiting;
 use crate::page::preview::Part;
 
@@ -66,7 +64,7 @@ impl Site {
     }
 
     /// Answers a request, after waiting for the build if necessary.
-    pub(super) fn respond(&self, url: &str) -> Response<Cursor<Vec<u8>>> {
+    pub(super) fn respond(&self, url: &str) -> Response {
         let mut state = self.lock();
         loop {
             match state.response(url) {
@@ -80,7 +78,7 @@ impl Site {
 impl State {
     /// Returns the response, or `None` if the request must wait. A page that is not ready is replaced by one that shows
     /// the progress. The request for any other file waits, because the page that made it is already open.
-    fn response(&self, url: &str) -> Option<Response<Cursor<Vec<u8>>>> {
+    fn response(&self, url: &str) -> Option<Response> {
         let path = url.split('?').next().unwrap_or(url);
         let index = if path.ends_with('/') { "index.html" } else { "" };
         let name = format!("{}{index}", path.trim_start_matches('/'));
@@ -92,32 +90,26 @@ impl State {
         let is_page = media_type(&name) == HTML || name == "learn";
         (has_failed || is_page).then(|| {
             let page = waiting::page(Part::needed_by(&name), &self.parts);
-            content(page.into(), HTML).with_status_code(if has_failed { 500 } else { 503 })
+            content(if has_failed { 500 } else { 503 }, HTML, page.into())
         })
     }
 }
 
-fn file(files: &Files, name: &str) -> Response<Cursor<Vec<u8>>> {
+fn file(files: &Files, name: &str) -> Response {
     if let Some(bytes) = files.get(name) {
-        content(bytes.clone(), media_type(name))
+        content(200, media_type(name), bytes.clone())
     } else if files.contains_key(&format!("{name}/index.html")) {
-        let location = header("Location", &format!("/{name}/"));
-        Response::from_string("").with_status_code(302).with_header(location)
+        Response { location: Some(format!("/{name}/")), ..content(302, TEXT, Vec::new()) }
     } else {
-        Response::from_string("Not found").with_status_code(404)
+        content(404, TEXT, "Not found".into())
     }
 }
 
-fn content(bytes: Vec<u8>, media_type: &str) -> Response<Cursor<Vec<u8>>> {
-    Response::from_data(bytes)
-        .with_header(header("Content-Type", media_type))
-        .with_header(header("Cache-Control", "no-cache"))
+fn content(status: u16, media_type: &'static str, body: Vec<u8>) -> Response {
+    Response { status, media_type, location: None, body }
 }
 
-fn header(name: &str, value: &str) -> Header {
-    Header::from_bytes(name, value).expect("the HTTP parser accepts only ASCII URLs")
-}
-
+const TEXT: &str = "text/plain; charset=utf-8";
 const HTML: &str = "text/html; charset=utf-8";
 
 fn media_type(name: &str) -> &'static str {
@@ -130,7 +122,7 @@ fn media_type(name: &str) -> &'static str {
         Some("svg") => "image/svg+xml",
         Some("png") => "image/png",
         Some("gz") => "application/gzip",
-        _ => "text/plain; charset=utf-8",
+        _ => TEXT,
     }
 }
 
@@ -146,24 +138,23 @@ mod tests {
 
     fn get(site: &Site, url: &str) -> (u16, String) {
         let response = site.respond(url);
-        (response.status_code().0, String::from_utf8(response.into_reader().into_inner()).unwrap())
+        (response.status, String::from_utf8(response.body).unwrap())
     }
 
     #[test]
     fn only_the_files_of_the_site_are_served() {
         let site = Site::complete(files(&["index.html", "learn/index.html", "app_bg.wasm"]));
-        for (url, status, header, body) in [
-            ("/?x=1", 200, "text/html", "index.html"),
-            ("/learn/", 200, "no-cache", "learn/index.html"),
+        for (url, status, media_type, body) in [
+            ("/?x=1", 200, HTML, "index.html"),
+            ("/learn/", 200, HTML, "learn/index.html"),
             ("/app_bg.wasm", 200, "application/wasm", "app_bg.wasm"),
-            ("/learn", 302, "Location: /learn/", ""),
-            ("/../Cargo.toml", 404, "text/plain", "Not found"),
+            ("/learn", 302, TEXT, ""),
+            ("/../Cargo.toml", 404, TEXT, "Not found"),
         ] {
-            let response = site.respond(url);
-            assert_eq!(response.status_code(), status, "{url}");
-            assert!(response.headers().iter().any(|it| it.to_string().contains(header)), "{url}");
-            assert_eq!(response.into_reader().into_inner(), body.as_bytes());
+            assert_eq!(get(&site, url), (status, body.to_owned()), "{url}");
+            assert_eq!(site.respond(url).media_type, media_type, "{url}");
         }
+        assert_eq!(site.respond("/learn").location.unwrap(), "/learn/");
     }
 
     #[test]
