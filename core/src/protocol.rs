@@ -21,6 +21,7 @@ mod shop;
 mod status;
 mod story;
 mod timer;
+pub(crate) mod vocabulary;
 pub mod wire;
 
 use alloc::{borrow::Cow, format, string::String, vec::Vec};

@@ -6,7 +6,7 @@ use super::{ProcessId, Setup, StoryRole};
 const DATABASES: [(&str, (&str, &str)); 5] = [
     ("Inventory", ("reserved", "released")),
     ("Payment", ("charged", "refunded")),
-    ("Shipping", ("shipped", "cancelled")),
+    ("Shipping", ("shipped", "recalled")),
     ("Loyalty", ("credited", "deducted")),
     ("Invoicing", ("invoiced", "voided")),
 ];
@@ -15,7 +15,7 @@ const DATABASES: [(&str, (&str, &str)); 5] = [
 const ACTIONS: [(&str, &str, &str); DATABASES.len()] = [
     ("reserve", "release", "the item"),
     ("charge", "refund", "$30"),
-    ("ship", "cancel", "the parcel"),
+    ("ship", "recall", "the parcel"),
     ("credit", "deduct", "the points"),
     ("issue", "void", "the invoice"),
 ];

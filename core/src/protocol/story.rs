@@ -2,7 +2,7 @@
 //!
 //! Faults, goals, files and digests use process ids such as `s2`, so display names never affect a run.
 
-use alloc::{borrow::Cow, format, string::String};
+use alloc::{format, string::String};
 
 use super::{ProcessId, ProcessSet, Setup, process::join_names};
 
@@ -39,11 +39,6 @@ impl Setup {
         join_names(set, &|id| self.display_name(id))
     }
 
-    /// Returns the label to show for the log record with this name, such as `payment declined`.
-    pub fn record_label<'a>(&self, name: &'a str) -> Cow<'a, str> {
-        (self.config.record_label)(&self.config, name).map_or(Cow::Borrowed(name), Cow::Owned)
-    }
-
     /// Returns the name of a workflow's step, or else `noun` and the number of the step.
     pub(crate) fn step_label(&self, noun: &str, step: u8) -> String {
         let number = u16::from(step) + 1;
@@ -57,7 +52,7 @@ impl Setup {
 
     pub(crate) fn story_role(&self, id: ProcessId) -> Option<StoryRole> {
         let own = self.config.story.iter().find(|role| role.process == self.name(id));
-        own.copied().or_else(|| self.is_shop().then(|| self.shop_role(id))?)
+        self.is_shop().then(|| self.shop_role(id)).flatten().or(own.copied())
     }
 }
 

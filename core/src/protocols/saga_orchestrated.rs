@@ -43,7 +43,7 @@ use service::Service;
 
 use crate::protocol::{
     Context, MessageInfo, Outbox, Phase, Process, ProcessId, Protocol, ProtocolInfo, Purpose,
-    RecordInfo, Role, StoryRole, reword, roles, timers,
+    RecordInfo, Role, StoryRole, reword, roles, timers, vocabulary::saga::CHECKOUT_NAMES,
 };
 
 #[doc(hidden)]
@@ -207,13 +207,6 @@ const CHECKOUT_STORY: &[StoryRole] = &[
     StoryRole::new("s1", "Inventory", ("reserved", "released")),
     StoryRole::new("s2", "Payment", ("charged", "refunded")),
     StoryRole::new("s3", "Shipping", ("shipped", "cancelled")),
-];
-
-/// The names of each checkout step and its compensation.
-const CHECKOUT_NAMES: [(&str, &str); 3] = [
-    ("ReserveInventory", "ReleaseReservation"),
-    ("ChargePayment", "RefundPayment"),
-    ("CreateShipment", "CancelShipment"),
 ];
 
 fn name_of(business: Business, step: u8, direction: Direction) -> Cow<'static, str> {

@@ -1,0 +1,31 @@
+//! The meanings and display words of the built-in protocols' messages and records, with one module for each family.
+//!
+//! A trace stores only names, and they cannot change because digests and links include them. These modules are the one
+//! place that decodes a name. Users' programs are never decoded, since their names can mean anything.
+
+pub(crate) mod paxos;
+pub(crate) mod saga;
+
+use alloc::borrow::Cow;
+
+use super::Setup;
+
+impl Setup {
+    /// Returns the label to show for the message with this name.
+    ///
+    /// With the shop's names, a built-in protocol's `T2` is `Charge`, and its `2a(0, prepared)` is `store YES`.
+    /// Otherwise the label is the name, which is what faults, goals and files use.
+    pub fn message_label<'a>(&self, name: &'a str) -> Cow<'a, str> {
+        let saga = || Some(self.saga_message(name)?.label(self));
+        let paxos = || Some(self.paxos_message(name)?.label());
+        let label = self.is_shop().then(|| saga().or_else(paxos)).flatten();
+        label.map_or(Cow::Borrowed(name), Cow::Owned)
+    }
+
+    /// Returns the label to show for the log record with this name, such as `payment declined`.
+    pub fn record_label<'a>(&self, name: &'a str) -> Cow<'a, str> {
+        let translate = || saga::record_name(self, name).or_else(|| paxos::record_name(self, name));
+        let name = self.is_shop().then(translate).flatten().map_or(Cow::Borrowed(name), Cow::Owned);
+        (self.config.record_label)(&self.config, &name).map_or(name, Cow::Owned)
+    }
+}
