@@ -3,4 +3,5 @@
 pub mod diagram;
 pub mod model;
 pub mod opening;
+pub(crate) mod picture;
 pub mod store;

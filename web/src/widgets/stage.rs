@@ -10,26 +10,30 @@ mod keys;
 mod link;
 mod node;
 mod node_model;
+mod part;
 
 use std::rc::Rc;
 
+use coordinator_core::protocol::{ProcessId, ProcessSet};
 use yew::prelude::*;
 
 use crate::{
     hooks::{
         target,
         use_element_size::use_element_size,
-        use_gestures::{at_element, use_gestures},
+        use_gestures::{Gestures, at_element, use_gestures},
     },
     run::{
         diagram::{
             Size,
             free_space::FreeSpace,
-            links::{Pair, links},
+            links::{Pair, Way, links},
             nodes::StageLayout,
+            route::Route,
             wall,
         },
         model::{at_cursor::AtCursor, run::Run},
+        picture::{Card, Picture, Room},
         store::{Action, Dispatch, MenuRequest, Selection},
     },
     widgets::window::stage_room,
@@ -50,6 +54,24 @@ struct Input<'a> {
     selection: Selection,
     /// The view's only tab stop.
     tab_stop: Selection,
+}
+
+impl<'a> Input<'a> {
+    /// Returns the input of a view without a selection or a picture.
+    #[cfg(test)]
+    const fn plain(at: &'a AtCursor, layout: &'a StageLayout) -> Self {
+        Self { at, layout, selection: Selection::None, tab_stop: Selection::None }
+    }
+
+    /// Returns the route of the link and the messages between two processes.
+    fn route(&self, from: ProcessId, to: ProcessId) -> Route {
+        Route::between(self.layout, from, to)
+    }
+
+    /// Returns the wall between the sides of a partition.
+    fn wall(&self, sides: &[ProcessSet]) -> Vec<Way> {
+        wall::wall(self.layout, sides)
+    }
 }
 
 /// The properties of [`Stage`].
@@ -80,41 +102,30 @@ pub fn Stage(props: &StageProps) -> Html {
     let StageProps { at, dispatch, .. } = props;
     let AtCursor { run, snapshot, .. } = &**at;
     let measured = use_element_size(&frame, || props.at_first.unwrap_or_else(stage_room));
-    let (layout, least) = use_layout(run, measured, props.whole);
+    let arrangement = use_arrangement(run, Room { size: measured, whole: props.whole });
+    let Arrangement { layout, least_height, picture } = &*arrangement;
+    let picture = picture.as_deref();
+    let drawing = picture.map(|it| it.draw(at)).unwrap_or_default();
+    let (own_class, sheets) = picture.map(Picture::style).unwrap_or_default();
     let pairs = use_memo(run.clone(), |run| links(&run.trace));
     let keys = use_keys(&root, at, &pairs, dispatch);
     let gestures = use_gestures(dispatch);
-    let onclick = {
-        let (gestures, dispatch) = (gestures.clone(), dispatch.clone());
-        Callback::from(move |event: MouseEvent| {
-            if gestures.swallows_click() {
-                return;
-            }
-            let (x, y) = (event.client_x(), event.client_y());
-            dispatch.dispatch(match target::of(&event) {
-                // A click from the keyboard or a screen reader has no coordinates.
-                Some((hit, element)) if event.detail() == 0 => {
-                    Action::OpenMenu(at_element(hit, &element))
-                }
-                Some((target, _)) => Action::OpenMenu(MenuRequest { target, x, y }),
-                None => Action::Select(Selection::None),
-            });
-        })
-    };
-    let input = Input { at, layout: &layout, selection: props.selection, tab_stop: keys.tab_stop };
+    let onclick = on_click(&gestures, dispatch);
+    let input = Input { at, layout, selection: props.selection, tab_stop: keys.tab_stop };
     let sides =
         use_memo((run.clone(), snapshot.cuts.clone()), |_| wall::sides(&run.trace.setup, snapshot));
     let up: Vec<_> = snapshot.processes.iter().map(|it| it.up).collect();
     let shown =
         (run.clone(), layout.clone(), snapshot.cuts.clone(), up, input.selection, input.tab_stop);
     let backdrop = use_memo(shown, |_| BackdropModel::new(&input, &pairs, &sides));
-    let mut space = FreeSpace::new(&layout);
-    for (_, spot) in &backdrop.labels {
+    let mut space = FreeSpace::new(layout);
+    for spot in backdrop.labels.iter().map(|(_, spot)| spot).chain(&drawing.taken) {
         space.take(*spot);
     }
     let flights = flight_model::flights(&input, &mut space);
     let class = classes!(
         "stage",
+        own_class,
         format!("stage-{}", layout.density.name()),
         props.playing.then_some("stage-playing"),
         (pairs.len() >= layout.cards.len()).then_some("stage-mesh")
@@ -123,21 +134,24 @@ pub fn Stage(props: &StageProps) -> Html {
     let Size { width, height } = layout.size;
     html! {
         <div ref={frame} class="stage-frame">
-            <div ref={root} {class} style={format!("min-height:{least}px;font-size:{font}px;--pace:{pace}ms")} role="group"
+            for sheet in sheets { <style>{ *sheet }</style> }
+            <div ref={root} {class} style={format!("min-height:{least_height}px;font-size:{font}px;--pace:{pace}ms")} role="group"
                 aria-label="Network view: processes, messages and links. Use the arrow keys to \
                         move between them and Enter to open a menu."
                 {onclick} oncontextmenu={gestures.context_menu} onpointerdown={gestures.down}
                 onpointermove={gestures.moved} onpointerup={gestures.up.clone()}
                 onpointercancel={gestures.up} onkeydown={keys.down} onfocusin={keys.focus_in}
                 onfocusout={keys.focus_out}>
+                <div class="stage-layer">{ for drawing.panels.iter().map(part::part) }</div>
                 <svg class="stage-backdrop" width={width.to_string()} height={height.to_string()}
                     viewBox={format!("0 0 {width} {height}")} preserveAspectRatio="none">
                     <Backdrop model={backdrop} />
+                    <g>for (class, d) in drawing.paths { <path {class} {d} /> }</g>
                     <g>{ arrows(&flights, font) }</g>
                 </svg>
                 <div class="stage-layer">
-                    for id in run.trace.setup.ids() {
-                        <NodeCard key={id.0} model={NodeModel::new(&input, id)} />
+                    for (key, model) in cards(&input, drawing.cards).into_iter().enumerate() {
+                        <NodeCard {key} {model} />
                     }
                 </div>
                 <div class="stage-layer">
@@ -164,16 +178,61 @@ pub(crate) fn quorum(at: &AtCursor) -> Html {
     }
 }
 
-/// Returns the layout and its minimum height.
+/// The positions of everything in the view.
+struct Arrangement {
+    layout: Rc<StageLayout>,
+    least_height: i32,
+    /// The protocol's own picture, if it has one that suits the room.
+    picture: Option<Box<dyn Picture>>,
+}
+
 #[hook]
-fn use_layout(run: &Rc<Run>, measured: Size, whole: bool) -> (Rc<StageLayout>, i32) {
-    let setup = use_memo(run.clone(), |run| run.trace.setup.clone());
-    let least = use_memo((setup.clone(), measured, whole), |(setup, room, whole)| {
-        StageLayout::least_height_in(setup, *room, *whole)
-    });
-    let room = Size { width: measured.width, height: measured.height.max(*least) };
-    let layout = use_memo((setup, room), |(setup, room)| StageLayout::new(setup, *room));
-    (layout, *least)
+fn use_arrangement(run: &Rc<Run>, room: Room) -> Rc<Arrangement> {
+    use_memo((run.clone(), room), |(run, room)| {
+        if let Some(picture) = run.picture.and_then(|arrange| arrange(run, *room)) {
+            let layout = Rc::new(picture.layout().clone());
+            return Arrangement {
+                least_height: layout.size.height,
+                layout,
+                picture: Some(picture),
+            };
+        }
+        let setup = &run.trace.setup;
+        let least_height = StageLayout::least_height_in(setup, room.size, room.whole);
+        let size = Size { height: room.size.height.max(least_height), ..room.size };
+        Arrangement { layout: Rc::new(StageLayout::new(setup, size)), least_height, picture: None }
+    })
+}
+
+/// Returns the handler that opens the menu of a clicked target, or clears the selection.
+fn on_click(gestures: &Gestures, dispatch: &Dispatch) -> Callback<MouseEvent> {
+    let (gestures, dispatch) = (gestures.clone(), dispatch.clone());
+    Callback::from(move |event: MouseEvent| {
+        if gestures.swallows_click() {
+            return;
+        }
+        let (x, y) = (event.client_x(), event.client_y());
+        dispatch.dispatch(match target::of(&event) {
+            // A click from the keyboard or a screen reader has no coordinates.
+            Some((hit, element)) if event.detail() == 0 => {
+                Action::OpenMenu(at_element(hit, &element))
+            }
+            Some((target, _)) => Action::OpenMenu(MenuRequest { target, x, y }),
+            None => Action::Select(Selection::None),
+        });
+    })
+}
+
+/// Returns the card of every process, with the content that the picture gives it.
+fn cards(input: &Input<'_>, mut own: Vec<(ProcessId, Card)>) -> Vec<NodeModel> {
+    let card = |id| {
+        let model = NodeModel::new(input, id);
+        match own.iter().position(|(it, _)| *it == id) {
+            Some(place) => model.showing(own.swap_remove(place).1),
+            None => model,
+        }
+    };
+    input.at.run.trace.setup.ids().map(card).collect()
 }
 
 /// Returns all targets in arrow key order.

@@ -19,6 +19,7 @@ use super::{
     markers::{Marker, MarkerKind, markers},
     timeline::Timeline,
 };
+use crate::run::picture::{self, Arranger};
 
 /// A simulated scenario. Share it through an `Rc`, so that equal runs can be recognised by pointer.
 #[derive(Clone, Debug)]
@@ -37,6 +38,8 @@ pub struct Run {
     pub notes: Vec<(u32, String)>,
     /// The run's library entry, if any.
     pub entry: Option<&'static Entry>,
+    /// Arranges the picture of the run's protocol, if it has one of its own.
+    pub(crate) picture: Option<Arranger>,
     explanation: OnceCell<Explanation>,
 }
 
@@ -52,7 +55,8 @@ impl Eq for Run {}
 impl Run {
     /// Simulates a scenario to its end.
     pub fn of(scenario: &Scenario) -> Self {
-        Self::named(scenario, entry_of(scenario))
+        let run = Self::named(scenario, entry_of(scenario));
+        Self { picture: picture::arranger(&run.trace), ..run }
     }
 
     /// Returns the first run, without linking in other protocols or the library.
@@ -66,6 +70,7 @@ impl Run {
         Self {
             timeline: Timeline::of_beats(&trace, &beats),
             beats,
+            picture: None,
             explanation: OnceCell::new(),
             markers: markers(&trace),
             digest: trace.digest(),

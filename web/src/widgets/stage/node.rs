@@ -2,10 +2,13 @@
 
 use yew::prelude::*;
 
-use super::node_model::{NodeModel, Tone};
+use super::{
+    node_model::NodeModel,
+    part::{part, position},
+};
 use crate::{
     hooks::target,
-    run::{diagram::nodes::Density, store::Selection},
+    run::{diagram::nodes::Density, picture::Tone, store::Selection},
     widgets::controls::icon::{Icon, glyph, icon},
 };
 
@@ -21,14 +24,15 @@ pub(super) struct NodeCardProps {
 #[component]
 pub(super) fn NodeCard(NodeCardProps { model }: &NodeCardProps) -> Html {
     let NodeModel { card, density, .. } = model;
-    let style = format!(
-        "left:{}px;top:{}px;width:{}px;height:{}px",
-        card.x, card.y, card.size.width, card.size.height
+    let class = classes!(
+        "node",
+        model.tone.class(),
+        model.own.as_ref().map(|(class, _)| *class),
+        model.selected.then_some("is-selected")
     );
-    let (tone, sign) = look(model.tone);
     let (is_full, lock) = (*density == Density::Full, || model.locks.then(|| icon(Icon::Lock)));
     html! {
-        <div class={classes!("node", tone, model.selected.then_some("is-selected"))} {style}
+        <div {class} style={position(*card)}
             role="button" aria-haspopup="menu" aria-label={model.label()} aria-pressed={model.selected.to_string()}
             title={format!("{}, {}, in state {}", model.name, model.role.name(), model.state_name)}
             data-target={target::code(Selection::Process(model.id))}
@@ -42,7 +46,7 @@ pub(super) fn NodeCard(NodeCardProps { model }: &NodeCardProps) -> Html {
                     <div class="node-name">{ title }{ " " }</div>
                 }
                 <div class={classes!("node-state", (model.state.len() > 22).then_some("is-long"))}>
-                    if *density == Density::Micro { { icon(sign) } } else { { &model.state }{ " " } }
+                    if *density == Density::Micro { { icon(sign(model.tone)) } } else { { &model.state }{ " " } }
                 </div>
             </div>
             if let Some(stake) = &model.stake {
@@ -51,7 +55,9 @@ pub(super) fn NodeCard(NodeCardProps { model }: &NodeCardProps) -> Html {
                     <b>{ &stake.value }{ " " }</b>{ lock() }
                 </div>
             }
-            if is_full {
+            if let Some((_, body)) = &model.own {
+                { for body.iter().map(part) }
+            } else if is_full {
                 <div class="node-row node-log">
                     <span>{ "Log " }</span>{ log(&model.log) }
                     if model.stake.is_none() { { lock() } }
@@ -64,17 +70,16 @@ pub(super) fn NodeCard(NodeCardProps { model }: &NodeCardProps) -> Html {
     }
 }
 
-/// Returns the CSS class of a tone, and the icon that stands for its word on the smallest cards.
-const fn look(tone: Tone) -> (&'static str, Icon) {
+/// Returns the icon that stands for a tone's word on the smallest cards.
+const fn sign(tone: Tone) -> Icon {
     match tone {
-        Tone::Idle => ("is-idle", Icon::Open),
-        Tone::Active => ("is-active", Icon::Open),
-        Tone::InDoubt => ("is-in-doubt", Icon::Doubt),
-        Tone::Blocked => ("is-blocked", Icon::Blocked),
-        Tone::Committed => ("is-commit", Icon::Check),
-        Tone::Aborted => ("is-abort", Icon::Cross),
-        Tone::Down => ("is-down", Icon::Bolt),
-        Tone::Wrong => ("is-violated", Icon::Warning),
+        Tone::Idle | Tone::Active => Icon::Open,
+        Tone::InDoubt => Icon::Doubt,
+        Tone::Blocked => Icon::Blocked,
+        Tone::Committed => Icon::Check,
+        Tone::Aborted => Icon::Cross,
+        Tone::Down => Icon::Bolt,
+        Tone::Wrong => Icon::Warning,
     }
 }
 

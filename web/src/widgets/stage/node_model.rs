@@ -14,6 +14,7 @@ use crate::run::{
         labels,
         stake::{self, Stake},
     },
+    picture::{Card, Part, Tone},
     store::Selection,
 };
 
@@ -42,21 +43,10 @@ pub(super) struct NodeModel {
     pub(super) locks: bool,
     /// The number of log records that are not shown, and the others with whether each is on disk.
     pub(super) log: (usize, Vec<(String, bool)>),
+    /// The CSS classes and the content that the protocol's own picture gives the card, in place of its data and log.
+    pub(super) own: Option<(&'static str, Vec<Part>)>,
     pub(super) selected: bool,
     pub(super) tab_stop: bool,
-}
-
-/// The meaning of a card's colour.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Tone {
-    Idle,
-    Active,
-    InDoubt,
-    Blocked,
-    Committed,
-    Aborted,
-    Down,
-    Wrong,
 }
 
 impl NodeModel {
@@ -98,9 +88,16 @@ impl NodeModel {
             locks: view.status.locks
                 && (view.up || view.status.outcome_status == OutcomeStatus::InDoubt),
             log: if density == Density::Full { log(at, id) } else { (0, vec![]) },
+            own: None,
             selected: input.selection == Selection::Process(id),
             tab_stop: input.tab_stop == Selection::Process(id),
         }
+    }
+
+    /// Returns the card with the content that a picture gives it.
+    pub(super) fn showing(self, Card { class, state, body }: Card) -> Self {
+        let (tone, state) = state.unwrap_or((self.tone, self.state));
+        Self { tone, state, stake: None, own: Some((class, body)), ..self }
     }
 
     /// Returns the accessible name, which repeats the visible text in order (WCAG 2.5.3).
@@ -111,7 +108,9 @@ impl NodeModel {
         if let Some(Stake { label, value, .. }) = &self.stake {
             words.push(format!("{label} {value}").trim_start().into());
         }
-        if self.density == Density::Full {
+        if let Some((_, body)) = &self.own {
+            words.extend(body.iter().map(Part::words));
+        } else if self.density == Density::Full {
             let (older, records) = &self.log;
             words.push(if records.is_empty() { "Log empty" } else { "Log" }.into());
             words.extend((*older > 0).then(|| format!("+{older}")));
@@ -238,12 +237,7 @@ mod tests {
         let run = Rc::new(Run::of(&entry(id).expect("it is in the library").scenario()));
         let layout = StageLayout::new(&run.trace.setup, Size { width: 1_000, height: 500 });
         let at = AtCursor::new(&run, cursor.min(run.end()));
-        let input = Input {
-            at: &at,
-            layout: &layout,
-            selection: Selection::None,
-            tab_stop: Selection::None,
-        };
+        let input = Input::plain(&at, &layout);
         run.trace
             .setup
             .ids()

@@ -1,0 +1,108 @@
+//! The pictures that protocols have of their own, as plain data for the network view.
+//!
+//! Only [`Run::of`] refers to [`arranger`], so no picture and none of their styles are in the first load.
+
+mod part;
+
+use coordinator_core::{
+    protocol::{ProcessId, ProcessSet},
+    trace::Trace,
+};
+
+use super::{
+    diagram::{Rect, Size, links::Way, nodes::StageLayout, route::Route, wall},
+    model::{at_cursor::AtCursor, run::Run},
+};
+pub(crate) use part::Part;
+
+/// The space that the network view offers to a picture.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Room {
+    pub(crate) size: Size,
+    /// Whether smaller cards are better than a picture that is taller than the room.
+    pub(crate) whole: bool,
+}
+
+/// Arranges the picture of a run in a room. Returns `None` if the plain view of cards suits the room better.
+pub(crate) type Arranger = fn(&Run, Room) -> Option<Box<dyn Picture>>;
+
+/// Returns the function that arranges the picture of a run, if its protocol has one.
+pub(crate) fn arranger(trace: &Trace) -> Option<Arranger> {
+    let _ = trace;
+    None
+}
+
+/// The picture of one run in one room.
+pub(crate) trait Picture {
+    /// Returns the CSS class of the network view, and the style sheets that it needs.
+    fn style(&self) -> (&'static str, &'static [&'static str]);
+
+    /// Returns the positions of the cards. If the layout is taller than the room, the view grows or scrolls.
+    fn layout(&self) -> &StageLayout;
+
+    /// Returns what the picture shows at a cursor.
+    fn draw(&self, at: &AtCursor) -> Drawing;
+
+    /// Returns the route of the link and the messages between two processes.
+    fn route(&self, from: ProcessId, to: ProcessId) -> Route {
+        Route::between(self.layout(), from, to)
+    }
+
+    /// Returns the wall between the sides of a partition.
+    fn wall(&self, sides: &[ProcessSet]) -> Vec<Way> {
+        wall::wall(self.layout(), sides)
+    }
+}
+
+/// What a picture shows at one cursor.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Drawing {
+    /// The cards that differ from those of the plain view.
+    pub(crate) cards: Vec<(ProcessId, Card)>,
+    /// Panels and labels behind the links and the cards, each placed with [`Part::at`].
+    pub(crate) panels: Vec<Part>,
+    /// Lines above the links and below the messages, as CSS classes and SVG paths.
+    pub(crate) paths: Vec<(&'static str, String)>,
+    /// The boxes that the labels of messages must not cover, in addition to the cards.
+    pub(crate) taken: Vec<Rect>,
+}
+
+/// The content of a process's card. The network view adds the name, and makes the card selectable.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Card {
+    /// Additional CSS classes.
+    pub(crate) class: &'static str,
+    /// The colour and the state in words, if they differ from those of the plain view.
+    pub(crate) state: Option<(Tone, String)>,
+    /// What replaces the data and the log below the name.
+    pub(crate) body: Vec<Part>,
+}
+
+/// The meaning of a card's colour.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Tone {
+    Idle,
+    Active,
+    InDoubt,
+    Blocked,
+    Committed,
+    Aborted,
+    Down,
+    Wrong,
+}
+
+impl Tone {
+    /// Returns the CSS class.
+    pub(crate) const fn class(self) -> &'static str {
+        match self {
+            Self::Idle => "is-idle",
+            Self::Active => "is-active",
+            Self::InDoubt => "is-in-doubt",
+            Self::Blocked => "is-blocked",
+            Self::Committed => "is-commit",
+            Self::Aborted => "is-abort",
+            Self::Down => "is-down",
+            Self::Wrong => "is-violated",
+        }
+    }
+}

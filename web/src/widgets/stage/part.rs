@@ -1,0 +1,21 @@
+//! Renders the parts of a protocol's own picture.
+
+use yew::prelude::*;
+
+use crate::run::{diagram::Rect, picture::Part};
+
+/// Renders a part. Its text ends with a space, which separates it from the next for screen readers.
+pub(super) fn part(it: &Part) -> Html {
+    let style = it.place.map(|place| format!("position:absolute;{}", position(place)));
+    html! {
+        <div class={it.class.clone()} title={it.hint.clone()} {style}>
+            if !it.text.is_empty() { { format!("{} ", it.text) } }
+            { for it.children.iter().map(part) }
+        </div>
+    }
+}
+
+/// Returns the CSS declarations that place a box.
+pub(super) fn position(Rect { x, y, size }: Rect) -> String {
+    format!("left:{x}px;top:{y}px;width:{}px;height:{}px", size.width, size.height)
+}
