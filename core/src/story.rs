@@ -21,6 +21,7 @@ mod counterfactual;
 mod crash;
 mod crash_map;
 mod intervention;
+mod mistake;
 mod noun;
 mod outcome;
 mod reaction;
@@ -28,6 +29,7 @@ mod saga;
 mod source_mark;
 mod statement;
 mod suspects;
+mod variation;
 mod violation;
 mod words;
 

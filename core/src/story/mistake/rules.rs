@@ -1,0 +1,276 @@
+//! The wrong rule and the right rule of each mistake.
+//!
+//! The table is separate from the protocols' metadata, so that the page's first load does not include it.
+
+use super::Rules;
+
+/// The rules of each protocol's mistakes, by the id of the protocol.
+pub(super) const RULES: &[(&str, &[Rules])] = &[
+    ("2pc", TWO_PHASE),
+    ("3pc", THREE_PHASE),
+    ("paxos-commit", PAXOS_COMMIT),
+    ("saga-orchestrated", ORCHESTRATED),
+    ("saga-choreographed", CHOREOGRAPHED),
+    ("kv", STORE),
+];
+
+const TWO_PHASE: &[Rules] = &[
+    Rules {
+        id: "M1",
+        wrong: "Send YES, then save the vote to disk",
+        right: "Save the vote to disk, then send YES",
+        safeguard: "Participants save their vote to disk before they send YES.",
+        question: "What if they sent YES first?",
+    },
+    Rules {
+        id: "M2",
+        wrong: "Send COMMIT, then save the decision to disk",
+        right: "Save the decision to disk, then send COMMIT",
+        safeguard: "The coordinator saves its decision to disk before it sends COMMIT.",
+        question: "What if it sent COMMIT first?",
+    },
+    Rules {
+        id: "M3",
+        wrong: "Forget a commit as soon as COMMIT is sent",
+        right: "Remember it until everyone has acknowledged it",
+        safeguard: "The coordinator remembers a commit until every participant has acknowledged it.",
+        question: "What if it forgot at once?",
+    },
+    Rules {
+        id: "M4",
+        wrong: "After voting YES, abort on a timeout",
+        right: "After voting YES, keep asking for the decision",
+        safeguard: "A participant that has voted YES never decides alone: it keeps asking for the decision.",
+        question: "What if it aborted alone?",
+    },
+    Rules {
+        id: "M5",
+        wrong: "Commit if most participants vote YES",
+        right: "Commit only if all of them vote YES",
+        safeguard: "The coordinator commits only if every participant has voted YES.",
+        question: "What if a majority were enough?",
+    },
+    Rules {
+        id: "M6",
+        wrong: "Ask for votes without saving who takes part",
+        right: "Save the list of participants, then ask for votes",
+        safeguard: "The coordinator saves the list of participants before it asks for their votes.",
+        question: "What if it didn’t save the list?",
+    },
+    Rules {
+        id: "M7",
+        wrong: "Restart without the locks of a transaction in doubt",
+        right: "Take those locks again before serving anyone",
+        safeguard: "After a restart, a participant in doubt takes its locks again before it serves anyone.",
+        question: "What if it didn’t take them?",
+    },
+    Rules {
+        id: "M24",
+        wrong: "Answer with the presumed outcome while votes are missing",
+        right: "Give no answer until the decision is made",
+        safeguard: "The coordinator gives no answer about the outcome while it is still collecting votes.",
+        question: "What if it answered early?",
+    },
+    Rules {
+        id: "M25",
+        wrong: "Acknowledge COMMIT for an unknown transaction",
+        right: "Acknowledge only a decision that is in the log",
+        safeguard: "A participant acknowledges a decision only once it is in its log.",
+        question: "What if it acknowledged anyway?",
+    },
+    Rules {
+        id: "M26",
+        wrong: "Count an error reply as an acknowledgement",
+        right: "Resend the decision until it is acknowledged",
+        safeguard: "The coordinator resends its decision after an error, until it is acknowledged.",
+        question: "What if an error counted as an ACK?",
+    },
+    Rules {
+        id: "M27",
+        wrong: "Wait for a read-only participant to acknowledge",
+        right: "Leave read-only participants out of the second phase",
+        safeguard: "The coordinator leaves read-only participants out of the second phase.",
+        question: "What if it waited for them?",
+    },
+];
+
+const THREE_PHASE: &[Rules] = &[
+    Rules {
+        id: "M8",
+        wrong: "On a timeout, decide alone from your own state",
+        right: "Elect a new coordinator, which asks for everyone’s state",
+        safeguard: "After a timeout, participants elect a new coordinator, which asks for their states before it decides.",
+        question: "What if each decided alone?",
+    },
+    Rules {
+        id: "M9",
+        wrong: "Abort if PRE-COMMIT is not acknowledged",
+        right: "Never abort after sending PRE-COMMIT",
+        safeguard: "The coordinator does not abort after it has sent PRE-COMMIT, even if an acknowledgement is missing.",
+        question: "What if it aborted?",
+    },
+    Rules {
+        id: "M10",
+        wrong: "Accept PRE-COMMIT from a replaced coordinator",
+        right: "Listen only to the newest coordinator",
+        safeguard: "Participants ignore an old coordinator once a new one has taken over.",
+        question: "What if they listened to it?",
+    },
+    Rules {
+        id: "M13",
+        wrong: "After a restart, help to decide the outcome",
+        right: "After a restart, only ask for the outcome",
+        safeguard: "A participant that has restarted only asks for the outcome, and does not help to decide it.",
+        question: "What if it helped to decide?",
+    },
+];
+
+const PAXOS_COMMIT: &[Rules] = &[
+    Rules {
+        id: "M10",
+        wrong: "Accept a proposal from any ballot",
+        right: "Refuse a ballot older than the one promised",
+        safeguard: "Acceptors keep their promise to ignore older ballots.",
+        question: "What if they broke that promise?",
+    },
+    Rules {
+        id: "M11",
+        wrong: "Let an acceptor answer, then save to disk",
+        right: "Save to disk, then answer",
+        safeguard: "Acceptors save each vote and promise to disk before they answer.",
+        question: "What if they answered first?",
+    },
+    Rules {
+        id: "M12",
+        wrong: "Propose YES for a vote that no acceptor reports",
+        right: "Propose Abort for a missing vote",
+        safeguard: "A leader proposes Abort for a vote that no acceptor reports.",
+        question: "What if it proposed YES?",
+    },
+];
+
+const ORCHESTRATED: &[Rules] = &[
+    Rules {
+        id: "M14",
+        wrong: "Run every request that arrives, even a repeat",
+        right: "Save each request’s key, and skip a repeat",
+        safeguard: "Services save each request’s key, so a repeated request has no second effect.",
+        question: "What if there were no keys?",
+    },
+    Rules {
+        id: "M15",
+        wrong: "Give a step and its compensation the same key",
+        right: "Give the compensation a key of its own",
+        safeguard: "A compensation has a key of its own, so it is not taken for a repeat of its step.",
+        question: "What if they shared a key?",
+    },
+    Rules {
+        id: "M16",
+        wrong: "Save the change, then save its key",
+        right: "Save both in one transaction",
+        safeguard: "Services save a change and its key in one transaction.",
+        question: "What if the key were saved later?",
+    },
+    Rules {
+        id: "M17",
+        wrong: "Forget a compensation that finds nothing to undo",
+        right: "Save a tombstone, and refuse the step if it comes late",
+        safeguard: "A compensation that finds nothing to undo leaves a tombstone, which refuses the step if it comes late.",
+        question: "What if it left no tombstone?",
+    },
+    Rules {
+        id: "M18",
+        wrong: "Assume that a step without a reply did not happen",
+        right: "Undo that step too, in case it happened",
+        safeguard: "The orchestrator also undoes a step that got no reply, in case it happened.",
+        question: "What if it skipped that step?",
+    },
+    Rules {
+        id: "M19",
+        wrong: "Undo the steps from first to last",
+        right: "Undo them from last to first",
+        safeguard: "The orchestrator undoes the steps from last to first.",
+        question: "What if it began with the first?",
+    },
+    Rules {
+        id: "M20",
+        wrong: "Silently give up on a compensation",
+        right: "Retry it until it succeeds, or alert an operator",
+        safeguard: "The orchestrator retries a compensation until it succeeds, or hands the saga to an operator.",
+        question: "What if it gave up silently?",
+    },
+    Rules {
+        id: "M22",
+        wrong: "Let other orders use the stock of an unfinished one",
+        right: "Mark it as pending until the order ends (a semantic lock)",
+        safeguard: "An unfinished order marks its stock as pending (a semantic lock), so no other order relies on it.",
+        question: "What if there were no lock?",
+    },
+    Rules {
+        id: "M23",
+        wrong: "Give up on a step after the pivot",
+        right: "Retry every step after the pivot until it succeeds",
+        safeguard: "The orchestrator retries every step after the pivot until it succeeds.",
+        question: "What if it gave up?",
+    },
+    Rules {
+        id: "X16",
+        wrong: "Keep the saga’s progress only in memory",
+        right: "Save the progress to disk before each request",
+        safeguard: "The orchestrator saves its progress to disk, and continues from there after a restart.",
+        question: "What if it saved nothing?",
+    },
+    Rules {
+        id: "M28",
+        wrong: "Undo a step while it is still running",
+        right: "Wait for the step to end, then undo it",
+        safeguard: "A compensation waits until its step has ended.",
+        question: "What if it didn’t wait?",
+    },
+    Rules {
+        id: "M29",
+        wrong: "Report success for a step that was already undone",
+        right: "Refuse a step that was already undone",
+        safeguard: "A service refuses a repeated request for a step that it has already undone.",
+        question: "What if it reported success?",
+    },
+    Rules {
+        id: "M30",
+        wrong: "After a restart, leave unfinished sagas as they are",
+        right: "After a restart, resume every unfinished saga",
+        safeguard: "After a restart, the orchestrator resumes the saga from its log.",
+        question: "What if it didn’t resume?",
+    },
+];
+
+const CHOREOGRAPHED: &[Rules] = &[Rules {
+    id: "M21",
+    wrong: "Save the change, then publish the event",
+    right: "Save the event with the change (an outbox), and publish it from there",
+    safeguard: "Services save each event with its change (an outbox), and publish it until it is received.",
+    question: "What if there were no outbox?",
+}];
+
+const STORE: &[Rules] = &[
+    Rules {
+        id: "no locks",
+        wrong: "Read and write without locks",
+        right: "Lock each row, and hold the lock until the outcome",
+        safeguard: "Transactions lock what they read and write, and hold the locks until their outcome.",
+        question: "What if there were no locks?",
+    },
+    Rules {
+        id: "M7",
+        wrong: "Restart without the locks of a transaction in doubt",
+        right: "Take those locks again before serving anyone",
+        safeguard: "After a restart, a shard takes the locks of a transaction in doubt again before it serves anyone.",
+        question: "What if it didn’t take them?",
+    },
+    Rules {
+        id: "early release",
+        wrong: "Release the locks after voting",
+        right: "Hold the locks until the decision",
+        safeguard: "Shards hold their locks until they learn the decision.",
+        question: "What if they released them early?",
+    },
+];

@@ -1,0 +1,173 @@
+//! Replays a run with other options and the same faults.
+//!
+//! A trigger that counts events, such as "the 2nd log write", can name another moment or none once the rules change.
+//! Each fault is therefore tied to what its process was doing, and the replay is checked for every one of them.
+
+mod difference;
+
+use alloc::vec::Vec;
+
+use super::{Ending, mistake};
+use crate::{
+    analysis::verdict::Verdict,
+    event::Event,
+    fault::Fault,
+    num::bounded,
+    scenario::{Draft, Intervention, MessageRef, Notes, Scenario, Trigger},
+    simulate::{anchored, edited, simulate_to_end},
+    trace::{Trace, after},
+};
+pub(super) use difference::{Difference, differences};
+
+/// The limit on a run's steps times its interventions. Carrying one intervention to other rules replays the run.
+const MAX_CARRIED_STEPS: u64 = 100_000;
+
+/// The faults of a run, in a form that other rules can replay.
+pub(super) struct Faults<'a> {
+    trace: &'a Trace,
+    /// The run without its notes, and without the interventions that had no effect.
+    scenario: Scenario,
+    /// The step of `trace` in which each intervention of `scenario` took effect.
+    steps: Vec<u32>,
+}
+
+/// A run under other options.
+pub(super) struct Variation {
+    /// The replay. It has the display names of the original run, and every intervention of its scenario takes effect.
+    pub(super) trace: Trace,
+    /// The verdict at the end of the replay.
+    pub(super) verdict: Verdict,
+    pub(super) ending: Ending,
+    /// Whether every fault and repair of the original run happens in the replay. If not, the replay says nothing about them.
+    pub(super) has_all_faults: bool,
+    /// An estimate of the work that the replay took, in the unit of [`simulate_to_end`].
+    pub(super) work: u64,
+}
+
+impl Variation {
+    /// Replays a run without its mistakes. Returns `None` if it has none, or is too long.
+    pub(super) fn without_mistakes(trace: &Trace) -> Option<Self> {
+        mistake::enabled(&trace.scenario).next()?;
+        Faults::of(trace)?.under(&mistake::without_any(&trace.scenario))
+    }
+}
+
+impl<'a> Faults<'a> {
+    /// Returns the faults of a run, or `None` if the run is too long or its protocol is not built in.
+    pub(super) fn of(trace: &'a Trace) -> Option<Self> {
+        let mut taken: Vec<(u16, u32)> =
+            trace.steps.iter().zip(0..).filter_map(|(it, n)| Some((it.intervention?, n))).collect();
+        let size = u64::from(trace.len()) * taken.len() as u64;
+        if !trace.setup.is_built_in() || size > MAX_CARRIED_STEPS {
+            return None;
+        }
+        taken.sort_unstable();
+        let own = |(place, _): &(u16, u32)| &trace.scenario.interventions[usize::from(*place)];
+        let interventions = taken.iter().map(|it| labelled(trace, own(it))).collect();
+        let draft = Draft { interventions, notes: Notes::default(), ..trace.scenario.draft() };
+        let steps = taken.into_iter().map(|(_, step)| step).collect();
+        Some(Self { trace, scenario: anchored(&draft.build().ok()?), steps })
+    }
+
+    /// Returns the faults and repairs, each with its step in the original run.
+    pub(super) fn iter(&self) -> impl Iterator<Item = (u32, Fault)> {
+        let faults = self.scenario.interventions.iter().map(|it| it.fault);
+        self.steps.iter().copied().zip(faults).filter(|(_, fault)| !is_scheduling(fault))
+    }
+
+    /// Replays the faults with the protocol and options of `choices`. Returns `None` if those are invalid.
+    pub(super) fn under(&self, choices: &Draft) -> Option<Variation> {
+        let choices = Draft { notes: Notes::default(), ..choices.clone() };
+        let carried = edited(&self.scenario, |draft| *draft = choices);
+        let mut left_out = carried.left_out.iter().map(|it| &it.intervention).peekable();
+        let own = &self.scenario.interventions;
+        // The index in `own` of each intervention that was carried.
+        let origins: Vec<usize> =
+            (0..own.len()).filter(|place| left_out.next_if_eq(&&own[*place]).is_none()).collect();
+        let mut draft = carried.draft;
+        let (mut replay, once) = simulate_to_end(&draft.clone().build().ok()?);
+        for (place, origin) in origins.iter().enumerate() {
+            let is_movable = !is_bound_to_event(&own[*origin].fault);
+            if is_movable && self.is_displaced(*origin, &replay, place) {
+                let tick = self.trace.steps[self.steps[*origin] as usize].at;
+                draft.interventions.get_mut(place)?.trigger = Trigger::Tick(tick.0);
+                replay = simulate_to_end(&draft.clone().build().ok()?).0;
+            }
+        }
+        let is_kept = |(place, origin): &(usize, &usize)| {
+            !is_scheduling(&own[**origin].fault)
+                && step_of(&replay, *place).is_some()
+                && !self.is_displaced(**origin, &replay, *place)
+        };
+        let has_all_faults =
+            origins.iter().enumerate().filter(is_kept).count() == self.iter().count();
+        let replay = without_idle_interventions(replay)?.named_like(self.trace);
+        let verdict = Verdict::at(&replay, replay.len());
+        let (ending, work) = (Ending::of(&replay, &verdict), once * (own.len() as u64 + 1));
+        let has_all_faults = has_all_faults && replay.refused.is_empty();
+        Some(Variation { trace: replay, verdict, ending, has_all_faults, work })
+    }
+
+    /// Returns whether the trigger of the intervention at index `place` of a replay names another moment than that of its `origin`.
+    fn is_displaced(&self, origin: usize, replay: &Trace, place: usize) -> bool {
+        let (here, Some(there)) = (self.steps[origin], step_of(replay, place)) else {
+            return false;
+        };
+        let is_same_protocol = replay.scenario.protocol == self.scenario.protocol;
+        match replay.scenario.interventions[place].trigger {
+            Trigger::Step(_) => replay.at(there + 1) != self.trace.at(here + 1),
+            Trigger::BeforeWrite { process, .. } | Trigger::AfterWrite { process, .. } => {
+                let input = |trace, step| difference::latest_input(trace, process, step);
+                is_same_protocol && input(self.trace, here) != input(replay, there)
+            }
+            _ => false,
+        }
+    }
+}
+
+/// Returns whether an intervention only chooses among events that would happen anyway.
+const fn is_scheduling(fault: &Fault) -> bool {
+    matches!(fault, Fault::Deliver(_) | Fault::Advance(_) | Fault::Finish(_) | Fault::Flush(_))
+}
+
+/// Returns whether a fault is possible only at one event, so that a time cannot trigger it.
+const fn is_bound_to_event(fault: &Fault) -> bool {
+    matches!(fault, Fault::FailWrite(_) | Fault::UncertainWrite(_))
+}
+
+fn step_of(trace: &Trace, place: usize) -> Option<u32> {
+    trace.steps.iter().position(|it| it.intervention.map(usize::from) == Some(place)).map(bounded)
+}
+
+/// Removes the interventions that have no effect, because the command line rejects a link that has one.
+fn without_idle_interventions(replay: Trace) -> Option<Trace> {
+    if replay.refused.is_empty() {
+        return Some(replay);
+    }
+    let mut draft = replay.scenario.draft();
+    for refused in replay.refused.iter().rev() {
+        draft.interventions.remove(usize::from(refused.intervention));
+    }
+    Some(simulate_to_end(&draft.build().ok()?).0)
+}
+
+/// Identifies the messages of an intervention by name. Their positions change if other rules send other messages.
+fn labelled(trace: &Trace, intervention: &Intervention) -> Intervention {
+    let by_name = |it: &MessageRef| trace.message(*it).map_or(*it, |id| trace.labelled(id));
+    let trigger = match &intervention.trigger {
+        Trigger::Sent(message) => Trigger::Sent(by_name(message)),
+        Trigger::Received(message) => Trigger::Received(by_name(message)),
+        trigger @ Trigger::AfterSend { process, nth } => {
+            let is_sent = |it: &Event| matches!(it, Event::Sent { from, .. } if from == process);
+            let mut sent = (0..trace.events.len()).filter(|place| is_sent(&trace.events[*place]));
+            let place = usize::from(*nth).checked_sub(1).and_then(|nth| sent.nth(nth));
+            place.and_then(|place| after(trace, place)).unwrap_or_else(|| trigger.clone())
+        }
+        trigger => trigger.clone(),
+    };
+    let mut fault = intervention.fault;
+    if let Some(message) = fault.message_mut() {
+        *message = by_name(message);
+    }
+    Intervention { trigger, fault }
+}
