@@ -11,7 +11,7 @@ use alloc::{format, string::String, vec, vec::Vec};
 
 use crate::{
     Diagnostic, Phase, Program, Role, RoleInfo, Span, Standing, StateInfo,
-    code::{Event, RoleCode, StatementKind},
+    code::{Event, Handler, RoleCode, StatementKind},
     path::{Path, paths},
 };
 
@@ -65,6 +65,7 @@ impl<'a> Lints<'a, '_> {
         self.states();
         self.decisions();
         self.unheard();
+        self.unhandled_results();
         self.never_run();
     }
 
@@ -77,6 +78,17 @@ impl<'a> Lints<'a, '_> {
         let reachable = self.reachable;
         let states = states & reachable;
         self.info.states.iter().enumerate().filter(move |(place, _)| states & (1 << place) != 0)
+    }
+
+    /// Returns the reachable states in which a handler can run. Only the first matching handler is executed.
+    fn runs_in(&self, handler: &Handler) -> u64 {
+        let taken = |event: &Event| {
+            let earlier = self.code.handlers.iter().take_while(|it| !core::ptr::eq(*it, handler));
+            let same = earlier.filter(|it| it.guard.is_none() && it.events.contains(event));
+            same.fold(0, |states, it| states | it.states)
+        };
+        let left = handler.events.iter().fold(0, |states, event| states | !taken(event));
+        handler.states & self.reachable & left
     }
 
     fn timers(&mut self) {
@@ -158,7 +170,7 @@ impl<'a> Lints<'a, '_> {
                 let StatementKind::Goto(state) = statement.kind else { continue };
                 let standing = self.info.states.get(usize::from(state)).map(|state| state.standing);
                 let Some(Standing::Decided(decision)) = standing else { continue };
-                for (_, from) in self.states_in(way.handler.states) {
+                for (_, from) in self.states_in(self.runs_in(way.handler)) {
                     match from.standing {
                         Standing::Decided(before) if before != decision => {
                             let message = format!(

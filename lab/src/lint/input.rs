@@ -40,18 +40,28 @@ impl Lints<'_, '_> {
             let warning = Diagnostic::warning(first, text, "duplicate-message");
             self.warnings.push(Diagnostic { fix: Some(fix), ..warning });
         }
-        let statements = || self.ways.iter().flat_map(Path::statements);
-        let prepares = statements().find(|statement| {
-            matches!(statement.kind, StatementKind::Perform { work: WorkKind::Prepare, .. })
-        });
-        let Some(prepares) = prepares.map(|statement| statement.span) else { return };
-        for (outcome, word) in [(Outcome::Done, "yes"), (Outcome::Refused, "no")] {
-            let event = Event::Finished(WorkKind::Prepare, outcome);
-            if !handlers.iter().any(|handler| handler.events.contains(&event)) {
+    }
+
+    /// Warns about results of local work that no handler matches, since the process would then wait forever.
+    pub(super) fn unhandled_results(&mut self) {
+        let results = [
+            (WorkKind::Prepare, Outcome::Done, "prepare", "yes", "vote"),
+            (WorkKind::Prepare, Outcome::Refused, "prepare", "no", "vote"),
+            (WorkKind::Step, Outcome::Done, "step", "done", "local-transaction"),
+            (WorkKind::Step, Outcome::Refused, "step", "refused", "local-transaction"),
+            (WorkKind::Compensate, Outcome::Done, "compensate", "done", "compensation"),
+        ];
+        for (kind, outcome, name, word, concept) in results {
+            let performs = self.ways.iter().flat_map(Path::statements).find(
+                |statement| matches!(statement.kind, StatementKind::Perform { work, .. } if work == kind),
+            );
+            let event = Event::Finished(kind, outcome);
+            let is_handled = self.code.handlers.iter().any(|it| it.events.contains(&event));
+            if let Some(statement) = performs.filter(|_| !is_handled) {
                 let message = format!(
-                    "One possible result of `prepare` is not handled: add `on prepare {word} {{ … }}`."
+                    "One possible result of `{name}` is not handled: add `on {name} {word} {{ … }}`."
                 );
-                self.warn(prepares, message, "vote");
+                self.warn(statement.span, message, concept);
             }
         }
     }
@@ -61,13 +71,7 @@ impl Lints<'_, '_> {
         let mut never = vec![];
         for (place, handler) in self.code.handlers.iter().enumerate() {
             let earlier = &self.code.handlers[..place];
-            let taken = |event: &Event| {
-                let before =
-                    earlier.iter().filter(|it| it.guard.is_none() && it.events.contains(event));
-                before.fold(0, |states, it| states | it.states)
-            };
-            let left = |event: &Event| handler.states & self.reachable & !taken(event);
-            if handler.body.is_some() && handler.events.iter().all(|event| left(event) == 0) {
+            if handler.body.is_some() && self.runs_in(handler) == 0 {
                 let precedes = |it: &&Handler| {
                     let is_same = |event| handler.events.contains(event);
                     it.guard.is_none()

@@ -5,7 +5,7 @@ use alloc::{format, vec, vec::Vec};
 use super::Lints;
 use crate::{
     Kind, Purpose,
-    code::{Expression, StatementKind},
+    code::{Event, Expression, StatementKind},
     path::{Path, Step},
     syntax::Operator,
 };
@@ -87,7 +87,7 @@ impl Lints<'_, '_> {
     /// Warns about unbounded counters, which keep creating new states for a search to visit.
     pub(super) fn counters(&mut self) {
         let mut grows = vec![];
-        for way in &self.ways {
+        for way in self.ways.iter().filter(|way| is_repeatable(way)) {
             let mut asked = 0;
             for step in &way.steps {
                 let Step::Does(statement) = step else {
@@ -96,7 +96,9 @@ impl Lints<'_, '_> {
                 };
                 let StatementKind::Assign { place, value } = &statement.kind else { continue };
                 let adds = matches!(value, Expression::Binary { operator: Operator::Add, .. });
-                if adds && value.variables() & place.variable() & !asked != 0 {
+                // A condition on any variable that this path changes may be the limit.
+                if adds && value.variables() & place.variable() != 0 && asked & way.assigned() == 0
+                {
                     grows.push((statement.span, place.variable().trailing_zeros() as usize));
                 }
             }
@@ -114,4 +116,10 @@ impl Lints<'_, '_> {
             self.warn(span, message, "state-machine");
         }
     }
+}
+
+/// Returns whether a path can run again at once: its input recurs, and it ends in a state that its handler covers.
+fn is_repeatable(way: &Path<'_>) -> bool {
+    let recurs = way.handler.events.iter().any(|it| !matches!(it, Event::Boot | Event::Start));
+    recurs && way.entered().last().is_none_or(|state| way.handler.states & 1 << state != 0)
 }

@@ -226,3 +226,53 @@ fn an_abort_that_the_record_of_the_beginning_stands_for() {
         assert!(told.iter().any(|it| it.contains("`ABORT` is sent before any record")), "{told:?}");
     }
 }
+
+/// Returns the warnings for a program whose service has these members.
+fn warnings_of_service(members: &str) -> Vec<String> {
+    let source = format!(
+        "lab 1\nprotocol \"Test\"\njudge saga\nmessages {{ DO: forward }}\n\
+         role orchestrator {{ states {{ RUNNING: undecided }}\n on start {{ send DO to services }} }}\n\
+         role service {{\n{members}\n}}"
+    );
+    program(&source).warnings().iter().map(|it| it.message.clone()).collect()
+}
+
+#[test]
+fn a_step_whose_result_is_not_handled() {
+    let service = |results| {
+        warnings_of_service(&format!("states {{ IDLE }}\non DO {{ perform step(0) }}\n{results}"))
+    };
+    assert_eq!(
+        service("on step done { }"),
+        ["One possible result of `step` is not handled: add `on step refused { … }`."]
+    );
+    assert_eq!(service("on step done { }\nignore step refused"), [""; 0]);
+}
+
+#[test]
+fn a_state_that_an_earlier_handler_takes_changes_no_decision() {
+    let service = |first: &str| {
+        warnings_of_service(&format!(
+            "states {{ DONE: decided commit; UNDONE: decided abort }}\nvar go = true\n\
+             {first} {{ }}\non DO {{ goto UNDONE }}"
+        ))
+    };
+    assert_eq!(service("on DO in DONE"), [""; 0]);
+    assert_eq!(
+        service("on DO in DONE when go"),
+        ["A process in state `DONE` has already decided and must not change its decision."]
+    );
+}
+
+#[test]
+fn a_counter_that_something_else_bounds() {
+    let count = |handlers: &str| {
+        let members = format!("states {{ A; B }}\nvar id = 0\nvar left = 1\n{handlers}");
+        warnings_of_service(&members).iter().filter(|it| it.contains("`id`")).count()
+    };
+    assert_eq!(count("on DO { if left > 0 { left -= 1; id += 1 } }"), 0);
+    assert_eq!(count("on DO in A { id += 1; goto B }"), 0);
+    assert_eq!(count("on boot { id += 1 }\nignore DO"), 0);
+    assert_eq!(count("on DO { if left > 0 { id += 1 } }"), 1);
+    assert_eq!(count("on DO { id += 1; goto B }"), 1);
+}
