@@ -23,4 +23,5 @@ mod second_opinion;
 mod story;
 mod templates;
 mod verdict_table;
+mod vocabulary;
 mod writes;

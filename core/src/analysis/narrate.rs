@@ -17,7 +17,8 @@ use crate::{
     event::{Event, Loss, MessageId},
     fault::Fault,
     protocol::{
-        Note, OutcomeStatus, ProcessId, ProcessSet, Program, ProtocolInfo, Setup, Work, WorkOutcome,
+        Note, OutcomeStatus, ProcessId, ProcessSet, Program, ProtocolInfo, Role, Setup, Work,
+        WorkOutcome,
     },
     scenario::{
         Intervention, LeftOut, NoPlace, Scenario,
@@ -83,7 +84,7 @@ pub fn sentence(trace: &Trace, event: &Event) -> Option<String> {
             format!("{} {}.", name(process), timeout(trace.scenario.info(), timer.kind))
         }
         Event::Changed { process, status, was } if status.outcome_status != *was => {
-            return outcome_changed(trace, name(process), status.outcome_status);
+            return outcome_changed(trace, *process, status.outcome_status);
         }
         Event::Recovered { process } => format!("{} restarts from its log.", name(process)),
         Event::Cut { from, to } => {
@@ -206,11 +207,13 @@ fn message_sentence(trace: &Trace, event: &Event) -> Option<String> {
     Some(match event {
         Event::Sent { from, to, name: word, again, .. } => {
             let again = if *again { " again" } else { "" };
+            let word = trace.setup.message_noun(word);
             format!("{} sends {word} to {}{again}.", name(from), name(to))
         }
         Event::Received { message, process } => {
             let view = &trace.messages[message.index()];
-            format!("{} receives {} from {}.", name(process), view.name, name(&view.from))
+            let word = trace.setup.message_noun(&view.name);
+            format!("{} receives {word} from {}.", name(process), name(&view.from))
         }
         Event::Lost { message, why } => {
             let reason = match why {
@@ -228,9 +231,14 @@ fn message_sentence(trace: &Trace, event: &Event) -> Option<String> {
     })
 }
 
-fn outcome_changed(trace: &Trace, name: &str, now: OutcomeStatus) -> Option<String> {
-    let family = trace.scenario.info().family;
+fn outcome_changed(trace: &Trace, process: ProcessId, now: OutcomeStatus) -> Option<String> {
+    let (family, name) = (trace.scenario.info().family, trace.setup.display_name(process));
+    let is_bus = trace.setup.is_shop() && trace.setup.with_role(Role::Bus).contains(process);
     match now {
+        OutcomeStatus::Decided(decision) if is_bus => Some(format!(
+            "{name} records that the saga has ended as {}.",
+            trace.scenario.info().past_tense(decision)
+        )),
         OutcomeStatus::Decided(decision) if family.info().has_steps => Some(format!(
             "{name} marks the saga as {}.",
             trace.scenario.info().past_tense(decision)
@@ -249,7 +257,7 @@ pub fn timeout(info: &ProtocolInfo, timer: u8) -> String {
 fn the_message(trace: &Trace, message: MessageId) -> String {
     let view = &trace.messages[message.index()];
     let (from, to) = (trace.setup.display_name(view.from), trace.setup.display_name(view.to));
-    format!("{} from {from} to {to}", view.name)
+    format!("{} from {from} to {to}", trace.setup.message_noun(&view.name))
 }
 
 /// Describes the trigger and the fault of an intervention as a phrase.

@@ -6,7 +6,7 @@
 pub(crate) mod paxos;
 pub(crate) mod saga;
 
-use alloc::borrow::Cow;
+use alloc::{borrow::Cow, format};
 
 use super::Setup;
 
@@ -20,6 +20,14 @@ impl Setup {
         let paxos = || Some(self.paxos_message(name)?.label());
         let label = self.is_shop().then(|| saga().or_else(paxos)).flatten();
         label.map_or(Cow::Borrowed(name), Cow::Owned)
+    }
+
+    /// Returns the label of a message for use in a sentence. A label of several words is quoted.
+    pub(crate) fn message_noun<'a>(&self, name: &'a str) -> Cow<'a, str> {
+        match self.message_label(name) {
+            Cow::Owned(label) if label.contains(' ') => format!("“{label}”").into(),
+            label => label,
+        }
     }
 
     /// Returns the label to show for the log record with this name, such as `payment declined`.

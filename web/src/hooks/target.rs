@@ -58,7 +58,7 @@ pub fn name(trace: &Trace, target: Selection) -> String {
             Some(it) => {
                 format!(
                     "Message {} from {} to {}",
-                    it.name,
+                    setup.message_label(&it.name),
                     setup.display_name(it.from),
                     setup.display_name(it.to)
                 )

@@ -135,7 +135,8 @@ impl Group {
                 lost if lost == members.len() => " lost".into(),
                 lost => format!(" ({lost} lost)"),
             };
-        let text = shortened(&head.name, most - width(&count) - width(&lost)) + &count;
+        let label = trace.setup.message_label(&head.name);
+        let text = shortened(&label, most - width(&count) - width(&lost)) + &count;
         Self { first, sender: head.from.index(), lanes: ends.unwrap_or_default(), text, lost }
     }
 

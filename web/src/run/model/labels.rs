@@ -83,10 +83,18 @@ pub const fn outcome_status_class(outcome_status: OutcomeStatus) -> &'static str
     }
 }
 
+/// Returns a message's label with its real name, which faults, goals and files use, as in `Charge · T2`.
+pub(crate) fn message_with_name(setup: &Setup, name: &str) -> String {
+    let label = setup.message_label(name);
+    if label == name { name.into() } else { format!("{label} · {name}") }
+}
+
 /// Describes a pending effect.
 pub fn planned(setup: &Setup, effect: &Planned) -> String {
     match effect {
-        Planned::Send { to, name } => format!("send {name} to {}", setup.display_name(*to)),
+        Planned::Send { to, name } => {
+            format!("send {} to {}", setup.message_label(name), setup.display_name(*to))
+        }
         Planned::Write { name, forced: true } => {
             format!("force-write {}", setup.record_label(name))
         }

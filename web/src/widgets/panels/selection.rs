@@ -102,7 +102,7 @@ fn message(run: &Run, id: MessageId) -> Option<String> {
     let (from, to) = (setup.display_name(message.from), setup.display_name(message.to));
     Some(format!(
         "{} from {from} to {to}: sent in step {}, {fate}",
-        message.name,
+        labels::message_with_name(setup, &message.name),
         message.sent_in + 1
     ))
 }

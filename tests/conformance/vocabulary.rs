@@ -1,0 +1,78 @@
+//! The shop's words for messages and records.
+
+use std::collections::BTreeMap;
+
+use coordinator_core::{
+    event::Event,
+    scenario::{Draft, LIBRARY},
+    simulate::simulate,
+    trace::Trace,
+};
+use coordinator_tests::library;
+
+fn has_code(label: &str) -> bool {
+    let is_step = |it: &str| it.strip_prefix(['T', 'C']).is_some_and(|it| it.parse::<u8>().is_ok());
+    label.contains('(') || label.split([' ', ',']).any(is_step)
+}
+
+fn labels(trace: &Trace) -> Vec<String> {
+    trace.messages.iter().map(|it| trace.setup.message_label(&it.name).into_owned()).collect()
+}
+
+#[test]
+fn no_code_of_a_saga_or_of_paxos_commit_reaches_the_shop() {
+    let mut count = 0;
+    for entry in LIBRARY {
+        let scenario = entry.scenario();
+        let id = scenario.info().id;
+        if !id.starts_with("saga") && id != "paxos-commit" {
+            continue;
+        }
+        let trace = simulate(&scenario).with_shop_names();
+        let records = trace.events.iter().filter_map(|event| match event {
+            Event::Wrote { name, .. } => Some(trace.setup.record_label(name).into_owned()),
+            _ => None,
+        });
+        for label in records.chain(labels(&trace)) {
+            assert!(!has_code(&label), "{}: {label}", entry.id);
+            count += 1;
+        }
+    }
+    assert!(count > 1000, "{count}");
+}
+
+#[test]
+fn different_messages_of_a_saga_have_different_labels() {
+    for id in ["saga-refused", "saga-events-refused-late"] {
+        for services in [3, 5, 6] {
+            let scenario = library(id);
+            let mut draft = Draft::new(scenario.protocol, services);
+            draft.votes[usize::from(services) - 1] =
+                coordinator_core::protocol::WorkOutcome::Refused;
+            let trace = simulate(&draft.build().expect("it is valid")).with_shop_names();
+            let mut names = BTreeMap::new();
+            for (label, message) in labels(&trace).into_iter().zip(&trace.messages) {
+                assert!(!has_code(&label), "{label}");
+                assert_eq!(*names.entry(label).or_insert(&message.name), &message.name);
+            }
+            assert_eq!(
+                names.contains_key("Step 6 refused") || names.contains_key("Step 6 failed"),
+                services == 6
+            );
+        }
+    }
+}
+
+#[test]
+fn the_words_are_only_for_the_shop() {
+    let trace = simulate(&library("m21-no-outbox"));
+    assert_eq!(trace.setup.message_label("T2 done"), "T2 done");
+    let setup = trace.with_shop_names().setup;
+    assert_eq!(setup.message_label("T2 done"), "CardCharged");
+    assert_eq!(setup.record_label("T2 and its event"), "Charge");
+    for name in ["", "T", "T0", "T999", "é2 done", "T2 done twice", "2a(0, prepared)"] {
+        assert_eq!(setup.message_label(name), name);
+    }
+    let setup = simulate(&library("2pc-commit")).with_shop_names().setup;
+    assert_eq!(setup.message_label("T2"), "T2");
+}
