@@ -39,7 +39,7 @@ use core::fmt;
 use serde::Serialize;
 
 use crate::{analysis::verdict::Verdict, trace::Trace};
-pub use beats::Beat;
+pub use beats::*;
 pub use cause::Cause;
 pub use crash_map::{CrashMap, CrashMapError, Moment};
 pub use outcome::Ending;
@@ -100,7 +100,7 @@ impl fmt::Display for Explanation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.summary())?;
         writeln!(f, "\nWhat happens:")?;
-        for Beat { first_step, last_step, title, caption } in &self.beats {
+        for Beat { first_step, last_step, title, caption, .. } in &self.beats {
             let mut steps = format!("{first_step}");
             if last_step > first_step {
                 steps = format!("{steps}-{last_step}");
