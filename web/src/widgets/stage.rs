@@ -4,6 +4,7 @@
 //! moves the messages.
 
 mod acceptors;
+mod arrival;
 mod flight;
 mod flight_model;
 mod keys;
@@ -33,11 +34,12 @@ use crate::{
             wall,
         },
         model::{at_cursor::AtCursor, run::Run},
-        picture::{Card, Picture, Room},
+        picture::{Card, Drawing, Picture, Room},
         store::{Action, Dispatch, MenuRequest, Selection},
     },
     widgets::window::stage_room,
 };
+use arrival::{Arrival, use_arrival};
 use flight::{FlightPill, arrows};
 use keys::use_keys;
 use link::{Backdrop, BackdropModel};
@@ -105,13 +107,15 @@ pub fn Stage(props: &StageProps) -> Html {
     let arrangement = use_arrangement(run, Room { size: measured, whole: props.whole });
     let Arrangement { layout, least_height, picture } = &*arrangement;
     let picture = picture.as_deref();
-    let drawing = picture.map(|it| it.draw(at)).unwrap_or_default();
     let (own_class, sheets) = picture.map(Picture::style).unwrap_or_default();
     let pairs = use_memo(run.clone(), |run| links(&run.trace));
     let keys = use_keys(&root, at, &pairs, dispatch);
     let gestures = use_gestures(dispatch);
     let onclick = on_click(&gestures, dispatch);
     let input = Input { at, layout, selection: props.selection, tab_stop: keys.tab_stop };
+    let (font, pace) = (layout.font, TRAVEL_MS * 100 / props.speed_percent.max(1));
+    let arrival = use_arrival(at, pace);
+    let (drawing, cards) = draw(&input, picture, arrival.as_deref());
     let sides =
         use_memo((run.clone(), snapshot.cuts.clone()), |_| wall::sides(&run.trace.setup, snapshot));
     let up: Vec<_> = snapshot.processes.iter().map(|it| it.up).collect();
@@ -130,7 +134,6 @@ pub fn Stage(props: &StageProps) -> Html {
         props.playing.then_some("stage-playing"),
         (pairs.len() >= layout.cards.len()).then_some("stage-mesh")
     );
-    let (font, pace) = (layout.font, TRAVEL_MS * 100 / props.speed_percent.max(1));
     let Size { width, height } = layout.size;
     html! {
         <div ref={frame} class="stage-frame">
@@ -150,7 +153,7 @@ pub fn Stage(props: &StageProps) -> Html {
                     <g>{ arrows(&flights, font) }</g>
                 </svg>
                 <div class="stage-layer">
-                    for (key, model) in cards(&input, drawing.cards).into_iter().enumerate() {
+                    for (key, model) in cards.into_iter().enumerate() {
                         <NodeCard {key} {model} />
                     }
                 </div>
@@ -221,6 +224,26 @@ fn on_click(gestures: &Gestures, dispatch: &Dispatch) -> Callback<MouseEvent> {
             None => Action::Select(Selection::None),
         });
     })
+}
+
+/// Draws the picture and the cards. Until an arrival is over, its receivers and the panels do not change.
+fn draw(
+    input: &Input<'_>,
+    picture: Option<&dyn Picture>,
+    arrival: Option<&Arrival>,
+) -> (Drawing, Vec<NodeModel>) {
+    let draw_at = |at| {
+        let mut drawing = picture.map(|it| it.draw(at)).unwrap_or_default();
+        let cards = cards(&Input { at, ..*input }, std::mem::take(&mut drawing.cards));
+        (drawing, cards)
+    };
+    let (now, mut cards) = draw_at(input.at);
+    let Some(arrival) = arrival else { return (now, cards) };
+    let (before, mut earlier) = draw_at(&arrival.before);
+    for id in arrival.receivers {
+        std::mem::swap(&mut cards[id.index()], &mut earlier[id.index()]);
+    }
+    (Drawing { taken: now.taken, ..before }, cards)
 }
 
 /// Returns the card of every process, with the content that the picture gives it.

@@ -47,6 +47,11 @@ impl Timeline {
         self.frames.get(next).map_or(cursor, |(at, _)| *at)
     }
 
+    /// Returns the cursor of the last frame before `cursor`, or 0.
+    pub(crate) fn previous_frame(&self, cursor: u32) -> u32 {
+        self.frames.iter().map(|(at, _)| *at).rfind(|at| *at < cursor).unwrap_or(0)
+    }
+
     /// Returns the time for which playback stays at `cursor`, which is 0 between frames.
     pub fn step_ms(&self, cursor: u32, speed_percent: u32) -> u32 {
         let frame = self.frames.binary_search_by_key(&cursor, |(at, _)| *at);

@@ -7,7 +7,7 @@ use super::flight_model::FlightModel;
 use crate::{
     hooks::target,
     run::{
-        diagram::{Size, route::Route},
+        diagram::{Point, Size, route::Route},
         store::Selection,
     },
 };
@@ -21,7 +21,7 @@ pub(super) struct FlightPillProps {
     pub(super) font: i32,
 }
 
-/// Renders a message's label. The style sheet moves it there from its sender.
+/// Renders a message's label. The style sheet moves it from its sender, and on to its receiver if it is delivered.
 #[component]
 pub(super) fn FlightPill(FlightPillProps { model, font }: &FlightPillProps) -> Html {
     let class = classes!(
@@ -31,14 +31,14 @@ pub(super) fn FlightPill(FlightPillProps { model, font }: &FlightPillProps) -> H
         model.selected.then_some("is-selected"),
     );
     let Size { width, height } = model.size(*font);
-    let (width, height, from) = (width.max(TOUCH), height.max(TOUCH), model.route.from);
-    let (x, y) = (width / 2, height / 2);
+    let (width, height) = (width.max(TOUCH), height.max(TOUCH));
+    let place = |it: Point| format!("translate({}px,{}px)", it.x - width / 2, it.y - height / 2);
+    // Labels grow as they leave a card and shrink as they reach one, so those that share a card never overlap.
+    let from = model.resumes_at.map_or_else(|| place(model.route.from) + " scale(0)", place);
     let style = format!(
-        "width:{width}px;height:{height}px;--from:translate({}px,{}px);transform:translate({}px,{}px)",
-        from.x - x,
-        from.y - y,
-        model.at.x - x,
-        model.at.y - y
+        "width:{width}px;height:{height}px;--from:{from};--at:{};--to:{} scale(0)",
+        place(model.at),
+        place(model.route.to)
     );
     html! {
         <div {class} {style} role="button" aria-haspopup="menu" aria-label={model.label.clone()}

@@ -38,6 +38,8 @@ pub(super) struct FlightModel {
     pub(super) fate: Fate,
     /// The part of its route that the message has covered.
     pub(super) route: Route,
+    /// The position from which the label moves on, if the previous frame showed the message in flight.
+    pub(super) resumes_at: Option<Point>,
     /// The centre of the label.
     pub(super) at: Point,
     /// Whether the message is a dot, for lack of room.
@@ -86,7 +88,7 @@ impl FlightModel {
         } else {
             Fate::InFlight
         };
-        let whole = Route::between(input.layout, message.from, message.to);
+        let whole = input.route(message.from, message.to);
         let route = whole.aside(if is_answered { 7 } else { 0 }).until(reach(fate));
         let rest = match fate {
             Fate::Received(_) if is_answered => 66,
@@ -110,12 +112,15 @@ impl FlightModel {
             _ if message.again => (" again".into(), ", sent again".into()),
             _ => (String::new(), String::new()),
         };
+        let name = trace.setup.message_label(&message.name).into_owned();
+        let was_shown = message.sent_in < input.at.run.timeline.previous_frame(cursor);
         Self {
             key: format!("{}-{}-{}-{}", message.from.0, message.to.0, message.nth, message.copy),
             id,
-            name: message.name.to_string(),
+            label: format!("Message {name} from {from} to {to}, {state}{remark}"),
+            name,
             mark,
-            label: format!("Message {} from {from} to {to}, {state}{remark}", message.name),
+            resumes_at: was_shown.then(|| whole.until(reach(Fate::InFlight)).to),
             fate,
             route,
             at: route.until(rest).to,
@@ -157,9 +162,7 @@ mod tests {
 
     fn placed(run: &Rc<Run>, cursor: u32, layout: &StageLayout) -> Vec<FlightModel> {
         let at = AtCursor::new(run, cursor);
-        let input =
-            Input { at: &at, layout, selection: Selection::None, tab_stop: Selection::None };
-        flights(&input, &mut FreeSpace::new(layout))
+        flights(&Input::plain(&at, layout), &mut FreeSpace::new(layout))
     }
 
     #[test]
