@@ -3,7 +3,7 @@
 //! The necessary faults come first, then the reactions in the order of their rank. The statements are shown in the order
 //! of the run.
 
-use alloc::{format, string::String, vec, vec::Vec};
+use alloc::{string::String, vec, vec::Vec};
 
 use serde::Serialize;
 
@@ -12,21 +12,21 @@ use super::{
     beats::fault,
     conflict::Conflict,
     consensus,
-    counterfactual::{Replays, is_repair},
+    counterfactual::{Comparison, Replays, is_repair},
     crash::Crash,
-    intervention, outcome,
+    intervention::Disturbance,
+    outcome,
     reaction::Reaction,
-    saga, statement,
+    saga,
+    statement::{
+        Statement,
+        predicate::{self, Input, Predicate},
+    },
     suspects::{Run, Suspects},
-    words::{agree, subject},
 };
 use crate::{
-    analysis::{narrate, verdict::Verdict},
-    event::Event,
-    fault::Fault,
-    protocol::ProcessSet,
-    simulate::SourceLines,
-    trace::Trace,
+    analysis::verdict::Verdict, event::Event, fault::Fault, protocol::ProcessSet,
+    simulate::SourceLines, trace::Trace,
 };
 
 const MAX_STATEMENTS: usize = 5;
@@ -55,10 +55,6 @@ pub struct Cause {
 }
 
 impl Cause {
-    pub(super) const fn new(sentence: String, step: u32, line: Option<u32>) -> Self {
-        Self { sentence, step, line, is_counterfactual: false }
-    }
-
     /// Returns whether the statement describes a replay without the faults, rather than an event of the run. Such a
     /// statement is always the last one.
     pub const fn is_counterfactual(&self) -> bool {
@@ -83,7 +79,7 @@ pub(super) fn of(trace: &Trace, verdict: &Verdict, beats: &[Beat]) -> Account {
     let reactions = Reaction::all(trace, &lines);
     let run = Run { trace, verdict, reactions: &reactions };
     let all: Vec<u32> = (0..trace.len()).filter(|step| fault(trace, *step).is_some()).collect();
-    let Replays { necessary: mut faults, calm, comparison } = Replays::of(trace, verdict, &all);
+    let Replays { necessary: mut faults, calm, difference } = Replays::of(trace, verdict, &all);
     if faults.is_empty() && verdict.violated().is_none() {
         // Faults that the protocol tolerates are still part of the account.
         faults.extend(all.iter().filter(|step| !is_repair(trace, **step)).take(MAX_FAULTS - 1));
@@ -97,16 +93,40 @@ pub(super) fn of(trace: &Trace, verdict: &Verdict, beats: &[Beat]) -> Account {
         !is_input
     });
     let mut selection = Selection { run, beats, chosen: vec![], closing: vec![], crashes: vec![] };
-    let blocked = outcome::why_blocked(trace, verdict);
-    selection.closing.extend(blocked.map(|sentence| Cause::new(sentence, trace.len(), None)));
+    if !verdict.blocked.is_empty() && verdict.violated().is_none() {
+        selection.closing.push(Placed::new(Statement::Blocked, trace.len(), None));
+    }
     selection.add_faults(faults, &lines);
     selection.merge_crashes();
-    let comparison = comparison.zip(first_fault).map(|(sentence, step)| Cause {
-        is_counterfactual: true,
-        ..Cause::new(sentence, step + 1, None)
+    let comparison = difference.zip(calm.as_ref()).zip(first_fault);
+    let comparison = comparison.map(|(((removed, difference), calm), step)| {
+        Placed::new(Statement::Compared(Comparison { removed, difference, calm }), step + 1, None)
     });
     selection.add_reactions(&suspects, comparison);
     selection.finish(&suspects)
+}
+
+/// A statement with its step, counted from 1, and its source line.
+struct Placed<'a> {
+    statement: Statement<'a>,
+    step: u32,
+    line: Option<u32>,
+}
+
+impl<'a> Placed<'a> {
+    const fn new(statement: Statement<'a>, step: u32, line: Option<u32>) -> Self {
+        Self { statement, step, line }
+    }
+
+    fn crash(crash: &Crash<'a>, step: u32, is_placed: bool) -> Self {
+        Self::new(Statement::Crashed(crash.statement(is_placed)), step + 1, crash.line())
+    }
+
+    fn cause(&self, run: Run<'_>) -> Cause {
+        let is_counterfactual = matches!(self.statement, Statement::Compared(_));
+        let sentence = self.statement.sentence(run.trace, run.verdict);
+        Cause { sentence, step: self.step, line: self.line, is_counterfactual }
+    }
 }
 
 /// The subject of a statement.
@@ -121,13 +141,13 @@ enum Subject {
 struct Selection<'a> {
     run: Run<'a>,
     beats: &'a [Beat],
-    chosen: Vec<(Subject, Cause)>,
+    chosen: Vec<(Subject, Placed<'a>)>,
     /// The statements that follow the chronological ones.
-    closing: Vec<Cause>,
+    closing: Vec<Placed<'a>>,
     crashes: Vec<(u32, Crash<'a>)>,
 }
 
-impl Selection<'_> {
+impl<'a> Selection<'a> {
     const fn has_room(&self) -> bool {
         self.chosen.len() + self.closing.len() < MAX_STATEMENTS
     }
@@ -144,17 +164,17 @@ impl Selection<'_> {
                 let message = trace.events_of(step).iter().find_map(Event::message);
                 let line = message
                     .and_then(|it| trace.steps[trace.messages[it.index()].sent_in as usize].line);
-                Cause::new(intervention::sentence(trace, step), step + 1, line)
+                Placed::new(Statement::Disturbed(Disturbance::at(trace, step)), step + 1, line)
             };
             self.chosen.push((
                 Subject::Fault(step),
-                crash.as_ref().map_or_else(other, |it| it.statement(false)),
+                crash.as_ref().map_or_else(other, |it| Placed::crash(it, step, false)),
             ));
             self.crashes.extend(crash.map(|it| (step, it)));
         }
         if let Some(step) = faults[shown..].iter().max() {
-            let sentence = format!("The run has {} more faults or repairs.", faults.len() - shown);
-            self.chosen.push((Subject::Other, Cause::new(sentence, step + 1, None)));
+            let statement = Statement::MoreFaults(faults.len() - shown);
+            self.chosen.push((Subject::Other, Placed::new(statement, step + 1, None)));
         }
     }
 
@@ -164,9 +184,9 @@ impl Selection<'_> {
         for series in plain.chunk_by(|one, next| one.0 + 1 == next.0) {
             let [.., _, (last, _)] = series else { continue };
             let who = series.iter().flat_map(|(_, it)| it.victims()).collect();
-            let sentence = format!("{} crashed.", subject(&self.run.trace.setup, who));
+            let statement = Statement::CrashedTogether(who);
             self.chosen.retain(|(it, _)| series.iter().all(|(at, _)| *it != Subject::Fault(*at)));
-            self.chosen.push((Subject::Fault(*last), Cause::new(sentence, last + 1, None)));
+            self.chosen.push((Subject::Fault(*last), Placed::new(statement, last + 1, None)));
         }
     }
 
@@ -175,25 +195,22 @@ impl Selection<'_> {
         let Run { trace, verdict, reactions } = self.run;
         let unblocked = outcome::unblocked(trace).filter(|_| verdict.violated().is_none());
         let Some((who, ticks, step)) = unblocked else { return };
-        let (repair, until, line) = match (fault(trace, step), self.run.at(step)) {
-            (Some(Fault::Heal), _) => (Subject::Fault(step), "the network healed".into(), None),
+        let (repair, restart, line) = match (fault(trace, step), self.run.at(step)) {
+            (Some(Fault::Heal), _) => (Subject::Fault(step), None, None),
             (Some(Fault::Recover(_)), Some(index)) => {
                 let (it, predicate) = (&reactions[index], self.predicate(index));
-                let name = trace.setup.display_name(it.process);
-                (Subject::Reaction(index), format!("{name} {predicate}"), it.line(trace))
+                (Subject::Reaction(index), Some((it.process, predicate)), it.line(trace))
             }
             _ => return,
         };
         self.chosen.retain(|(it, _)| *it != repair);
         if self.has_room() {
-            let (were, who) = (agree(who, "was", "were"), subject(&trace.setup, who));
-            let s = if ticks == 1 { "" } else { "s" };
-            let sentence = format!("{who} {were} blocked for {ticks} tick{s}, until {until}.");
-            self.chosen.push((repair, Cause::new(sentence, step + 1, line)));
+            let statement = Statement::Unblocked { who, ticks, restart };
+            self.chosen.push((repair, Placed::new(statement, step + 1, line)));
         }
     }
 
-    fn add_reactions(&mut self, suspects: &Suspects, comparison: Option<Cause>) {
+    fn add_reactions(&mut self, suspects: &Suspects, comparison: Option<Placed<'a>>) {
         let Suspects { decisive, restarts, near, far } = suspects;
         let is_wrong = self.run.verdict.violated().is_some();
         // If nothing is wrong, the comparison is the point of the account. Otherwise the mistake is.
@@ -237,15 +254,15 @@ impl Selection<'_> {
         let is_new = line.is_some() && self.chosen.iter().all(|(_, it)| it.line != line);
         let position = self.chosen.iter().position(|(it, _)| *it == Subject::Reaction(index));
         if let Some(position) = position.filter(|_| is_new)
-            && let Some([input, actions]) = statement::halves(trace, reaction, self.senders(index))
+            && let Some(input) = predicate::input(trace, reaction, self.senders(index))
+            && let actions = predicate::actions(trace, reaction)
+            && !actions.is_empty()
         {
-            let (name, step) = (trace.setup.display_name(reaction.process), reaction.step + 1);
-            let first = Cause::new(format!("{name} {input}."), step, reaction.handler);
-            let second = Cause::new(
-                format!("{name} then {actions}{}.", self.wait(index)),
-                reaction.main_step() + 1,
-                line,
-            );
+            let (who, has_no_timer) = (reaction.process, self.has_no_timer(index));
+            let first =
+                Placed::new(Statement::Took { who, input }, reaction.step + 1, reaction.handler);
+            let second = Statement::Continued { who, actions, has_no_timer };
+            let second = Placed::new(second, reaction.main_step() + 1, line);
             self.chosen[position].1 = first;
             self.chosen.push((Subject::Other, second));
         }
@@ -261,7 +278,7 @@ impl Selection<'_> {
     fn add(&mut self, index: usize, is_needed: bool) {
         let (reactions, is_wrong) = (self.run.reactions, self.run.verdict.violated().is_some());
         let handler = reactions[index].handler.filter(|_| is_wrong && !is_needed);
-        let is_known = |(subject, _): &(Subject, Cause)| match *subject {
+        let is_known = |(subject, _): &(Subject, Placed<'_>)| match *subject {
             Subject::Reaction(it) => {
                 it == index || (handler.is_some() && reactions[it].handler == handler)
             }
@@ -271,20 +288,20 @@ impl Selection<'_> {
             return;
         }
         let cause = self.describe(index);
-        if self.chosen.iter().all(|(_, known)| known.sentence != cause.sentence) {
+        if self.chosen.iter().all(|(_, known)| known.statement != cause.statement) {
             self.chosen.push((Subject::Reaction(index), cause));
         }
     }
 
     /// Describes a reaction, together with the equal ones of other processes in the same beat.
-    fn describe(&self, index: usize) -> Cause {
+    fn describe(&self, index: usize) -> Placed<'a> {
         let Run { trace, reactions, .. } = self.run;
         let (reaction, predicate) = (&reactions[index], self.predicate(index));
         if let Some(conflict) = Conflict::of(trace, reaction) {
-            return Cause::new(conflict.sentence(trace, reaction), reaction.main_step() + 1, None);
+            return Placed::new(Statement::Conflict(conflict), reaction.main_step() + 1, None);
         }
-        if let Some((sentence, step)) = saga::together(self.run, reaction) {
-            return Cause::new(sentence, step + 1, reaction.line(trace));
+        if let Some((fact, step)) = saga::together(self.run, reaction) {
+            return Placed::new(Statement::Saga(fact), step + 1, reaction.line(trace));
         }
         // A quorum counts as one, even if its members answer at different times.
         let is_quorum = consensus::confirms(trace, reaction);
@@ -293,7 +310,8 @@ impl Selection<'_> {
             self.beats.iter().map(Beat::steps).find(|it| it.contains(&step)).unwrap_or_default();
         // The other predicates read the same for one process and for several.
         let is_cut_short = self.crashes.iter().any(|(_, it)| it.interrupted() == Some(index));
-        if !reaction.is_restart() && !is_cut_short && !predicate.contains("was interrupted") {
+        let is_interrupt = matches!(predicate.input, Some(Input::TimedOut { timer, .. }) if trace.scenario.info().is_interrupt(timer));
+        if !reaction.is_restart() && !is_cut_short && !is_interrupt {
             let nearby = reactions.iter().enumerate().skip(index.saturating_sub(MAX_DISTANCE));
             for (index, other) in nearby.take(2 * MAX_DISTANCE) {
                 if !who.contains(other.process)
@@ -306,25 +324,28 @@ impl Selection<'_> {
                 }
             }
         }
-        let wait = if who.len() == 1 { self.wait(index) } else { "" };
-        let sentence = format!("{} {predicate}{wait}.", subject(&trace.setup, who));
-        Cause::new(sentence, step + 1, reaction.line(trace))
+        let has_no_timer = who.len() == 1 && self.has_no_timer(index);
+        Placed::new(
+            Statement::Reacted { who, predicate, has_no_timer },
+            step + 1,
+            reaction.line(trace),
+        )
     }
 
-    /// Returns a clause for the last reaction of a program's process that waits forever because it has no timer.
-    fn wait(&self, index: usize) -> &'static str {
+    /// Returns whether this is the last reaction of a program's process that waits forever because it has no timer.
+    fn has_no_timer(&self, index: usize) -> bool {
         let Run { trace, reactions, .. } = self.run;
         let id = reactions[index].process;
         let is_last = reactions[index + 1..].iter().all(|it| it.process != id);
         if !is_last || !trace.setup.has_source() || !self.run.waiting().contains(id) {
-            return "";
+            return false;
         }
         let end = &trace.snapshot(trace.len()).processes[id.index()];
-        if end.up && end.timers.is_empty() { "; it has no timer running" } else { "" }
+        end.up && end.timers.is_empty()
     }
 
-    fn predicate(&self, index: usize) -> String {
-        statement::predicate(self.run.trace, &self.run.reactions[index], self.senders(index))
+    fn predicate(&self, index: usize) -> Predicate<'a> {
+        Predicate::of(self.run.trace, &self.run.reactions[index], self.senders(index))
     }
 
     /// Returns the sender of a reaction's message, and those of equal messages that the process collected before it acted.
@@ -340,13 +361,13 @@ impl Selection<'_> {
     }
 
     fn finish(mut self, suspects: &Suspects) -> Account {
-        let trace = self.run.trace;
+        let run = self.run;
         for (step, crash) in &self.crashes {
             let position = |wanted| self.chosen.iter().position(|(subject, _)| *subject == wanted);
             let placed = crash.interrupted().and_then(|it| position(Subject::Reaction(it)));
             if let Some((before, at)) = placed.zip(position(Subject::Fault(*step))) {
                 self.chosen[before].1.line = crash.last_line();
-                self.chosen[at].1 = crash.statement(true);
+                self.chosen[at].1 = Placed::crash(crash, *step, true);
             }
         }
         self.chosen
@@ -356,10 +377,15 @@ impl Selection<'_> {
             .map(|(step, _)| Subject::Fault(*step))
             .chain(suspects.decisive.iter().map(|it| Subject::Reaction(*it)));
         let focus = wanted.find_map(|wanted| self.chosen.iter().position(|(it, _)| *it == wanted));
-        let mut statements: Vec<_> =
-            self.chosen.into_iter().map(|(_, it)| it).chain(self.closing).collect();
+        let mut statements: Vec<_> = self
+            .chosen
+            .into_iter()
+            .map(|(_, it)| it)
+            .chain(self.closing)
+            .map(|it| it.cause(run))
+            .collect();
         if statements.is_empty() {
-            statements.push(Cause::new(narrate::end(trace), trace.len(), None));
+            statements.push(Placed::new(Statement::Ended, run.trace.len(), None).cause(run));
         }
         let mark = |it: &Cause| {
             Some(SourceMark {

@@ -50,31 +50,47 @@ pub(super) fn noun(trace: &Trace, name: &str) -> Option<&'static str> {
     })
 }
 
-/// Describes a send that begins a ballot or confirms its values.
-pub(super) fn sent(trace: &Trace, from: ProcessId, name: &str, to: ProcessSet) -> Option<String> {
-    let setup = &trace.setup;
-    let voted_yes =
-        |id| trace.messages.iter().any(|it| it.from == id && it.vote == Some(WorkOutcome::Done));
-    let voters = if to == setup.workers() && to.len() > 1 {
-        "they all".into()
-    } else {
-        group(setup, setup.workers())
-    };
-    let to = group(setup, to);
-    Some(match meaning(trace, name)? {
-        Meaning::Query if setup.leaders().into_iter().next() == Some(from) => {
-            format!("asked {to} for the stored votes")
+/// A send that begins a ballot or confirms its values.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Send {
+    Query { to: ProcessSet, takes_over: bool },
+    Confirmation { to: ProcessSet, commits: bool },
+}
+
+impl Send {
+    pub(super) fn of(trace: &Trace, from: ProcessId, name: &str, to: ProcessSet) -> Option<Self> {
+        let takes_over = trace.setup.leaders().into_iter().next() != Some(from);
+        match meaning(trace, name)? {
+            Meaning::Query => Some(Self::Query { to, takes_over }),
+            Meaning::Confirmation(commits) => Some(Self::Confirmation { to, commits }),
+            _ => None,
         }
-        Meaning::Query => format!("took over by asking {to} for the stored votes"),
-        Meaning::Confirmation(true) if setup.workers().into_iter().all(voted_yes) => {
-            format!("confirmed to {to} that {voters} had voted YES")
+    }
+
+    pub(super) fn words(self, trace: &Trace) -> String {
+        let setup = &trace.setup;
+        let voted_yes = |id| {
+            trace.messages.iter().any(|it| it.from == id && it.vote == Some(WorkOutcome::Done))
+        };
+        let (Self::Query { to, .. } | Self::Confirmation { to, .. }) = self;
+        let voters = if to == setup.workers() && to.len() > 1 {
+            "they all".into()
+        } else {
+            group(setup, setup.workers())
+        };
+        let to = group(setup, to);
+        match self {
+            Self::Query { takes_over: false, .. } => format!("asked {to} for the stored votes"),
+            Self::Query { .. } => format!("took over by asking {to} for the stored votes"),
+            Self::Confirmation { commits: false, .. } => {
+                format!("confirmed to {to} that the transaction should abort")
+            }
+            Self::Confirmation { .. } if setup.workers().into_iter().all(voted_yes) => {
+                format!("confirmed to {to} that {voters} had voted YES")
+            }
+            Self::Confirmation { .. } => format!("confirmed to {to} the proposal to commit"),
         }
-        Meaning::Confirmation(true) => format!("confirmed to {to} the proposal to commit"),
-        Meaning::Confirmation(false) => {
-            format!("confirmed to {to} that the transaction should abort")
-        }
-        _ => return None,
-    })
+    }
 }
 
 fn sends(trace: &Trace, reaction: &Reaction<'_>, is_match: impl Fn(Meaning) -> bool) -> bool {

@@ -22,8 +22,8 @@ pub(super) struct Replays {
     pub(super) necessary: Vec<u32>,
     /// The run without faults. A recording may cut it off.
     pub(super) calm: Option<Trace>,
-    /// A sentence that compares the outcome with that of `calm`, if that is known.
-    pub(super) comparison: Option<String>,
+    /// How the outcome differs from that of `calm`, if that is known.
+    pub(super) difference: Option<(Removed, Difference)>,
 }
 
 impl Replays {
@@ -38,7 +38,7 @@ impl Replays {
         let mut budget = if wanted.0 == Ending::Unknown { 0 } else { MAX_WORK };
         let (repairs, faults): (Vec<u32>, Vec<u32>) =
             all.iter().partition(|it| is_repair(trace, **it));
-        let comparison = calm.as_ref().and_then(|calm| compare(trace, &wanted, calm, &faults));
+        let difference = calm.as_ref().and_then(|calm| compare(trace, &wanted, calm, &faults));
         let (mut removed, mut necessary) = (Vec::new(), Vec::new());
         for step in faults.into_iter().chain(repairs) {
             let without = [&removed[..], &[step]].concat();
@@ -52,7 +52,7 @@ impl Replays {
             }
         }
         necessary.sort_unstable();
-        Self { necessary, calm, comparison }
+        Self { necessary, calm, difference }
     }
 }
 
@@ -82,30 +82,77 @@ fn replay_without(trace: &Trace, scenario: &Scenario, steps: &[u32]) -> Option<(
     Some((replay.named_like(trace), work))
 }
 
-fn compare(trace: &Trace, wanted: &Signature, calm: &Trace, faults: &[u32]) -> Option<String> {
-    let verdict = Verdict::at(calm, calm.len());
-    let usual = signature(calm, &verdict);
+/// The faults that a comparison leaves out.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Removed {
+    One(Fault),
+    Timeouts,
+    Several,
+}
+
+/// How a run differs from the one without its faults.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Difference {
+    SameViolation,
+    SameOutcome,
+    OtherOutcome,
+}
+
+/// A comparison with the run without faults.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) struct Comparison<'a> {
+    pub(super) removed: Removed,
+    pub(super) difference: Difference,
+    pub(super) calm: &'a Trace,
+}
+
+fn compare(
+    trace: &Trace,
+    wanted: &Signature,
+    calm: &Trace,
+    faults: &[u32],
+) -> Option<(Removed, Difference)> {
+    let usual = signature(calm, &Verdict::at(calm, calm.len()));
     let is_timeout = |step: &u32| matches!(fault(trace, *step), Some(Fault::Fire { .. }));
     let are_timeouts = faults.iter().all(is_timeout);
-    let faults = match (faults.len(), fault(trace, *faults.first()?)?) {
-        (1, Fault::Crash(_)) => "crash",
-        (1, Fault::Cut { .. }) => "partition",
-        (1, Fault::Drop(_)) => "lost message",
-        (1, Fault::Duplicate(_)) => "duplicate",
-        (1, Fault::Delay { .. }) => "delay",
-        (1, Fault::Fire { .. }) => "early timeout",
-        (1, _) => "fault",
-        _ if are_timeouts => "early timeouts",
-        _ => "faults",
+    let removed = match (faults.len(), fault(trace, *faults.first()?)?) {
+        (1, only) => Removed::One(only),
+        _ if are_timeouts => Removed::Timeouts,
+        _ => Removed::Several,
     };
-    Some(match (usual.0, usual == *wanted) {
+    let difference = match (usual.0, usual == *wanted) {
         (Ending::Unknown, _) => return None,
         // A search fires a timer by an intervention even if it is due.
         (Ending::Violated, true) if are_timeouts => return None,
-        (Ending::Violated, true) => {
-            format!("The same guarantee would have been broken without the {faults}.")
+        (Ending::Violated, true) => Difference::SameViolation,
+        (_, true) => Difference::SameOutcome,
+        (_, false) => Difference::OtherOutcome,
+    };
+    Some((removed, difference))
+}
+
+impl Comparison<'_> {
+    pub(super) fn sentence(&self) -> String {
+        let faults = match self.removed {
+            Removed::One(Fault::Crash(_)) => "crash",
+            Removed::One(Fault::Cut { .. }) => "partition",
+            Removed::One(Fault::Drop(_)) => "lost message",
+            Removed::One(Fault::Duplicate(_)) => "duplicate",
+            Removed::One(Fault::Delay { .. }) => "delay",
+            Removed::One(Fault::Fire { .. }) => "early timeout",
+            Removed::One(_) => "fault",
+            Removed::Timeouts => "early timeouts",
+            Removed::Several => "faults",
+        };
+        match self.difference {
+            Difference::SameViolation => {
+                format!("The same guarantee would have been broken without the {faults}.")
+            }
+            Difference::SameOutcome => format!("The {faults} did not change the outcome."),
+            Difference::OtherOutcome => {
+                let verdict = Verdict::at(self.calm, self.calm.len());
+                format!("Without the {faults}, the {}.", outcome::hypothesis(self.calm, &verdict))
+            }
         }
-        (_, true) => format!("The {faults} did not change the outcome."),
-        (_, false) => format!("Without the {faults}, the {}.", outcome::hypothesis(calm, &verdict)),
-    })
+    }
 }

@@ -3,8 +3,7 @@
 use alloc::{format, string::String, vec::Vec};
 
 use super::{
-    Cause, SourceMark, SourceMarkKind, beats::fault, noun::noun, reaction::Reaction,
-    words::push_new,
+    SourceMark, SourceMarkKind, beats::fault, noun::noun, reaction::Reaction, words::push_new,
 };
 use crate::{
     event::{Event, Planned},
@@ -94,68 +93,29 @@ impl<'a> Crash<'a> {
         last.and_then(|(step, _)| self.trace.steps[step as usize].line).or(reaction.handler)
     }
 
-    /// Describes the crash. `is_placed` says that another statement has described the interrupted reaction.
-    pub(super) fn statement(&self, is_placed: bool) -> Cause {
-        let setup = &self.trace.setup;
-        let mut sentence = format!("{} crashed", setup.display_name(self.process));
-        let after = self.last_effect().filter(|_| !is_placed);
-        sentence.extend(after.iter().map(|it| format!(" after it {it}")));
-        // A write that never happened explains more than a message that was never sent.
-        let next = self.discarded.iter().filter(|(it, _)| !matches!(it, Planned::Work(_)));
-        let next = next.min_by_key(|(it, _)| !matches!(it, Planned::Write { .. }));
-        let but = if after.is_some() { ", but" } else { "" };
-        sentence.extend(next.iter().filter_map(|(effect, _)| match effect {
-            Planned::Write { name, .. } => {
-                Some(format!("{but} before it logged “{}”", setup.record_label(name)))
-            }
-            Planned::Send { to, name } => {
-                let name = noun(self.trace, name);
-                Some(format!("{but} before it sent {name} to {}", setup.display_name(*to)))
-            }
-            Planned::Work(_) => None,
-        }));
-        if !matches!(fault(self.trace, self.step), Some(Fault::Crash(_))) {
-            sentence += ", because its disk reported an error";
+    /// Returns the facts of the crash. `is_placed` says that another statement describes the interrupted reaction.
+    pub(super) fn statement(&self, is_placed: bool) -> Crashed<'a> {
+        let (_, reaction) = self.reaction;
+        Crashed {
+            process: self.process,
+            after: (!is_placed).then(|| Moment::after(self.trace, reaction)).flatten(),
+            before: self.next().map(|(effect, _)| effect.clone()),
+            is_disk_error: !matches!(fault(self.trace, self.step), Some(Fault::Crash(_))),
+            lost: self.lost.iter().map(|(_, name)| *name).collect(),
+            others: self.victims().without(ProcessSet::one(self.process)),
         }
-        match self.lost[..] {
-            [] => {}
-            [(_, name)] => sentence.extend([
-                ", and lost the unforced record “",
-                &setup.record_label(name),
-                "”",
-            ]),
-            _ => sentence.extend([format!(", and lost {} unforced records", self.lost.len())]),
-        }
-        let others = self.victims().without(ProcessSet::one(self.process));
-        if !others.is_empty() {
-            sentence.extend([", taking ", &setup.display_names(others), " down with it"]);
-        }
-        let lost = self.lost.last().and_then(|(step, _)| self.trace.steps[*step as usize].line);
-        let line = lost.or_else(|| next?.1).or_else(|| self.last_line());
-        Cause::new(sentence + ".", self.step + 1, line)
     }
 
-    fn last_effect(&self) -> Option<String> {
-        let (setup, (_, reaction)) = (&self.trace.setup, self.reaction);
-        Some(match reaction.effects().next_back().map_or(reaction.input, |(_, event)| event) {
-            Event::Sent { name, to, .. } => {
-                format!("sent {} to {}", noun(self.trace, name), setup.display_name(*to))
-            }
-            Event::Wrote { name, .. } => format!("logged “{}”", setup.record_label(name)),
-            Event::Received { .. } => {
-                let message = reaction.message(self.trace)?;
-                format!(
-                    "received {} from {}",
-                    noun(self.trace, &message.name),
-                    setup.display_name(message.from)
-                )
-            }
-            Event::WorkBegan { .. } => "began its local work".into(),
-            Event::WorkEnded { .. } => "finished its local work".into(),
-            Event::TimedOut { .. } => "timed out".into(),
-            Event::Recovered { .. } => "restarted".into(),
-            _ => return None,
-        })
+    /// Returns the line of a lost record, or else of the effect that never happened, or else of the last one.
+    pub(super) fn line(&self) -> Option<u32> {
+        let lost = self.lost.last().and_then(|(step, _)| self.trace.steps[*step as usize].line);
+        lost.or_else(|| self.next()?.1).or_else(|| self.last_line())
+    }
+
+    /// Returns the discarded effect that explains the most: a write, or else a send.
+    fn next(&self) -> Option<&(Planned, Option<u32>)> {
+        let next = self.discarded.iter().filter(|(it, _)| !matches!(it, Planned::Work(_)));
+        next.min_by_key(|(it, _)| !matches!(it, Planned::Write { .. }))
     }
 
     /// Marks the line after which the crash fell, and the lines of the effects that it discarded.
@@ -193,6 +153,95 @@ impl<'a> Crash<'a> {
             }
             _ => format!("{name} crashed here, after {} of {} sends", number(done), number(all)),
         }
+    }
+}
+
+/// The facts that a statement gives about a crash.
+#[derive(Clone, PartialEq, Eq)]
+pub(super) struct Crashed<'a> {
+    process: ProcessId,
+    after: Option<Moment<'a>>,
+    before: Option<Planned>,
+    is_disk_error: bool,
+    /// The unforced records that were lost.
+    lost: Vec<&'a str>,
+    /// The other processes on the same machine.
+    others: ProcessSet,
+}
+
+/// The last thing that a process did before it crashed.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Moment<'a> {
+    Sent(&'a str, ProcessId),
+    Logged(&'a str),
+    Received(&'a str, ProcessId),
+    BeganWork,
+    FinishedWork,
+    TimedOut,
+    Restarted,
+}
+
+impl<'a> Moment<'a> {
+    fn after(trace: &'a Trace, reaction: &Reaction<'a>) -> Option<Self> {
+        Some(match reaction.effects().next_back().map_or(reaction.input, |(_, event)| event) {
+            Event::Sent { name, to, .. } => Self::Sent(name, *to),
+            Event::Wrote { name, .. } => Self::Logged(name),
+            Event::Received { .. } => {
+                let message = reaction.message(trace)?;
+                Self::Received(&message.name, message.from)
+            }
+            Event::WorkBegan { .. } => Self::BeganWork,
+            Event::WorkEnded { .. } => Self::FinishedWork,
+            Event::TimedOut { .. } => Self::TimedOut,
+            Event::Recovered { .. } => Self::Restarted,
+            _ => return None,
+        })
+    }
+
+    fn words(self, trace: &Trace) -> String {
+        let setup = &trace.setup;
+        match self {
+            Self::Sent(name, to) => {
+                format!("sent {} to {}", noun(trace, name), setup.display_name(to))
+            }
+            Self::Logged(name) => format!("logged “{}”", setup.record_label(name)),
+            Self::Received(name, from) => {
+                format!("received {} from {}", noun(trace, name), setup.display_name(from))
+            }
+            Self::BeganWork => "began its local work".into(),
+            Self::FinishedWork => "finished its local work".into(),
+            Self::TimedOut => "timed out".into(),
+            Self::Restarted => "restarted".into(),
+        }
+    }
+}
+
+impl Crashed<'_> {
+    pub(super) fn sentence(&self, trace: &Trace) -> String {
+        let setup = &trace.setup;
+        let mut sentence = format!("{} crashed", setup.display_name(self.process));
+        sentence.extend(self.after.map(|it| format!(" after it {}", it.words(trace))));
+        let but = if self.after.is_some() { ", but" } else { "" };
+        let before = match &self.before {
+            Some(Planned::Write { name, .. }) => Some(Moment::Logged(name)),
+            Some(Planned::Send { to, name }) => Some(Moment::Sent(name, *to)),
+            Some(Planned::Work(_)) | None => None,
+        };
+        sentence.extend(before.map(|it| format!("{but} before it {}", it.words(trace))));
+        if self.is_disk_error {
+            sentence += ", because its disk reported an error";
+        }
+        sentence.extend(match self.lost[..] {
+            [] => None,
+            [name] => {
+                Some(format!(", and lost the unforced record “{}”", setup.record_label(name)))
+            }
+            _ => Some(format!(", and lost {} unforced records", self.lost.len())),
+        });
+        if !self.others.is_empty() {
+            sentence.extend([", taking ", &setup.display_names(self.others), " down with it"]);
+        }
+        sentence + "."
     }
 }
 

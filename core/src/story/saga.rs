@@ -12,7 +12,10 @@ use super::{
 use crate::{
     analysis::verdict::{Reason, SagaReason},
     event::Event,
-    protocol::{Decision, Note, Phase, ProcessSet, Purpose, Work, WorkOutcome},
+    protocol::{
+        Decision, Note, Phase, ProcessId, ProcessSet, Purpose, Work, WorkOutcome,
+        vocabulary::saga::{Answer, SagaMessage},
+    },
     trace::Trace,
 };
 
@@ -24,55 +27,112 @@ pub(super) fn is_built_in(trace: &Trace) -> bool {
     trace.scenario.info().family.info().has_steps && !trace.setup.has_source()
 }
 
-/// Returns the verb and the object of a step or its compensation.
-fn action(trace: &Trace, step: u8, undoes: bool) -> (&'static str, String) {
-    let plain = if undoes { "compensate" } else { "execute" };
-    let shop = trace.setup.shop_action(step, undoes).map(|(verb, it)| (verb, it.into()));
-    shop.unwrap_or_else(|| (plain, trace.setup.step_label("step", step)))
+/// Returns whether a message reports that a call of a built-in saga succeeded.
+pub(super) fn is_success(trace: &Trace, name: &str) -> bool {
+    matches!(
+        trace.setup.saga_message(name),
+        Some(SagaMessage::Reply(_, Answer::Done) | SagaMessage::Event(_, Answer::Done))
+    )
+}
+
+/// Returns the verb, its past tense and the object of a step or its compensation.
+fn action(trace: &Trace, step: u8, undoes: bool) -> (&'static str, &'static str, String) {
+    let setup = &trace.setup;
+    let shop = || {
+        let (verb, object) = setup.shop_action(step, undoes)?;
+        let (done, undone) = setup.story_role(setup.workers().into_iter().nth(step.into())?)?.verbs;
+        Some((verb, if undoes { undone } else { done }, object.into()))
+    };
+    let (verb, past) = if undoes { ("compensate", "compensated") } else { ("execute", "executed") };
+    shop().unwrap_or_else(|| (verb, past, setup.step_label("step", step)))
 }
 
 /// Describes a step or a compensation that took effect, as in `refunded $30`.
 pub(super) fn done(trace: &Trace, step: u8, undoes: bool) -> String {
-    let (verb, object) = action(trace, step, undoes);
-    let ending = match verb {
-        "ship" => "ped",
-        "cancel" => "led",
-        _ if verb.ends_with('e') => "d",
-        _ => "ed",
-    };
-    format!("{verb}{ending} {object}")
+    let (_, past, object) = action(trace, step, undoes);
+    format!("{past} {object}")
 }
 
-/// Describes the local work that a reaction ends or refuses, if any.
-pub(super) fn work(trace: &Trace, reaction: &Reaction<'_>) -> Option<String> {
-    let refused = notes(reaction).find_map(|note| match note {
-        Note::Refused { step, .. } => Some((Work::Step(step), WorkOutcome::Refused)),
-        _ => None,
-    });
-    // A service that finishes one saga's step may refuse that of a queued saga in the same reaction.
-    let has_effect =
-        notes(reaction).any(|it| matches!(it, Note::Applied { .. } | Note::Compensated { .. }));
-    let refused = refused.filter(|_| !has_effect);
-    let (work, outcome) = match *reaction.input {
-        Event::WorkEnded { work, outcome, .. } => refused.unwrap_or((work, outcome)),
-        Event::Received { .. } if is_built_in(trace) => refused?,
-        _ => return None,
-    };
-    let (Work::Step(step) | Work::Compensate(step)) = work else { return None };
-    let undoes = work != Work::Step(step);
-    let (verb, object) = action(trace, step, undoes);
-    let is_shop_step = trace.setup.shop_action(step, undoes).is_some();
-    Some(match outcome {
-        WorkOutcome::Done if is_shop_step && !takes_effect(trace, &[reaction.step], work) => {
-            format!("tried to {verb} {object}")
+/// A step or a compensation that a service ended or refused.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) struct Deed {
+    step: u8,
+    undoes: bool,
+    outcome: WorkOutcome,
+    /// Whether the work succeeded, but no record made it take effect.
+    is_void: bool,
+}
+
+impl Deed {
+    pub(super) fn of(trace: &Trace, reaction: &Reaction<'_>) -> Option<Self> {
+        let refused = notes(reaction).find_map(|note| match note {
+            Note::Refused { step, .. } => Some((Work::Step(step), WorkOutcome::Refused)),
+            _ => None,
+        });
+        // A service that finishes one saga's step may refuse that of a queued saga in the same reaction.
+        let has_effect =
+            notes(reaction).any(|it| matches!(it, Note::Applied { .. } | Note::Compensated { .. }));
+        let refused = refused.filter(|_| !has_effect);
+        let (work, outcome) = match *reaction.input {
+            Event::WorkEnded { work, outcome, .. } => refused.unwrap_or((work, outcome)),
+            Event::Received { .. } if is_built_in(trace) => refused?,
+            _ => return None,
+        };
+        let (Work::Step(step) | Work::Compensate(step)) = work else { return None };
+        let undoes = work != Work::Step(step);
+        let is_void = outcome == WorkOutcome::Done
+            && trace.setup.shop_action(step, undoes).is_some()
+            && !takes_effect(trace, &[reaction.step], work);
+        Some(Self { step, undoes, outcome, is_void })
+    }
+
+    pub(super) fn words(self, trace: &Trace) -> String {
+        let Self { step, undoes, outcome, is_void } = self;
+        let (verb, past, object) = action(trace, step, undoes);
+        match outcome {
+            WorkOutcome::Done if is_void => format!("tried to {verb} {object}"),
+            WorkOutcome::ReadOnly if !undoes => {
+                format!("executed {}", trace.setup.step_label("step", step))
+            }
+            WorkOutcome::Done | WorkOutcome::ReadOnly => format!("{past} {object}"),
+            WorkOutcome::Refused => format!("refused to {verb} {object}"),
+            WorkOutcome::Failed => format!("failed to {verb} {object}"),
         }
-        WorkOutcome::ReadOnly if !undoes => {
-            format!("executed {}", trace.setup.step_label("step", step))
+    }
+}
+
+/// A fact about several services.
+#[derive(Clone, PartialEq, Eq)]
+pub(super) enum Fact {
+    Effects { steps: Vec<(ProcessId, u8)>, undoes: bool },
+    FalseReplies(ProcessSet),
+}
+
+impl Fact {
+    pub(super) fn sentence(&self, trace: &Trace) -> String {
+        let setup = &trace.setup;
+        match self {
+            Self::Effects { steps, undoes } if steps.len() > MAX_STEPS => {
+                let who = subject(setup, steps.iter().map(|(id, _)| *id).collect());
+                format!(
+                    "{who} {} {} steps.",
+                    if *undoes { "compensated" } else { "executed" },
+                    steps.len()
+                )
+            }
+            Self::Effects { steps, undoes } => {
+                let part = |&(id, step)| {
+                    format!("{} {}", setup.display_name(id), done(trace, step, *undoes))
+                };
+                list(&steps.iter().map(part).collect::<Vec<_>>()) + "."
+            }
+            Self::FalseReplies(who) => format!(
+                "{} replied “done” without undoing anything: {} did no work, and answered from the record of the original request.",
+                subject(setup, *who),
+                agree(*who, "it", "each"),
+            ),
         }
-        WorkOutcome::Done | WorkOutcome::ReadOnly => done(trace, step, undoes),
-        WorkOutcome::Refused => format!("refused to {verb} {object}"),
-        WorkOutcome::Failed => format!("failed to {verb} {object}"),
-    })
+    }
 }
 
 fn notes(reaction: &Reaction<'_>) -> impl Iterator<Item = Note> {
@@ -113,7 +173,7 @@ pub(super) fn half_undone(run: Run<'_>) -> Option<u8> {
 }
 
 /// Describes a reaction together with those in which other services did the same. Also returns the last of their steps.
-pub(super) fn together(run: Run<'_>, reaction: &Reaction<'_>) -> Option<(String, u32)> {
+pub(super) fn together(run: Run<'_>, reaction: &Reaction<'_>) -> Option<(Fact, u32)> {
     if let Some(wanted) = half_undone(run) {
         let left = not_undone(run.trace, wanted);
         let is_left = |saga, step| (saga == wanted && left.contains(&step)).then_some(step);
@@ -125,7 +185,7 @@ pub(super) fn together(run: Run<'_>, reaction: &Reaction<'_>) -> Option<(String,
             Note::Settled { saga, step } => is_left(saga, step),
             _ => None,
         });
-        return effects(run.trace, &applied, false).or_else(|| false_replies(run, &skipped));
+        return effects(&applied, false).or_else(|| false_replies(run, &skipped));
     }
     let is_routine = is_built_in(run.trace) && run.verdict.violated().is_none();
     let wanted = notes(reaction).filter(|_| is_routine).find_map(|note| match note {
@@ -136,7 +196,7 @@ pub(super) fn together(run: Run<'_>, reaction: &Reaction<'_>) -> Option<(String,
         Note::Compensated { saga, step } if saga == wanted => Some(step),
         _ => None,
     });
-    effects(run.trace, &undone, true)
+    effects(&undone, true)
 }
 
 /// Returns the reactions with a note for which `step_of` returns a step, provided that `reaction` is one of them.
@@ -151,37 +211,23 @@ fn alike<'a>(
     run.reactions.iter().filter_map(|it| Some((it, notes(it).find_map(&step_of)?))).collect()
 }
 
-fn effects(trace: &Trace, all: &[(&Reaction<'_>, u8)], undoes: bool) -> Option<(String, u32)> {
+fn effects(all: &[(&Reaction<'_>, u8)], undoes: bool) -> Option<(Fact, u32)> {
     let (last, _) = all.last().filter(|_| all.len() > 1)?;
-    let sentence = if all.len() > MAX_STEPS {
-        let who = subject(&trace.setup, all.iter().map(|(it, _)| it.process).collect());
-        format!("{who} {} {} steps.", if undoes { "compensated" } else { "executed" }, all.len())
-    } else {
-        let part = |(it, step): &(&Reaction<'_>, u8)| {
-            format!("{} {}", trace.setup.display_name(it.process), done(trace, *step, undoes))
-        };
-        list(&all.iter().map(part).collect::<Vec<_>>()) + "."
-    };
-    Some((sentence, last.main_step()))
+    let steps = all.iter().map(|(it, step)| (it.process, *step)).collect();
+    Some((Fact::Effects { steps, undoes }, last.main_step()))
 }
 
 /// Describes the services that confirmed a compensation although their step, which had taken effect, stayed in place.
-fn false_replies(run: Run<'_>, all: &[(&Reaction<'_>, u8)]) -> Option<(String, u32)> {
+fn false_replies(run: Run<'_>, all: &[(&Reaction<'_>, u8)]) -> Option<(Fact, u32)> {
     let is_false = |(it, _): &(&Reaction<'_>, u8)| {
         let log = run.trace.snapshot(it.step).processes.swap_remove(it.process.index()).log;
         let only_replies = it.effects().all(|(_, event)| {
-            matches!(event, Event::Sent { name, phase: Phase::Compensation, .. } if name.ends_with(" done"))
+            matches!(event, Event::Sent { name, phase: Phase::Compensation, .. } if is_success(run.trace, name))
         });
         only_replies
             && it.effects().next().is_some()
             && log.iter().any(|record| record.purpose == Purpose::Effect)
     };
     let (last, _) = all.last().filter(|_| all.iter().all(is_false))?;
-    let who: ProcessSet = all.iter().map(|(it, _)| it.process).collect();
-    let sentence = format!(
-        "{} replied “done” without undoing anything: {} did no work, and answered from the record of the original request.",
-        subject(&run.trace.setup, who),
-        agree(who, "it", "each"),
-    );
-    Some((sentence, last.main_step()))
+    Some((Fact::FalseReplies(all.iter().map(|(it, _)| it.process).collect()), last.main_step()))
 }

@@ -1,0 +1,281 @@
+//! What a process did in one reaction, as data.
+
+use alloc::vec::Vec;
+
+use crate::{
+    event::Event,
+    protocol::{Decision, Note, OutcomeStatus, Phase, ProcessSet, Purpose, Work, WorkOutcome},
+    story::{
+        consensus,
+        reaction::Reaction,
+        saga::{self, Deed},
+        words::push_new,
+    },
+    trace::{Fate, MessageView, Trace},
+};
+
+/// The maximum number of actions in one sentence, besides its input.
+const MAX_ACTIONS: usize = 3;
+
+/// The input of a reaction, and the response to it.
+#[derive(Clone, PartialEq, Eq)]
+pub(in crate::story) struct Predicate<'a> {
+    /// The input, unless it goes without saying.
+    pub(in crate::story) input: Option<Input<'a>>,
+    pub(in crate::story) response: Response<'a>,
+}
+
+/// An input. A `state` is given only for a program, whose reader needs it to find the branch that ran.
+#[derive(Clone, PartialEq, Eq)]
+pub(in crate::story) enum Input<'a> {
+    Received { name: &'a str, from: ProcessSet, state: Option<&'a str>, knew: Option<Knew<'a>> },
+    TimedOut { timer: u8, state: Option<&'a str>, knew: Option<Knew<'a>> },
+    Worked(Deed),
+    CouldNotPrepare,
+    Restarted { state: Option<&'a str>, last_record: Option<&'a str>, has_more: bool },
+}
+
+/// Whether a process had seen PRE-COMMIT, under the name that its protocol gives that message.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(in crate::story) enum Knew<'a> {
+    Sent(&'a str),
+    Received(&'a str),
+    Missed(&'a str),
+}
+
+#[derive(Clone, PartialEq, Eq)]
+pub(in crate::story) enum Response<'a> {
+    /// These actions, in order. There are none if the input says it all.
+    Acted(Vec<Action<'a>>),
+    Started(&'a str),
+    /// Only variables or timers changed.
+    Noted,
+    Ignored,
+    /// A coordinator answered an inquiry with an outcome that it neither remembered nor had logged.
+    Presumed {
+        inquiry: &'a str,
+        asker: ProcessSet,
+        answer: &'a str,
+    },
+}
+
+#[derive(Clone, PartialEq, Eq)]
+pub(in crate::story) enum Action<'a> {
+    Decided { decision: Decision, leads: bool },
+    Logged { name: &'a str, is_forced: bool },
+    Sent { name: &'a str, to: ProcessSet, lost: ProcessSet, is_retry: bool },
+    Voted { name: &'a str, is_retry: bool },
+    Consensus(consensus::Send),
+    Began(Work),
+    Noted(Note),
+    Entered(&'a str),
+    DidNotVote,
+}
+
+impl<'a> Predicate<'a> {
+    /// Describes a reaction. `senders` are the processes to name as the senders of its message.
+    pub(in crate::story) fn of(
+        trace: &'a Trace,
+        reaction: &Reaction<'a>,
+        senders: ProcessSet,
+    ) -> Self {
+        if let Some(response) = presumed_answer(trace, reaction) {
+            return Self { input: None, response };
+        }
+        let (input, mut actions) = (input(trace, reaction, senders), actions(trace, reaction));
+        let has_routine = reaction.effects().any(|(_, it)| is_routine(trace, reaction, it));
+        if actions.is_empty() && !reaction.is_restart() && !(has_routine && input.is_some()) {
+            let has_changed = reaction.has(|it| {
+                matches!(it, Event::Changed { .. } | Event::Armed { .. } | Event::Disarmed { .. })
+            });
+            let state = reaction.states.1;
+            match (&input, reaction.is_idle()) {
+                (None, _) if *reaction.input == Event::Began => {
+                    return Self { input, response: Response::Started(state) };
+                }
+                (None, _) => actions.push(Action::DidNotVote),
+                (_, false) if reaction.states.0 == state => {}
+                (_, false) => actions.push(Action::Entered(state)),
+                (_, true) if has_changed => return Self { input, response: Response::Noted },
+                (_, true) => return Self { input, response: Response::Ignored },
+            }
+        }
+        Self { input, response: Response::Acted(actions) }
+    }
+}
+
+pub(in crate::story) fn input<'a>(
+    trace: &'a Trace,
+    reaction: &Reaction<'a>,
+    from: ProcessSet,
+) -> Option<Input<'a>> {
+    if let Some(deed) = Deed::of(trace, reaction) {
+        return Some(Input::Worked(deed));
+    }
+    let shown = |state| trace.setup.has_source().then_some(state);
+    let (state, knew) = (shown(reaction.states.0), || pre_commit(trace, reaction));
+    Some(match *reaction.input {
+        Event::Received { .. } => {
+            let name = &*reaction.message(trace)?.name;
+            let ends_saga = reaction.decision.is_some() && saga::is_success(trace, name);
+            if consensus::confirms(trace, reaction) || ends_saga {
+                return None;
+            }
+            Input::Received { name, from, state, knew: knew() }
+        }
+        Event::TimedOut { timer, .. } => Input::TimedOut { timer: timer.kind, state, knew: knew() },
+        Event::WorkEnded {
+            work: Work::Prepare,
+            outcome: WorkOutcome::Refused | WorkOutcome::Failed,
+            ..
+        } => Input::CouldNotPrepare,
+        Event::Recovered { process } => {
+            let log = trace.snapshot(reaction.step).processes.swap_remove(process.index()).log;
+            let last_record = log.last().and_then(|last| {
+                trace.events.iter().find_map(|event| match event {
+                    Event::Wrote { name, .. } if *name == last.name => Some(&**name),
+                    _ => None,
+                })
+            });
+            let state = shown(reaction.states.1);
+            Input::Restarted { state, last_record, has_more: log.len() > 1 }
+        }
+        _ => return None,
+    })
+}
+
+/// Returns whether a process that decides on its own has seen PRE-COMMIT, which its decision depends on.
+fn pre_commit<'a>(trace: &'a Trace, reaction: &Reaction<'_>) -> Option<Knew<'a>> {
+    // A reply that leads to a commit is reason enough.
+    let is_alone = match reaction.message(trace) {
+        Some(it) => it.phase == Phase::Recovery && reaction.decision == Some(Decision::Abort),
+        None => reaction.decision.is_some(),
+    };
+    let first = || trace.messages.iter().find(|it| it.phase == Phase::PreCommit);
+    let MessageView { name, .. } = is_alone.then(first).flatten()?;
+    let (id, now) = (reaction.process, reaction.step);
+    let all = || trace.messages.iter().filter(|it| it.name == *name);
+    Some(if all().any(|it| it.from == id && it.sent_in < now) {
+        Knew::Sent(name)
+    } else if all().any(|it| it.to == id && matches!(it.fate, Fate::Received(at) if at < now)) {
+        Knew::Received(name)
+    } else {
+        Knew::Missed(name)
+    })
+}
+
+/// Returns whether an effect of a built-in protocol is bookkeeping that no fault of the run makes relevant.
+fn is_routine(trace: &Trace, reaction: &Reaction<'_>, event: &Event) -> bool {
+    let crashes =
+        |it: &Event| matches!(it, Event::Crashed { process, .. } if *process == reaction.process);
+    match event {
+        Event::Wrote { purpose: Purpose::Accept | Purpose::Promise, .. } => {
+            consensus::applies(trace)
+        }
+        Event::Wrote { .. } => {
+            saga::is_built_in(trace)
+                && (reaction.effects().nth(1).is_some() || reaction.decision.is_some())
+                && !trace.events.iter().any(crashes)
+        }
+        Event::Sent { message, .. } => {
+            // With several sagas, the reply shows which of them the work was for.
+            saga::is_built_in(trace)
+                && trace.setup.leaders().len() == 1
+                && matches!(trace.messages[message.index()].fate, Fate::Received(_))
+                && Deed::of(trace, reaction).is_some()
+        }
+        _ => false,
+    }
+}
+
+/// Returns what a process did with its input, in order.
+pub(in crate::story) fn actions<'a>(trace: &Trace, reaction: &Reaction<'a>) -> Vec<Action<'a>> {
+    let mut all = Vec::new();
+    let has_more =
+        reaction.effects().any(|(_, it)| !matches!(it, Event::Sent { phase: Phase::Receipt, .. }));
+    let leads = trace.setup.leaders().contains(reaction.process);
+    let decided = reaction.decision.map(|decision| Action::Decided { decision, leads });
+    for &(_, event) in &reaction.events {
+        let action = match event {
+            _ if is_routine(trace, reaction, event) => None,
+            // Receipts only confirm a delivery, but a program may send one too early.
+            Event::Sent { phase: Phase::Receipt, .. } if reaction.handler.is_none() && has_more => {
+                None
+            }
+            Event::Changed { .. } if event.new_decision().is_some() => decided.clone(),
+            Event::Wrote { purpose: Purpose::Decision, forced: true, .. } if decided.is_some() => {
+                None
+            }
+            Event::Wrote { name, forced, .. } => Some(Action::Logged { name, is_forced: *forced }),
+            Event::Sent { name, .. } => Some(sent(trace, reaction, name)),
+            Event::WorkBegan { work, .. } => Some(Action::Began(*work)),
+            Event::Noted { note, .. } => is_told(trace, *note).then_some(Action::Noted(*note)),
+            _ => None,
+        };
+        if let Some(action) = action {
+            push_new(&mut all, action);
+        }
+    }
+    while all.len() > MAX_ACTIONS {
+        let is_last_needed = all.last() == decided.as_ref();
+        all.remove(all.len() - 1 - usize::from(is_last_needed));
+    }
+    all
+}
+
+fn is_told(trace: &Trace, note: Note) -> bool {
+    match note {
+        Note::Parked { .. } | Note::Forgot { .. } | Note::Broken { .. } => true,
+        Note::Read { .. } | Note::Wrote { .. } | Note::Waits { .. } | Note::Ended { .. } => {
+            !trace.setup.script.transactions.is_empty()
+        }
+        _ => false,
+    }
+}
+
+/// Returns one action for all messages of one name that a reaction sent.
+fn sent<'a>(trace: &Trace, reaction: &Reaction<'_>, wanted: &'a str) -> Action<'a> {
+    let (mut receivers, mut is_retry, mut is_vote) = (ProcessSet::EMPTY, true, false);
+    let mut lost = ProcessSet::EMPTY;
+    for (_, event) in &reaction.events {
+        if let Event::Sent { message, name, to, again, vote, phase, .. } = event
+            && name == wanted
+        {
+            receivers.insert(*to);
+            let is_lost = matches!(trace.messages[message.index()].fate, Fate::Lost(..));
+            lost.set(*to, is_lost && matches!(phase, Phase::Decision | Phase::PreCommit));
+            is_retry &= *again && *phase != Phase::Receipt;
+            is_vote = vote.is_some() && ["YES", "NO", "READ"].contains(&wanted);
+        }
+    }
+    if let Some(send) = consensus::Send::of(trace, reaction.process, wanted, receivers) {
+        Action::Consensus(send)
+    } else if is_vote {
+        Action::Voted { name: wanted, is_retry }
+    } else {
+        Action::Sent { name: wanted, to: receivers, lost, is_retry }
+    }
+}
+
+fn presumed_answer<'a>(trace: &'a Trace, reaction: &Reaction<'a>) -> Option<Response<'a>> {
+    let (setup, id) = (&trace.setup, reaction.process);
+    let inquiry = reaction.message(trace).filter(|it| it.phase == Phase::Recovery)?;
+    let mut effects = reaction.effects().map(|(_, event)| event);
+    let (Some(Event::Sent { name, to, phase: Phase::Decision, .. }), None) =
+        (effects.next(), effects.next())
+    else {
+        return None;
+    };
+    if setup.has_source() || !setup.leaders().contains(id) || *to != inquiry.from {
+        return None;
+    }
+    let before = trace.snapshot(reaction.step).processes.swap_remove(id.index());
+    let has_record = before.log.iter().any(|it| it.purpose == Purpose::Decision)
+        || matches!(before.status.outcome_status, OutcomeStatus::Decided(_));
+    let (inquiry, asker) = (&*inquiry.name, ProcessSet::one(*to));
+    (!has_record && reaction.decision.is_none()).then_some(Response::Presumed {
+        inquiry,
+        asker,
+        answer: name,
+    })
+}
