@@ -39,7 +39,7 @@ use core::fmt;
 use serde::Serialize;
 
 use crate::{analysis::verdict::Verdict, trace::Trace};
-pub use beats::*;
+pub use beats::{Beat, BeatKind};
 pub use cause::Cause;
 pub use crash_map::{CrashMap, CrashMapError, Moment};
 pub use outcome::Ending;

@@ -4,25 +4,22 @@
 //! beat begins when a receiver reacts, or when a timer fires. Each fault and the violation have their own beat,
 //! and rounds that only repeat earlier messages are folded into one.
 
-use alloc::{collections::BTreeSet, format, string::String, vec::Vec};
+mod title;
+
+use alloc::{collections::BTreeSet, string::String, vec::Vec};
 use core::ops::Range;
 
 use serde::Serialize;
 
-use super::{
-    caption::{self, MAX_WORDS},
-    outcome,
-};
+use super::{caption::Caption, outcome};
 use crate::{
-    analysis::{
-        narrate::capitalized,
-        verdict::{Monitor, Verdict},
-    },
+    analysis::verdict::{Monitor, Verdict},
     event::Event,
-    fault::{Fault, Nature},
-    protocol::{Decision, Phase, ProcessId, ProcessSet, Role, Work, WorkOutcome},
-    trace::{End, Trace},
+    fault::{Fault, FaultKind, Nature},
+    protocol::{Phase, ProcessId, ProcessSet, Role},
+    trace::Trace,
 };
+use title::Title;
 
 /// A range of steps that one caption describes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -37,6 +34,20 @@ pub struct Beat {
     pub title: String,
     /// A description of at most 25 words.
     pub caption: String,
+    #[serde(skip)]
+    kind: BeatKind,
+}
+
+/// What a beat is about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum BeatKind {
+    /// A round of the protocol's own work and messages.
+    Round,
+    /// One injected fault or repair.
+    Fault(FaultKind),
+    /// The step that violates a property.
+    Violation,
 }
 
 impl Beat {
@@ -47,24 +58,27 @@ impl Beat {
         let is_alone =
             |step| violation.is_some_and(|(at, _)| at == step) || fault(trace, step).is_some();
         let beat = |steps: Range<u32>| {
-            let (title, caption) = match (violation, fault(trace, steps.start)) {
-                (Some((at, id)), _) if at == steps.start => {
-                    let name = verdict.property(id).map_or(id, |it| it.name);
-                    let verdict = format!("This violates the property “{name}”.");
-                    let room = MAX_WORDS.saturating_sub(verdict.split_whitespace().count());
-                    ("Violation".into(), format!("{} {verdict}", caption::of(trace, &[at], room)))
-                }
-                (_, fault) => (
-                    fault
-                        .map(|it| fault_title(it).into())
-                        .or_else(|| saga_title(trace, steps.clone()))
-                        .unwrap_or_else(|| title(trace, steps.clone()).into()),
-                    caption::of(trace, &steps.clone().collect::<Vec<_>>(), MAX_WORDS),
-                ),
+            let violated = violation.filter(|(at, _)| *at == steps.start);
+            let property = violated.map(|(_, id)| verdict.property(id).map_or(id, |it| it.name));
+            let (kind, title) = match (property, fault(trace, steps.start)) {
+                (Some(_), _) => (BeatKind::Violation, Title::Violation),
+                (_, Some(fault)) => (BeatKind::Fault(fault.kind()), Title::Fault(fault)),
+                _ => (BeatKind::Round, Title::of(trace, steps.clone())),
             };
-            Self { first_step: steps.start + 1, last_step: steps.end, title, caption }
+            Self {
+                first_step: steps.start + 1,
+                last_step: steps.end,
+                title: title.text(&trace.setup),
+                caption: Caption::fitted(trace, steps, property).text(trace),
+                kind,
+            }
         };
         fold_retries(trace, rounds(trace, is_alone), is_alone).into_iter().map(beat).collect()
+    }
+
+    /// Returns what the beat is about.
+    pub const fn kind(&self) -> BeatKind {
+        self.kind
     }
 
     /// Returns the indices of the steps in the trace.
@@ -189,93 +203,4 @@ fn fold_retries(
 
 fn events(trace: &Trace, steps: Range<u32>) -> impl Iterator<Item = &Event> + Clone {
     steps.flat_map(|step| trace.events_of(step))
-}
-
-/// Names a round after the one step of a saga that it executes or compensates.
-fn saga_title(trace: &Trace, steps: Range<u32>) -> Option<String> {
-    let mut ends = events(trace, steps).filter_map(|event| match event {
-        Event::WorkEnded { work, outcome, .. } => Some((*work, *outcome)),
-        _ => None,
-    });
-    let (step, undoes) = match ends.next().filter(|_| ends.next().is_none())? {
-        (Work::Prepare, _) => return None,
-        (_, WorkOutcome::Refused) => return Some("Refusal".into()),
-        (_, WorkOutcome::Failed) => return Some("Failure".into()),
-        (Work::Step(step), _) => (step, false),
-        (Work::Compensate(step), _) => (step, true),
-    };
-    let verb = trace.setup.shop_action(step, undoes).map(|(verb, _)| capitalized(verb));
-    verb.or_else(|| Some(trace.setup.task(step)?.name.clone()))
-}
-
-fn title(trace: &Trace, steps: Range<u32>) -> &'static str {
-    let has_steps = trace.scenario.info().family.info().has_steps;
-    let mut events = events(trace, steps.clone());
-    let decider = events.clone().find_map(|it| Some((it.process()?, it.new_decision()?)));
-    let leaders = trace.setup.leaders();
-    let has_leader_decided = events.clone().any(|it| {
-        it.new_decision().is_some() && it.process().is_some_and(|id| leaders.contains(id))
-    });
-    let sends = events.clone().filter_map(|event| match event {
-        Event::Sent { from, phase, vote, again, .. } => {
-            Some((role(trace, *from), *phase, vote.is_some(), *again))
-        }
-        _ => None,
-    });
-    let is_last = steps.end == trace.len();
-    let is_waiting = !events.clone().any(is_progress)
-        && events.clone().any(|it| matches!(it, Event::TimedOut { .. }));
-    let names_abort = |it: &Event| matches!(it, Event::Sent { name, .. } if name.contains("ABORT"));
-    match (decider, sends.min_by_key(|(_, phase, ..)| *phase == Phase::Receipt)) {
-        (Some(_), _) if has_steps => "Finish",
-        (None, Some(_)) if is_last && trace.end == End::Patience && is_waiting => "Retry forever",
-        _ if has_leader_decided => "Decide",
-        (_, Some((_, _, true, false))) => "Vote",
-        (Some((_, Decision::Commit)), _) => "Commit",
-        (Some((_, Decision::Abort)), _) => "Abort",
-        (_, Some((.., true))) => "Retry",
-        _ if events.clone().any(|it| matches!(it, Event::TimedOut { .. })) => "Timeout",
-        (_, Some((Role::Acceptor, Phase::Voting, ..))) => "Accept",
-        (_, Some((_, phase, ..))) => match phase {
-            Phase::Request => "Request",
-            Phase::Voting => "Prepare",
-            Phase::PreCommit if events.clone().any(names_abort) => "Pre-abort",
-            Phase::PreCommit => "Pre-commit",
-            Phase::Decision => "Announce",
-            Phase::Acknowledgement | Phase::Receipt => "Acknowledge",
-            Phase::Recovery => "Recovery",
-            Phase::Forward => "Execute",
-            Phase::Compensation => "Compensate",
-        },
-        _ if steps.start == 0 => "Begin",
-        _ if events.clone().any(is_progress) => {
-            if is_last {
-                "Finish"
-            } else {
-                "Log"
-            }
-        }
-        _ if events.any(|it| matches!(it, Event::Lost { .. })) => "Loss",
-        _ => "Continue",
-    }
-}
-
-const fn fault_title(fault: Fault) -> &'static str {
-    match fault {
-        Fault::Crash(_) => "Crash",
-        Fault::Recover(_) => "Restart",
-        Fault::Drop(_) => "Loss",
-        Fault::Duplicate(_) => "Duplicate",
-        Fault::Delay { .. } | Fault::Deliver(_) | Fault::Advance(_) | Fault::Finish(_) => "Delay",
-        Fault::Fire { .. } => "Timeout",
-        Fault::Cut { .. } => "Partition",
-        Fault::Heal => "Heal",
-        Fault::Rival(_) => "Conflict",
-        Fault::Fail { .. } => "Failure",
-        Fault::Flush(_) => "Flush",
-        Fault::LoseLog(_)
-        | Fault::SetBackLog { .. }
-        | Fault::FailWrite(_)
-        | Fault::UncertainWrite(_) => "Disk fault",
-    }
 }

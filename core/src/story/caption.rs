@@ -7,6 +7,7 @@ use alloc::{
     vec,
     vec::Vec,
 };
+use core::ops::Range;
 
 use super::{
     beats::fault,
@@ -18,11 +19,12 @@ use crate::{
     event::{Event, Loss},
     fault::Fault,
     protocol::{Decision, Note, Phase, ProcessId, ProcessSet, Purpose, Role, Work, WorkOutcome},
+    scenario::phrases::awaited,
     trace::Trace,
 };
 
 /// The maximum length of a caption.
-pub(super) const MAX_WORDS: usize = 25;
+const MAX_WORDS: usize = 25;
 
 /// Something that a process does.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -43,62 +45,144 @@ enum Detail {
     NoTimeouts,
 }
 
-/// Describes the steps with these indices in at most `max_words` words.
-pub(super) fn of(trace: &Trace, steps: &[u32], max_words: usize) -> String {
-    let fits = |text: &String| text.split_whitespace().count() <= max_words;
-    let mut sentences = Vec::new();
-    // A saga logs before every command and with every step, which would bury what the services do.
-    let is_saga = trace.scenario.info().family.info().has_steps;
-    let details = [Detail::All, Detail::NoLogs, Detail::NoReceivers, Detail::NoTimeouts];
-    for detail in details.into_iter().skip(is_saga.into()) {
-        sentences = match *steps {
-            [step] if fault(trace, step).is_some() => injected(trace, step),
-            _ => describe(trace, steps, detail),
-        };
-        if fits(&sentences.join(" ")) {
-            return sentences.join(" ");
+/// A statement about some steps.
+enum Sentence<'a> {
+    /// A group of processes takes the same actions.
+    Acts(ProcessSet, Vec<Action<'a>>),
+    Lost {
+        why: Loss,
+        names: Vec<&'a str>,
+        from: ProcessSet,
+        to: ProcessSet,
+    },
+    Received(ProcessSet, &'a str),
+    Crash(ProcessSet),
+    /// A process crashes because a write failed.
+    Halt(ProcessSet),
+    LostRecords(ProcessId, u32),
+    Partition(ProcessSet, ProcessSet),
+    /// An event, in the words of the event list.
+    Event(&'a Event),
+    /// A fault that has no event to describe.
+    Injected(Fault),
+    Nothing,
+    /// The name of the property that the steps violate.
+    Violates(&'a str),
+}
+
+/// The statements that describe a beat.
+pub(super) struct Caption<'a> {
+    steps: Vec<u32>,
+    sentences: Vec<Sentence<'a>>,
+}
+
+impl<'a> Caption<'a> {
+    /// Describes steps in as much detail as [`MAX_WORDS`] allows.
+    pub(super) fn fitted(trace: &'a Trace, steps: Range<u32>, violated: Option<&'a str>) -> Self {
+        let mut caption = Self { steps: steps.collect(), sentences: Vec::new() };
+        // A saga logs before every command and with every step, which would bury what the services do.
+        let is_saga = trace.scenario.info().family.info().has_steps;
+        let details = [Detail::All, Detail::NoLogs, Detail::NoReceivers, Detail::NoTimeouts];
+        for detail in details.into_iter().skip(is_saga.into()) {
+            caption.sentences = match *caption.steps {
+                [step] if fault(trace, step).is_some() => injected(trace, step),
+                _ => describe(trace, &caption.steps, detail),
+            };
+            caption.sentences.extend(violated.map(Sentence::Violates));
+            if caption.fits(trace) {
+                return caption;
+            }
+        }
+        let kept = 1 + usize::from(violated.is_some());
+        while caption.sentences.len() > kept && !caption.fits(trace) {
+            caption.sentences.remove(caption.sentences.len() - kept);
+        }
+        caption
+    }
+
+    fn fits(&self, trace: &Trace) -> bool {
+        self.whole(trace).split_whitespace().count() <= MAX_WORDS
+    }
+
+    fn whole(&self, trace: &Trace) -> String {
+        let all: Vec<_> = self.sentences.iter().map(|it| it.text(trace, &self.steps)).collect();
+        all.join(" ")
+    }
+
+    /// Returns the text, which is cut off if even one sentence is too long.
+    pub(super) fn text(&self, trace: &Trace) -> String {
+        let whole = self.whole(trace);
+        let words: Vec<_> = whole.split_whitespace().collect();
+        if words.len() > MAX_WORDS { words[..MAX_WORDS].join(" ") + "…" } else { whole }
+    }
+}
+
+impl Sentence<'_> {
+    fn text(&self, trace: &Trace, steps: &[u32]) -> String {
+        let setup = &trace.setup;
+        match *self {
+            Self::Acts(who, ref actions) => {
+                let all: Vec<_> =
+                    actions.iter().map(|it| predicate(trace, steps, who, *it)).collect();
+                format!("{} {}.", subject(setup, who), list(&all))
+            }
+            Self::Lost { why, ref names, from, to } => loss(trace, why, names, from, to),
+            Self::Received(who, name) => {
+                format!("{} receive{} {name}.", subject(setup, who), agree(who, "s", ""))
+            }
+            Self::Crash(who) => format!("{} crash{}.", subject(setup, who), agree(who, "es", "")),
+            Self::Halt(who) => {
+                let what = agree(who, "crashes: its", "crash: their");
+                format!("{} {what} volatile state is lost.", setup.display_names(who))
+            }
+            Self::LostRecords(id, count) => {
+                let s = if count == 1 { "" } else { "s" };
+                format!("{} loses {count} non-forced record{s}.", setup.display_name(id))
+            }
+            Self::Partition(from, to) => {
+                format!("A partition separates {} from {}.", group(setup, from), group(setup, to))
+            }
+            Self::Event(event) => narrate::sentence(trace, event).unwrap_or_default(),
+            Self::Injected(fault) => {
+                format!("Injected: {}.", narrate::fault(setup, trace.scenario.info(), &fault))
+            }
+            Self::Nothing => "No message is sent and nothing is logged.".into(),
+            Self::Violates(name) => format!("This violates the property “{name}”."),
         }
     }
-    let mut shorter = (1..sentences.len()).rev().map(|count| sentences[..count].join(" "));
-    shorter.find(fits).unwrap_or_else(|| {
-        sentences[0].split_whitespace().take(max_words).collect::<Vec<_>>().join(" ") + "…"
-    })
+}
+
+fn narrated<'a>(trace: &Trace, event: &'a Event) -> Option<Sentence<'a>> {
+    narrate::sentence(trace, event).map(|_| Sentence::Event(event))
 }
 
 /// Describes a step that an intervention caused.
-fn injected(trace: &Trace, step: u32) -> Vec<String> {
-    let setup = &trace.setup;
-    let mut sentences = narrate::sentences(trace, step);
-    match fault(trace, step) {
-        Some(Fault::Cut { from, to, both_ways: true }) => {
-            sentences = vec![format!(
-                "A partition separates {} from {}.",
-                group(setup, from),
-                group(setup, to)
-            )];
+fn injected(trace: &Trace, step: u32) -> Vec<Sentence<'_>> {
+    let fault = fault(trace, step);
+    if let Some(Fault::Cut { from, to, both_ways: true }) = fault {
+        return vec![Sentence::Partition(from, to)];
+    }
+    let (mut sentences, mut crashed) = (Vec::new(), ProcessSet::EMPTY);
+    for event in trace.events_of(step) {
+        if let Event::Crashed { process, lost_records } = *event {
+            crashed.insert(process);
+            sentences
+                .extend((lost_records > 0).then_some(Sentence::LostRecords(process, lost_records)));
         }
-        Some(Fault::Crash(_)) if !sentences.is_empty() => {
-            let crashes =
-                trace.events_of(step).iter().filter(|it| matches!(it, Event::Crashed { .. }));
-            let who: ProcessSet = crashes.filter_map(Event::process).collect();
-            sentences[0] = format!("{} {}.", subject(setup, who), agree(who, "crashes", "crash"));
-        }
-        // The narration puts a crash first, but here the write causes it.
-        Some(Fault::FailWrite(_) | Fault::UncertainWrite(_)) if !sentences.is_empty() => {
-            sentences.rotate_left(1);
-        }
-        Some(fault) if sentences.is_empty() => {
-            sentences.push(format!(
-                "Injected: {}.",
-                narrate::fault(setup, trace.scenario.info(), &fault)
-            ));
-        }
-        _ => {}
+        sentences.extend(narrated(trace, event));
+    }
+    if matches!(fault, Some(Fault::Crash(_))) && !crashed.is_empty() {
+        sentences.insert(0, Sentence::Crash(crashed));
+    } else if !crashed.is_empty() {
+        sentences.push(Sentence::Halt(crashed));
+    }
+    if sentences.is_empty() {
+        sentences.extend(fault.map(Sentence::Injected));
     }
     sentences
 }
 
-fn describe(trace: &Trace, steps: &[u32], detail: Detail) -> Vec<String> {
+fn describe<'a>(trace: &'a Trace, steps: &[u32], detail: Detail) -> Vec<Sentence<'a>> {
     let events = || steps.iter().flat_map(|step| trace.events_of(*step));
     // These are rare and decisive, so they come first and survive shortening.
     let is_notable = |event: &&Event| {
@@ -109,21 +193,18 @@ fn describe(trace: &Trace, steps: &[u32], detail: Detail) -> Vec<String> {
         )
     };
     let mut sentences: Vec<_> =
-        events().filter(is_notable).filter_map(|it| narrate::sentence(trace, it)).collect();
-    for (who, actions) in actors(trace, steps, detail) {
-        let predicates: Vec<_> =
-            actions.iter().map(|it| predicate(trace, steps, who, *it)).collect();
-        sentences.push(format!("{} {}.", subject(&trace.setup, who), list(&predicates)));
-    }
+        events().filter(is_notable).filter_map(|it| narrated(trace, it)).collect();
+    sentences
+        .extend(actors(trace, steps, detail).into_iter().map(|(who, it)| Sentence::Acts(who, it)));
     sentences.extend(losses(trace, events()));
     if sentences.is_empty() {
         sentences.extend(deliveries(trace, events()));
     }
     if sentences.is_empty() {
-        sentences.extend(events().filter_map(|event| narrate::sentence(trace, event)));
+        sentences.extend(events().filter_map(|event| narrated(trace, event)));
     }
     if sentences.is_empty() {
-        sentences.push("No message is sent and nothing is logged.".into());
+        sentences.push(Sentence::Nothing);
     }
     sentences
 }
@@ -203,16 +284,12 @@ fn predicate(trace: &Trace, steps: &[u32], who: ProcessSet, action: Action<'_>) 
     let (setup, info, s) = (&trace.setup, trace.scenario.info(), agree(who, "s", ""));
     match action {
         Action::TimeOut(timer) => {
-            let words = narrate::timeout(info, timer);
-            if who.len() == 1 {
-                words
+            let verb = if info.is_interrupt(timer) {
+                agree(who, "is interrupted by", "are interrupted by")
             } else {
-                words.replacen("times out", "time out", 1).replacen(
-                    "is interrupted",
-                    "are interrupted",
-                    1,
-                )
-            }
+                agree(who, "times out waiting for", "time out waiting for")
+            };
+            format!("{verb} {}", awaited(info, timer))
         }
         Action::Work(work, outcome) => local_work(trace, steps, who, work, outcome),
         Action::Log { record, forced } => {
@@ -349,7 +426,7 @@ fn repeats(trace: &Trace, steps: &[u32], who: ProcessSet, wanted: &str) -> Strin
 }
 
 /// Returns a sentence for each cause of lost messages.
-fn losses<'a>(trace: &Trace, events: impl Iterator<Item = &'a Event>) -> Vec<String> {
+fn losses<'a>(trace: &'a Trace, events: impl Iterator<Item = &'a Event>) -> Vec<Sentence<'a>> {
     let mut lost: BTreeMap<Loss, (Vec<&str>, ProcessSet, ProcessSet)> = BTreeMap::new();
     for event in events {
         if let Event::Lost { message, why } = event {
@@ -360,35 +437,35 @@ fn losses<'a>(trace: &Trace, events: impl Iterator<Item = &'a Event>) -> Vec<Str
             to.insert(message.to);
         }
     }
-    let sentence = |(why, (names, from, to)): (Loss, (Vec<&str>, ProcessSet, ProcessSet))| {
-        let (senders, receivers) = (group(&trace.setup, from), group(&trace.setup, to));
-        let messages = match names[..] {
-            [name] if from.len() == 1 || to.len() == 1 => {
-                format!("{name} from {senders} to {receivers}")
-            }
-            _ => "several messages".into(),
-        };
-        match why {
-            Loss::Dropped => format!("The network drops {messages}."),
-            Loss::Cut => format!("The partition blocks {messages}."),
-            Loss::ReceiverDown => format!(
-                "Messages to {receivers} are lost, because {} down.",
-                agree(to, "it is", "they are")
-            ),
-        }
-    };
-    lost.into_iter().map(sentence).collect()
+    lost.into_iter()
+        .map(|(why, (names, from, to))| Sentence::Lost { why, names, from, to })
+        .collect()
 }
 
-fn deliveries<'a>(trace: &Trace, events: impl Iterator<Item = &'a Event>) -> Vec<String> {
+fn loss(trace: &Trace, why: Loss, names: &[&str], from: ProcessSet, to: ProcessSet) -> String {
+    let (senders, receivers) = (group(&trace.setup, from), group(&trace.setup, to));
+    let messages = match names[..] {
+        [name] if from.len() == 1 || to.len() == 1 => {
+            format!("{name} from {senders} to {receivers}")
+        }
+        _ => "several messages".into(),
+    };
+    match why {
+        Loss::Dropped => format!("The network drops {messages}."),
+        Loss::Cut => format!("The partition blocks {messages}."),
+        Loss::ReceiverDown => format!(
+            "Messages to {receivers} are lost, because {} down.",
+            agree(to, "it is", "they are")
+        ),
+    }
+}
+
+fn deliveries<'a>(trace: &'a Trace, events: impl Iterator<Item = &'a Event>) -> Vec<Sentence<'a>> {
     let mut received: BTreeMap<&str, ProcessSet> = BTreeMap::new();
     for event in events {
         if let Event::Received { message, process } = event {
             received.entry(&trace.messages[message.index()].name).or_default().insert(*process);
         }
     }
-    let sentence = |(name, who)| {
-        format!("{} {} {name}.", subject(&trace.setup, who), agree(who, "receives", "receive"))
-    };
-    received.into_iter().map(sentence).collect()
+    received.into_iter().map(|(name, who)| Sentence::Received(who, name)).collect()
 }

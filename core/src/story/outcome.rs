@@ -11,7 +11,7 @@ use super::{
 use crate::{
     analysis::verdict::{Blocking, Property, Ruling, Verdict, has_part},
     event::Event,
-    protocol::{Decision, Note, ProcessSet, ProtocolFamily, WorkOutcome},
+    protocol::{Decision, Note, ProcessId, ProcessSet, ProtocolFamily, WorkOutcome},
     trace::{End, Trace},
 };
 
@@ -105,42 +105,60 @@ pub(super) fn decisions(trace: &Trace, verdict: &Verdict) -> Vec<Option<Decision
     trace.setup.leaders().into_iter().map(|id| verdict.decisions[id.index()]).collect()
 }
 
+/// What the headline of a run states.
+enum Outcome<'a> {
+    Violated(&'a Property),
+    Blocked {
+        who: ProcessSet,
+        has_locks: bool,
+    },
+    /// The outcome is decided, but these processes have not learned it.
+    Unlearned(ProcessSet),
+    /// The outcome is decided, but locks or reservations remain.
+    Held,
+    Plain,
+}
+
+impl<'a> Outcome<'a> {
+    fn of(trace: &Trace, verdict: &'a Verdict) -> Self {
+        if let Some(property) = violation(verdict) {
+            return Self::Violated(property);
+        }
+        let last = trace.snapshot(trace.len());
+        let is_unaware =
+            |id: &ProcessId| has_part(trace, &last, *id) && verdict.decisions[id.index()].is_none();
+        let unaware: ProcessSet = trace.setup.ids().filter(is_unaware).collect();
+        let is_held = verdict.property("RELEASE").is_some_and(|it| it.ruling != Ruling::Holds);
+        match Ending::of(trace, verdict) {
+            Ending::Blocked => {
+                let who = verdict.blocked;
+                let has_locks = who.into_iter().all(|id| last.processes[id.index()].status.locks);
+                Self::Blocked { who, has_locks }
+            }
+            Ending::Committed | Ending::Aborted if !unaware.is_empty() => Self::Unlearned(unaware),
+            Ending::Committed | Ending::Aborted if is_held => Self::Held,
+            _ => Self::Plain,
+        }
+    }
+}
+
 /// Returns the outcome as a sentence.
 pub(super) fn sentence(trace: &Trace, verdict: &Verdict) -> String {
-    let (setup, last) = (&trace.setup, trace.snapshot(trace.len()));
-    if let Some(property) = violation(verdict) {
-        return violation::sentence(trace, verdict, property);
-    }
-    match Ending::of(trace, verdict) {
-        Ending::Blocked => {
-            let who = verdict.blocked;
-            let has_locks = who.into_iter().all(|id| last.processes[id.index()].status.locks);
-            let locks = if has_locks {
-                agree(who, ", and keeps its locks", ", and keep their locks")
-            } else {
-                ""
-            };
+    let (setup, clause) = (&trace.setup, clause(trace, verdict));
+    match Outcome::of(trace, verdict) {
+        Outcome::Violated(property) => violation::sentence(trace, verdict, property),
+        Outcome::Blocked { who, has_locks } => {
+            let locks = agree(who, ", and keeps its locks", ", and keep their locks");
+            let locks = if has_locks { locks } else { "" };
             let (is, who) = (agree(who, "is", "are"), group(setup, who));
             format!("The transaction cannot finish: {who} {is} blocked{locks}.")
         }
-        Ending::Committed | Ending::Aborted => {
-            let is_unaware =
-                |id: &_| has_part(trace, &last, *id) && verdict.decisions[id.index()].is_none();
-            let who: ProcessSet = setup.ids().filter(is_unaware).collect();
-            if who.is_empty() {
-                let is_held =
-                    verdict.property("RELEASE").is_some_and(|it| it.ruling != Ruling::Holds);
-                let held = if is_held { ", but locks or reservations are still held" } else { "" };
-                return format!("The {}{held}.", clause(trace, verdict));
-            }
-            let has = agree(who, "has", "have");
-            format!(
-                "The {}, but {} {has} not learned the outcome.",
-                clause(trace, verdict),
-                group(setup, who)
-            )
+        Outcome::Unlearned(who) => {
+            let (has, who) = (agree(who, "has", "have"), group(setup, who));
+            format!("The {clause}, but {who} {has} not learned the outcome.")
         }
-        _ => format!("The {}.", clause(trace, verdict)),
+        Outcome::Held => format!("The {clause}, but locks or reservations are still held."),
+        Outcome::Plain => format!("The {clause}."),
     }
 }
 
