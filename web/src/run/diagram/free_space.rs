@@ -1,6 +1,6 @@
 //! Finds room for message labels in the network view, clear of the cards and of each other.
 
-use super::{Point, Rect, Size, links::Way, nodes::StageLayout};
+use super::{Point, Rect, Size, links::Way, nodes::StageLayout, route::Route};
 
 /// How far a label moves sideways and vertically per attempt, and the number of attempts in each direction.
 const STRIDE: (i32, i32) = (14, 6);
@@ -36,6 +36,22 @@ impl FreeSpace {
             .or_else(|| nearest(&mut along, wanted))
             .or_else(|| nearest(&mut beside, middle))?;
         self.taken.push(Rect::around(at, size));
+        Some(at)
+    }
+
+    /// Reserves a box near `wanted`, on `route` if possible, and returns its centre.
+    ///
+    /// A label never leaves a route with corners, because it would seem to belong to one of the routes beside it.
+    pub(crate) fn reserve_on(&mut self, size: Size, wanted: Point, route: Route) -> Option<Point> {
+        if !route.is_bundled() {
+            return self.reserve(size, wanted, Way { from: route.rest(20), to: route.rest(85) });
+        }
+        let along =
+            route.legs().flat_map(|leg| (0..=20).map(move |nth| leg.from.towards(leg.to, nth * 5)));
+        let at = along
+            .filter(|at| self.is_free(Rect::around(*at, size)))
+            .min_by_key(|at| (at.x - wanted.x).abs() + (at.y - wanted.y).abs())?;
+        self.take(Rect::around(at, size));
         Some(at)
     }
 

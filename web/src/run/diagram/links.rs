@@ -7,7 +7,7 @@ use coordinator_core::{
     trace::{Fate, Trace},
 };
 
-use super::{Point, Rect, nodes::StageLayout, round};
+use super::{Point, Rect, Size, nodes::StageLayout, round};
 
 /// A link between two processes, the lower one first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -124,6 +124,19 @@ impl Way {
         Some(Point { x: middle.x - round(dy * by), y: middle.y + round(dx * by) })
     }
 
+    /// Returns whether the segment comes closer to `card` than `gap`.
+    pub(crate) fn passes(self, card: Rect, gap: i32) -> bool {
+        let (dx, dy) = (self.to.x - self.from.x, self.to.y - self.from.y);
+        let size = Size { width: dx.abs(), height: dy.abs() };
+        let bounds = Rect { x: self.from.x.min(self.to.x), y: self.from.y.min(self.to.y), size };
+        // Both sides are distances from the line, multiplied by twice the segment's length.
+        let (x, y) =
+            (card.x + card.right() - 2 * self.from.x, card.y + card.bottom() - 2 * self.from.y);
+        let reach =
+            (card.size.width + 2 * gap) * dy.abs() + (card.size.height + 2 * gap) * dx.abs();
+        bounds.closer_than(card, gap) && (y * dx - x * dy).abs() < reach
+    }
+
     /// Returns the midpoint.
     pub const fn middle(self) -> Point {
         self.from.towards(self.to, 50)
@@ -152,7 +165,6 @@ mod tests {
     use coordinator_core::{protocols::ProtocolId, scenario::Draft, simulate::simulate};
 
     use super::*;
-    use crate::run::diagram::Size;
 
     fn trace() -> Trace {
         let protocol = ProtocolId::named("2pc").expect("it is in the registry");

@@ -1,4 +1,4 @@
-//! The curve that a link or a message follows between two cards.
+//! The line that a link or a message follows between two cards.
 
 use coordinator_core::protocol::ProcessId;
 
@@ -11,28 +11,76 @@ use super::{
 
 /// The least distance between two cards of one row at which a label fits on a straight line between them.
 const STRAIGHT: i32 = 110;
+/// The greatest number of corners of a route.
+const CORNERS: usize = 5;
+/// The radius of a corner.
+const RADIUS: i32 = 8;
+/// The distance that a line keeps from the cards that it passes.
+const CLEARANCE: i32 = 8;
 
-/// A quadratic Bézier curve.
+/// A quadratic Bézier curve, or a line with corners.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Route {
     pub(crate) from: Point,
+    /// The control point of a curve, or the last corner.
     control: Point,
     pub(crate) to: Point,
+    corners: [Point; CORNERS],
+    /// The number of corners in use, which is 0 for a curve.
+    count: usize,
+    /// The leg that a route with corners shares with the fewest others.
+    own_leg: usize,
 }
 
 impl Route {
-    /// Returns the route between two cards, which avoids the others where it can.
+    /// Returns a curve.
+    pub(crate) const fn curve(from: Point, control: Point, to: Point) -> Self {
+        Self { from, control, to, corners: [from; CORNERS], count: 0, own_leg: 0 }
+    }
+
+    /// Returns a straight line.
+    pub(crate) const fn straight(from: Point, to: Point) -> Self {
+        Self::curve(from, from.towards(to, 50), to)
+    }
+
+    /// Returns a line through up to five corners, which may share its trunk with others. Its last leg is its own.
+    pub(crate) fn through(from: Point, corners: &[Point], to: Point) -> Self {
+        let mut route = Self::straight(from, to);
+        for (slot, corner) in route.corners.iter_mut().zip(corners) {
+            (*slot, route.control) = (*corner, *corner);
+            route.count += 1;
+        }
+        Self { own_leg: route.count, ..route }
+    }
+
+    /// Returns the same line in the opposite direction.
+    pub(crate) fn reversed(mut self) -> Self {
+        if self.is_bundled() {
+            self.control = self.corners[0];
+            self.corners[..self.count].reverse();
+        }
+        Self { from: self.to, to: self.from, own_leg: self.count - self.own_leg, ..self }
+    }
+
+    /// Returns the route between two cards. In a layout of rows it passes no other card.
     pub(crate) fn between(layout: &StageLayout, from: ProcessId, to: ProcessId) -> Self {
         let (a, b) = (layout.card(from), layout.card(to));
         let way = Way::between(a, b);
-        // With many processes, curves would only add clutter.
-        let is_few = layout.cards.len() <= 12 && layout.density != Density::Micro;
-        let mut others = layout.cards.iter().filter(|it| is_few && **it != a && **it != b);
-        let around = others.find_map(|it| way.around(*it));
-        if is_few && a.y == b.y && (around.is_some() || (way.to.x - way.from.x).abs() < STRAIGHT) {
-            return Self::arc(layout, a, b);
+        let direct = Self::straight(way.from, way.to);
+        let mut others = layout.cards.iter().filter(|it| **it != a && **it != b);
+        if !layout.is_in_rows() {
+            // With many processes, curves would only add clutter.
+            let is_few = layout.cards.len() <= 12 && layout.density != Density::Micro;
+            let around = others.find_map(|it| way.around(*it).filter(|_| is_few));
+            return around.map_or(direct, |control| Self::curve(way.from, control, way.to));
         }
-        Self { from: way.from, control: around.unwrap_or_else(|| way.middle()), to: way.to }
+        let is_clear = others.all(|it| !way.passes(*it, CLEARANCE));
+        match a.y.cmp(&b.y) {
+            _ if is_clear && (a.y != b.y || (way.to.x - way.from.x).abs() >= STRAIGHT) => direct,
+            std::cmp::Ordering::Equal => Self::arc(layout, a, b),
+            std::cmp::Ordering::Less => Self::descent(layout, a, b, 0),
+            std::cmp::Ordering::Greater => Self::descent(layout, b, a, 1).reversed(),
+        }
     }
 
     /// Returns an arc above two cards of one row, or below them if it is the top row.
@@ -43,32 +91,97 @@ impl Route {
         let (from, to) =
             (Point { x: a.center().x + inwards, y }, Point { x: b.center().x - inwards, y });
         let rise = rise.min(40 + (to.x - from.x).abs() / 5);
-        Self { from, control: Point { x: from.x.midpoint(to.x), y: y - rise }, to }
+        Self::curve(from, Point { x: from.x.midpoint(to.x), y: y - rise }, to)
     }
 
-    /// Returns the route shifted to the right of its direction of travel.
+    /// Returns a line from the bottom of one card to the top of a lower one. It crosses a row between them in the
+    /// nearest gap, where each direction and each of two neighbouring upper cards has a lane.
+    fn descent(layout: &StageLayout, upper: Rect, lower: Rect, direction: i32) -> Self {
+        let from = Point { x: upper.center().x, y: upper.bottom() };
+        let to = Point { x: lower.center().x, y: lower.y };
+        let row = layout.cards.iter().filter(|it| it.y > upper.y && it.y < lower.y);
+        let Some(first) = row.clone().next() else { return Self::straight(from, to) };
+        let after = |card: &Rect| {
+            let next = row.clone().map(|it| it.x).filter(|x| *x > card.x).min();
+            (card.right(), next.unwrap_or(layout.size.width))
+        };
+        let gaps = row.clone().map(after);
+        let gaps = gaps.chain(row.clone().map(|it| it.x).min().map(|x| (0, x)));
+        let lane = |(left, right): (i32, i32)| {
+            let before = layout.cards.iter().filter(|it| it.y == upper.y && it.x < upper.x);
+            let nth = direction + if before.count() % 2 == 0 { 0 } else { 2 };
+            let margin = ((right - left) / 5).min(2 * CLEARANCE);
+            let step = margin.min(6);
+            let last = right - margin - 3 * step;
+            from.x.midpoint(to.x).min(last).max(left + margin) + nth * step
+        };
+        let detour = |x: &i32| (x - from.x).abs() + (x - to.x).abs();
+        let x = gaps.map(lane).min_by_key(detour).unwrap_or(to.x);
+        let corners = [first.y - CLEARANCE, first.bottom() + CLEARANCE].map(|y| Point { x, y });
+        Self::through(from, &corners, to)
+    }
+
+    /// Returns the route shifted to the right of its direction of travel. One with corners already has its own lane.
     pub(crate) fn aside(self, pixels: i32) -> Self {
+        if self.is_bundled() {
+            return self;
+        }
         let moved = Way { from: self.from, to: self.to }.aside(pixels).from;
         let by =
             |it: Point| Point { x: it.x + moved.x - self.from.x, y: it.y + moved.y - self.from.y };
-        Self { from: moved, control: by(self.control), to: by(self.to) }
+        Self::curve(moved, by(self.control), by(self.to))
     }
 
     pub(crate) fn is_curved(self) -> bool {
-        self.control != self.from.towards(self.to, 50)
+        let middle = self.from.towards(self.to, 50);
+        self.is_bundled()
+            || (self.control.x - middle.x).abs() + (self.control.y - middle.y).abs() > 2
     }
 
-    /// Returns the first `percent` of the route.
+    /// Returns whether the route has corners, and so may share a trunk with others.
+    pub(crate) const fn is_bundled(self) -> bool {
+        self.count > 0
+    }
+
+    /// Returns the first `percent` of the route. A route with corners loses only a part of its last leg, because a
+    /// line that ended on a shared trunk would not show its receiver.
     pub(crate) const fn until(self, percent: i32) -> Self {
+        if self.is_bundled() {
+            return Self { to: self.control.towards(self.to, percent), ..self };
+        }
         let control = self.from.towards(self.control, percent);
         let to = control.towards(self.control.towards(self.to, percent), percent);
-        Self { from: self.from, control, to }
+        Self::curve(self.from, control, to)
+    }
+
+    /// Returns the point at which a label rests: `percent` of the way, or on its own leg if the route has corners.
+    pub(crate) fn rest(self, percent: i32) -> Point {
+        match self.legs().nth(self.own_leg) {
+            Some(leg) if self.is_bundled() => leg.middle(),
+            _ => self.until(percent).to,
+        }
+    }
+
+    /// Returns the straight parts of a route with corners, or the chord of a curve.
+    pub(crate) fn legs(self) -> impl Iterator<Item = Way> {
+        let ends = self.corners.into_iter().take(self.count).chain([self.to]);
+        ends.scan(self.from, |from, to| Some(Way { from: std::mem::replace(from, to), to }))
     }
 
     /// Returns the route as an SVG path.
     pub(crate) fn path(self) -> String {
-        let Self { from, control, to } = self;
-        format!("M{} {}Q{} {} {} {}", from.x, from.y, control.x, control.y, to.x, to.y)
+        let curve =
+            |control: Point, to: Point| format!("Q{} {} {} {}", control.x, control.y, to.x, to.y);
+        let mut path = format!("M{} {}", self.from.x, self.from.y);
+        for (before, after) in self.legs().zip(self.legs().skip(1)) {
+            let near = |end: Point| {
+                let length = (end.x - before.to.x).abs().max((end.y - before.to.y).abs());
+                before.to.towards(end, (100 * RADIUS / length.max(1)).min(50))
+            };
+            let start = near(before.from);
+            path.extend([format!("L{} {}", start.x, start.y), curve(before.to, near(after.to))]);
+        }
+        path + &curve(if self.is_bundled() { self.to } else { self.control }, self.to)
     }
 
     /// Returns an arrowhead of this length at the end of the route, as an SVG path.
@@ -79,27 +192,73 @@ impl Route {
         let (x, y) = (round(dx * scale), round(dy * scale));
         format!("M{} {}l{} {} {} {}z", self.to.x, self.to.y, -x - y / 2, x / 2 - y, y, -x)
     }
+
+    /// Returns a card, other than those at its ends, that the route passes under.
+    #[cfg(test)]
+    pub(crate) fn passes_under(self, others: impl IntoIterator<Item = Rect>) -> Option<Rect> {
+        others.into_iter().find(|card| {
+            if self.is_bundled() {
+                return self.legs().any(|leg| leg.passes(*card, 0));
+            }
+            let at = |part: i32| self.until(part * 5).to;
+            (0..20).any(|part| Way { from: at(part), to: at(part + 1) }.passes(*card, 0))
+        })
+    }
 }
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::scenario::first_run;
+    use coordinator_core::{
+        protocol::Setup,
+        scenario::{Draft, LIBRARY},
+    };
 
     use super::*;
     use crate::run::diagram::Size;
 
-    #[test]
-    fn a_route_between_participants_passes_no_card() {
-        let layout = StageLayout::new(&first_run().setup(), Size { width: 900, height: 480 });
-        for (from, to) in [(1, 2), (1, 3), (3, 1)] {
-            let route = Route::between(&layout, ProcessId(from), ProcessId(to));
-            for at in (10..=90).map(|percent| route.until(percent).to) {
-                let dot = Rect::around(at, Size::default());
-                assert!(
-                    layout.cards.iter().all(|it| !it.closer_than(dot, 0)),
-                    "{from}, {to}: {at:?}"
-                );
+    /// Returns the setups of the library, and those of its protocols with other numbers of participants.
+    fn setups() -> Vec<Setup> {
+        let mut setups: Vec<Setup> = Vec::new();
+        for scenario in LIBRARY.iter().map(|entry| entry.scenario()) {
+            let resized = [1, 2, 5, 8].map(|count| Draft::new(scenario.protocol, count).build());
+            for setup in resized.iter().flatten().chain([&scenario]).map(|it| it.setup()) {
+                if setups.iter().all(|it| it.processes != setup.processes) {
+                    setups.push(setup);
+                }
             }
         }
+        setups
+    }
+
+    #[test]
+    fn in_a_layout_of_rows_no_route_passes_under_a_card() {
+        let mut detours = 0;
+        for setup in setups() {
+            for (width, height) in [(1_030, 560), (900, 400), (480, 260), (372, 300), (400, 200)] {
+                let layout = StageLayout::new(&setup, Size { width, height });
+                let pairs = setup.ids().flat_map(|a| setup.ids().map(move |b| (a, b)));
+                for (from, to) in pairs.filter(|(a, b)| a != b && layout.is_in_rows()) {
+                    let route = Route::between(&layout, from, to);
+                    let others = || setup.ids().filter(|id| ![from, to].contains(id));
+                    let which = || format!("{from:?} to {to:?} in {layout:?}: {route:?}");
+                    let under = route.passes_under(others().map(|id| layout.card(id)));
+                    assert_eq!(under, None, "{}", which());
+                    let start = Rect::around(route.from, Size::default());
+                    assert!(layout.card(from).closer_than(start, 2), "{}", which());
+                    detours += usize::from(route.is_bundled());
+                }
+            }
+        }
+        assert!(detours > 0);
+    }
+
+    #[test]
+    fn a_route_with_corners_keeps_its_own_leg_in_both_directions() {
+        let at = |x, y| Point { x, y };
+        let route = Route::through(at(100, 0), &[at(0, 0), at(0, 80)], at(40, 80));
+        assert_eq!([route.rest(50), route.reversed().rest(50)], [at(20, 80); 2]);
+        assert_eq!(route.until(25).to, at(10, 80));
+        assert_eq!(route.reversed().until(25).to, at(25, 0));
+        assert_eq!(route.reversed().reversed(), route);
     }
 }

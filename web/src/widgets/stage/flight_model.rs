@@ -1,5 +1,7 @@
 //! Places the arrow and the label of each message of the current beat.
 
+use std::mem::discriminant;
+
 use coordinator_core::{
     event::{Event, Loss, MessageId},
     trace::{Fate, MessageView},
@@ -7,13 +9,7 @@ use coordinator_core::{
 
 use super::Input;
 use crate::run::{
-    diagram::{
-        Point, Size,
-        free_space::FreeSpace,
-        links::{Way, reach},
-        route::Route,
-        text_width,
-    },
+    diagram::{Point, Size, free_space::FreeSpace, links::reach, route::Route, text_width},
     store::Selection,
 };
 
@@ -62,15 +58,19 @@ pub(super) fn flights(input: &Input<'_>, space: &mut FreeSpace) -> Vec<FlightMod
         // A long name is labelled once for each sender, and in a crowd every name is labelled once.
         let is_long = shown.len() > 3 && flight.name.len() > LONG_NAME;
         flight.dot = flights.iter().filter(|it| it.name == flight.name && !it.dot).any(|it| {
+            if flight.route.is_bundled() {
+                // Messages that share a trunk share a label, unless they fare differently.
+                return it.mark == flight.mark
+                    && discriminant(&it.fate) == discriminant(&flight.fate);
+            }
             shown.len() > MAX_LABELS || (is_long && all[it.id.index()].from == message.from)
         });
         if !flight.dot {
-            let way = Way { from: flight.route.until(20).to, to: flight.route.until(85).to };
             let mut reserve =
-                |it: &FlightModel| space.reserve(it.size(input.layout.font), it.at, way);
+                |it: &FlightModel| space.reserve_on(it.size(input.layout.font), it.at, it.route);
             let free = reserve(&flight).or_else(|| {
                 flight.dot = true;
-                reserve(&flight)
+                (!flight.route.is_bundled()).then(|| reserve(&flight))?
             });
             flight.at = free.unwrap_or(flight.at);
         }
@@ -123,7 +123,7 @@ impl FlightModel {
             resumes_at: was_shown.then(|| whole.until(reach(Fate::InFlight)).to),
             fate,
             route,
-            at: route.until(rest).to,
+            at: route.rest(rest),
             dot: false,
             selected: input.selection == Selection::Message(id),
             tab_stop: input.tab_stop == Selection::Message(id),

@@ -16,7 +16,6 @@ use crate::{
             nodes::{Density, StageLayout},
             route::Route,
             text_width,
-            wall::wall,
         },
         store::Selection,
     },
@@ -45,11 +44,11 @@ impl BackdropModel {
     pub(super) fn new(input: &Input<'_>, pairs: &[Pair], sides: &[ProcessSet]) -> Self {
         let (setup, snapshot, layout) =
             (&input.at.run.trace.setup, &input.at.snapshot, input.layout);
-        let wall = wall(layout, sides);
+        let wall = input.wall(sides);
         let mut labels = Labels { layout, space: FreeSpace::new(layout), all: Vec::new() };
         labels.name(&wall);
         let link = |pair: &Pair| {
-            let (Pair(a, b), route) = (*pair, Route::between(layout, pair.0, pair.1));
+            let (Pair(a, b), route) = (*pair, input.route(pair.0, pair.1));
             let (first, second) = (setup.display_name(a), setup.display_name(b));
             let severed =
                 if setup.share_host(a, b) { Severed::No } else { Severed::of(snapshot, *pair) };
@@ -63,7 +62,7 @@ impl BackdropModel {
             let is_walled = !sides.iter().any(|side| side.contains(a) && side.contains(b));
             let own_cut = cut.as_ref().filter(|_| !is_walled);
             if let Some(text) = own_cut.filter(|_| layout.density <= Density::Compact) {
-                labels.add(text, route.until(50).to);
+                labels.add(text, route.rest(50));
             }
             let is_down = [a, b].iter().any(|id| !snapshot.processes[id.index()].up);
             let is_selected =
