@@ -7,5 +7,6 @@ pub mod doubt;
 pub mod formulas;
 pub mod narrate;
 pub mod saga_progress;
+pub mod stored_votes;
 pub mod verdict;
 pub mod workflow_progress;
