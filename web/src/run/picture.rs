@@ -3,8 +3,10 @@
 //! Only [`Run::of`] refers to [`arranger`], so no picture and none of their styles are in the first load.
 
 mod part;
+mod paxos;
 
 use coordinator_core::{
+    analysis::stored_votes::StoredVotes,
     protocol::{ProcessId, ProcessSet},
     trace::Trace,
 };
@@ -28,8 +30,7 @@ pub(crate) type Arranger = fn(&Run, Room) -> Option<Box<dyn Picture>>;
 
 /// Returns the function that arranges the picture of a run, if its protocol has one.
 pub(crate) fn arranger(trace: &Trace) -> Option<Arranger> {
-    let _ = trace;
-    None
+    StoredVotes::applies(&trace.setup).then_some(paxos::arrange)
 }
 
 /// The picture of one run in one room.

@@ -39,6 +39,7 @@ use crate::{
     },
     widgets::window::stage_room,
 };
+pub(crate) use acceptors::quorum;
 use arrival::{Arrival, use_arrival};
 use flight::{FlightPill, arrows};
 use keys::use_keys;
@@ -53,6 +54,7 @@ const TRAVEL_MS: u32 = 800;
 struct Input<'a> {
     at: &'a AtCursor,
     layout: &'a StageLayout,
+    picture: Option<&'a dyn Picture>,
     selection: Selection,
     /// The view's only tab stop.
     tab_stop: Selection,
@@ -62,17 +64,17 @@ impl<'a> Input<'a> {
     /// Returns the input of a view without a selection or a picture.
     #[cfg(test)]
     const fn plain(at: &'a AtCursor, layout: &'a StageLayout) -> Self {
-        Self { at, layout, selection: Selection::None, tab_stop: Selection::None }
+        Self { at, layout, picture: None, selection: Selection::None, tab_stop: Selection::None }
     }
 
     /// Returns the route of the link and the messages between two processes.
     fn route(&self, from: ProcessId, to: ProcessId) -> Route {
-        Route::between(self.layout, from, to)
+        self.picture.map_or_else(|| Route::between(self.layout, from, to), |it| it.route(from, to))
     }
 
     /// Returns the wall between the sides of a partition.
     fn wall(&self, sides: &[ProcessSet]) -> Vec<Way> {
-        wall::wall(self.layout, sides)
+        self.picture.map_or_else(|| wall::wall(self.layout, sides), |it| it.wall(sides))
     }
 }
 
@@ -112,7 +114,7 @@ pub fn Stage(props: &StageProps) -> Html {
     let keys = use_keys(&root, at, &pairs, dispatch);
     let gestures = use_gestures(dispatch);
     let onclick = on_click(&gestures, dispatch);
-    let input = Input { at, layout, selection: props.selection, tab_stop: keys.tab_stop };
+    let input = Input { at, layout, picture, selection: props.selection, tab_stop: keys.tab_stop };
     let (font, pace) = (layout.font, TRAVEL_MS * 100 / props.speed_percent.max(1));
     let arrival = use_arrival(at, pace);
     let (drawing, cards) = draw(&input, picture, arrival.as_deref());
@@ -121,7 +123,7 @@ pub fn Stage(props: &StageProps) -> Html {
     let up: Vec<_> = snapshot.processes.iter().map(|it| it.up).collect();
     let shown =
         (run.clone(), layout.clone(), snapshot.cuts.clone(), up, input.selection, input.tab_stop);
-    let backdrop = use_memo(shown, |_| BackdropModel::new(&input, &pairs, &sides));
+    let backdrop = use_memo(shown, |_| BackdropModel::new(&input, &pairs, &sides, &drawing.taken));
     let mut space = FreeSpace::new(layout);
     for spot in backdrop.labels.iter().map(|(_, spot)| spot).chain(&drawing.taken) {
         space.take(*spot);
@@ -164,20 +166,6 @@ pub fn Stage(props: &StageProps) -> Html {
                 </div>
             </div>
         </div>
-    }
-}
-
-/// Renders whether the acceptors have a quorum, if the run has any. It unfolds to explain the roles.
-pub(crate) fn quorum(at: &AtCursor) -> Html {
-    let Some((has, words)) = acceptors::quorum(at) else { return html! {} };
-    let roles = "Acceptors are servers that store the votes. A quorum is a majority of them, which is enough to decide.";
-    let standby = (at.run.trace.setup.leaders().len() > 1)
-        .then_some(" A standby is a spare coordinator: if the first seems to have failed, it asks a quorum and finishes.");
-    html! {
-        <details class="quorum-help">
-            <summary class={if has { "tag quorum" } else { "tag quorum blocked" }}>{ words }</summary>
-            <p>{ roles }{ standby }</p>
-        </details>
     }
 }
 

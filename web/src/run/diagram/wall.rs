@@ -37,20 +37,28 @@ pub(crate) fn sides(setup: &Setup, snapshot: &Snapshot) -> Vec<ProcessSet> {
 /// In a layout of rows, each card has a cell, and the wall runs between the cells of different sides. In any other
 /// layout it encloses each card that is not on the largest side.
 pub(crate) fn wall(layout: &StageLayout, sides: &[ProcessSet]) -> Vec<Way> {
+    if layout.is_in_rows() {
+        return between_cells(layout, sides);
+    }
+    let largest = sides.iter().max_by_key(|it| it.len()).copied().unwrap_or_default();
+    let mut walls = Vec::new();
+    for (_, card) in (0..).zip(&layout.cards).filter(|(id, _)| !largest.contains(ProcessId(*id))) {
+        let (x, y, right, bottom) = (card.x - 3, card.y - 3, card.right() + 3, card.bottom() + 3);
+        walls.extend([y, bottom].map(|y| line(x, y, right, y)));
+        walls.extend([x, right].map(|x| line(x, y, x, bottom)));
+    }
+    walls
+}
+
+const fn line(x: i32, y: i32, to_x: i32, to_y: i32) -> Way {
+    Way { from: Point { x, y }, to: Point { x: to_x, y: to_y } }
+}
+
+/// Returns the wall between the cells of different sides, in a layout with any number of rows.
+pub(crate) fn between_cells(layout: &StageLayout, sides: &[ProcessSet]) -> Vec<Way> {
     let side = |id: ProcessId| sides.iter().position(|it| it.contains(id));
-    let line = |x, y, to_x, to_y| Way { from: Point { x, y }, to: Point { x: to_x, y: to_y } };
     let cards = || (0..).map(ProcessId).zip(layout.cards.iter().copied());
     let mut walls = Vec::new();
-    if !layout.is_in_rows() {
-        let largest = sides.iter().max_by_key(|it| it.len()).copied().unwrap_or_default();
-        for (_, card) in cards().filter(|(id, _)| !largest.contains(*id)) {
-            let (x, y, right, bottom) =
-                (card.x - 3, card.y - 3, card.right() + 3, card.bottom() + 3);
-            walls.extend([y, bottom].map(|y| line(x, y, right, y)));
-            walls.extend([x, right].map(|x| line(x, y, x, bottom)));
-        }
-        return walls;
-    }
     for (a, [left, top, right, bottom]) in cards().map(|(id, card)| (id, cell(layout, card))) {
         for (_, card) in cards().filter(|(b, _)| side(a) != side(*b)) {
             let other = cell(layout, card);

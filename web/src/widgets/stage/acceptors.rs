@@ -3,6 +3,7 @@
 //! A program names its own variables and chooses its own quorum, so neither is known for its acceptors.
 
 use coordinator_core::protocol::{FactValue, ProcessId, ProcessSet, Role};
+use yew::prelude::*;
 
 use crate::run::model::at_cursor::AtCursor;
 
@@ -22,8 +23,22 @@ pub(super) fn votes(at: &AtCursor, id: ProcessId) -> Option<String> {
     acceptors(at).contains(id).then(|| votes.collect::<Vec<_>>().join(", "))
 }
 
+/// Renders whether the acceptors have a quorum, if the run has any. It unfolds to explain the terms.
+pub(crate) fn quorum(at: &AtCursor) -> Html {
+    let Some((has, words)) = reach(at) else { return html! {} };
+    let terms = "Acceptors are servers that store the votes. A ballot is a numbered attempt to store them, and a \
+        quorum is a majority of the acceptors. A vote is chosen once a quorum has stored it in one ballot. A standby \
+        is a spare leader, which finishes with a new ballot if the first seems to have failed.";
+    html! {
+        <details class="quorum-help">
+            <summary class={if has { "tag quorum" } else { "tag quorum blocked" }}>{ words }</summary>
+            <p>{ terms }</p>
+        </details>
+    }
+}
+
 /// Returns whether a leader can reach a majority of the acceptors, and a sentence that says so.
-pub(super) fn quorum(at: &AtCursor) -> Option<(bool, String)> {
+fn reach(at: &AtCursor) -> Option<(bool, String)> {
     let (setup, now) = (&at.run.trace.setup, &at.snapshot);
     let all = Some(acceptors(at)).filter(|it| !it.is_empty())?;
     let up = |set: ProcessSet| set.into_iter().filter(|id| now.processes[id.index()].up);
@@ -58,7 +73,7 @@ mod tests {
     fn at_end(scenario: &Scenario) -> (Vec<String>, Option<(bool, String)>) {
         let run = Rc::new(Run::of(scenario));
         let (at, ids) = (AtCursor::new(&run, run.end()), || run.trace.setup.ids());
-        (ids().filter_map(|id| votes(&at, id)).collect(), quorum(&at))
+        (ids().filter_map(|id| votes(&at, id)).collect(), reach(&at))
     }
 
     #[test]
@@ -68,7 +83,7 @@ mod tests {
         let lost = "No quorum: 1 of 3 acceptors up, 2 needed";
         let run =
             Run::of(&entry("paxos-commit-majority-down").expect("it is in the library").scenario());
-        assert_eq!(quorum(&AtCursor::new(&run.into(), 3)), Some((false, lost.into())));
+        assert_eq!(reach(&AtCursor::new(&run.into(), 3)), Some((false, lost.into())));
     }
 
     #[test]

@@ -41,11 +41,20 @@ struct LinkModel {
 }
 
 impl BackdropModel {
-    pub(super) fn new(input: &Input<'_>, pairs: &[Pair], sides: &[ProcessSet]) -> Self {
+    /// Builds the backdrop, with its labels clear of the cards and of the boxes in `taken`.
+    pub(super) fn new(
+        input: &Input<'_>,
+        pairs: &[Pair],
+        sides: &[ProcessSet],
+        taken: &[Rect],
+    ) -> Self {
         let (setup, snapshot, layout) =
             (&input.at.run.trace.setup, &input.at.snapshot, input.layout);
         let wall = input.wall(sides);
         let mut labels = Labels { layout, space: FreeSpace::new(layout), all: Vec::new() };
+        for spot in taken {
+            labels.space.take(*spot);
+        }
         labels.name(&wall);
         let link = |pair: &Pair| {
             let (Pair(a, b), route) = (*pair, input.route(pair.0, pair.1));
