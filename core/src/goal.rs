@@ -38,6 +38,7 @@
 
 mod evaluate;
 mod parse;
+mod saga_words;
 mod scan;
 mod search;
 #[cfg(test)]

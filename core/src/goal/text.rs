@@ -6,7 +6,7 @@ use alloc::{
     vec::Vec,
 };
 
-use super::{Atom, Comparison, Counter, Expression, Number, Predicate};
+use super::{Atom, Comparison, Counter, Expression, Number, Predicate, saga_words};
 use crate::protocol::{Decision, ProcessId, ProcessSet, ProtocolFamily, Setup};
 
 impl Expression {
@@ -48,7 +48,9 @@ impl Expression {
             Self::Or(parts) => format!("either {}", all(parts, ", or ")),
             Self::Not(part) => part.negated_sentence(setup),
             Self::Ever(part) => format!("at some step {}", part.sentence(setup)),
-            Self::Atom(atom) => atom.sentence(setup),
+            Self::Atom(atom) => {
+                saga_words::sentence(atom, true, setup).unwrap_or_else(|| atom.sentence(setup))
+            }
         }
     }
 
@@ -63,7 +65,8 @@ impl Expression {
             Self::Or(parts) => all(parts, ", and "),
             Self::Not(part) => part.sentence(setup),
             Self::Ever(part) => format!("there is no step at which {}", part.sentence(setup)),
-            Self::Atom(atom) => atom.negated_sentence(setup),
+            Self::Atom(atom) => saga_words::sentence(atom, false, setup)
+                .unwrap_or_else(|| atom.negated_sentence(setup)),
         }
     }
 }
