@@ -181,7 +181,7 @@ impl Break {
     pub fn judge_at(&self, trace: &Trace, cursor: u32) -> Result<Judged, JudgeError> {
         let start = run::read(&self.start)?;
         let mut judged = goal(&self.goal, trace, cursor)?;
-        judged.against_the_rules = against_the_rules(self.may.as_deref(), &start, trace);
+        judged.against_the_rules = against_the_rules(self.may.as_deref(), &start, &trace.scenario);
         Ok(judged)
     }
 
@@ -198,8 +198,11 @@ impl Break {
 }
 
 /// Describes the changes to the run that the exercise does not allow.
-fn against_the_rules(may: Option<&[String]>, start: &Scenario, trace: &Trace) -> Vec<String> {
-    let run = &trace.scenario;
+pub(crate) fn against_the_rules(
+    may: Option<&[String]>,
+    start: &Scenario,
+    run: &Scenario,
+) -> Vec<String> {
     let mut sentences = Vec::new();
     let mut refuse = |sentence: String| {
         if !sentences.contains(&sentence) {
@@ -207,7 +210,9 @@ fn against_the_rules(may: Option<&[String]>, start: &Scenario, trace: &Trace) ->
         }
     };
     let allowed = |id: &str| may.is_none_or(|may| may.iter().any(|it| it == id));
-    if (run.protocol, &run.options) != (start.protocol, &start.options) {
+    if (run.protocol, &run.options, &run.program)
+        != (start.protocol, &start.options, &start.program)
+    {
         refuse("This exercise does not let you change the protocol or its options.".into());
     }
     if run.votes.len() != start.votes.len() || run.script != start.script {
@@ -222,7 +227,9 @@ fn against_the_rules(may: Option<&[String]>, start: &Scenario, trace: &Trace) ->
     }
     for intervention in &run.interventions {
         let id = intervention.fault.kind().info().id;
-        if !allowed(id) && !start.interventions.contains(intervention) {
+        let copies =
+            |of: &Scenario| of.interventions.iter().filter(|it| *it == intervention).count();
+        if !allowed(id) && copies(run) > copies(start) {
             refuse(format!("This exercise does not let you {}.", offer(id).unwrap_or(id)));
         }
     }

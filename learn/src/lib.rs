@@ -32,4 +32,6 @@ pub mod run;
 mod settings;
 pub mod solution;
 pub mod stage;
+pub mod submissions;
 pub mod task_link;
+mod wrong_guess;

@@ -11,14 +11,17 @@ use crate::judge::{self, JudgeError};
 
 /// Returns facts about the end of the run that contradict `goal`, as clauses without a full stop.
 pub fn instead(goal: &str, trace: &Trace) -> Result<Vec<String>, JudgeError> {
-    let goal = judge::expression(goal, &trace.scenario)?;
+    Ok(contradictions(&judge::expression(goal, &trace.scenario)?, trace))
+}
+
+pub(crate) fn contradictions(goal: &Expression, trace: &Trace) -> Vec<String> {
     let mut unique = Vec::new();
-    for fact in facts(&goal, trace, &TraceCursor::at_end(trace)) {
+    for fact in facts(goal, trace, &TraceCursor::at_end(trace)) {
         if !unique.contains(&fact) {
             unique.push(fact);
         }
     }
-    Ok(unique)
+    unique
 }
 
 fn facts(goal: &Expression, trace: &Trace, end: &TraceCursor<'_>) -> Vec<String> {
@@ -86,6 +89,14 @@ fn outcomes(
     by_state: bool,
 ) -> Vec<String> {
     let snapshot = trace.snapshot(trace.len());
+    if trace.scenario.info().family.info().has_steps {
+        // The processes of a saga neither commit nor abort, so each is described by its state.
+        let state = |id| match snapshot.status(id) {
+            Some(it) => Expression::Atom(Atom::State(id, it.state.clone())).sentence(&trace.setup),
+            None => format!("{} crashed", trace.setup.display_name(id)),
+        };
+        return ids.into_iter().map(state).collect();
+    }
     let mut groups = std::collections::BTreeMap::<String, Vec<ProcessId>>::new();
     for id in ids {
         let outcome = match snapshot.status(id).map(|it| (it.outcome_status, &it.state)) {

@@ -1,0 +1,248 @@
+//! Grades a class's answer links against the teacher's task.
+//!
+//! An answer link contains a copy of its task, which a student can edit. That copy is only compared with the teacher's
+//! task, and the run is replayed against the teacher's goal and rules.
+
+mod paste;
+#[cfg(test)]
+mod tests;
+
+use coordinator_core::{scenario::Scenario, simulate::simulate};
+
+use crate::{
+    blocks::Break,
+    judge::{self, Score},
+    missed_goal, run,
+    task_link::{TaskLink, TaskLinkError},
+};
+use paste::Target;
+pub use paste::{MAX_SUBMISSIONS, Paste, Submission};
+
+/// The headings of the table of results.
+pub const COLUMNS: [&str; 5] = ["Line", "Name", "Result", "Faults", "Details"];
+
+/// The task that a teacher set.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Assignment {
+    task: Break,
+    start: Scenario,
+    title: String,
+    code: String,
+}
+
+/// The reason why a text is not a teacher's task.
+#[derive(Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum AssignmentError {
+    /// The text is an answer link, whose task cannot be trusted.
+    #[error(
+        "this is an answer link, and a student could have changed its task. Paste the link that you sent to the class"
+    )]
+    Answer,
+    /// The text does not contain exactly one link to a task.
+    #[error("this is not a link to a task. Paste the one link that you sent to the class")]
+    NotATask,
+    /// The link is invalid.
+    #[error(transparent)]
+    Link(#[from] TaskLinkError),
+}
+
+/// The result of a submission.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Mark {
+    /// The run reaches the teacher's goal within the rules.
+    Passed,
+    /// The run reaches the goal, but without some of the faults that the task starts with.
+    NeedsReview,
+    /// The run misses the goal or breaks a rule.
+    Failed,
+    /// The link answers another task.
+    OtherTask,
+    /// The line has no answer link, or a damaged one.
+    Unreadable,
+}
+
+impl Mark {
+    /// Every mark, best first.
+    pub const ALL: &[Self] =
+        &[Self::Passed, Self::NeedsReview, Self::Failed, Self::OtherTask, Self::Unreadable];
+
+    /// Returns the word for the table.
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::Passed => "Passed",
+            Self::NeedsReview => "Needs review",
+            Self::Failed => "Failed",
+            Self::OtherTask => "Different task",
+            Self::Unreadable => "Unreadable",
+        }
+    }
+}
+
+/// A graded submission.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Row {
+    /// The one-based line of the pasted text.
+    pub line: usize,
+    /// The text of the line without its links.
+    pub name: String,
+    /// The result.
+    pub mark: Mark,
+    /// The number of faults that took effect, if the run was replayed.
+    pub faults: Option<u32>,
+    /// The reason for any result other than a pass.
+    pub details: String,
+    /// The submitted run, if it was replayed.
+    pub run: Option<Scenario>,
+}
+
+impl Row {
+    /// Returns the text of each of the [`COLUMNS`].
+    pub fn cells(&self) -> [String; 5] {
+        let faults = self.faults.map(|count| count.to_string()).unwrap_or_default();
+        let (name, details) = (self.name.clone(), self.details.clone());
+        [self.line.to_string(), name, self.mark.label().into(), faults, details]
+    }
+}
+
+impl Assignment {
+    /// Reads the link to a task.
+    pub fn parse(link: &str) -> Result<Self, AssignmentError> {
+        let code = match &Paste::read(link).submissions[..] {
+            [Submission { target: Target::Task(code), .. }] => code.clone(),
+            [Submission { target: Target::Answer { .. }, .. }] => {
+                return Err(AssignmentError::Answer);
+            }
+            _ => return Err(AssignmentError::NotATask),
+        };
+        let (link, title) = TaskLink::parse_with_title(&code)?;
+        let (task, start) = link.block()?;
+        Ok(Self { task, start, title, code })
+    }
+
+    /// Returns the task's title, which may be empty.
+    pub fn title(&self) -> &str {
+        &self.title
+    }
+
+    /// Returns the task's link code.
+    pub fn code(&self) -> &str {
+        &self.code
+    }
+
+    /// Describes the goal and the allowed actions.
+    pub fn summary(&self) -> String {
+        let setup = simulate(&self.start).with_shop_names().setup;
+        let goal = judge::expression(&self.task.goal, &self.start);
+        let goal = goal.map_or_else(|_| self.task.goal.clone(), |goal| goal.sentence(&setup));
+        let offers = self.task.offers().unwrap_or_else(|| "Every action is allowed.".into());
+        format!("Goal: {goal}. {offers}")
+    }
+
+    /// Grades a submission by replaying its run.
+    pub fn grade(&self, submission: &Submission) -> Row {
+        let row = |mark, details| Row {
+            line: submission.line,
+            name: submission.name.clone(),
+            mark,
+            faults: None,
+            details,
+            run: None,
+        };
+        let run = match self.run_of(&submission.target) {
+            Ok(run) => run,
+            Err((mark, details)) => return row(mark, details),
+        };
+        let trace = simulate(&run).with_shop_names();
+        let is_kept = |it| run.interventions.contains(it);
+        let (mark, details) = match self.task.judge(&trace) {
+            Err(error) => (Mark::Failed, format!("The goal does not apply to this run: {error}.")),
+            Ok(judged) if !judged.is_solved() => {
+                let facts = missed_goal::instead(&self.task.goal, &trace).unwrap_or_default();
+                (Mark::Failed, format!("The goal is not reached: {}.", facts.join("; ")))
+            }
+            // The player drops the later faults when a student acts before them, so this may be an honest answer.
+            Ok(_) if !self.start.interventions.iter().all(is_kept) => (
+                Mark::NeedsReview,
+                "The run reaches the goal, but leaves out a fault that the task starts with."
+                    .into(),
+            ),
+            Ok(_) => (Mark::Passed, String::new()),
+        };
+        Row { faults: Some(Score::of(&trace).faults), run: Some(run), ..row(mark, details) }
+    }
+
+    /// Returns the run to replay, or the mark and the reason for not replaying it.
+    fn run_of(&self, target: &Target) -> Result<Scenario, (Mark, String)> {
+        let unreadable = |why: &str| (Mark::Unreadable, why.to_owned());
+        let damaged = || unreadable("The link is damaged or incomplete. Ask for it again.");
+        let code = match target {
+            Target::Nothing => return Err(unreadable("This line has no link.")),
+            Target::Other => return Err(unreadable("This link is not an answer or a run.")),
+            Target::Task(_) => {
+                return Err(unreadable(
+                    "This link has no answer: it is cut off, or it is only the task.",
+                ));
+            }
+            Target::Answer { task, run } => {
+                if let Some(part) = self.difference(&TaskLink::parse(task).map_err(|_| damaged())?)
+                {
+                    return Err((Mark::OtherTask, format!("This link’s task has {part}.")));
+                }
+                run
+            }
+            Target::Run(run) => run,
+        };
+        let run = run::read(code).map_err(|_| damaged())?;
+        let broken = judge::against_the_rules(self.task.may.as_deref(), &self.start, &run);
+        if broken.is_empty() {
+            Ok(run)
+        } else {
+            Err((Mark::Failed, format!("The run breaks the rules. {}", broken.join(" "))))
+        }
+    }
+
+    /// Names the first part in which another task differs. Titles, instructions and notes do not count.
+    fn difference(&self, other: &TaskLink) -> Option<&'static str> {
+        let is_same_run = run::read(&other.run).is_ok_and(|start| {
+            let mut draft = start.draft();
+            draft.notes.clone_from(&self.start.notes);
+            draft == self.start.draft()
+        });
+        let goal = |text| judge::expression(text, &self.start).ok();
+        let may = self.task.may.as_deref().unwrap_or_default();
+        let includes = |all: &[String], some: &[String]| some.iter().all(|it| all.contains(it));
+        if !is_same_run {
+            Some("a different starting run")
+        } else if goal(&other.goal) != goal(&self.task.goal) {
+            Some("a different goal")
+        } else if !includes(may, &other.may) || !includes(&other.may, may) {
+            Some("different allowed actions")
+        } else {
+            None
+        }
+    }
+}
+
+/// Formats the rows and their headings as tab-separated text, in which no cell is a formula.
+pub fn spreadsheet(rows: &[Row]) -> String {
+    let rows = rows.iter().map(|row| row.cells().map(|cell| inert(&cell)).join("\t"));
+    let lines: Vec<String> = std::iter::once(COLUMNS.join("\t")).chain(rows).collect();
+    lines.join("\n")
+}
+
+/// Makes a spreadsheet read a cell as text. Some also split pasted text at commas and semicolons.
+fn inert(cell: &str) -> String {
+    let mut text = String::new();
+    let mut is_at_start = true;
+    for character in cell.chars().map(|it| if it.is_control() { ' ' } else { it }) {
+        if is_at_start && "=+-@\"＝＋－＠".contains(character) {
+            text.push('\'');
+        }
+        is_at_start = matches!(character, ',' | ';') || (is_at_start && character.is_whitespace());
+        text.push(character);
+    }
+    text
+}

@@ -1,0 +1,118 @@
+//! Finds the names and links in text that was pasted from a spreadsheet or an e-mail.
+
+/// The maximum number of submissions that are read from one paste.
+pub const MAX_SUBMISSIONS: usize = 500;
+/// The maximum length of a name, in characters. Longer ones are truncated.
+const MAX_NAME: usize = 200;
+
+/// The characters other than `\r\n` that end a line.
+const LINE_ENDS: [char; 7] = ['\n', '\r', '\u{b}', '\u{c}', '\u{85}', '\u{2028}', '\u{2029}'];
+/// The characters that separate cells, or a name from its link.
+const SEPARATORS: &str = ",;:|\"–—";
+
+/// The submissions in a pasted text.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Paste {
+    /// One for each link, and one for each line that has text but no link.
+    pub submissions: Vec<Submission>,
+    /// The line at which reading stopped, if there are more than [`MAX_SUBMISSIONS`].
+    pub stopped_at: Option<usize>,
+}
+
+/// A link and the name beside it, or a line without a link.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Submission {
+    pub(super) line: usize,
+    pub(super) name: String,
+    pub(super) target: Target,
+}
+
+/// What a link leads to, with its link codes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Target {
+    Answer {
+        task: String,
+        run: String,
+    },
+    Task(String),
+    /// A run in Play.
+    Run(String),
+    /// Any other page.
+    Other,
+    /// The line has no link.
+    Nothing,
+}
+
+impl Paste {
+    /// Reads a text with any line endings. Blank lines are skipped, but keep their numbers.
+    pub fn read(text: &str) -> Self {
+        let lines = text.split("\r\n").flat_map(|part| part.split(LINE_ENDS));
+        let mut all = lines.zip(1..).flat_map(|(text, line)| {
+            let (name, targets) = read_line(text);
+            targets.into_iter().map(move |target| Submission { line, name: name.clone(), target })
+        });
+        let submissions = all.by_ref().take(MAX_SUBMISSIONS).collect();
+        Self { submissions, stopped_at: all.next().map(|it| it.line) }
+    }
+}
+
+/// Returns the text of a line without its links, and their targets.
+fn read_line(mut rest: &str) -> (String, Vec<Target>) {
+    let (mut words, mut targets) = (Vec::new(), Vec::new());
+    while let Some(start) = link_start(rest).filter(|_| targets.len() <= MAX_SUBMISSIONS) {
+        let (before, link) = rest.split_at(start);
+        let ends = |it: char| !it.is_ascii_graphic() || ",;|\"'<>()[]".contains(it);
+        let (link, after) = link.split_at(link.find(ends).unwrap_or(link.len()));
+        words.push(before.trim_end_matches(['<', '(', '[', '\'']));
+        rest = after.trim_start_matches(['>', ')', ']', '\'', '.']);
+        // An e-mail may repeat a link after its text.
+        let target = target(link);
+        if !targets.contains(&target) {
+            targets.push(target);
+        }
+    }
+    words.push(rest);
+    let is_separator = |it: char| it.is_whitespace() || SEPARATORS.contains(it);
+    let words = words.iter().flat_map(|it| it.trim_matches(is_separator).split_whitespace());
+    let name = words.collect::<Vec<_>>().join(" ");
+    let name: String = name.trim_end_matches(" -").chars().take(MAX_NAME).collect();
+    // A link to a profile or a signature beside an answer is not a second submission.
+    if targets.iter().any(|it| *it != Target::Other) {
+        targets.retain(|it| *it != Target::Other);
+    } else if targets.is_empty() && !name.is_empty() {
+        targets.push(Target::Nothing);
+    }
+    (name, targets)
+}
+
+fn link_start(text: &str) -> Option<usize> {
+    let starts = |index: &usize| {
+        let rest = &text.as_bytes()[*index..];
+        [&b"http://"[..], b"https://"].iter().any(|scheme| {
+            rest.get(..scheme.len()).is_some_and(|it| it.eq_ignore_ascii_case(scheme))
+        })
+    };
+    text.match_indices(['h', 'H']).map(|(index, _)| index).find(starts)
+}
+
+fn target(link: &str) -> Target {
+    // A mail filter may wrap the link in one of its own, as a percent-encoded parameter.
+    let escapes =
+        [("%23", "#"), ("%2F", "/"), ("%2f", "/"), ("%7E", "~"), ("%7e", "~"), ("%40", "@")];
+    let link = escapes.iter().fold(link.to_owned(), |link, (from, to)| link.replace(from, to));
+    let Some((page, fragment)) = link.split_once('#') else { return Target::Other };
+    let fragment = fragment.split(['&', '?']).next().unwrap_or_default();
+    let fragment = fragment.trim_end_matches(['.', '!', ':']);
+    if let Some(run) = fragment.strip_prefix("/play/") {
+        return Target::Run(run.into());
+    }
+    let is_task_page = page.trim_end_matches(".html").ends_with("/task");
+    let Some(codes) = fragment.strip_prefix("/task/").or(is_task_page.then_some(fragment)) else {
+        return Target::Other;
+    };
+    match codes.split_once('~') {
+        Some((task, run)) => Target::Answer { task: task.into(), run: run.into() },
+        None => Target::Task(codes.into()),
+    }
+}

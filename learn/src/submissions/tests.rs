@@ -1,0 +1,121 @@
+use coordinator_core::scenario::Link;
+
+use super::*;
+
+const PAGE: &str = "https://example.org/learn/task.html#";
+const SOLUTION: &str = "2pc-coordinator-crash";
+
+fn task() -> TaskLink {
+    let (run, goal) = ("2pc-commit".into(), "blocked(p1) and faults <= 1".into());
+    TaskLink { run, goal, may: vec!["crash".into()], text: String::new() }
+}
+
+fn answer(task: &TaskLink, run: &str) -> String {
+    format!("{PAGE}{}~{}", task.code().unwrap(), Link::new(run::read(run).unwrap()).code())
+}
+
+fn grade(task: &TaskLink, text: &str) -> Vec<Row> {
+    let assignment = Assignment::parse(&format!("{PAGE}{}", task.code().unwrap())).unwrap();
+    Paste::read(text).submissions.iter().map(|it| assignment.grade(it)).collect()
+}
+
+#[test]
+fn names_are_read_from_spreadsheets_and_mail() {
+    let link = answer(&task(), SOLUTION);
+    let wrapped = link.replace('#', "%23").replace('/', "%2F").replace('~', "%7E");
+    for (line, name) in [
+        (format!("Student A\t{link}"), "Student A"),
+        (format!("{link}\tStudent A\t#12"), "Student A #12"),
+        (format!("\"A, Student\",\"{link}\""), "A, Student"),
+        (format!("Student A <a@example.org>: <{link}>."), "Student A <a@example.org>"),
+        (format!("学生 - {link}."), "学生"),
+        (format!("A:{link}<{link}> https://example.org/a"), "A"),
+        (format!("A;https://filter.example/?url={wrapped}&data=1"), "A"),
+        (format!("A https://example.org/#/play/{SOLUTION}@9"), "A"),
+        (link.clone(), ""),
+    ] {
+        let rows = grade(&task(), &line);
+        let rows: Vec<_> = rows.iter().map(|it| (&*it.name, it.mark, it.faults)).collect();
+        assert_eq!(rows, [(name, Mark::Passed, Some(1))], "{line}");
+    }
+}
+
+#[test]
+fn every_line_with_text_has_a_row_whatever_its_ending() {
+    let link = answer(&task(), SOLUTION);
+    let only_task = link.split_once('~').unwrap().0;
+    let cut = &link[..link.len() - 3];
+    let lines = ["Name\tLink", "", &link, cut, only_task, "B https://example.org", " \t"];
+    for ending in ["\n", "\r\n", "\r", "\u{2028}"] {
+        let rows = grade(&task(), &lines.join(ending));
+        let marks: Vec<_> = rows.iter().map(|it| (it.line, it.mark == Mark::Unreadable)).collect();
+        assert_eq!(marks, [(1, true), (3, false), (4, true), (5, true), (6, true)]);
+    }
+    for end in 1..link.len() {
+        assert_eq!(grade(&task(), &link[..end])[0].mark, Mark::Unreadable, "{end}");
+    }
+}
+
+#[test]
+fn reading_stops_at_the_limit_and_says_where() {
+    let read = |count| Paste::read(&"name\n\n".repeat(count));
+    assert_eq!(read(MAX_SUBMISSIONS).stopped_at, None);
+    let over = read(MAX_SUBMISSIONS + 1);
+    assert_eq!(over.submissions.len(), MAX_SUBMISSIONS);
+    assert_eq!(over.stopped_at, Some(2 * MAX_SUBMISSIONS + 1));
+}
+
+#[test]
+fn only_an_answer_to_the_teachers_task_passes() {
+    let result = |link: String| grade(&task(), &link).remove(0);
+    for other in [
+        TaskLink { goal: "down".into(), ..task() },
+        TaskLink { may: Vec::new(), ..task() },
+        TaskLink { run: "2pc-abort".into(), ..task() },
+    ] {
+        assert_eq!(result(answer(&other, SOLUTION)).mark, Mark::OtherTask, "{other:?}");
+    }
+    let reworded =
+        TaskLink { text: "Hi".into(), goal: "blocked(p1) and faults<=1".into(), ..task() };
+    assert_eq!(result(answer(&reworded, SOLUTION)).mark, Mark::Passed);
+    for (run, reason) in [
+        ("2pc-commit", "Inventory committed"),
+        ("3pc-commit", "change the protocol"),
+        ("protocol: 2pc\nparticipants: 2\njust before C's 1st log write: crash C", "participants"),
+        ("protocol: 2pc\nat tick 1: drop the 1st message from C to p1", "drop a message"),
+    ] {
+        let row = result(answer(&task(), run));
+        assert!(row.mark == Mark::Failed && row.details.contains(reason), "{row:?}");
+    }
+}
+
+#[test]
+fn removing_the_starting_fault_does_not_pass() {
+    let task = TaskLink { run: SOLUTION.into(), goal: "not blocked".into(), ..task() };
+    assert_eq!(grade(&task, &answer(&task, "2pc-commit"))[0].mark, Mark::NeedsReview);
+}
+
+#[test]
+fn an_answer_link_is_not_accepted_as_the_task() {
+    let error = |text: &str| Assignment::parse(text).unwrap_err();
+    assert!(matches!(error(&answer(&task(), SOLUTION)), AssignmentError::Answer));
+    assert!(matches!(error("https://example.org/#/play/2pc-commit"), AssignmentError::NotATask));
+    assert!(matches!(error(&format!("{PAGE}1abc")), AssignmentError::Link(_)));
+}
+
+#[test]
+fn no_cell_becomes_a_formula_or_another_cell() {
+    for (name, cell) in [
+        ("=1+1", "'=1+1"),
+        (" @A1", " '@A1"),
+        ("\"=1\"", "'\"=1\""),
+        ("a,-1;+1", "a,'-1;'+1"),
+        ("a\tb\nc", "a b c"),
+        ("Jo-Ann", "Jo-Ann"),
+    ] {
+        let row =
+            Row { name: name.into(), details: String::new(), ..grade(&task(), "a").remove(0) };
+        let expected = format!("Line\tName\tResult\tFaults\tDetails\n1\t{cell}\tUnreadable\t\t");
+        assert_eq!(spreadsheet(&[row]), expected);
+    }
+}
