@@ -1,6 +1,8 @@
 //! Parses a page's Markdown, resolving its blocks, links and computed numbers.
 
-use std::ops::Range;
+mod text;
+
+use std::{collections::BTreeMap, ops::Range};
 
 use coordinator_learn::{
     blocks::{Block, Prove},
@@ -12,8 +14,16 @@ use pulldown_cmark::{
 use serde::de::DeserializeOwned;
 
 use crate::{
-    claims, complaint::Complaint, page::Page, quotations, references::References, static_block,
+    claims,
+    complaint::Complaint,
+    page::Page,
+    prediction::{self, Prediction},
+    quotations,
+    references::References,
+    static_block,
 };
+pub(crate) use text::escaped;
+use text::slug;
 
 /// A fragment of a page.
 #[derive(Clone, Debug)]
@@ -34,6 +44,8 @@ pub(crate) struct Body {
     pub(crate) sections: Vec<Section>,
     /// The tables.
     pub(crate) tables: Vec<Table>,
+    /// The HTML that says why each choice of a prediction fails, by the line of its block.
+    pub(crate) reasons: BTreeMap<usize, Vec<String>>,
 }
 
 /// A heading and its anchor id.
@@ -49,7 +61,7 @@ pub(crate) struct Section {
 type Read = fn(&str) -> Result<Block, toml::de::Error>;
 const BLOCKS: [(&str, Read); 8] = [
     ("run", |text| read(text, Block::Run)),
-    ("predict", |text| read(text, Block::Predict)),
+    ("predict", |text| read(text, |it: Prediction| Block::Predict(it.split().0))),
     ("break", |text| read(text, Block::Break)),
     ("fix", |text| read(text, Block::Fix)),
     ("prove", |text| read(text, proof)),
@@ -225,6 +237,12 @@ impl<'a> Reader<'a> {
                     self.body.tables.clear();
                 }
                 let line = self.line(range);
+                if let Ok(it) = toml::from_str::<Prediction>(text) {
+                    let (reasons, complaints) =
+                        prediction::reasons(&it.split(), self.page, line, self.references);
+                    self.body.reasons.insert(line, reasons);
+                    self.complaints.extend(complaints);
+                }
                 self.body.pieces.push(Piece::Block(Box::new(block), line));
             }
             Some(Err(error)) => {
@@ -365,27 +383,4 @@ pub(crate) fn inline(
         .filter(|it| !it.contains("<p>"))
         .unwrap_or(html);
     (html.to_owned(), complaints)
-}
-
-/// Converts text to an id of lower-case letters, digits and hyphens.
-fn slug(words: &str) -> String {
-    let letter = |letter: char| if letter.is_alphanumeric() { letter } else { ' ' };
-    let plain: String = words.to_lowercase().replace(['’', '\''], "").chars().map(letter).collect();
-    plain.split_whitespace().collect::<Vec<_>>().join("-")
-}
-
-/// Escapes text for HTML content and attributes.
-pub(crate) fn escaped(text: &str) -> String {
-    let mut html = String::with_capacity(text.len());
-    for char in text.chars() {
-        match char {
-            '&' => html += "&amp;",
-            '<' => html += "&lt;",
-            '>' => html += "&gt;",
-            '"' => html += "&quot;",
-            '\'' => html += "&#39;",
-            char => html.push(char),
-        }
-    }
-    html
 }

@@ -10,6 +10,7 @@ use crate::{
     body::Body,
     manual::{self, Manual},
     page::{Kind, Page},
+    tool_pages::{TOOL_PAGES, ToolPage},
 };
 
 /// The order of equally relevant results, with definitions first.
@@ -23,7 +24,9 @@ pub(crate) fn of(pages: &[(Page, Body)], manual: &Manual) -> Directory {
         .flat_map(|kind| pages.iter().filter(move |(page, _)| page.kind == kind))
         .map(|(page, body)| of_page(page, body));
     let lists = Kind::ALL.into_iter().map(of_list);
-    let course: Vec<Found<'_>> = in_order.chain(LIBRARY.iter().map(of_run)).chain(lists).collect();
+    let tools = TOOL_PAGES.iter().filter(|tool| !tool.aliases.is_empty()).map(of_tool);
+    let course: Vec<Found<'_>> =
+        in_order.chain(LIBRARY.iter().map(of_run)).chain(lists).chain(tools).collect();
     let texts = course.iter().flat_map(|(_, parts)| parts).map(|(_, text)| *text);
     let manual = manual::search::entries(manual, texts);
     let manual = manual.iter().map(|(entry, parts)| {
@@ -63,6 +66,17 @@ fn of_run<'a>(run: &'static Run) -> Found<'a> {
         about: run.watch_for.into(),
     };
     (entry, run.parts())
+}
+
+fn of_tool<'a>(tool: &ToolPage) -> Found<'a> {
+    let entry = Entry {
+        kind: "Tool".into(),
+        address: format!("learn/{}.html", tool.name),
+        title: tool.title.into(),
+        about: tool.summary.into(),
+    };
+    let names = tool.aliases.iter().map(|name| (Part::Name, *name));
+    (entry, names.chain([(Part::Title, tool.title), (Part::Summary, tool.summary)]).collect())
 }
 
 fn of_list<'a>(kind: Kind) -> Found<'a> {

@@ -3,13 +3,12 @@
 mod blocks;
 mod course;
 mod glossary;
+pub(crate) mod interview;
 mod layout;
 mod lists;
 pub(crate) mod manual;
 
 use std::{collections::BTreeMap, fmt::Write};
-
-use coordinator_learn::blocks::Block;
 
 use crate::{
     body::{Body, Piece, Section, escaped},
@@ -123,7 +122,9 @@ pub(crate) fn page(
     if !is_task {
         main += &summary;
     }
-    if !is_task && !layout::has_cards(page) {
+    if layout::is_sheet(page) {
+        main += r#"<div class="sheet-button" data-live="print"></div>"#;
+    } else if !is_task && !layout::has_cards(page) {
         main += &contents(body);
     }
     let mut exercises = 0;
@@ -136,8 +137,16 @@ pub(crate) fn page(
                 *place += 1;
                 let (place, figures) = (*place, &mut *figures);
                 let is_opening = is_task && index == 1 && !has_heading(&body.pieces[0]);
-                let writer =
-                    blocks::Writer { page, line: *line, place, is_opening, references, figures };
+                let reasons = body.reasons.get(line).map_or(&[][..], Vec::as_slice);
+                let writer = blocks::Writer {
+                    page,
+                    line: *line,
+                    place,
+                    is_opening,
+                    reasons,
+                    references,
+                    figures,
+                };
                 exercises += usize::from(blocks::exercise(block).is_some());
                 main += &writer.block(block, is_task.then_some(exercises));
             }
@@ -208,10 +217,11 @@ fn foot(page: &Page, references: &References<'_>) -> String {
         of_kind(kind).filter(|_| page.kind == Kind::Concept).filter(uses).collect()
     };
     leads_to("Prerequisites", named(Kind::Task, &front.needs));
-    leads_to("Often confused with", named(Kind::Concept, front.near.as_slice()));
     leads_to("Related tasks", users(Kind::Task));
     leads_to("Interview questions", users(Kind::Interview));
-    leads_to("Concepts", named(Kind::Concept, &front.concepts));
+    let near = front.near.iter().filter(|near| !front.concepts.contains(near));
+    let concepts: Vec<String> = front.concepts.iter().chain(near).cloned().collect();
+    leads_to("Concepts", named(Kind::Concept, &concepts));
     if !front.sources.is_empty() {
         let sources = items(front.sources.iter().map(|source| escaped(source)));
         let _ = write!(foot, r#"<div><h2>Sources</h2><ul class="sources">{sources}</ul></div>"#);
@@ -241,9 +251,9 @@ fn items(items: impl Iterator<Item = String>) -> String {
     items.map(|item| ["<li>", &item, "</li>"].concat()).collect()
 }
 
-/// Serialises a block for the live page.
-fn json(block: &Block) -> String {
-    escaped(&serde_json::to_string(block).expect("every block serialises"))
+/// Serialises a block, or texts that belong to it, for the live page.
+fn json(value: &impl serde::Serialize) -> String {
+    escaped(&serde_json::to_string(value).expect("blocks and texts serialise"))
 }
 
 /// Returns the page-relative URL of a run in Play.

@@ -12,6 +12,7 @@ mod implement;
 mod manual;
 mod order;
 mod page;
+mod prediction;
 mod programs;
 mod quotations;
 mod references;
@@ -20,6 +21,7 @@ mod stages;
 mod static_block;
 #[cfg(test)]
 mod tests;
+mod tool_pages;
 mod verify;
 
 use std::{
@@ -40,6 +42,7 @@ use crate::{
     page::{Kind, Page},
     references::References,
     runs::Runs,
+    tool_pages::TOOL_PAGES,
 };
 
 #[derive(Parser)]
@@ -105,6 +108,7 @@ impl Site {
                 verify::front(page, &references).into_iter().map(|what| page.complaint(1, what)),
             );
             let (mut body, found) = body::read_body(page, &references);
+            complaints.extend(verify::folded(page, &body).map(|what| page.complaint(1, what)));
             complaints.extend(found);
             complaints.extend(blocks_of(page, &body, &references));
             tasks.extend(implement::insert(page, &mut body, &references, &mut complaints));
@@ -212,16 +216,9 @@ fn build(out: &Path, head_tags: &str) -> Result<String> {
         write(&format!("{}/index.html", kind.folder()), &html::list(kind, &read, head_tags))?;
     }
     write("index.html", &html::home(&read, head_tags))?;
-    let task = html::shell(
-        "Custom task",
-        "Inject faults into the run to reach the goal.",
-        "task",
-        head_tags,
-    );
-    write("task.html", &task)?;
-    let about = "Choose a run and a goal, then share the task as a link. Your draft is saved in this browser.";
-    let builder = html::shell("Make a task", about, "task-builder", head_tags);
-    write("task-builder.html", &builder)?;
+    for tool in &TOOL_PAGES {
+        write(&format!("{}.html", tool.name), &html::shell(tool, head_tags))?;
+    }
     write("search.html", &html::search(&read, &manual, head_tags))?;
     write("directory.txt", &directory::of(&read, &manual).text())?;
     manual.write(out, head_tags)?;

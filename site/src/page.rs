@@ -102,7 +102,7 @@ impl Kind {
             }
             Self::Mistake => "Implementation bugs, each with a run that reproduces it.",
             Self::Interview => {
-                "Practice questions with worked answers, and a quiz that repeats the ones you miss."
+                "A 30-minute path, practice questions with worked answers, and a quiz that repeats the ones you miss."
             }
             Self::Reference => {
                 "Protocol comparisons, the Lab language and the limits of the simulator."
@@ -130,6 +130,12 @@ pub(crate) struct FrontMatter {
     pub(crate) run: Option<String>,
     pub(crate) near: Option<String>,
     pub(crate) mistake: Option<String>,
+    /// The anchors of the sections that start folded.
+    #[serde(default)]
+    pub(crate) folded: Vec<String>,
+    /// Whether figures open as players rather than as sequence diagrams.
+    #[serde(default)]
+    pub(crate) players: bool,
     #[serde(default)]
     pub(crate) sources: Vec<String>,
 }

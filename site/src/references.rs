@@ -13,6 +13,7 @@ use crate::{
     claims, manual,
     page::{Kind, Page},
     runs::Runs,
+    tool_pages::TOOL_PAGES,
 };
 
 /// The available link targets.
@@ -71,6 +72,12 @@ impl References<'_> {
                 found(format!("{TO_ROOT}lab.html#/{rest}"), "to-run")
             }
             "lab" => Err(format!("the Lab has no view `{rest}`: write `lab:saga`")),
+            "tool" if TOOL_PAGES.iter().any(|tool| tool.name == rest) => {
+                found(format!("{TO_LEARN}{rest}.html"), "to-page")
+            }
+            "tool" => {
+                Err(format!("there is no tool `{rest}`: write `tool:grade` or `tool:task-builder`"))
+            }
             "manual" => found(manual::link(self.root, rest)?, "to-page"),
             "test" => self.test(rest).and_then(|address| found(address, "to-test")),
             "http" | "https" => found(link.to_owned(), "to-elsewhere"),

@@ -63,6 +63,9 @@ fn questions_find_their_answers_among_the_first() {
         ("TCC", "learn/concepts/tcc.html"),
         ("heuristic", "learn/concepts/heuristic-decision.html"),
         ("one-phase", "learn/concepts/xa.html"),
+        ("grade submissions", "learn/grade.html"),
+        ("comparison", "learn/reference/comparison.html"),
+        ("cheat sheet", "learn/reference/interview-sheet.html"),
         ("quiz", "learn/interview/index.html"),
         ("coordinator failure", "learn/concepts/coordinator-failure.html"),
         ("M13", "#/play/m13-fresh-voter"),
@@ -209,6 +212,30 @@ fn exactly_one_choice_of_a_prediction_holds() {
     assert!(unknown[0].contains("unknown counter `mesages`"), "{unknown:?}");
     let both = complaints(&predict.replace("\"blocked\"", "\"not blocked\""));
     assert!(both[0].contains("exactly one choice must hold"), "{both:?}");
+}
+
+#[test]
+fn every_wrong_answer_can_say_why_it_fails() {
+    let predict = |rest: &str| {
+        complaints(&format!(
+            "```predict\nrun = \"2pc-commit\"\nask = \"?\"\nwhy = \"\"\n{rest}\n```\n"
+        ))
+        .concat()
+    };
+    let choices = "[[choices]]\nsay = \"a\"\nif = \"messages = 4N\"\n[[choices]]\nsay = \"b\"\nif = \"violated\"\n";
+    assert!(predict(choices).contains("the choice `b` needs a `why`"));
+    assert_eq!(predict(&format!("{choices}why = \"Nothing fails.\"")), "");
+    assert!(predict(&format!("{choices}why = \"[a](run:none)\"")).contains("cannot open the run"));
+    assert!(predict(&choices.replace("4N\"", "4N\"\nwhy = \"Yes.\"")).contains("`a` is correct"));
+    assert!(predict("answer = \"delays\"").contains("a wrong number cannot be explained"));
+}
+
+#[test]
+fn the_short_interview_path_has_all_its_questions() {
+    let (pages, _) = page::read_all(&project().join("docs"));
+    for slug in html::interview::QUESTIONS {
+        assert!(pages.iter().any(|it| it.kind == Kind::Interview && it.slug == slug), "{slug}");
+    }
 }
 
 #[test]

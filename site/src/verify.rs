@@ -15,6 +15,7 @@ use coordinator_learn::{
 };
 
 use crate::{
+    body::Body,
     page::{Kind, Page},
     programs,
     references::References,
@@ -182,6 +183,9 @@ fn check_fix(fix: &Fix, runs: &Runs, wrong: &mut Vec<String>) -> Checked {
     for choice in &fix.choices {
         let judged = fix.judge(choice)?;
         let which = format!("`{}`", choice.say);
+        if choice.why.trim().is_empty() {
+            wrong.push(format!("the choice {which} needs a `why`"));
+        }
         if let Some(reason) = &choice.because {
             because(&judged, reason, &which, wrong);
         } else {
@@ -322,6 +326,13 @@ fn check_write(write: &Write, references: &References<'_>) -> Result<(), String>
         return Err(format!("add a hint for `start`, which fails on `{}`", start.because));
     }
     Ok(())
+}
+
+/// Returns an error for each folded section that the page lacks.
+pub(crate) fn folded<'a>(page: &'a Page, body: &'a Body) -> impl Iterator<Item = String> + 'a {
+    let is_missing = |id: &&String| !body.sections.iter().any(|it| it.is_main && it.id == **id);
+    let missing = page.front.folded.iter().filter(is_missing);
+    missing.map(|id| format!("`folded`: no `##` heading has the anchor `{id}`"))
 }
 
 /// Returns the errors in a page's front matter.

@@ -184,6 +184,8 @@ suite('a task that a visitor makes', (test) => {
     await page.getByLabel('Instructions').fill('Take p1 away.');
     await assertAccessible(page);
     const address = await link(page, 'Open the task').getAttribute('href');
+    await button(page, 'Copy homework link').click();
+    await eventually(async () => assert.equal(await page.evaluate(() => navigator.clipboard.readText()), address));
 
     const student = await (await browserContext({ reducedMotion: 'reduce', viewport: { width: 390, height: 664 } })).newPage();
     await student.goto(address);
@@ -207,7 +209,18 @@ suite('a task that a visitor makes', (test) => {
     await teacher.getByText('This link includes a submitted answer').waitFor();
     await teacher.getByText('Reached.', { exact: true }).waitFor();
     await assertAccessible(teacher);
-  });
+
+    await link(page, 'grade the submissions').click();
+    await page.getByLabel('Answer links').fill(`=A\t${answer}\n<b>B</b>, ${answer.slice(0, -4)}`);
+    await page.getByText('Passed: 1 · Unreadable: 1').waitFor();
+    await page.getByRole('cell', { name: '<b>B</b>' }).waitFor();
+    await assertAccessible(page);
+    await button(page, 'Copy the table').click();
+    await eventually(async () => assert.match(await page.evaluate(() => navigator.clipboard.readText()), /\n1\t'=A\tPassed\t1\t\r?\n2\t/));
+    await page.getByLabel('Your task’s link').fill(answer);
+    await page.getByText(/^This is an answer link/).waitFor();
+    assert.equal(await page.getByRole('table').count(), 0);
+  }, { permissions: ['clipboard-read', 'clipboard-write'] });
 
   test('has a goal that is put together by clicks', async ({ page, open }) => {
     await open('learn/task-builder.html');

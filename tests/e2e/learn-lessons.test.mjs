@@ -34,17 +34,18 @@ suite('a lesson on a phone', (test) => {
     await page.goto(url + TASK_2);
     assert.deepEqual(await page.locator('.order li span').allTextContents(), ['Inventory committed', 'Payment aborted']);
     await page.goto(`${url}learn/tasks/paxos-commit.html`);
-    const hidden = await page.locator('main > pre:has(.language-python)').evaluateAll((all) => all.map((it) => it.scrollWidth - it.clientWidth));
+    await page.getByRole('heading', { name: 'The rules as code' }).click();
+    const hidden = await page.locator('.folded[open] > pre:has(.language-python)').evaluateAll((all) => all.map((it) => it.scrollWidth - it.clientWidth));
     assert.deepEqual(hidden, [0, 0]);
   }, { javaScriptEnabled: false, viewport: { width: 390, height: 844 } });
 });
 
 suite('an exercise', (test) => {
-  test('grades only the second prediction of a proof, and reports with the names of the lesson', async ({ page, open }) => {
+  test('grades a proof only after the search, and reports with the names of the lesson', async ({ page, open }) => {
     await open(`${TASK_1}#prove-1`);
     const exercise = block(page, 'prove-1');
     await exercise.getByRole('radio', { name: /^No/ }).check();
-    await button(exercise, 'Test my prediction').click();
+    await button(exercise, 'Try it by hand').click();
     await button(exercise, 'Crash').waitFor();
     assert.equal(await button(exercise, 'Drop').count(), 0, 'the search loses no message');
     assert.doesNotMatch(await exercise.innerText(), /Not quite|Correct|can block/);
@@ -85,15 +86,39 @@ suite('an exercise', (test) => {
     await exercise.getByText('Reached.', { exact: true }).waitFor();
   }, STILL);
 
+  test('says why a choice fails, and shows a broken run before its fixes', async ({ page, open }) => {
+    await open(`${TASK_1}#predict-4`);
+    const exercise = block(page, 'predict-4');
+    await exercise.getByRole('radio', { name: /^Payment waits/ }).check();
+    await button(exercise, 'Check my answer').click();
+    await exercise.getByText(/Only one message is lost\..* In this run, Payment aborted\./).waitFor();
+    await button(exercise, 'Show the answer and the run').click();
+    await exercise.locator('.player').waitFor();
+
+    const fix = block(page, 'fix-1');
+    await fix.scrollIntoViewIfNeeded();
+    const [run, choices] = [await fix.locator('.player').boundingBox(), await fix.getByRole('radiogroup').boundingBox()];
+    assert.ok(run.y < choices.y);
+    assert.equal(await fix.locator('.conclusion').count(), 0, 'the conclusion would name the fix');
+  }, STILL);
+
+  test('opens from its link although its section is folded', async ({ page, open }) => {
+    await open('learn/tasks/paxos-commit.html#break-2');
+    await button(block(page, 'break-2'), 'Crash').waitFor();
+    assert.ok(await block(page, 'prove-1').isHidden());
+    await page.getByRole('link', { name: /^Exercise 8: Prove it/ }).click();
+    await button(block(page, 'prove-1'), 'Try it by hand').waitFor();
+  }, STILL);
+
   test('hides its answer until a second try, and folds without moving the text', async ({ page, open }) => {
     await open(`${TASK_1}#predict-1`);
     const exercise = block(page, 'predict-1');
     const guess = async (number) => {
       await exercise.getByRole('textbox').fill(number);
-      await button(exercise, 'See what happens').click();
+      await button(exercise, 'Check my answer').click();
     };
     await guess('7');
-    await exercise.getByText('Try once more').waitFor();
+    await exercise.getByText('7 is too few. In message 8, Checkout sends COMMIT to Payment.').waitFor();
     assert.doesNotMatch(await exercise.innerText(), /12/);
     await guess('8');
     await exercise.getByText('The answer is 12, not 8.').waitFor();

@@ -328,7 +328,21 @@ suite('the interview drill', (test) => {
     await drill.getByText(`${sagas.length} of ${sagas.length} questions left to review.`).waitFor();
     await button(drill, 'Ask me a question').press('Enter');
     assert.equal(await asked(), sagas[0]);
+
+    const path = page.getByRole('region', { name: 'Prepare in 30 minutes' });
+    assert.ok((await path.boundingBox()).y < (await drill.boundingBox()).y);
+    await drill.getByLabel('Topic').selectOption('The 30-minute path');
+    await drill.getByText('9 of 9 questions left to review.').waitFor();
   }, STILL);
+
+  test('has a sheet that prints on one page', async ({ page, open }) => {
+    await open('learn/reference/interview-sheet.html');
+    await button(page, 'Print this sheet').waitFor();
+    for (const format of ['A4', 'Letter']) {
+      const pdf = await page.pdf({ format, margin: { top: '1cm', right: '1cm', bottom: '1cm', left: '1cm' } });
+      assert.match(pdf.toString('latin1'), /\/Type \/Pages\s+\/Count 1\s/, format);
+    }
+  });
 
   test('asks on where nothing is due', async ({ page, open }) => {
     await page.clock.install({ time: new Date('2026-03-01T12:00:00') });

@@ -24,6 +24,8 @@ pub(super) struct Writer<'a, 'b> {
     pub(super) place: usize,
     /// Whether the block directly follows the introduction of a task.
     pub(super) is_opening: bool,
+    /// For a prediction, the HTML that says why each choice fails.
+    pub(super) reasons: &'a [String],
     pub(super) references: &'a References<'a>,
     pub(super) figures: &'b mut Figures,
 }
@@ -69,17 +71,22 @@ impl Writer<'_, '_> {
             Block::Write(write) => self.write(write),
         };
         let html = block.clone().map_texts(|text| self.text(text));
-        let (name, place, json) = (name(block), self.place, json(&html));
+        let (name, place, definition) = (name(block), self.place, json(&html));
         let role = match (exercise(block), number) {
             (Some(label), Some(number)) => {
                 format!(r#" data-exercise="Exercise {number}: {label}" data-folds"#)
             }
             (Some(label), None) => format!(r#" data-exercise="{label}""#),
             (None, _) if self.is_opening => " data-opening".into(),
+            (None, _) if self.page.front.players => " data-player".into(),
             (None, _) => String::new(),
         };
+        let reasons = match self.reasons {
+            [] => String::new(),
+            reasons => format!(r#" data-reasons="{}""#, json(&reasons)),
+        };
         format!(
-            "<section class=\"block {name}\" id=\"{name}-{place}\" data-block=\"{json}\"{role}>{body}</section>\n"
+            "<section class=\"block {name}\" id=\"{name}-{place}\" data-block=\"{definition}\"{role}{reasons}>{body}</section>\n"
         )
     }
 
@@ -138,8 +145,12 @@ impl Writer<'_, '_> {
             right.map_or_else(String::new, |say| format!("<p><strong>{say}</strong></p>"))
         };
         let why = self.paragraph("why", &predict.why);
-        let picture = self.picture(&predict.run, None, None);
-        let answer = Self::details("Show the answer", &format!("{right}{why}{picture}"));
+        let wrong = predict.choices.iter().zip(self.reasons).filter(|(_, why)| !why.is_empty());
+        let wrong: Vec<String> = wrong
+            .map(|(choice, why)| format!("<p>Not “{}”: {why}</p>", self.text(&choice.say)))
+            .collect();
+        let (wrong, picture) = (wrong.concat(), self.picture(&predict.run, None, None));
+        let answer = Self::details("Show the answer", &format!("{right}{why}{wrong}{picture}"));
         format!("{}{choices}{answer}", self.paragraph("ask", &predict.ask))
     }
 
@@ -196,9 +207,9 @@ impl Writer<'_, '_> {
         let faults = self.picture(
             &fix.run,
             None,
-            Some("Each option is tested against the same faults as in this run."),
+            Some("The run to fix. Each choice is tested against the same faults."),
         );
-        format!(r#"{ask}{goal}<ul class="choices">{choices}</ul>{faults}{answers}"#)
+        format!(r#"{faults}{ask}{goal}<ul class="choices">{choices}</ul>{answers}"#)
     }
 
     fn prove(&mut self, prove: &Prove) -> String {

@@ -18,23 +18,32 @@ const SUMMARY: &str = "An order updates three databases, and any of them can cra
 
 /// The URL, title and description of each resource that follows the course.
 const RESOURCES: [(&str, &str, &str); 4] = [
-    ("interview/index.html", "Interview prep", "Practise questions with short model answers."),
+    (
+        "interview/index.html",
+        "Interview prep",
+        "Prepare in 30 minutes, or practise every question.",
+    ),
     (
         "reference/common-mistakes.html",
         "Common mistakes",
         "See each bug happen, and how to fix it.",
     ),
-    ("reference/comparison.html", "Comparison", "Choose the right protocol for your system."),
+    (
+        "reference/comparison.html",
+        "Which protocol to choose",
+        "Weigh safety, blocking, cost and isolation.",
+    ),
     ("concepts/index.html", "Concepts", "Look up a term, with a run that shows it."),
 ];
 
 /// The URL and title of the remaining resources.
-const MORE: [(&str, &str); 7] = [
+const MORE: [(&str, &str); 8] = [
     ("reference/start-here.html", "A preview in eight questions"),
     ("tasks/index.html", "Task summaries"),
     ("challenges/index.html", "Challenges"),
     ("reference/lecture.html", "For a lecture"),
     ("task-builder.html", "Make a task"),
+    ("grade.html", "Grade submissions"),
     ("reference/index.html", "Reference"),
     ("manual/cli.html", "Command line"),
 ];

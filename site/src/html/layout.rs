@@ -1,17 +1,24 @@
 //! Layout that Markdown cannot express: card grids, folded sections and keyboard scrolling.
 
+use super::interview;
 use crate::page::{Kind, Page};
 
 const COMPARISON: &str = "comparison";
+const FOLDED: &str = r#"<details class="folded">"#;
 
 /// Returns whether the page's blockquotes are cards rather than asides.
 pub(super) fn has_cards(page: &Page) -> bool {
     page.kind == Kind::Reference && [COMPARISON, "common-mistakes"].contains(&&*page.slug)
 }
 
+/// Returns whether the page is laid out to print on one sheet.
+pub(super) fn is_sheet(page: &Page) -> bool {
+    page.kind == Kind::Reference && page.slug == interview::SHEET
+}
+
 /// Lays out a page's HTML. Matching on tags is safe because authors cannot write HTML and all text is escaped.
 pub(super) fn arrange(page: &Page, html: &str) -> String {
-    let html = scrollable(html);
+    let html = page.front.folded.iter().fold(scrollable(html), |html, id| fold_section(&html, id));
     if !has_cards(page) {
         return html;
     }
@@ -27,6 +34,22 @@ pub(super) fn scrollable(html: &str) -> String {
     html.replace("<pre>", r#"<pre tabindex="0">"#).replace("<table>", r#"<table tabindex="0">"#)
 }
 
+/// Folds the section with this anchor, and says how many exercises it has.
+fn fold_section(html: &str, id: &str) -> String {
+    let start = html.find(&format!(r#"<h2 id="{id}">"#)).unwrap_or(html.len());
+    let (before, section) = html.split_at(start);
+    let Some((heading, rest)) = section.split_once("</h2>") else { return html.into() };
+    let ends = [FOLDED, "<h2 "];
+    let end = ends.iter().filter_map(|end| rest.find(end)).min().unwrap_or(rest.len());
+    let (body, after) = rest.split_at(end);
+    let count = match body.matches(" data-exercise=\"").count() {
+        0 => String::new(),
+        1 => r#" <span class="may">1 exercise</span>"#.into(),
+        count => format!(r#" <span class="may">{count} exercises</span>"#),
+    };
+    format!("{before}{FOLDED}<summary>{heading}</h2>{count}</summary>{body}</details>{after}")
+}
+
 /// Folds each section that has a table and follows the `compare` block, which already summarises it.
 fn fold_tables(html: &str) -> String {
     let block = html.find(r#"<section class="block compare""#).unwrap_or(html.len());
@@ -36,7 +59,8 @@ fn fold_tables(html: &str) -> String {
     for section in sections {
         match section.split_once("</h2>").filter(|(_, body)| body.contains("<table")) {
             Some((heading, body)) => folded.extend([
-                r#"<details class="folded"><summary><h2 "#,
+                FOLDED,
+                "<summary><h2 ",
                 heading,
                 "</h2></summary>",
                 body,

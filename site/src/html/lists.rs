@@ -10,6 +10,7 @@ use crate::{
     manual::Manual,
     page::{Kind, Page},
     references::TO_LEARN,
+    tool_pages::ToolPage,
 };
 
 /// Counts a page's exercises, which are all blocks except figures and comparisons.
@@ -26,8 +27,8 @@ pub(crate) fn list(kind: Kind, pages: &[(Page, Body)], head_tags: &str) -> Strin
         kind.about()
     );
     if kind == Kind::Interview {
+        main += &super::interview::path(pages);
         main += r#"<div data-live="drill"></div>"#;
-        main += &first_of(pages);
     }
     if matches!(kind, Kind::Interview | Kind::Mistake) {
         main += &common_mistakes(pages);
@@ -51,16 +52,6 @@ pub(crate) fn list(kind: Kind, pages: &[(Page, Body)], head_tags: &str) -> Strin
         data: None,
     }
     .around(&main)
-}
-
-/// Renders a collapsed list of the first ten questions.
-fn first_of(pages: &[(Page, Body)]) -> String {
-    let questions = pages.iter().map(|(page, _)| page).filter(|page| page.kind == Kind::Interview);
-    let mut first: Vec<&Page> =
-        questions.filter(|page| page.front.number.is_some_and(|number| number <= 10)).collect();
-    first.sort_by_key(|page| page.front.number);
-    let links = first.iter().map(|page| (format!("{}.html", page.slug), page.front.title.as_str()));
-    folded("Short of time? Start with these ten questions", links)
 }
 
 /// Renders the link to the most common mistakes.
@@ -173,11 +164,12 @@ pub(crate) fn search(pages: &[(Page, Body)], manual: &Manual, head_tags: &str) -
 }
 
 /// Renders a page whose content comes from its URL or from the visitor.
-pub(crate) fn shell(title: &str, summary: &str, part: &str, head_tags: &str) -> String {
+pub(crate) fn shell(tool: &ToolPage, head_tags: &str) -> String {
+    let &ToolPage { name: part, title, summary, .. } = tool;
     let main = format!(
         "<nav class=\"crumbs\" aria-label=\"You are here\"><a href=\"index.html\">Learn</a></nav>\
          <h1>{title}</h1><p class=\"summary\">{summary}</p><section class=\"block\" data-live=\"{part}\">\
-         <p>Enable JavaScript to create or open <a href=\"task.html\">a custom task</a>.</p></section>"
+         <p>Enable JavaScript to create, open or grade <a href=\"task.html\">a custom task</a>.</p></section>"
     );
     Frame { title, summary, to_learn: "", head_tags, data: None }.around(&main)
 }

@@ -97,14 +97,7 @@ export async function prove(page, id, isCorrect = true) {
   const { finds } = await definition(page, id);
   await tabTo(page, block(page, id).getByRole('radio').first());
   await page.keyboard.press(finds === isCorrect ? 'Space' : 'ArrowDown');
-  const test = block(page, id).getByRole('button', { name: 'Test my prediction' });
   const search = block(page, id).getByRole('button', { name: 'Search every schedule' });
-  await test.or(search).and(page.locator(':enabled')).waitFor();
-  if (await test.count()) {
-    await tabTo(page, test);
-    await page.keyboard.press('Enter');
-    await search.waitFor();
-  }
   await tabTo(page, search);
   await page.keyboard.press('Enter');
   await block(page, id).locator('.covered').waitFor();

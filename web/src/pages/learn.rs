@@ -10,9 +10,11 @@ mod fault_row;
 mod figure;
 mod fix;
 mod goal_card;
+mod grading;
 mod hunt;
 mod player;
 mod predict;
+mod print_button;
 mod progress_bar;
 mod proof_names;
 mod proof_trial;
@@ -63,9 +65,22 @@ pub fn mount() {
     if let Some(contents) = document.get_element_by_id(CONTENTS) {
         EventListener::new(&contents, "click", |_| dialog::close_popover(CONTENTS)).forget();
     }
+    unfold_target(&document);
+    let folded = document.clone();
+    EventListener::new(&window, "hashchange", move |_| unfold_target(&folded)).forget();
     mount_parts(&document);
     if let Some(root) = document.document_element() {
         mount_near(&blocks(&root), root);
+    }
+}
+
+/// Opens the folded section that the URL points into. Browsers leave it closed if the target is its heading.
+fn unfold_target(document: &Document) {
+    if let Ok(Some(section)) = document.query_selector(".folded:not([open]):has(:target)") {
+        let _ = section.set_attribute("open", "");
+        if let Ok(Some(target)) = section.query_selector(":target") {
+            target.scroll_into_view();
+        }
     }
 }
 
@@ -133,6 +148,8 @@ fn mount_parts(document: &Document) {
     mount_part::<SiteTools>(part("tools"));
     mount_part::<TaskPage>(part("task"));
     mount_part::<TaskBuilderPage>(part("task-builder"));
+    mount_part::<grading::Grading>(part("grade"));
+    mount_part::<print_button::PrintButton>(part("print"));
     mount_part::<Search>(part("search"));
     mount_part::<Drill>(part("drill"));
     mount_part::<course::Continue>(part("continue"));
@@ -149,11 +166,15 @@ fn mount_part<C: BaseComponent<Properties = ()>>(place: Option<Element>) {
 
 fn props_of(element: &Element) -> Option<BlockViewProps> {
     let block: Block = serde_json::from_str(&element.get_attribute(ATTRIBUTE)?).ok()?;
+    let reasons =
+        element.get_attribute("data-reasons").and_then(|it| serde_json::from_str(&it).ok());
     Some(BlockViewProps {
         block: block.into(),
         id: element.id().into(),
         title: element.get_attribute("data-exercise").map(Into::into),
         is_opening: element.has_attribute("data-opening"),
+        is_player: element.has_attribute("data-player"),
+        reasons: reasons.unwrap_or_default(),
         folds: element.has_attribute("data-folds"),
         as_it_came: element.inner_html().into(),
     })

@@ -31,6 +31,11 @@ pub(crate) fn task(code: &str) -> String {
     format!("learn/task.html#{code}")
 }
 
+/// Returns the URL of the page that grades the answers to a custom task.
+pub(crate) fn grading(code: &str) -> String {
+    format!("learn/grade.html#{code}")
+}
+
 /// Appends an answer to the URL of a custom task.
 pub(crate) fn with_answer(task: &str, answer: &Scenario) -> String {
     format!("{task}{ANSWER}{}", Link::new(answer.clone()).code())

@@ -65,6 +65,9 @@ pub(crate) struct TaskBuilderProps {
     /// The starting run. Without one, the form has a field for it.
     #[prop_or_default]
     pub(crate) run: Option<Rc<Run>>,
+    /// Called with the task's URL whenever it changes, or with `None` while the task is incomplete.
+    #[prop_or_default]
+    pub(crate) on_link: Callback<Option<String>>,
 }
 
 /// Renders the form, the task's link and a preview.
@@ -88,7 +91,9 @@ pub(crate) fn TaskBuilder(props: &TaskBuilderProps) -> Html {
     };
     let form = Form { draft: (*draft).clone(), set };
     let Draft { title, task } = &form.draft;
-    let start = (*start).clone();
+    let (start, code) = ((*start).clone(), task.code_with_title(title));
+    let on_link = props.on_link.clone();
+    use_effect_with(code.as_deref().ok().map(task_url), move |url| on_link.emit(url.clone()));
     let run_title = start.as_ref().map_or_else(
         || "Unknown run.".into(),
         |run| labels::sentence(&format!("{} ({})", run.title(), run.protocol())),
@@ -119,7 +124,7 @@ pub(crate) fn TaskBuilder(props: &TaskBuilderProps) -> Html {
                 { allowed_actions(&form) }
             </div>
             <div>
-                <div ref={result} tabindex="-1">{ match task.code_with_title(title) {
+                <div ref={result} tabindex="-1">{ match code {
                     _ if task.goal.trim().is_empty() => html! {
                         <p role="status" class="about">{ "The link appears here once you have set a goal." }</p>
                     },
@@ -218,15 +223,23 @@ fn parts(form: &Form, start: &Run) -> Option<Html> {
     )
 }
 
+fn task_url(code: &str) -> String {
+    page::absolute(&routes::learn::task(code))
+}
+
 /// Renders the finished link.
 fn task_link(code: &str) -> Html {
-    let url = page::absolute(&routes::learn::task(code));
+    let url = task_url(code);
     html! {
         <div class="task-link">
             <p>{ format!("Your task is ready. Its link is {} characters long.", url.chars().count()) }</p>
             <input type="text" aria-label="Link to the task" readonly=true value={url.clone()} />
             <a href={url.clone()}>{ "Open the task" }</a>
             <CopyButton label="Copy the task’s link" text={url} />
+            <p>
+                { "When the answers are in, " }
+                <a href={page::absolute(&routes::learn::grading(code))}>{ "grade the submissions" }</a>{ " together." }
+            </p>
         </div>
     }
 }

@@ -16,6 +16,8 @@ use crate::{
 
 /// The folder of the questions.
 const FOLDER: &str = "interview";
+/// The choice of topic that asks only the questions of the page's short path.
+const SHORT_PATH: &str = "The 30-minute path";
 /// The lengths of a day and a minute, in milliseconds.
 const DAY: f64 = 86_400_000.0;
 const MINUTE: f64 = 60_000.0;
@@ -63,9 +65,12 @@ struct Rated {
 pub(super) fn Drill() -> Html {
     let all = use_memo((), |()| questions());
     let topic = use_state_eq(String::new);
-    let questions: Vec<Question> =
-        all.iter().filter(|it| topic.is_empty() || it.topic == *topic).cloned().collect();
-    let mut topics = Vec::new();
+    let questions: Vec<Question> = if *topic == SHORT_PATH {
+        short_path(&all)
+    } else {
+        all.iter().filter(|it| topic.is_empty() || it.topic == *topic).cloned().collect()
+    };
+    let mut topics = vec![SHORT_PATH.to_owned()];
     for Question { topic, .. } in all.iter() {
         if !topic.is_empty() && !topics.contains(topic) {
             topics.push(topic.clone());
@@ -306,6 +311,13 @@ fn questions() -> Vec<Question> {
     let mut all: Vec<_> = focus::stops(".pages a[href]").into_iter().filter_map(question).collect();
     all.sort_by_key(|question| question.number);
     all
+}
+
+/// Returns the questions of the short path on this page, in its order.
+fn short_path(all: &[Question]) -> Vec<Question> {
+    let links = focus::stops(".path-questions a[href]");
+    let addresses = links.iter().filter_map(|link| link.get_attribute("href"));
+    addresses.filter_map(|address| all.iter().find(|it| it.address == address).cloned()).collect()
 }
 
 /// Fetches the answer from a question's page.

@@ -3,7 +3,10 @@
 use coordinator_learn::{blocks::Figure, run};
 use yew::prelude::*;
 
-use super::{block_view::broken, player::Player};
+use super::{
+    block_view::broken,
+    player::{END, Player},
+};
 use crate::{
     hooks::use_focus_rescued::use_focus_rescued, platform::media::reduced_motion,
     widgets::rich_text::rich,
@@ -14,14 +17,16 @@ use crate::{
 pub(super) struct LiveFigureProps {
     pub(super) figure: Figure,
     pub(super) is_opening: bool,
+    pub(super) is_player: bool,
     pub(super) as_it_came: AttrValue,
 }
 
 /// Renders one run, or two side by side.
 #[component]
 pub(super) fn LiveFigure(props: &LiveFigureProps) -> Html {
-    let live =
-        use_state_eq(|| props.is_opening && props.figure.beside.is_none() && !reduced_motion());
+    let live = use_state_eq(|| {
+        props.figure.beside.is_none() && (props.is_player || props.is_opening && !reduced_motion())
+    });
     let home = use_node_ref();
     use_focus_rescued(&home, *live);
     let begin = {
@@ -53,7 +58,7 @@ pub(super) fn LiveFigure(props: &LiveFigureProps) -> Html {
         };
     html! {
         <div ref={home} tabindex="-1" class={classes!(beside.is_some().then_some("two-live"))}>
-            { one(run, *at, caption.as_ref()) }
+            { one(run, at.or((props.is_player && beside.is_none()).then_some(END)), caption.as_ref()) }
             if let Some(beside) = beside {
                 { one(beside, Some(0), beside_caption.as_ref()) }
             }

@@ -3,8 +3,9 @@
 use coordinator_core::simulate::simulate;
 use coordinator_learn::{
     blocks::Fix,
-    judge,
+    judge::{self, JudgeError},
     progress::{Answer, Grade},
+    run,
 };
 use yew::prelude::*;
 
@@ -30,6 +31,9 @@ pub(super) fn FixIt(props: &FixItProps) -> Html {
     let chosen = use_state_eq(|| {
         progress::submitted(id)?.parse().ok().filter(|index: &usize| *index < fix.choices.len())
     });
+    let before = use_memo(fix.clone(), |fix| {
+        broken_run(fix).unwrap_or_else(|error| broken(&error.to_string()))
+    });
     // A restored answer does not start playing.
     let play = use_state_eq(|| false);
     let choose = {
@@ -44,6 +48,7 @@ pub(super) fn FixIt(props: &FixItProps) -> Html {
     };
     html! {
         <>
+            { (*before).clone() }
             <p class="ask" id={format!("{id}-ask")}>{ rich(&fix.ask) }</p>
             { choices(id, fix.choices.iter().map(|choice| &*choice.say), *chosen, false, &choose) }
             if let Some(place) = *chosen {
@@ -51,6 +56,20 @@ pub(super) fn FixIt(props: &FixItProps) -> Html {
             }
         </>
     }
+}
+
+/// Renders the end of the run that needs the fix, and the goal that it misses.
+fn broken_run(fix: &Fix) -> Result<Html, JudgeError> {
+    let scenario = run::read(&fix.run)?;
+    let trace = simulate(&scenario).with_shop_names();
+    let judged = judge::goal(&fix.goal, &trace, trace.len())?;
+    Ok(html! {
+        <div class="broken-run">
+            <p>{ "This run misses the goal. Your choice is replayed with the same faults." }</p>
+            { goal_card(&judged) }
+            <Player {scenario} at={Some(END)} concludes=false />
+        </div>
+    })
 }
 
 /// Renders the run that results from a choice.

@@ -68,6 +68,9 @@ pub(super) struct PlayerProps {
     /// Whether to show a link that opens the run in Play.
     #[prop_or(true)]
     pub(super) opens: bool,
+    /// Whether to show the conclusion at the end of the run. It names the fix, which an exercise may ask for.
+    #[prop_or(true)]
+    pub(super) concludes: bool,
     /// The ids of the allowed fault kinds and of vote changes. `None` allows everything.
     #[prop_or_default]
     pub(super) may: Option<Vec<String>>,
@@ -161,7 +164,7 @@ pub(super) fn Player(props: &PlayerProps) -> Html {
                 { fault_row(&state, props.may.as_deref(), &dispatch) }
             }
             { controls(&state, &props.scenario, props.opens, &dispatch) }
-            if state.shows_outcome() {
+            if props.concludes && state.shows_outcome() {
                 <Conclusion run={run.clone()} folded=true dispatch={dispatch.clone()} />
             }
             if state.details().diagram || state.past_of.is_some() {

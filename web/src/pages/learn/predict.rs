@@ -22,6 +22,8 @@ use crate::{
 #[derive(Clone, PartialEq, Properties)]
 pub(super) struct PredictionProps {
     pub(super) predict: Predict,
+    /// The HTML that says why each choice fails.
+    pub(super) reasons: Vec<String>,
     pub(super) id: AttrValue,
 }
 
@@ -31,7 +33,7 @@ enum Phase {
     Editing,
     Invalid,
     /// The first guess was wrong, and the answer is still hidden.
-    Missed,
+    Missed(i64),
     Submitted(i64),
     Restored(i64),
 }
@@ -39,13 +41,13 @@ enum Phase {
 /// Renders a question about a run that the learner has not seen yet.
 #[component]
 pub(super) fn Prediction(props: &PredictionProps) -> Html {
-    let PredictionProps { predict, id } = props;
+    let PredictionProps { predict, id, .. } = props;
     let value = use_state_eq(|| progress::submitted(id).unwrap_or_default());
     let phase = use_state_eq(|| restored(predict, &value));
-    let has_missed = use_mut_ref(|| *phase == Phase::Missed);
+    let has_missed = use_mut_ref(|| matches!(*phase, Phase::Missed(_)));
     let guess = match *phase {
         Phase::Submitted(guess) | Phase::Restored(guess) => Some(guess),
-        Phase::Editing | Phase::Invalid | Phase::Missed => None,
+        Phase::Editing | Phase::Invalid | Phase::Missed(_) => None,
     };
     let (form, result) = (use_node_ref(), use_node_ref());
     use_focus_rescued(if guess.is_some() { &result } else { &form }, guess);
@@ -62,7 +64,7 @@ pub(super) fn Prediction(props: &PredictionProps) -> Html {
             let grade = Grade::of(feedback(&props.predict, guess, &simulate(&scenario)).0);
             progress::submit(&props.id, Answer { value: guess.to_string(), grade });
             let is_first_miss = grade == Grade::Wrong && !has_missed.replace(true);
-            phase.set(if is_first_miss { Phase::Missed } else { Phase::Submitted(guess) });
+            phase.set(if is_first_miss { Phase::Missed(guess) } else { Phase::Submitted(guess) });
         })
     };
     let retry = {
@@ -75,10 +77,13 @@ pub(super) fn Prediction(props: &PredictionProps) -> Html {
     let play = matches!(*phase, Phase::Submitted(_));
     html! {
         <>
-            <form ref={form} tabindex="-1" {onsubmit}>{ fields(props, &value, *phase) }</form>
+            <form ref={form} tabindex="-1" {onsubmit}>{ fields(props, &value, &phase) }</form>
             if let Some((is_correct, text)) = guess.map(|guess| feedback(predict, guess, &simulate(&scenario))) {
                 <div class="answered">
                     <p ref={result} role="status" tabindex="-1"><strong>{ rich(&text) }</strong></p>
+                    if let Some(reason) = guess.and_then(|guess| reason(props, guess)) {
+                        <p class="unmet">{ reason }</p>
+                    }
                     <p>{ rich(&predict.why) }</p>
                     if !is_correct {
                         <button type="button" onclick={retry}>{ "Try again" }</button>
@@ -97,13 +102,26 @@ fn restored(predict: &Predict, value: &str) -> Phase {
         (Ok(guess), Ok(run)) if feedback(predict, guess, &simulate(&run)).0 => {
             Phase::Restored(guess)
         }
-        (Ok(_), _) => Phase::Missed,
+        (Ok(guess), _) => Phase::Missed(guess),
         (Err(_), _) => Phase::Editing,
     }
 }
 
-fn fields(props: &PredictionProps, value: &UseStateHandle<String>, phase: Phase) -> Html {
-    let PredictionProps { predict, id } = props;
+fn fields(
+    props: &PredictionProps,
+    value: &UseStateHandle<String>,
+    phase: &UseStateHandle<Phase>,
+) -> Html {
+    let PredictionProps { predict, id, .. } = props;
+    let (set_phase, phase) = (phase.setter(), **phase);
+    // The form may hold another answer by now, but the result is about the submitted one.
+    let reveal = |guess: i64| {
+        let value = value.setter();
+        move |_: MouseEvent| {
+            value.set(guess.to_string());
+            set_phase.set(Phase::Submitted(guess));
+        }
+    };
     let disabled = matches!(phase, Phase::Submitted(_) | Phase::Restored(_));
     let setter = value.setter();
     let set = Callback::from(move |text| setter.set(text));
@@ -121,18 +139,34 @@ fn fields(props: &PredictionProps, value: &UseStateHandle<String>, phase: Phase)
                 { choices(id, labels, value.parse().ok(), disabled, &set.reform(|index: usize| index.to_string())) }
             }
             if !disabled {
-                <button type="submit" class="primary">{ "See what happens" }</button>
+                <button type="submit" class="primary">{ "Check my answer" }</button>
             }
             <div role="status">
-                if phase == Phase::Missed {
-                    <p class="unmet"><strong>{ "Not quite." }</strong>{ " Try once more, and then you will see the answer." }</p>
+                if let Phase::Missed(guess) = phase {
+                    <p class="unmet"><strong>{ "Not quite. " }</strong>{ reason(props, guess) }</p>
                 }
             </div>
+            if let Phase::Missed(guess) = phase {
+                <p class="player-row">
+                    { "Try once more, or" }
+                    <button type="button" onclick={reveal(guess)}>{ "Show the answer and the run" }</button>
+                </p>
+            }
             if phase == Phase::Invalid {
                 <p role="alert">{ format!("{missing} first, even if it is only a guess.") }</p>
             }
         </>
     }
+}
+
+/// Returns the reason why a guess fails, or `None` if it is correct.
+fn reason(PredictionProps { predict, reasons, .. }: &PredictionProps, guess: i64) -> Option<Html> {
+    if predict.answer.is_none() {
+        let reason = reasons.get(usize::try_from(guess).ok()?)?;
+        return (!reason.is_empty()).then(|| rich(reason));
+    }
+    let trace = simulate(&run::read(&predict.run).ok()?).with_shop_names();
+    predict.miscount(guess, &trace).ok()?.map(Html::from)
 }
 
 /// Returns whether a guess is correct, and the feedback as HTML.

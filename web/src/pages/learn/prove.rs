@@ -1,7 +1,7 @@
 //! An exercise in which the learner predicts the result of an exhaustive search, then runs it.
 //!
-//! Any verdict on a yes or a no reveals the answer, so the first prediction gets none. The learner tests it by hand,
-//! and only the second prediction is graded.
+//! Any verdict on a yes or a no reveals the answer, so a prediction is graded only by the search. Before that, the
+//! learner can look for a run by hand and change the prediction.
 
 use coordinator_core::{
     explore::{Query, SearchSettings},
@@ -55,8 +55,8 @@ pub(super) fn ProveIt(props: &ProveItProps) -> Html {
     });
     let graded = use_state_eq(|| *guess);
     let (attempt, home) = (use_state_eq(|| 0_u32), use_node_ref());
-    let may_search = use_state_eq(|| guess.is_some());
-    use_focus_rescued(&home, (*attempt, *may_search));
+    let wants_trial = use_state_eq(|| false);
+    use_focus_rescued(&home, (*attempt, *wants_trial));
     let (scenario, settings) = match (run::read(&prove.run), prove.settings()) {
         (Ok(scenario), Ok(settings)) => (scenario, settings),
         (Err(error), _) => return broken(&error.to_string()),
@@ -82,10 +82,11 @@ pub(super) fn ProveIt(props: &ProveItProps) -> Html {
             attempt.set(attempt.wrapping_add(1));
         })
     };
-    let setter = may_search.setter();
-    let test = Callback::from(move |_: MouseEvent| setter.set(true));
+    let setter = wants_trial.setter();
+    let on_try = (!*wants_trial && graded.is_none())
+        .then(|| Callback::from(move |_: MouseEvent| setter.set(true)));
     let query = settings.clone().of(scenario);
-    let is_testing = *may_search && graded.is_none() && *attempt == 0;
+    let is_testing = *wants_trial && graded.is_none();
     html! {
         <div ref={home} tabindex="-1">
             { question(id, &query) }
@@ -101,14 +102,8 @@ pub(super) fn ProveIt(props: &ProveItProps) -> Html {
                 }
             </div>
             <div>
-                if *may_search {
-                    <ProofSearch key={*attempt} block={props.clone()} {code} {settings} has_guess={guess.is_some()}
-                        is_graded={graded.is_some()} {on_proved} />
-                } else {
-                    <p class="player-row proof-actions">
-                        <button type="button" class="primary" disabled={guess.is_none()} onclick={test}>{ "Test my prediction" }</button>
-                    </p>
-                }
+                <ProofSearch key={*attempt} block={props.clone()} {code} {settings} has_guess={guess.is_some()}
+                    is_graded={graded.is_some()} {on_proved} {on_try} />
             </div>
             if is_testing {
                 { trial(&query) }
@@ -135,6 +130,13 @@ fn conclusion(prove: &Prove, guess: usize, retry: Callback<MouseEvent>) -> Html 
     html! {
         <div class={if is_correct { "solved" } else { "unmet" }}>
             <p class="proof-conclusion"><strong>{ if is_correct { "Correct. " } else { "Not quite. " } }</strong>{ rich(&prove.claim) }</p>
+            if !is_correct {
+                <p>{ if prove.finds {
+                    "One run is enough to refute your prediction, and the search finds one."
+                } else {
+                    "Your prediction needs one such run. The search tries every schedule with these faults, and finds none."
+                } }</p>
+            }
             if let Some(after) = &prove.after {
                 <p>{ rich(after) }</p>
             }
@@ -154,6 +156,8 @@ struct ProofSearchProps {
     is_graded: bool,
     /// Called when the search confirms the claim.
     on_proved: Callback<()>,
+    /// Opens the player for a trial by hand, unless it is already open or too late.
+    on_try: Option<Callback<MouseEvent>>,
 }
 
 /// Runs the search and shows its report.
@@ -166,6 +170,7 @@ fn ProofSearch(props: &ProofSearchProps) -> Html {
         has_guess,
         is_graded,
         on_proved,
+        on_try,
     } = props.clone();
     let search = use_search();
     let (chosen, answer) = (use_state(ChosenRun::default), use_node_ref());
@@ -201,6 +206,9 @@ fn ProofSearch(props: &ProofSearchProps) -> Html {
                     <button type="button" class={classes!((!is_graded).then_some("primary"))} disabled={!has_guess} onclick={begin}>
                         { if is_graded { "Search again" } else { "Search every schedule" } }
                     </button>
+                }
+                if let Some(onclick) = on_try {
+                    <button type="button" {onclick}>{ "Try it by hand" }</button>
                 }
                 if has_guess {
                     <a href={in_check}>{ "Open in Check" }</a>

@@ -45,7 +45,10 @@ pub(super) fn TaskPage() -> Html {
                     <p role="alert">{ damaged }</p>
                 }
                 if answer.is_some() {
-                    <p class="may">{ "This link includes a submitted answer, which is shown below." }</p>
+                    <p class="may">
+                        { "This link includes a submitted answer, which is shown below. To check it against your own task, use " }
+                        <a href="grade.html">{ "Grade submissions" }</a>{ "." }
+                    </p>
                 }
                 <BreakIt task={block} id="task" {answer} address={format!("#{code}")} />
             </>

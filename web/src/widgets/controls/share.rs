@@ -49,6 +49,9 @@ pub(crate) struct ShareDialogProps {
     pub(crate) embed: Option<Html>,
     #[prop_or_default]
     pub(crate) homework: Option<Html>,
+    /// The link to the homework, once it has a goal. It replaces `link` while that tab is selected.
+    #[prop_or_default]
+    pub(crate) homework_url: Option<String>,
     pub(crate) onclose: Callback<Event>,
 }
 
@@ -79,17 +82,16 @@ pub(crate) fn ShareDialog(props: &ShareDialogProps) -> Html {
             <button type="button" aria-pressed={pressed} onclick={move |_| setter.set(Some(name))}>{ name }</button>
         }
     };
-    // Homework has a link of its own, which a teacher must not confuse with this one.
     let is_homework = shown.is_some_and(|(name, _)| *name == "Homework");
-    let copy_label = if is_homework { "Copy the run’s link" } else { "Copy link" };
     let content = html! {
         <>
             { props.fields.clone() }
             { match &props.link {
+                _ if is_homework => homework_link(props.homework_url.clone()),
                 Ok(link) => html! {
                     <div class="share-link">
                         <input type="text" aria-label="Link" readonly=true value={link.url.clone()} />
-                        <CopyButton label={copy_label} text={link.url.clone()} about={link.about} />
+                        <CopyButton label="Copy link" text={link.url.clone()} about={link.about} />
                     </div>
                 },
                 Err(why) => html! { <p role="alert">{ *why }</p> },
@@ -103,6 +105,22 @@ pub(crate) fn ShareDialog(props: &ShareDialogProps) -> Html {
         </>
     };
     shell(&props.title, props.onclose.clone(), content)
+}
+
+/// Renders the link to the homework. Without one, the row keeps its size, so that the form below does not move.
+fn homework_link(url: Option<String>) -> Html {
+    let label = "Copy homework link";
+    html! {
+        <div class="share-link">
+            <input type="text" aria-label="Homework link" readonly=true value={url.clone().unwrap_or_default()} />
+            if let Some(text) = url {
+                <CopyButton {label} {text} about="Send this link to your students." />
+            } else {
+                <button type="button" class="primary" disabled=true>{ label }</button>
+                <p class="about">{ "Set a goal below to get the link." }</p>
+            }
+        </div>
+    }
 }
 
 /// Renders the dialog around `content`. The caller must show it with [`open`].

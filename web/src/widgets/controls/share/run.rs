@@ -24,6 +24,7 @@ pub struct DialogProps {
 #[component]
 pub fn ShareRun(DialogProps { state, worker }: &DialogProps) -> Html {
     let dispatch = Dispatch::from(state.dispatcher());
+    let task_url = use_state_eq(|| None::<String>);
     let onclose = {
         let dispatch = dispatch.clone();
         Callback::from(move |_: Event| dispatch.dispatch(Action::ShowDialog(None)))
@@ -44,11 +45,12 @@ pub fn ShareRun(DialogProps { state, worker }: &DialogProps) -> Html {
         <ExportFormats run={run.clone()} worker={worker.clone()} dispatch={dispatch.clone()} />
     };
     let embed = html! { <EmbedRun run={run.clone()} view={state.view} {dispatch} /> };
+    let (homework_url, setter) = ((*task_url).clone(), task_url.setter());
     let homework = html! {
         <>
             <p>{ "Students inject faults into this run to reach your goal, and send back a link to their answer." }</p>
-            <TaskBuilder run={run.clone()} />
+            <TaskBuilder run={run.clone()} on_link={move |url| setter.set(url)} />
         </>
     };
-    html! { <ShareDialog title="Share this run" {link} {downloads} {embed} {homework} {onclose} /> }
+    html! { <ShareDialog title="Share this run" {link} {downloads} {embed} {homework} {homework_url} {onclose} /> }
 }
