@@ -40,6 +40,27 @@ fn prerequisites_come_first_and_the_fast_track_includes_its_own() {
 }
 
 #[test]
+fn the_aliases_of_a_mistake_find_its_run_in_the_library() {
+    use coordinator_core::{
+        scenario::{Entry, LIBRARY, entry},
+        text_index::TextIndex,
+    };
+
+    let index = TextIndex::new(LIBRARY.iter().map(Entry::parts));
+    let (pages, _) = page::read_all(&project().join("docs"));
+    for page in pages.iter().filter(|page| page.kind == page::Kind::Mistake) {
+        for alias in page.front.aliases.iter().filter(|alias| entry(alias).is_none()) {
+            let mut found = index.find(alias).texts.into_iter().take(5);
+            assert!(
+                found.any(|place| Some(LIBRARY[place].id) == page.front.run.as_deref()),
+                "add “{alias}” to the symptoms of the run of {} in library.txt",
+                page.slug
+            );
+        }
+    }
+}
+
+#[test]
 fn questions_find_their_answers_among_the_first() {
     let (pages, _) = page::read_all(&project().join("docs"));
     let pages: Vec<(Page, Body)> = pages.into_iter().map(|page| (page, Body::default())).collect();

@@ -75,6 +75,7 @@ mod tests {
             ("read only participant never acks", "m27-ignores-read"),
             ("cancel overtakes a slow try", "m28-undo-overtakes-work"),
             ("replayed command says success", "m29-undone-says-done"),
+            ("event never published", "m21-no-outbox"),
             ("workflow stuck after restart", "m30-log-not-resumed"),
         ] {
             assert_eq!(first(query), id, "{query}");
