@@ -69,6 +69,25 @@ pub fn push_address(address: &str) {
     let _ = history.map(|it| it.push_state_with_url(&JsValue::NULL, "", Some(address)));
 }
 
+/// Returns whether the current history entry was added by [`push_view`].
+pub(crate) fn is_in_view() -> bool {
+    let state = web_sys::window().and_then(|window| window.history().ok()?.state().ok());
+    state == Some(JsValue::TRUE)
+}
+
+/// Adds a history entry for a view that has no URL of its own, so that Back leaves the view and not the page.
+pub(crate) fn push_view() {
+    let history = web_sys::window().and_then(|window| window.history().ok());
+    // If the browser refuses, the view's own button still closes it.
+    let _ = history.map(|it| it.push_state(&JsValue::TRUE, ""));
+}
+
+/// Goes to the previous history entry.
+pub(crate) fn go_back() {
+    // If the browser refuses, the history keeps one entry too many.
+    let _ = web_sys::window().map(|window| window.history().and_then(|it| it.back()));
+}
+
 /// Asks the user a question, and returns whether they agreed.
 pub(crate) fn confirm(question: &str) -> bool {
     web_sys::window().is_some_and(|window| window.confirm_with_message(question) == Ok(true))

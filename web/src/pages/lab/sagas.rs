@@ -70,6 +70,7 @@ pub(super) fn Sagas(props: &SagasProps) -> Html {
     let on_stop = hooks::use_check(&state);
     let annotations = use_memo(state.check.clone(), |check| Annotations::new(check));
     hooks::use_address(&state);
+    hooks::use_run_history(&state);
     hooks::use_refocus(&state);
     hooks::use_revealed_line(&state, annotations.focus);
     let dispatch = use_callback(state.dispatcher(), |action, state| state.dispatch(action));

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use coordinator_core::{
     analysis::narrate,
+    analysis::verdict::{AtomicCommitReason, Property, Reason, Verdict},
     explore::{Goal, SearchSettings},
     fault::Budget,
     lab::TEMPLATES,
@@ -21,7 +22,7 @@ use crate::{
         lab::{self, Opened},
     },
     run::{
-        model::run::Run,
+        model::{markers::MarkerKind, run::Run},
         store::{Action as RunAction, State as RunState},
     },
 };
@@ -286,8 +287,16 @@ impl State {
 }
 
 /// Returns the cursor of the first violation, or else the end of the run.
+///
+/// The outcome of a commit protocol names the processes on each side of a disagreement. Their cards must show it too,
+/// so the cursor then follows the last decision.
 pub(super) fn shown_at(run: &Run) -> u32 {
-    run.conclusion()
+    let disagrees = |it: &Property| {
+        matches!(it.reason, Reason::AtomicCommit(AtomicCommitReason::Diverged { .. }))
+    };
+    let has_sides = Verdict::at(&run.trace, run.end()).properties.iter().any(disagrees);
+    let decision = run.markers.iter().rfind(|it| matches!(it.kind, MarkerKind::Decided(..)));
+    decision.filter(|_| has_sides).map_or(0, |it| it.step + 1).max(run.conclusion())
 }
 
 /// Returns the settings of the first check of a kind of protocol.

@@ -10,7 +10,7 @@ use super::{
     state::{Action, Pane},
 };
 use crate::{
-    hooks::{use_hash_change::use_hash_change, use_job::LongJob},
+    hooks::{use_hash_change::use_hash_change, use_job::LongJob, use_listener::use_listener},
     pages::lab::{code_editor, python},
     platform::{focus, page, runner::Monitor},
     routes::{self, lab::Opened, saga::Content},
@@ -78,6 +78,31 @@ pub(super) fn use_address(state: &Store) {
             _ => {}
         }
     });
+}
+
+/// Gives the run a history entry, so that the browser's Back button returns to the findings.
+#[hook]
+pub(super) fn use_run_history(state: &Store) {
+    let now = (state.front == Pane::Run, state.check.revision);
+    let before = use_mut_ref(|| now);
+    use_effect_with(now, move |&(is_run, revision)| {
+        let (was_run, old_revision) = before.replace((is_run, revision));
+        // A link that opens on its run has no findings to go back to. It starts a new revision.
+        if is_run && !was_run && revision == old_revision && !page::is_in_view() {
+            page::push_view();
+        } else if was_run && !is_run && page::is_in_view() {
+            page::go_back();
+        }
+    });
+    let watched = (state.dispatcher(), now.0, state.played.is_some());
+    let moved = use_callback(watched, |_: Event, (state, is_run, has_run)| {
+        match (page::is_in_view(), is_run) {
+            (true, false) if *has_run => state.dispatch(Action::Front(Pane::Run)),
+            (false, true) => state.dispatch(Action::Front(Pane::Findings)),
+            _ => {}
+        }
+    });
+    use_listener(|| web_sys::window().map(Into::into), "popstate", moved);
 }
 
 /// Moves the focus to the visible pane after an action that has removed the focused control.

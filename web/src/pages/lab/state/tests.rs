@@ -242,3 +242,11 @@ fn the_model_answer_goes_with_its_stage() {
     assert_eq!(with_model(&state).name, "the model answer");
     assert_eq!(state.reduce(Action::LeaveStage).drawing, Drawing::Messages);
 }
+
+#[test]
+fn a_disagreement_is_shown_once_the_processes_that_the_outcome_names_have_decided() {
+    let run = Run::of(&Link::parse("m1").unwrap().scenario);
+    let decisions = |cursor| Verdict::at(&run.trace, cursor).decisions;
+    assert_ne!(decisions(run.conclusion()), decisions(run.end()));
+    assert_eq!(decisions(shown_at(&run)), decisions(run.end()));
+}
