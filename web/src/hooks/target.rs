@@ -56,12 +56,11 @@ pub fn name(trace: &Trace, target: Selection) -> String {
         }
         Selection::Message(message) => match trace.messages.get(message.index()) {
             Some(it) => {
-                format!(
-                    "Message {} from {} to {}",
-                    setup.message_label(&it.name),
-                    setup.display_name(it.from),
-                    setup.display_name(it.to)
-                )
+                let label = setup.message_label(&it.name);
+                let real =
+                    if *label == *it.name { String::new() } else { format!(" ({})", it.name) };
+                let (from, to) = (setup.display_name(it.from), setup.display_name(it.to));
+                format!("Message {label}{real} from {from} to {to}")
             }
             None => "Message".into(),
         },

@@ -8,6 +8,7 @@ use yew::prelude::*;
 use crate::{
     platform::storage,
     run::model::{
+        headline,
         recent_runs::{RecentRun, RecentRuns},
         run::Run,
     },
@@ -39,7 +40,7 @@ pub fn use_recent_runs(run: &Rc<Run>, line: Option<(u32, u32)>) {
             return;
         }
         let replaced = last.take().filter(|(of, _)| *of == line).map(|(_, code)| code);
-        let title = format!("{} · {}", run.protocol(), run.title());
+        let title = headline::one_line(run);
         runs.add(RecentRun { code: code.clone(), title }, replaced.as_deref());
         keep(&runs);
         last.replace(Some((line, code)));

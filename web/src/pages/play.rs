@@ -2,7 +2,6 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{analysis::narrate, scenario::FIRST};
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
@@ -12,6 +11,7 @@ use crate::{
     run::{
         model::{
             at_cursor::AtCursor,
+            headline,
             panel::{Details, Panel},
             run::Run,
         },
@@ -28,12 +28,15 @@ use crate::{
             transport::{beat_controls, step_controls},
         },
         crash_map::CrashMapProps,
-        dashboard::{dashboard, participants},
+        dashboard::dashboard,
         lazy::{Lazy, lazy},
         menu::ActionMenuProps,
         scene::{Place, scene},
     },
 };
+
+/// The length above which a subtitle may not fit on two lines of a phone.
+const LONG_SUBTITLE: usize = 90;
 
 /// The properties of [`Play`].
 #[derive(Clone, PartialEq, Properties)]
@@ -133,18 +136,20 @@ struct HeadlineProps {
 /// Renders what the run is about.
 #[component]
 fn Headline(HeadlineProps { run }: &HeadlineProps) -> Html {
-    let is_named = run.entry.is_some() || !run.scenario().notes.title.is_empty();
-    let mut faults = run.beats.iter().filter(|it| !is_named && run.fault_of(it).is_some());
-    let setting = format!("{} with {}", run.name(), participants(run));
-    let (title, about) = match faults.next().and_then(|it| it.caption.split(['.', ':']).next()) {
-        _ if run.entry.is_some_and(|entry| entry.id == FIRST.id) => (
-            "One order, three databases. All or nothing?".into(),
-            "Watch two-phase commit keep them consistent. Then break it.".into(),
-        ),
-        Some(first) => (first.into(), format!("{setting}, {}", narrate::faults(&run.trace))),
-        None => (run.title(), setting),
-    };
-    html! { <div class="play-headline"><h2>{ title }</h2><p>{ about }</p></div> }
+    let headline::Headline { title, about } = headline::Headline::of(run);
+    let unfolded = use_state_eq(|| None);
+    let is_folded = about.len() > LONG_SUBTITLE && *unfolded != Some(run.digest);
+    let digest = run.digest;
+    html! {
+        <div class={classes!("play-headline", is_folded.then_some("is-shortened"))}>
+            <h2>{ title }</h2>
+            <p>{ about }</p>
+            if is_folded {
+                <button type="button" class="plain narrow-only" aria-label="Show the whole description"
+                    onclick={move |_| unfolded.set(Some(digest))}>{ "More" }</button>
+            }
+        </div>
+    }
 }
 
 #[derive(PartialEq, Properties)]

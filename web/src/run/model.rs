@@ -5,6 +5,7 @@ pub mod branches;
 pub(crate) mod caption;
 pub mod cost_curves;
 pub mod fault_matrix;
+pub(crate) mod headline;
 pub mod history;
 pub mod job;
 pub mod labels;

@@ -17,6 +17,7 @@ use yew::{Callback, UseReducerDispatcher};
 pub use action::Action;
 pub use acts::Acts;
 pub use fault_button::FaultButton;
+pub(crate) use fault_button::MessageFault;
 pub use notice::Notice;
 #[doc(hidden)]
 pub use state::Invitation;

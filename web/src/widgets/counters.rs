@@ -1,5 +1,7 @@
 //! Live counters for messages, message delays and forced writes.
 
+pub(crate) mod paxos_commit;
+
 use std::rc::Rc;
 
 use coordinator_core::{

@@ -4,6 +4,7 @@
 
 use std::rc::Rc;
 
+use coordinator_core::protocol::Convention;
 use yew::prelude::*;
 
 use super::{
@@ -13,12 +14,12 @@ use super::{
         share::run::DialogProps,
     },
     crash_map::CrashMapProps,
-    menu::ActionMenuProps,
+    menu::{ActionMenuProps, MessageMenuProps},
 };
 use crate::{
     platform::worker::WorkerHandle,
     run::{
-        model::at_cursor::AtCursor,
+        model::{at_cursor::AtCursor, run::Run},
         store::{Dispatch, Problem, State},
     },
 };
@@ -32,6 +33,8 @@ pub(crate) enum Lazy {
     Conclusion(ConclusionProps),
     CrashMap(CrashMapProps),
     Menu(ActionMenuProps),
+    MessageMenu(MessageMenuProps),
+    PaxosCosts(Rc<Run>, Convention),
     Library(LibraryProps),
     Branches(BranchesProps),
     Files(ExportsProps),

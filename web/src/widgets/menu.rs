@@ -1,10 +1,13 @@
 //! The action menu of a process, message, link or fault button.
 
+mod breakable;
 mod entries;
+mod message_menu;
 mod of_button;
 mod of_link;
 mod of_message;
 mod of_process;
+mod placement;
 #[cfg(test)]
 mod tests;
 
@@ -15,13 +18,14 @@ use web_sys::Element;
 use yew::prelude::*;
 
 pub use entries::{Act, Entry, Group, Page, groups, on_page, only};
+pub(crate) use message_menu::{MessageMenu, MessageMenuProps};
 
 use crate::{
     hooks::target,
     platform::{focus, media::reduced_motion},
     run::{
-        model::run::Run,
-        store::{Action, Dispatch, FaultButton, MenuRequest, Selection},
+        model::{at_cursor::AtCursor, run::Run},
+        store::{Action, Dispatch, FaultButton, MenuRequest, MessageFault, Selection},
     },
     widgets::{
         controls::icon::{Icon, IconButton},
@@ -57,6 +61,26 @@ pub struct ActionMenuProps {
 /// Renders the action menu for a process, message or link.
 #[component]
 pub fn ActionMenu(props: &ActionMenuProps) -> Html {
+    let (button, fault) = match props.button {
+        Some(button @ FaultButton::Drop) => (button, MessageFault::Drop),
+        Some(button @ FaultButton::Delay) => (button, MessageFault::Delay),
+        _ => return html! { <Popup ..props.clone() /> },
+    };
+    let (seek, close, request) = (props.dispatch.clone(), props.dispatch.clone(), props.request);
+    let on_seek = move |cursor| {
+        // Moving the cursor closes the menu.
+        seek.dispatch(Action::Seek(cursor));
+        seek.dispatch(Action::OpenFaultMenu(button, request));
+    };
+    html! {
+        <MessageMenu at={Rc::new(AtCursor::new(&props.run, props.cursor))} {fault} dispatch={props.dispatch.clone()}
+            {on_seek} on_close={move |()| close.dispatch(Action::CloseMenu)} />
+    }
+}
+
+/// Renders a menu next to the click that opened it.
+#[component]
+fn Popup(props: &ActionMenuProps) -> Html {
     let root = use_node_ref();
     let page = use_state_eq(|| Page::Root);
     use_focus_kept(&root, *page, props.request.target);
@@ -111,14 +135,7 @@ pub fn ActionMenu(props: &ActionMenuProps) -> Html {
                 if *page != Page::Root {
                     { line(&Entry::turn("back", "‹ Back", Page::Root), &choose) }
                 }
-                for group in &groups {
-                    <div key={group.title.to_string()} role="group" aria-label={group.title.to_string()} class="menu-group">
-                        <div class="menu-heading" aria-hidden="true">{ &*group.title }</div>
-                        for (nth, entry) in group.entries.iter().enumerate() {
-                            <div key={nth} role="none">{ line(entry, &choose) }</div>
-                        }
-                    </div>
-                }
+                { lines(&groups, &choose) }
             </div>
         </section>
     }
@@ -146,6 +163,19 @@ fn close_button(dispatch: &Dispatch) -> Html {
     let dispatch = dispatch.clone();
     let onclick = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::CloseMenu));
     html! { <IconButton icon={Icon::Cross} name="Close this menu" class="menu-close" {onclick} /> }
+}
+
+fn lines(groups: &[Group], choose: &Callback<Act>) -> Html {
+    html! {
+        for group in groups {
+            <div key={group.title.to_string()} role="group" aria-label={group.title.to_string()} class="menu-group">
+                <div class="menu-heading" aria-hidden="true">{ &*group.title }</div>
+                for (nth, entry) in group.entries.iter().enumerate() {
+                    <div key={nth} role="none">{ line(entry, choose) }</div>
+                }
+            </div>
+        }
+    }
 }
 
 fn line(entry: &Entry, choose: &Callback<Act>) -> Html {

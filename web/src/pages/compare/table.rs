@@ -11,7 +11,7 @@ use super::{
     name_of,
     state::{Pane, State},
 };
-use crate::{routes, run::model::labels};
+use crate::{routes, run::model::labels, widgets::counters::paxos_commit};
 
 /// Renders the table and the list of values shared by all runs.
 pub(super) fn table(state: &State) -> Html {
@@ -49,7 +49,7 @@ fn text(value: &Value, pane: &Pane) -> String {
 
 /// Names the counting convention, and warns where it favours one of the protocols.
 fn counting(state: &State) -> Html {
-    let is_paxos = |pane: &Pane| pane.state.run.scenario().info().id == "paxos-commit";
+    let is_paxos = |pane: &Pane| paxos_commit::applies_to(&pane.state.run);
     html! {
         <p class="about">
             { format!("Costs in all runs are counted using the {} convention: {}.", CONVENTION.name(), CONVENTION.about()) }
@@ -57,6 +57,9 @@ fn counting(state: &State) -> Html {
                 { " This favours Paxos Commit, which is modelled without final ACKs or forced commit records. " }
                 <a href={routes::learn::page("reference", "comparison")}>{ "Without those ACKs and records" }</a>
                 { ", 2PC is cheaper." }
+            }
+            if state.panes.iter().any(|pane| paxos_commit::is_started_by_leader(&pane.state.run)) {
+                { " Here the leader starts Paxos Commit. In the paper and the library a participant does, so their counts differ." }
             }
         </p>
     }

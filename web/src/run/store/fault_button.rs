@@ -1,5 +1,10 @@
 //! The faults that have a button of their own on the Play screen.
 
+use coordinator_core::scenario::{Fault, MessageRef};
+
+/// Also stated in [`MessageFault::title`].
+const DELAY_TICKS: u32 = 100;
+
 /// A fault button.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FaultButton {
@@ -31,9 +36,48 @@ impl FaultButton {
     pub const fn title(self) -> &'static str {
         match self {
             Self::Crash => "Crash a process",
-            Self::Drop => "Drop a message",
-            Self::Delay => "Delay a message by 100 ticks",
+            Self::Drop => MessageFault::Drop.title(),
+            Self::Delay => MessageFault::Delay.title(),
             Self::Partition => "Partition the network",
+        }
+    }
+}
+
+/// A fault whose button asks for a message. [`FaultButton`] is released, and so cannot gain `Duplicate`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum MessageFault {
+    Drop,
+    Duplicate,
+    Delay,
+}
+
+impl MessageFault {
+    pub(crate) const ALL: [Self; 3] = [Self::Drop, Self::Duplicate, Self::Delay];
+
+    /// Returns the button's label.
+    pub(crate) const fn name(self) -> &'static str {
+        match self {
+            Self::Drop => "Drop",
+            Self::Duplicate => "Duplicate",
+            Self::Delay => "Delay",
+        }
+    }
+
+    /// Returns the title of the button's menu.
+    pub(crate) const fn title(self) -> &'static str {
+        match self {
+            Self::Drop => "Drop a message",
+            Self::Duplicate => "Duplicate a message",
+            Self::Delay => "Delay a message by 100 ticks",
+        }
+    }
+
+    /// Returns the fault for a message.
+    pub(crate) const fn of(self, message: MessageRef) -> Fault {
+        match self {
+            Self::Drop => Fault::Drop(message),
+            Self::Duplicate => Fault::Duplicate(message),
+            Self::Delay => Fault::Delay { message, ticks: DELAY_TICKS },
         }
     }
 }

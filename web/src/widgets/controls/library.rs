@@ -1,5 +1,8 @@
 //! The searchable list of library runs.
 
+mod featured;
+mod recent;
+
 use coordinator_core::scenario::{Entry, LIBRARY, Link, View, entry};
 use coordinator_learn::directory::{self, Answer};
 use wasm_bindgen::JsCast;
@@ -7,15 +10,13 @@ use web_sys::{HtmlElement, HtmlInputElement};
 use yew::prelude::*;
 
 use crate::{
-    hooks::{use_directory::use_directory, use_recent_runs},
+    hooks::use_directory::use_directory,
     platform::{dialog, focus, media::reduced_motion},
     routes,
-    run::{
-        model::recent_runs::{RecentRun, RecentRuns},
-        opening,
-        store::{Action, Dispatch},
-    },
+    run::store::{Action, Dispatch},
 };
+use featured::featured;
+use recent::YourRuns;
 
 /// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("library.css");
@@ -40,10 +41,11 @@ pub struct LibraryProps {
     pub dispatch: Dispatch,
 }
 
-/// Lists all library runs, or those that match the query.
+/// Lists the featured runs, all library runs, or those that match the query.
 #[component]
 pub fn Library(props: &LibraryProps) -> Html {
     let query = use_state_eq(String::new);
+    let is_browsing = use_state_eq(|| false);
     use_effect_with((), |()| {
         focus::give_first(FIELD);
     });
@@ -53,20 +55,6 @@ pub fn Library(props: &LibraryProps) -> Html {
             query.set(event.target_unchecked_into::<HtmlInputElement>().value());
         })
     };
-    let onkeydown = Callback::from(|event: KeyboardEvent| {
-        let typing = event.target().is_some_and(|it| it.has_type::<HtmlInputElement>());
-        if event.key() == "Enter" && typing {
-            // Otherwise Enter would also press the button that gets the focus next, and reopen the library.
-            event.prevent_default();
-            first_found();
-        } else if event.key() == "Escape" {
-            // Otherwise the browser would only clear the search field.
-            event.prevent_default();
-            dialog::close_popover(POPOVER);
-        } else if walk(&event.key()) {
-            event.prevent_default();
-        }
-    });
     let is_group = LIBRARY.iter().any(|entry| entry.group == *query);
     let is_asked = !query.trim().is_empty() && !is_group;
     let directory = use_directory(is_asked);
@@ -74,7 +62,7 @@ pub fn Library(props: &LibraryProps) -> Html {
         Some(Ok(directory)) if is_asked => Some(directory.find(&query)),
         _ => None,
     };
-    let groups = use_memo((), |()| by_group(""));
+    let is_start = query.trim().is_empty() && !*is_browsing;
     let found = if is_asked { best(&query, answer.as_ref()) } else { by_group(&query) };
     let said = match (&answer, &directory) {
         _ if !is_asked => None,
@@ -82,46 +70,40 @@ pub fn Library(props: &LibraryProps) -> Html {
         (_, Some(Err(why))) => Some(why.to_string()),
         (answer, _) => answer.as_ref().and_then(|answer| answer.missing.clone()),
     };
-    let chip = |group: &'static str| {
-        let chosen = *query == group;
-        let (setter, wanted) = (query.setter(), if chosen { "" } else { group });
-        let onclick = Callback::from(move |_| setter.set(wanted.to_owned()));
-        html! {
-            <button key={group} type="button" aria-pressed={chosen.to_string()} {onclick}>
-                { group }
-            </button>
+    let browse = {
+        let (query, is_browsing) = (query.setter(), is_browsing.setter());
+        move |_| {
+            query.set(String::new());
+            is_browsing.set(is_start || is_asked);
         }
     };
     html! {
-        <div {onkeydown}>
+        <div onkeydown={|event| press(&event)}>
             <style>{ STYLE }</style>
             <div class="library-head">
                 <input type="search" aria-label="Find a run"
                     placeholder="Search by protocol, symptom or question"
                     value={(*query).clone()} {oninput} />
-                if !is_asked {
-                    <div class="library-groups">{ for groups.iter().map(|(group, _)| chip(group)) }</div>
+                <button type="button" onclick={browse}>
+                    { if is_start || is_asked { format!("All {} runs", LIBRARY.len()) } else { "Featured".into() } }
+                </button>
+                if !is_asked && !is_start {
+                    { chips(&query) }
                 }
             </div>
             if let Some(said) = said {
                 <p class="about" role="status">{ said }</p>
             }
-            if query.trim().is_empty() {
-                <p class="about">
+            { texts(answer.as_ref()) }
+            if is_start {
+                { featured(props) }
+                <YourRuns ..props.clone() />
+                <p class="about library-foot">
                     <a href={routes::saga::home()}>{ "Check your own saga" }</a>
                     { " from Step Functions, Seata or a short list of steps." }
                 </p>
-                <YourRuns ..props.clone() />
-            }
-            { texts(answer.as_ref()) }
-            for (group, entries) in &found {
-                <section key={*group}>
-                    <h2>{ *group }</h2>
-                    if group.to_ascii_lowercase().contains("course") {
-                        <p class="about">{ OF_A_COURSE }</p>
-                    }
-                    <ul>{ for entries.iter().map(|it| item(it, props)) }</ul>
-                </section>
+            } else {
+                { for found.iter().map(|it| section(it, props)) }
             }
             if found.is_empty() && answer.is_some() {
                 <p class="about" role="status">{ "No runs match. Try other words, such as “coordinator crash”." }</p>
@@ -130,74 +112,45 @@ pub fn Library(props: &LibraryProps) -> Html {
     }
 }
 
-/// Lists the user's recent runs.
-#[component]
-fn YourRuns(props: &LibraryProps) -> Html {
-    let runs = use_state_eq(use_recent_runs::stored);
-    // The list before the last removal, so that it can be restored.
-    let before = use_state_eq(|| None::<RecentRuns>);
-    if runs.0.is_empty() && before.is_none() {
-        return html! {};
+fn press(event: &KeyboardEvent) {
+    let typing = event.target().is_some_and(|it| it.has_type::<HtmlInputElement>());
+    if event.key() == "Enter" && typing {
+        // Otherwise Enter would also press the button that gets the focus next, and reopen the library.
+        event.prevent_default();
+        first_found();
+    } else if event.key() == "Escape" {
+        // Otherwise the browser would only clear the search field.
+        event.prevent_default();
+        dialog::close_popover(POPOVER);
+    } else if walk(&event.key()) {
+        event.prevent_default();
     }
-    let keep = {
-        let runs = runs.setter();
-        move |kept: RecentRuns| {
-            use_recent_runs::keep(&kept);
-            runs.set(kept);
-        }
+}
+
+/// Renders a button for each group, which makes its heading the query.
+fn chips(query: &UseStateHandle<String>) -> Html {
+    let chip = |(group, _): Group| {
+        let chosen = **query == group;
+        let (setter, wanted) = (query.setter(), if chosen { "" } else { group });
+        let onclick = Callback::from(move |_| setter.set(wanted.to_owned()));
+        html! { <button key={group} type="button" aria-pressed={chosen.to_string()} {onclick}>{ group }</button> }
     };
-    let item = |run: &RecentRun| {
-        let open = {
-            let (dispatch, code) = (props.dispatch.clone(), run.code.clone());
-            Callback::from(move |_: MouseEvent| {
-                dispatch.dispatch(opening::action(&code, !reduced_motion()));
-            })
-        };
-        let remove = {
-            let (runs, before, keep, code) =
-                ((*runs).clone(), before.setter(), keep.clone(), run.code.clone());
-            Callback::from(move |_: MouseEvent| {
-                let mut left = runs.clone();
-                left.remove(&code);
-                keep(left);
-                before.set(Some(runs.clone()));
-            })
-        };
-        html! {
-            <li key={run.code.clone()}>
-                <button type="button" popovertarget={POPOVER} popovertargetaction="hide" onclick={open}>
-                    <strong>{ &run.title }</strong>
-                </button>
-                <button type="button" class="icon-button" aria-label={format!("Remove {}", run.title)}
-                    title="Remove" onclick={remove}>
-                    { "✕" }
-                </button>
-            </li>
-        }
-    };
-    let undo = before.as_ref().map(|before_it| {
-        let (all, keep, before) = (before_it.clone(), keep.clone(), before.setter());
-        let undo = Callback::from(move |_: MouseEvent| {
-            keep(all.clone());
-            before.set(None);
-        });
-        html! {
-            <p class="about" role="status">
-                { "Run removed. " }
-                <button type="button" class="plain" onclick={undo}>{ "Undo" }</button>
-            </p>
-        }
-    });
+    html! { <div class="library-groups">{ for by_group("").into_iter().map(chip) }</div> }
+}
+
+fn section((group, entries): &Group, props: &LibraryProps) -> Html {
     html! {
-        <section class="your-runs">
-            <h2>{ "Recent runs" }</h2>
-            <ul>{ for runs.0.iter().map(item) }</ul>
-            { undo }
+        <section key={*group}>
+            <h2>{ *group }</h2>
+            if group.to_ascii_lowercase().contains("course") {
+                <p class="about">{ OF_A_COURSE }</p>
+            }
+            <ul>{ for entries.iter().map(|it| item(it, it.watch_for, props)) }</ul>
         </section>
     }
 }
 
-fn item(entry: &'static Entry, props: &LibraryProps) -> Html {
+fn item(entry: &'static Entry, about: &'static str, props: &LibraryProps) -> Html {
     let current = props.here == Some(entry.id);
     let (dispatch, view) = (props.dispatch.clone(), props.view);
     let onclick = Callback::from(move |_: MouseEvent| {
@@ -217,7 +170,7 @@ fn item(entry: &'static Entry, props: &LibraryProps) -> Html {
                 {onclick}
             >
                 <strong>{ entry.title }</strong>
-                <span>{ entry.watch_for }</span>
+                <span>{ about }</span>
             </button>
         </li>
     }

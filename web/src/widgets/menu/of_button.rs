@@ -1,24 +1,14 @@
-//! Menu entries for the Crash, Drop, Delay and Partition buttons.
+//! Menu entries for the Crash and Partition buttons.
 //!
-//! A fault has no visible effect after the run has ended, or on a message that is not in flight. In those cases an
-//! entry first moves to a step where it does.
+//! A fault has no visible effect after the run has ended, so an entry then first moves to a step where it does.
 
-use coordinator_core::{
-    protocol::ProcessId,
-    scenario::Fault,
-    trace::{Fate, MessageView},
-};
+use coordinator_core::{protocol::ProcessId, scenario::Fault};
 
 use super::entries::{Around, Entry, Group, Page};
 use crate::run::{
     model::{markers::MarkerKind, panel::Panel, run::Run},
     store::{Action, FaultButton},
 };
-
-/// Also stated in [`FaultButton::title`].
-const DELAY_TICKS: u32 = 100;
-/// The maximum number of earlier messages listed, and of later ones.
-const MAX_MESSAGES: usize = 12;
 
 /// Returns a button's menu, which is never empty. If `play` is set, its entries resume playback.
 pub(super) fn groups(run: &Run, cursor: u32, button: FaultButton, play: bool) -> Vec<Group> {
@@ -27,19 +17,19 @@ pub(super) fn groups(run: &Run, cursor: u32, button: FaultButton, play: bool) ->
         play,
     };
     let (step, when) = if cursor < run.end() { (cursor, "Now".into()) } else { rewind(run) };
-    let mut groups = match button {
-        FaultButton::Crash => {
-            vec![
-                Group::new("Repair", at(cursor).recoveries()),
-                Group::new(when, at(step).crashes()),
-            ]
-        }
-        FaultButton::Partition => vec![
+    let groups = if button == FaultButton::Partition {
+        [
             Group::new("Repair", at(cursor).heal()),
             Group::new(when, at(step).partitions(step == cursor)),
-        ],
-        FaultButton::Drop | FaultButton::Delay => at(cursor).messages(button),
+        ]
+    } else {
+        [Group::new("Repair", at(cursor).recoveries()), Group::new(when, at(step).crashes())]
     };
+    or_setup(groups.into())
+}
+
+/// Removes the empty groups. If none is left, returns an entry that opens the setup.
+pub(super) fn or_setup(mut groups: Vec<Group>) -> Vec<Group> {
     groups.retain(|group| !group.entries.is_empty());
     if groups.is_empty() {
         let setup = Entry::act(
@@ -124,39 +114,6 @@ impl Builder<'_> {
         }
         entries
     }
-
-    fn messages(&self, button: FaultButton) -> Vec<Group> {
-        let Around { run, cursor, .. } = self.around;
-        let (mut now, mut later, mut earlier) = (vec![], vec![], vec![]);
-        for message in run.trace.messages.iter().filter(|message| !message.local) {
-            match message.fate {
-                Fate::Lost(..) => {}
-                _ if message.sent_in >= cursor => later.push(message),
-                fate if fate.step().is_some_and(|step| step < cursor) => earlier.push(message),
-                _ => now.push(self.message(button, message, cursor)),
-            }
-        }
-        let when_sent = |messages: Vec<&MessageView>| {
-            let listed = messages.into_iter().take(MAX_MESSAGES);
-            listed.map(|message| self.message(button, message, message.sent_in + 1)).collect()
-        };
-        vec![
-            Group::new("In flight now", now),
-            Group::new("Skip ahead to a later message", when_sent(later)),
-            Group::new("Rewind to an earlier message", when_sent(earlier)),
-        ]
-    }
-
-    fn message(&self, button: FaultButton, message: &MessageView, cursor: u32) -> Entry {
-        let (from, to) = (self.around.name(message.from), self.around.name(message.to));
-        let label = format!("{} from {from} to {to}", message.name);
-        let message = message.named();
-        if button == FaultButton::Drop {
-            return self.entry(label, cursor, Fault::Drop(message));
-        }
-        let delay = Fault::Delay { message, ticks: DELAY_TICKS };
-        self.entry(label, cursor, delay)
-    }
 }
 
 #[cfg(test)]
@@ -167,7 +124,13 @@ mod tests {
     use yew::Reducible as _;
 
     use super::*;
-    use crate::{run::store::State, widgets::menu::Act};
+    use crate::{
+        run::{
+            model::at_cursor::AtCursor,
+            store::{MessageFault, State},
+        },
+        widgets::menu::{Act, breakable::Breakable},
+    };
 
     #[test]
     fn every_entry_changes_the_run_at_its_start_middle_and_end() {
@@ -181,9 +144,12 @@ mod tests {
             let start = Rc::new(State::new(&Link::new(entry(name).unwrap().scenario())));
             for cursor in [0, start.run.end() / 3, start.run.end()] {
                 let state = start.clone().reduce(Action::Seek(cursor));
-                let menus =
-                    FaultButton::ALL.map(|button| groups(&state.run, cursor, button, false));
-                for entry in menus.into_iter().flatten().flat_map(|group| group.entries) {
+                let at = AtCursor::new(&state.run, cursor);
+                let menus = [FaultButton::Crash, FaultButton::Partition]
+                    .map(|button| groups(&state.run, cursor, button, false))
+                    .into_iter()
+                    .chain(MessageFault::ALL.map(|it| Breakable::new(&at).groups(it, false)));
+                for entry in menus.flatten().flat_map(|group| group.entries) {
                     let Act::Do(action) = entry.act.expect("enabled") else { continue };
                     let after = state.clone().reduce(*action);
                     assert!(
@@ -201,6 +167,7 @@ mod tests {
     fn a_run_without_messages_leads_to_setup() {
         let state =
             Rc::new(State::first_run()).reduce(Action::Intervene(Fault::Crash(ProcessId(0))));
-        assert_eq!(groups(&state.run, 0, FaultButton::Drop, false)[0].entries[0].id, "setup");
+        let at = AtCursor::new(&state.run, 0);
+        assert_eq!(Breakable::new(&at).groups(MessageFault::Drop, false)[0].entries[0].id, "setup");
     }
 }

@@ -17,7 +17,10 @@ use crate::{
     platform::page,
     routes,
     run::model::run::Run,
-    widgets::crash_map::{self, Bar},
+    widgets::{
+        counters::paxos_commit,
+        crash_map::{self, Bar},
+    },
 };
 
 /// The number of protocols, from the first, that have a coordinator and votes.
@@ -95,5 +98,7 @@ fn messages(run: &Run) -> Html {
         0 => "no final replies".into(),
         acks => format!("{acks} are final replies"),
     };
-    html! { <p>{ format!("{all} messages ") }<small>{ acks }</small></p> }
+    let other = paxos_commit::messages_if_a_participant_starts(run)
+        .map(|count| format!("; {count} if a database starts the commit"));
+    html! { <p>{ format!("{all} messages ") }<small>{ acks }{ other }</small></p> }
 }

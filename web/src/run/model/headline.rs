@@ -1,0 +1,97 @@
+//! The title and the subtitle of a run.
+
+use coordinator_core::{analysis::narrate, protocol::ProtocolFamily, scenario::FIRST};
+
+use super::{labels, run::Run};
+
+/// The text above a run.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct Headline {
+    pub(crate) title: String,
+    /// The description of a library run, or else the protocol, size and faults.
+    pub(crate) about: String,
+}
+
+impl Headline {
+    pub(crate) fn of(run: &Run) -> Self {
+        let setting = || format!("{} · {}", run.name(), participants(run));
+        let (title, about) = match (run.entry, first_fault(run)) {
+            (Some(entry), _) if entry.id == FIRST.id => (
+                "One order, three databases. All or nothing?".into(),
+                "Watch two-phase commit keep them consistent. Then break it.".into(),
+            ),
+            (Some(entry), _) => (run.title(), in_display_words(run, entry.watch_for)),
+            (None, Some(fault)) => {
+                (fault.into(), format!("{}, {}", setting(), narrate::faults(&run.trace)))
+            }
+            (None, None) => (run.title(), setting()),
+        };
+        Self { title, about }
+    }
+}
+
+/// Returns the line that names a run in the list of recent runs.
+pub(crate) fn one_line(run: &Run) -> String {
+    match first_fault(run) {
+        Some(fault) => format!("{fault} · {}, {}", run.name(), narrate::faults(&run.trace)),
+        None => format!("{} · {}", run.title(), run.name()),
+    }
+}
+
+/// Counts the participants of a run, such as `3 databases`.
+pub(crate) fn participants(run: &Run) -> String {
+    let (one, many) = match run.scenario().info().family {
+        ProtocolFamily::AtomicCommit => ("database", "databases"),
+        ProtocolFamily::Saga => ("service", "services"),
+        ProtocolFamily::Transactions => ("shard", "shards"),
+    };
+    labels::count(run.scenario().votes.len(), one, many)
+}
+
+/// Describes the first fault of a run that has no title from its author.
+fn first_fault(run: &Run) -> Option<&str> {
+    let beat = run.beats.iter().find(|it| run.fault_of(it).is_some())?;
+    beat.caption.split(['.', ':']).next().filter(|_| run.scenario().notes.title.is_empty())
+}
+
+/// Replaces the short names of processes and of a saga's commands with those that the picture shows.
+fn in_display_words(run: &Run, text: &str) -> String {
+    let (setup, is_separator) = (&run.trace.setup, |it: char| !it.is_alphanumeric());
+    let mut words = labels::with_display_names(setup, text);
+    if run.scenario().info().family == ProtocolFamily::Saga {
+        let translate = |piece: &str| {
+            let (word, rest) = piece.split_at(piece.trim_end_matches(is_separator).len());
+            [&setup.message_label(word), rest].concat()
+        };
+        words = words.split_inclusive(is_separator).map(translate).collect();
+    }
+    words
+}
+
+#[cfg(test)]
+mod tests {
+    use coordinator_core::scenario::{Scenario, entry};
+
+    use super::*;
+
+    #[test]
+    fn a_library_run_keeps_its_description_in_the_words_of_the_picture() {
+        let run = Run::of(&entry("m18").expect("it is in the library").scenario());
+        let Headline { title, about } = Headline::of(&run);
+        assert_eq!(title, "A step that times out is assumed to have failed");
+        assert!(about.contains("Charge takes effect") && !about.contains("T2"), "{about}");
+    }
+
+    #[test]
+    fn an_edited_run_is_named_after_its_first_fault_and_counts_a_delay() {
+        let message = "the 1st message from p2 to C";
+        let text = format!(
+            "protocol: 2pc\nparticipants: 3\nonce {message} is in flight: delay {message} by 100 ticks\n"
+        );
+        let run = Run::of(&Scenario::from_text(&text).expect("it is valid"));
+        let Headline { title, about } = Headline::of(&run);
+        assert!(title.contains("YES from Payment"), "{title}");
+        assert_eq!(about, "2PC · 3 databases, 1 delay");
+        assert_eq!(one_line(&run), format!("{title} · 2PC, 1 delay"));
+    }
+}

@@ -1,0 +1,138 @@
+//! Explains why the counters make Paxos Commit look cheaper than two-phase commit.
+
+use std::rc::Rc;
+
+use coordinator_core::{
+    analysis::costs::{Counts, MeasuredCosts},
+    compare::as_variant,
+    num::bounded,
+    protocol::{Convention, Described, Initiator},
+    scenario::Draft,
+    simulate::simulate,
+};
+use yew::prelude::*;
+
+use crate::run::model::{labels, run::Run};
+
+/// Returns whether a run is one of the built-in Paxos Commit.
+pub(crate) fn applies_to(run: &Run) -> bool {
+    run.scenario().info().id == "paxos-commit"
+}
+
+/// Returns a commit without faults that has the protocol, options and size of a run.
+fn commit_like(run: &Run) -> Draft {
+    let Draft { protocol, options, votes, .. } = &**run.scenario();
+    let participants = bounded(votes.len());
+    Draft { options: *options, ..Draft::new(*protocol, participants) }
+}
+
+/// Measures a commit with the initiator and the convention of Gray and Lamport.
+fn as_published(mut draft: Draft, colocated: bool) -> Option<Counts> {
+    let convention = Convention::GrayLamport;
+    (draft.info().describe)(&mut draft.options, Described { convention, colocated });
+    let trace = simulate(&draft.build().ok()?);
+    Some(MeasuredCosts::of(&trace, trace.len(), convention).total)
+}
+
+/// Returns the costs of a commit in the run's variant of Paxos Commit and in 2PC, as Gray and Lamport count them.
+fn both(run: &Run) -> Option<[Counts; 2]> {
+    let (commit, setup) = (commit_like(run), &run.trace.setup);
+    let colocated = setup.workers().into_iter().any(|id| setup.on_host_of(id).len() > 1);
+    Some([
+        as_published(commit.clone(), colocated)?,
+        as_published(as_variant(&commit, "2pc")?, colocated)?,
+    ])
+}
+
+/// Returns whether the leader starts a run of Paxos Commit.
+///
+/// A comparison gives every protocol the initiator of its first run, whereas the library follows the paper.
+pub(crate) fn is_started_by_leader(run: &Run) -> bool {
+    let scenario = run.scenario();
+    let initiator = scenario.info().option("initiator").map(|place| scenario.options.get(place));
+    applies_to(run) && initiator == Some(Initiator::Coordinator as u8)
+}
+
+/// Returns the messages of the paper's commit, which a participant starts, if the leader starts `run`.
+pub(crate) fn messages_if_a_participant_starts(run: &Run) -> Option<u32> {
+    is_started_by_leader(run).then(|| both(run))?.map(|[paxos, _]| paxos.messages)
+}
+
+#[derive(PartialEq, Properties)]
+pub(crate) struct PaxosCostsProps {
+    pub(crate) run: Rc<Run>,
+    pub(crate) convention: Convention,
+}
+
+/// Renders the comparison.
+#[component]
+pub(crate) fn PaxosCosts(PaxosCostsProps { run, convention }: &PaxosCostsProps) -> Html {
+    let Some([paxos, two_phase]) = both(run) else { return html! {} };
+    let gap = match convention {
+        Convention::RStar => {
+            "This count favours Paxos Commit, which has no final ACKs or forced commit records. "
+        }
+        Convention::Bernstein => {
+            "This count favours Paxos Commit, which has no forced commit records. "
+        }
+        Convention::GrayLamport => "",
+    };
+    let count = |number: u32, one, many| labels::count(number as usize, one, many);
+    let (messages, writes) = (
+        count(paxos.messages, "message", "messages"),
+        count(paxos.forced_writes, "forced write", "forced writes"),
+    );
+    html! {
+        <p class="counters-note">
+            { gap }{ "As Gray and Lamport count, a commit takes " }
+            <b>{ format!("{messages} and {writes}; 2PC takes {} and {}.", two_phase.messages, two_phase.forced_writes) }</b>
+            if is_started_by_leader(run) {
+                { " They let a participant start it; here the leader does." }
+            }
+        </p>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use coordinator_core::scenario::{Scenario, entry};
+
+    use super::*;
+
+    fn run(options: &str) -> Run {
+        Run::of(
+            &Scenario::from_text(&format!("protocol: paxos-commit\n{options}\n"))
+                .expect("it is valid"),
+        )
+    }
+
+    fn counts(run: &Run) -> [(u32, u32); 2] {
+        both(run).expect("both protocols take this size").map(|it| (it.messages, it.forced_writes))
+    }
+
+    #[test]
+    fn both_protocols_cost_what_gray_and_lamport_say() {
+        for n in [1, 3, 5, 32] {
+            // (N+1)(F+3)−4 and N+F+1 with F = 1, against 3N−1 and N+1.
+            let published = [(4 * n, n + 2), (3 * n - 1, n + 1)];
+            assert_eq!(counts(&run(&format!("participants: {n}"))), published);
+        }
+        // N(F+3)−3 against 3N−3.
+        assert_eq!(counts(&run("machines: colocated\nparticipants: 3")), [(9, 5), (6, 4)]);
+    }
+
+    #[test]
+    fn votes_and_faults_do_not_change_the_comparison() {
+        for id in ["paxos-commit-abort", "paxos-commit-two-leaders"] {
+            let run = Run::of(&entry(id).expect("it is in the library").scenario());
+            assert_eq!(counts(&run), [(12, 5), (8, 4)]);
+        }
+    }
+
+    #[test]
+    fn only_a_run_that_the_leader_starts_differs_from_the_library() {
+        let by_leader = run("initiator: coordinator\nparticipants: 3");
+        assert_eq!(messages_if_a_participant_starts(&by_leader), Some(12));
+        assert_eq!(messages_if_a_participant_starts(&run("participants: 3")), None);
+    }
+}

@@ -1,0 +1,140 @@
+//! The messages that Drop, Duplicate and Delay offer at a cursor.
+
+use coordinator_core::{
+    event::{Loss, MessageId},
+    protocol::Phase,
+    trace::{Fate, MessageView},
+};
+
+use super::{
+    entries::{Entry, Group},
+    of_button::or_setup,
+};
+use crate::run::{
+    model::at_cursor::AtCursor,
+    store::{Action, MessageFault},
+};
+
+/// The maximum number of earlier messages listed, and of later ones.
+const MAX_LISTED: usize = 12;
+
+/// The messages that a fault can affect, each list in the order of sending.
+pub(super) struct Breakable<'a> {
+    at: &'a AtCursor,
+    /// Those in the network view.
+    pub(super) shown: Vec<MessageId>,
+    earlier: Vec<MessageId>,
+    later: Vec<MessageId>,
+}
+
+impl<'a> Breakable<'a> {
+    pub(super) fn new(at: &'a AtCursor) -> Self {
+        let mut all = Self { at, shown: vec![], earlier: vec![], later: vec![] };
+        for (id, message) in (0..).map(MessageId).zip(&at.run.trace.messages) {
+            let is_sent = message.sent_in < at.cursor;
+            let is_lost = match message.fate {
+                // A message that a crash or a partition is about to lose is still in the picture.
+                Fate::Lost(step, why) => why == Loss::Dropped || step < at.cursor || !is_sent,
+                Fate::InFlight | Fate::Received(_) => false,
+            };
+            if message.local || is_lost {
+                continue;
+            }
+            if !is_sent {
+                all.later.push(id);
+            } else if at.messages().iter().any(|(shown, _)| *shown == id) {
+                all.shown.push(id);
+            } else {
+                all.earlier.push(id);
+            }
+        }
+        all
+    }
+
+    /// Returns the cursor of the nearest earlier frame that shows other messages.
+    pub(super) fn previous(&self) -> Option<u32> {
+        let mut frames = self.earlier.iter().rev().filter_map(|id| self.frame_of(*id));
+        frames.find(|frame| *frame < self.at.cursor)
+    }
+
+    /// Returns the cursor of the nearest later frame that shows other messages.
+    pub(super) fn next(&self) -> Option<u32> {
+        self.later.iter().find_map(|id| self.frame_of(*id))
+    }
+
+    /// Returns the frame in which a message is sent. A frame leaves out the receipts that have arrived.
+    fn frame_of(&self, id: MessageId) -> Option<u32> {
+        let message = self.message(id);
+        (message.phase != Phase::Receipt).then(|| self.at.run.timeline.next_frame(message.sent_in))
+    }
+
+    fn message(&self, id: MessageId) -> &MessageView {
+        &self.at.run.trace.messages[id.index()]
+    }
+
+    /// Returns the action that applies a fault at the cursor if the message is in flight, or else when it is sent.
+    pub(super) fn action(&self, id: MessageId, fault: MessageFault, play: bool) -> Action {
+        let message = self.message(id);
+        let is_in_flight = self.at.snapshot.flight(id).is_some();
+        let cursor = if is_in_flight { self.at.cursor } else { message.sent_in + 1 };
+        Action::InjectAt { cursor, fault: fault.of(message.named()), play }
+    }
+
+    /// Returns the menu, which is never empty. If `play` is set, its entries resume playback.
+    pub(super) fn groups(&self, fault: MessageFault, play: bool) -> Vec<Group> {
+        let setup = &self.at.run.trace.setup;
+        let entry = |id: &MessageId| {
+            let it = self.message(*id);
+            let (from, to) = (setup.display_name(it.from), setup.display_name(it.to));
+            let label = format!("{} from {from} to {to}", setup.message_label(&it.name));
+            Entry::act(fault.of(it.named()).kind().info().id, label, self.action(*id, fault, play))
+        };
+        let group = |title, ids: &[MessageId]| Group::new(title, ids.iter().map(entry).collect());
+        let (later, earlier) = (self.later.len(), self.earlier.len());
+        or_setup(vec![
+            group("In the picture", &self.shown),
+            group("Skip ahead to a later message", &self.later[..later.min(MAX_LISTED)]),
+            group(
+                "Rewind to an earlier message",
+                &self.earlier[earlier.saturating_sub(MAX_LISTED)..],
+            ),
+        ])
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::rc::Rc;
+
+    use coordinator_core::scenario::entry;
+
+    use super::*;
+    use crate::run::model::run::Run;
+
+    #[test]
+    fn the_messages_in_the_picture_come_first_even_if_they_have_arrived() {
+        let run = Rc::new(Run::first());
+        let at = AtCursor::new(&run, 22);
+        let groups = Breakable::new(&at).groups(MessageFault::Drop, false);
+        let labels: Vec<_> = groups[0].entries.iter().map(|it| &*it.label).collect();
+        let from = |name| format!("YES from {name} to Checkout");
+        assert_eq!(labels, ["Inventory", "Payment", "Shipping"].map(from));
+    }
+
+    #[test]
+    fn every_moment_leads_to_a_frame_with_messages() {
+        for id in ["2pc-commit", "2pc-partition", "paxos-commit-two-leaders", "m21", "x13"] {
+            let run = Rc::new(Run::of(&entry(id).expect("it is in the library").scenario()));
+            for cursor in 0..=run.end() {
+                let at = AtCursor::new(&run, cursor);
+                let here = Breakable::new(&at);
+                let frames: Vec<_> = here.previous().into_iter().chain(here.next()).collect();
+                assert!(!here.shown.is_empty() || !frames.is_empty(), "{id}@{cursor}");
+                for frame in frames {
+                    let there = AtCursor::new(&run, frame);
+                    assert!(!Breakable::new(&there).shown.is_empty(), "{id}@{cursor} to {frame}");
+                }
+            }
+        }
+    }
+}

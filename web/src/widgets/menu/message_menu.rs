@@ -1,0 +1,173 @@
+//! The menu of Drop, Duplicate and Delay. It highlights the messages in the network view, where a click applies the
+//! fault, and lists them for the keyboard.
+
+use std::rc::Rc;
+
+use coordinator_core::event::MessageId;
+use gloo_events::{EventListener, EventListenerOptions, EventListenerPhase};
+use wasm_bindgen::JsCast as _;
+use web_sys::{Element, Event};
+use yew::prelude::*;
+
+use super::{
+    Act, Page, STYLE, breakable::Breakable, home_of, lines, placement::use_placement,
+    use_focus_kept, walk,
+};
+use crate::{
+    hooks::target,
+    platform::media::reduced_motion,
+    run::{
+        model::at_cursor::AtCursor,
+        store::{Dispatch, MessageFault, Selection},
+    },
+    widgets::controls::icon::{Icon, IconButton},
+};
+
+#[derive(Clone, PartialEq, Properties)]
+pub(crate) struct MessageMenuProps {
+    pub(crate) at: Rc<AtCursor>,
+    pub(crate) fault: MessageFault,
+    pub(crate) dispatch: Dispatch,
+    /// Moves the cursor, and keeps the menu open.
+    pub(crate) on_seek: Callback<u32>,
+    pub(crate) on_close: Callback<()>,
+}
+
+/// Renders the menu. If the view shows no message, it moves to the nearest frame that does, until it is cancelled.
+#[component]
+pub(crate) fn MessageMenu(props: &MessageMenuProps) -> Html {
+    let MessageMenuProps { at, fault, on_seek, .. } = props;
+    let (root, breakable) = (use_node_ref(), Breakable::new(at));
+    let origin = *use_state(|| at.cursor);
+    let nearest = breakable.next().or_else(|| breakable.previous());
+    let (nearest, seek) = (nearest.filter(|_| breakable.shown.is_empty()), on_seek.clone());
+    use_effect_with((), move |()| nearest.into_iter().for_each(|it| seek.emit(it)));
+    use_focus_kept(&root, Page::Root, Selection::None);
+    use_focus_in_list(&root, (at.cursor, *fault));
+    let placement = use_placement(&root, at.cursor);
+    let cancel = {
+        let (props, has_moved) = (props.clone(), at.cursor != origin);
+        Callback::from(move |()| {
+            if has_moved {
+                props.on_seek.emit(origin);
+            }
+            props.on_close.emit(());
+        })
+    };
+    let choose = {
+        let props = props.clone();
+        Callback::from(move |act| {
+            if let Act::Do(action) = act {
+                props.on_close.emit(());
+                props.dispatch.dispatch(*action);
+            }
+        })
+    };
+    use_page_events(&root, props, &choose, &cancel);
+    let onkeydown = {
+        let root = root.clone();
+        move |event: KeyboardEvent| {
+            let is_walk = |menu: Element| walk(&menu, &event.key(), event.shift_key());
+            // The browser turns Enter and Space into a click.
+            if !matches!(&*event.key(), "Enter" | " ") {
+                if !root.cast().is_some_and(is_walk) {
+                    return;
+                }
+                event.prevent_default();
+            }
+            event.stop_propagation();
+        }
+    };
+    let arrow = |icon, name: &'static str, frame: Option<u32>| {
+        let seek = on_seek.clone();
+        let onclick = move |_| frame.into_iter().for_each(|it| seek.emit(it));
+        html! { <IconButton {icon} {name} disabled={frame.is_none()} {onclick} /> }
+    };
+    html! {
+        <section ref={root} class={classes!("message-menu", placement.class)} style={placement.style}
+            aria-label="Available actions" {onkeydown}>
+            <style>{ STYLE }{ highlight(&breakable.shown) }</style>
+            <div class="message-menu-head">
+                <p>
+                    <b>{ fault.title() }</b>
+                    if !breakable.shown.is_empty() { <small>{ "Choose one in the picture." }</small> }
+                </p>
+                { arrow(Icon::Back, "Show earlier messages", breakable.previous()) }
+                { arrow(Icon::On, "Show later messages", breakable.next()) }
+                <IconButton icon={Icon::Cross} name="Close this menu" hint="Esc" onclick={cancel.reform(|_| ())} />
+            </div>
+            <div class="message-menu-list" role="menu" aria-label={fault.title()} tabindex="0">
+                { lines(&breakable.groups(*fault, !reduced_motion()), &choose) }
+            </div>
+        </section>
+    }
+}
+
+/// Returns the rule that highlights messages. It applies only to the menu's own run, because a lesson has several.
+fn highlight(messages: &[MessageId]) -> String {
+    let selector = |id: &MessageId| {
+        format!("[{}={}]", target::ATTRIBUTE, target::code(Selection::Message(*id)))
+    };
+    let all: Vec<_> = messages.iter().map(selector).collect();
+    format!(
+        ":is(.play, .player):has(.message-menu) .stage :is({}) {{ --offered: 1; }}",
+        all.join(",")
+    )
+}
+
+/// Moves the focus to the first entry whenever the list is replaced.
+#[hook]
+fn use_focus_in_list(root: &NodeRef, list: (u32, MessageFault)) {
+    let root = root.clone();
+    use_effect_with(list, move |_| {
+        if let Some(menu) = root.cast::<Element>() {
+            walk(&menu, "Home", false);
+        }
+    });
+}
+
+/// Handles Escape and the clicks outside the menu, before the rest of the page sees them.
+#[hook]
+fn use_page_events(
+    root: &NodeRef,
+    props: &MessageMenuProps,
+    choose: &Callback<Act>,
+    cancel: &Callback<()>,
+) {
+    let (root, props, choose, cancel) =
+        (root.clone(), props.clone(), choose.clone(), cancel.clone());
+    let on_key = move |event: &Event| {
+        if event.dyn_ref::<KeyboardEvent>().is_some_and(|it| it.key() == "Escape") {
+            event.stop_propagation();
+            cancel.emit(());
+        }
+    };
+    let on_click = move |event: &Event| {
+        let hit = event.target().and_then(|it| it.dyn_into::<Element>().ok());
+        let Some((hit, menu)) = hit.zip(root.cast::<Element>()) else { return };
+        let is_in = |selector| matches!(hit.closest(selector), Ok(Some(_)));
+        let is_own = home_of(&menu).is_some_and(|home| home.contains(Some(&hit)));
+        if is_own && is_in(".stage") {
+            // A click that misses a message does nothing, so that the user can try again.
+            event.stop_propagation();
+            let breakable = Breakable::new(&props.at);
+            if let Some((Selection::Message(id), _)) = target::of(event)
+                && breakable.shown.contains(&id)
+            {
+                choose.emit(Act::Do(breakable.action(id, props.fault, !reduced_motion()).into()));
+            }
+        } else if !is_in(".message-menu, .fault-buttons [aria-expanded]") {
+            props.on_close.emit(());
+        }
+    };
+    use_effect(move || {
+        let options = EventListenerOptions { phase: EventListenerPhase::Capture, passive: false };
+        let listeners = web_sys::window().map(|window| {
+            [
+                EventListener::new_with_options(&window, "keydown", options, on_key),
+                EventListener::new_with_options(&window, "click", options, on_click),
+            ]
+        });
+        move || drop(listeners)
+    });
+}
