@@ -4,24 +4,28 @@ use std::fmt::Display;
 
 use coordinator_core::{
     report::Played,
-    story::{CrashMap, Ending, Explanation},
+    scenario::Link,
+    story::{AdvisedExplanation, CrashMap, Ending, Explanation},
 };
 use serde::Serialize;
 
 use crate::{
-    answer::{Answer, Problem, Status, json},
+    answer::{Answer, Problem, Status, json, warn},
     args::explain as args,
-    input,
+    base_url::BaseUrl,
+    input::{self, Origin},
 };
 
 /// Runs the `explain` command.
-pub(crate) fn explain(args: &args::Explain) -> Result<Answer, Problem> {
-    Ok(explained(&Explanation::of(&play(&args.run)?.trace), args.run.json))
+pub(crate) fn explain(args: &args::Explain, base: &BaseUrl) -> Result<Answer, Problem> {
+    let mut explanation = AdvisedExplanation::of(&play(&args.run)?.trace);
+    base.apply(explanation.advice.links_mut());
+    Ok(explained(&explanation, args.run.json))
 }
 
-pub(crate) fn explained(explanation: &Explanation, as_json: bool) -> Answer {
-    let status = Status::failed_if(explanation.result == Ending::Violated);
-    Answer { text: text(explanation, as_json), note: None, status }
+pub(crate) fn explained(result: &AdvisedExplanation, as_json: bool) -> Answer {
+    let status = Status::failed_if(result.explanation.result == Ending::Violated);
+    Answer { text: text(result, as_json), note: None, status }
 }
 
 /// Runs the `crash-map` command.
@@ -38,7 +42,16 @@ pub(crate) fn summary(explanation: &Explanation, cursor: Option<u32>) -> Option<
 }
 
 fn play(args: &args::Run) -> Result<Played, Problem> {
-    let link = input::run_or_protocol(&args.scenario)?.link;
+    let input = input::run_or_protocol(&args.scenario)?;
+    let scenario = args.participants.for_run(&input.link.scenario)?;
+    if input.origin == Origin::Lab && !args.participants.is_given() {
+        let count = scenario.votes.len();
+        warn(format_args!(
+            "a Lab file does not set the size of a run, so this one has {count} participants: use `--participants` for another number"
+        ));
+    }
+    // A link's step and check value are valid only for the unmodified run.
+    let link = if scenario == input.link.scenario { input.link } else { Link::new(scenario) };
     Ok(Played::whole(link)?.effective()?)
 }
 

@@ -52,7 +52,7 @@ fn execute(args: &Args) -> Result<Answer, Problem> {
     match &args.command {
         Command::List(args) => Ok(list::list(args)),
         Command::Run(args) => run::run(args, base),
-        Command::Explain(args) => explain::explain(args),
+        Command::Explain(args) => explain::explain(args, base),
         Command::CrashMap(args) => explain::crash_map(args),
         Command::Compare(args) => compare::compare(args, base),
         Command::Batch(args) => batch::batch(args, base),

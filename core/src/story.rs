@@ -1,4 +1,4 @@
-//! Explains a run: its beats, its outcome and the cause of that outcome.
+//! Explains a run: its beats, its outcome, the cause of that outcome, and its fix or safeguards.
 //!
 //! Every sentence is derived from the events of the run or from a replay, so users' programs are explained in the same
 //! way as the built-in protocols. All steps in this module count from 1.
@@ -12,6 +12,7 @@
 //! assert!(explanation.cause.iter().any(|it| it.sentence.starts_with("C crashed")));
 //! ```
 
+mod advice;
 mod beats;
 mod caption;
 mod cause;
@@ -20,11 +21,13 @@ mod consensus;
 mod counterfactual;
 mod crash;
 mod crash_map;
+mod fix;
 mod intervention;
 mod mistake;
 mod noun;
 mod outcome;
 mod reaction;
+mod safeguard;
 mod saga;
 mod source_mark;
 mod statement;
@@ -39,10 +42,13 @@ use core::fmt;
 use serde::Serialize;
 
 use crate::{analysis::verdict::Verdict, trace::Trace};
+pub use advice::Advice;
 pub use beats::{Beat, BeatKind};
 pub use cause::Cause;
-pub use crash_map::{CrashMap, CrashMapError, Moment};
+pub use crash_map::{CrashMap, CrashMapError, Moment, MovedCrash};
+pub use fix::Fix;
 pub use outcome::Ending;
+pub use safeguard::Safeguard;
 pub use source_mark::{SourceMark, SourceMarkKind};
 
 /// The explanation of a whole run.
@@ -98,7 +104,39 @@ impl Explanation {
 /// Formats the outcome, the cause and the beats as plain text.
 impl fmt::Display for Explanation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.summary())?;
+        self.write(f, &Advice::default())
+    }
+}
+
+/// An explanation together with its advice, as the command line and the JavaScript module report them.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct AdvisedExplanation {
+    /// The outcome, the cause and the beats.
+    #[serde(flatten)]
+    pub explanation: Explanation,
+    /// The fix and the safeguards.
+    #[serde(flatten)]
+    pub advice: Advice,
+}
+
+impl AdvisedExplanation {
+    /// Explains a run, and finds its fix and its safeguards.
+    pub fn of(trace: &Trace) -> Self {
+        Self { explanation: Explanation::of(trace), advice: Advice::of(trace) }
+    }
+}
+
+/// Formats the outcome, the cause, the advice and the beats as plain text.
+impl fmt::Display for AdvisedExplanation {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.explanation.write(f, &self.advice)
+    }
+}
+
+impl Explanation {
+    fn write(&self, f: &mut fmt::Formatter<'_>, advice: &Advice) -> fmt::Result {
+        write!(f, "{}{advice}", self.summary())?;
         writeln!(f, "\nWhat happens:")?;
         for Beat { first_step, last_step, title, caption, .. } in &self.beats {
             let mut steps = format!("{first_step}");

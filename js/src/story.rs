@@ -2,7 +2,7 @@
 
 use coordinator_core::{
     report::Played,
-    story::{CrashMap, Explanation},
+    story::{AdvisedExplanation, CrashMap},
     trace::Trace,
 };
 use serde::Deserialize;
@@ -22,14 +22,14 @@ pub(crate) struct CrashOptions {
     restart: bool,
 }
 
-/// Explains a whole run: its outcome, the cause, and its beats.
+/// Explains a whole run: its outcome, the cause, its beats, and its fix or its safeguards.
 ///
 /// Throws an `Error` if `scenario` is invalid or one of its interventions has no effect.
-#[wasm_bindgen(unchecked_return_type = "Explanation")]
+#[wasm_bindgen(unchecked_return_type = "Explanation & Advice")]
 pub fn explain(
     #[wasm_bindgen(unchecked_param_type = "Scenario")] scenario: &JsValue,
 ) -> Result<JsValue, JsError> {
-    object(&Explanation::of(&play(scenario)?))
+    object(&AdvisedExplanation::of(&play(scenario)?))
 }
 
 /// Replays a run with a crash of one process after each of its steps.

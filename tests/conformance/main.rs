@@ -1,6 +1,7 @@
 //! What the literature says of the protocols, as tests.
 
 mod abstractions;
+mod advice;
 mod cause;
 mod contract;
 mod cost;

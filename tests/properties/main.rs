@@ -2,6 +2,7 @@
 //! no bytes make a reader panic. A few hundred cases each; `cargo xtask test` runs three thousand, and
 //! `COORDINATOR_CASES=100000 cargo test -p coordinator-tests --test properties` as many as it says.
 
+mod advice;
 mod anchors;
 mod batch;
 mod causal_past;

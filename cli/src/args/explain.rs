@@ -2,14 +2,15 @@
 
 use clap::Args as Arguments;
 
-use super::{EXIT_STATUS, FINE_OR_BAD, SCENARIO};
+use super::{EXIT_STATUS, FINE_OR_BAD, SCENARIO, participants::Participants};
 
 const EXPLAIN: &str = "\
 The complete run is explained, even if the link selects a step. Steps count from 1.
 
 JSON: result (committed, aborted, mixed, read-only, undecided, parked, blocked, violated or unknown), outcome (a sentence), \
 cause (array of {sentence, step, line (only if the protocol has a source)}), beats (array of {first_step, last_step, \
-title, caption}), marks (array of {line, step, kind (cause, crash or never-ran), text}).";
+title, caption}), marks (array of {line, step, kind (cause, crash or never-ran), text}), fix (null, or {wrong, right, link (the run with the right rule and the same \
+faults)}), safeguards (array of {mistake, sentence, link (the run with that mistake and the same faults)}).";
 
 const CRASH_MAP: &str = "\
 The run keeps its own faults. A map covers one order of events, not all of them, and the number of steps with a \
@@ -26,6 +27,8 @@ process is already down are omitted).";
 pub(crate) struct Run {
     /// A link, a bare code, a library name, a file or a protocol.
     pub(crate) scenario: String,
+    #[command(flatten)]
+    pub(crate) participants: Participants,
     /// Prints JSON.
     #[arg(long)]
     pub(crate) json: bool,

@@ -1,4 +1,4 @@
-//! `--participants` and `--votes`, which `run`, `check` and the Lab commands share.
+//! `--participants` and `--votes`, which `run`, `check`, `explain`, `crash-map` and the Lab commands share.
 
 use clap::Args as Arguments;
 use coordinator_core::{
@@ -24,6 +24,11 @@ pub(crate) struct Participants {
 }
 
 impl Participants {
+    /// Returns whether either flag sets the number of participants.
+    pub(crate) const fn is_given(&self) -> bool {
+        self.count.is_some() || self.votes.is_some()
+    }
+
     /// Returns whether every combination of votes is requested, or `None` without `--votes`.
     pub(crate) fn all_votes(&self) -> Option<bool> {
         self.votes.as_ref().map(|votes| votes.eq_ignore_ascii_case(ALL))

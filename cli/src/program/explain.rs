@@ -4,7 +4,7 @@
 use coordinator_core::{
     report::Played,
     scenario::Link,
-    story::{CrashMap, Explanation},
+    story::{AdvisedExplanation, CrashMap},
     trace::Trace,
 };
 
@@ -19,7 +19,7 @@ pub(super) fn explain(
     connection: &Connection<'_>,
     args: &args::Explain,
 ) -> Result<Answer, Problem> {
-    let explanation = Explanation::of(&play(connection, args)?);
+    let explanation = AdvisedExplanation::of(&play(connection, args)?);
     connection.confirm()?;
     Ok(explain::explained(&explanation, args.json))
 }

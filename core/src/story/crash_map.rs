@@ -1,5 +1,7 @@
 //! Replays a run with a crash of one process after each of its steps.
 
+mod moved;
+
 use alloc::{format, string::String, vec::Vec};
 use core::fmt;
 
@@ -10,13 +12,14 @@ use super::{Ending, outcome};
 use crate::{
     analysis::verdict::Verdict,
     event::Event,
-    fault::Fault,
+    fault::{Fault, MAX_TICK},
     num::bounded,
     protocol::ProcessId,
     scenario::{Draft, Intervention, Invalid, Scenario, Trigger},
     simulate::{anchored, recorded, simulate_to_end},
     trace::Trace,
 };
+pub use moved::MovedCrash;
 
 /// The limit on the number of moments times the length of the run. Runs of up to 500 steps get every moment.
 const MAX_PLANNED_STEPS: u32 = 250_000;
@@ -81,16 +84,18 @@ impl CrashMap {
     /// # Errors
     /// If there is no such process, or the run already has the maximum number of interventions.
     pub fn of(trace: &Trace, process: &str, restart: bool) -> Result<Self, CrashMapError> {
-        let id = process_of(trace, process)?;
-        let anchored = anchored_run(trace);
-        let trace = anchored.as_ref().unwrap_or(trace);
+        let crash = Crash::new(process_of(trace, process)?, restart);
+        Ok(Self::of_crash(anchored_run(trace).as_ref().unwrap_or(trace), &crash)?)
+    }
+
+    fn of_crash(trace: &Trace, crash: &Crash) -> Result<Self, Invalid> {
         let finest = trace.len().saturating_mul(trace.len()).div_ceil(MAX_PLANNED_STEPS).max(1);
         // Each round halves the stride, so a map that reaches the limit is coarse rather than incomplete.
         let mut stride = finest * (trace.len() / finest / FIRST_MOMENTS).max(1).next_power_of_two();
         let (mut moments, mut work) = (Vec::new(), 0);
         let mut round = |first: u32, stride: u32, work: &mut u64| {
             for step in (first..=trace.len()).step_by(stride as usize) {
-                moments.extend(moment(trace, id, step, restart, work)?);
+                moments.extend(moment(trace, crash, step, work)?);
             }
             Ok::<_, Invalid>(())
         };
@@ -100,7 +105,8 @@ impl CrashMap {
             stride /= 2;
         }
         moments.sort_by_key(|it: &Moment| it.step);
-        Ok(Self { process: trace.setup.name(id).into(), restart, stride, moments })
+        let restart = matches!(crash.sequel[..], [.., (0, Fault::Recover(_))]);
+        Ok(Self { process: trace.setup.name(crash.process).into(), restart, stride, moments })
     }
 
     /// Returns the scenario of the moment after `step`. `trace` must be the run of this map.
@@ -108,23 +114,22 @@ impl CrashMap {
     /// # Errors
     /// As for [`Self::of`].
     pub fn scenario(&self, trace: &Trace, step: u32) -> Result<Scenario, CrashMapError> {
-        let id = process_of(trace, &self.process)?;
-        Ok(with_crash(anchored_run(trace).as_ref().unwrap_or(trace), id, step, self.restart)?)
+        let crash = Crash::new(process_of(trace, &self.process)?, self.restart);
+        Ok(crash.added_to(anchored_run(trace).as_ref().unwrap_or(trace), step)?)
     }
 }
 
 /// Replays one crash and adds its cost to `work`. Returns `None` if the process is already down.
 fn moment(
     trace: &Trace,
-    process: ProcessId,
+    crash: &Crash,
     step: u32,
-    restart: bool,
     work: &mut u64,
 ) -> Result<Option<Moment>, Invalid> {
     if *work > 2 * MAX_WORK {
         return Ok(Some(Moment { step, result: Ending::Unknown, outcome: NOT_TRIED.into() }));
     }
-    let (replay, cost) = simulate_to_end(&with_crash(trace, process, step, restart)?);
+    let (replay, cost) = simulate_to_end(&crash.added_to(trace, step)?);
     let replay = replay.named_like(trace);
     *work += cost;
     let has_crashed = replay.steps.iter().any(|it| it.intervention == Some(0));
@@ -153,27 +158,41 @@ fn anchored_run(trace: &Trace) -> Option<Trace> {
     (anchored.events == trace.events).then_some(anchored)
 }
 
-fn with_crash(
-    trace: &Trace,
+/// The crash to try at each moment.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Crash {
     process: ProcessId,
-    step: u32,
-    restart: bool,
-) -> Result<Scenario, Invalid> {
-    let mut added =
-        Vec::from([Intervention { trigger: Trigger::Step(step), fault: Fault::Crash(process) }]);
-    if restart {
+    /// The restart and the faults that precede it, each with the number of ticks since the crash.
+    sequel: Vec<(u32, Fault)>,
+}
+
+impl Crash {
+    fn new(process: ProcessId, restart: bool) -> Self {
+        Self {
+            process,
+            sequel: restart.then_some((0, Fault::Recover(process))).into_iter().collect(),
+        }
+    }
+
+    /// Returns a run with this crash after `step`.
+    fn added_to(&self, trace: &Trace, step: u32) -> Result<Scenario, Invalid> {
+        let process = self.process;
         let is_crash =
             |it: &&Event| matches!(it, Event::Crashed { process: id, .. } if *id == process);
         let nth = bounded(trace.events_until(step).iter().filter(is_crash).count() + 1);
-        added.push(Intervention {
-            trigger: Trigger::AfterCrash { process, nth },
-            fault: Fault::Recover(process),
+        let sequel = self.sequel.iter().map(|&(ticks, fault)| {
+            let trigger = match ticks {
+                0 => Trigger::AfterCrash { process, nth },
+                _ => Trigger::Tick(trace.at(step).0.saturating_add(ticks).min(MAX_TICK)),
+            };
+            Intervention { trigger, fault }
         });
+        let crash = Intervention { trigger: Trigger::Step(step), fault: Fault::Crash(process) };
+        // The first intervention wins a tie, so the crash is the next step even if one of the run's own is due.
+        let mut draft = trace.scenario.draft();
+        draft.interventions.splice(0..0, [crash].into_iter().chain(sequel));
+        draft.build()
     }
-    // The first intervention wins a tie, so the crash is the next step even if one of the run's own is due.
-    let mut draft = trace.scenario.draft();
-    draft.interventions.splice(0..0, added);
-    draft.build()
 }
 
 /// Formats one line for each range of moments with the same outcome.

@@ -1,0 +1,51 @@
+//! What to learn from a run: its fix, or its safeguards.
+
+use alloc::{string::String, vec::Vec};
+use core::fmt;
+
+use serde::Serialize;
+
+use super::{Fix, Safeguard};
+use crate::trace::Trace;
+
+/// The fix of a run that goes wrong, or the safeguards of one that survives its faults.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct Advice {
+    /// The fix, if the run violates a property or ends blocked, and a replay confirms one.
+    #[cfg_attr(feature = "typescript", tsify(type = "Fix | null"))]
+    pub fix: Option<Fix>,
+    /// The rules that save the run from its faults, the most direct first.
+    pub safeguards: Vec<Safeguard>,
+}
+
+impl Advice {
+    /// Finds the fix and the safeguards of a run, with a bounded number of replays.
+    pub fn of(trace: &Trace) -> Self {
+        Self { fix: Fix::of(trace), safeguards: Safeguard::all(trace) }
+    }
+
+    /// Returns the links, which are fragments such as `#/play/…`, so that the address of a site can be added to them.
+    pub fn links_mut(&mut self) -> impl Iterator<Item = &mut String> {
+        let fix = self.fix.iter_mut().map(|it| &mut it.link);
+        fix.chain(self.safeguards.iter_mut().map(|it| &mut it.link))
+    }
+}
+
+/// Formats the advice as a paragraph that begins with an empty line, or as nothing. Only the first safeguard has its link.
+impl fmt::Display for Advice {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if let Some(Fix { wrong, right, link, sentence, .. }) = &self.fix {
+            writeln!(f, "\nThe fix:\n  - {wrong}\n  + {right}\n  {sentence}\n  Watch it: {link}")?;
+        }
+        if let Some((first, others)) = self.safeguards.split_first() {
+            let Safeguard { mistake, sentence, link, question } = first;
+            writeln!(f, "\nWhat saved it:\n  {sentence}\n  {question} ({mistake}) {link}")?;
+            for other in others {
+                writeln!(f, "  Also: {} ({})", other.sentence, other.mistake)?;
+            }
+        }
+        Ok(())
+    }
+}

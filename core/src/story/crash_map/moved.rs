@@ -1,0 +1,99 @@
+//! Moves the only crash of a run to other moments.
+
+use alloc::vec::Vec;
+
+use super::{Crash, CrashMap, CrashMapError, anchored_run};
+use crate::{
+    fault::Fault,
+    protocol::{ProcessId, Program},
+    scenario::{Draft, Notes, Scenario},
+    simulate::simulate_to_end,
+    trace::Trace,
+};
+
+/// The only crash of a run, taken out so that it can be tried at every moment. Its restart moves with it, and so does any damage
+/// to the log in between.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct MovedCrash {
+    /// The run without the crash.
+    rest: Trace,
+    crash: Crash,
+    step: u32,
+}
+
+impl MovedCrash {
+    /// Takes the crash out of a run. Returns `None` unless the run has exactly one, or if it is that of a program in another
+    /// language, whose recording lacks the replies for a run without the crash.
+    pub fn of(trace: &Trace) -> Option<Self> {
+        let is_crash = |it: &Fault| {
+            matches!(it, Fault::Crash(_) | Fault::FailWrite(_) | Fault::UncertainWrite(_))
+        };
+        let crashes: Vec<_> = taken(trace).filter(|(.., fault)| is_crash(fault)).collect();
+        let [(step, place, Fault::Crash(process))] = crashes[..] else { return None };
+        if trace.scenario.program.as_ref().is_some_and(Program::is_external) {
+            return None;
+        }
+        let (machine, crashed_at) = (trace.setup.on_host_of(process), trace.at(step + 1));
+        let (mut moved, mut sequel) = (Vec::from([place]), Vec::new());
+        for (step, place, fault) in taken(trace) {
+            if let Fault::Recover(id) | Fault::LoseLog(id) | Fault::SetBackLog { process: id, .. } =
+                fault
+                && machine.contains(id)
+            {
+                moved.push(place);
+                sequel.push((trace.at(step + 1).0.saturating_sub(crashed_at.0), fault));
+            }
+        }
+        // An intervention that had no effect could otherwise become a second crash.
+        moved.extend(trace.refused.iter().map(|it| it.intervention));
+        let anchored = anchored_run(trace);
+        let all = (0..).zip(&anchored.as_ref().unwrap_or(trace).scenario.interventions);
+        let kept = all.filter(|(place, _)| !moved.contains(place)).map(|(_, it)| it.clone());
+        let draft = Draft {
+            interventions: kept.collect(),
+            notes: Notes::default(),
+            ..trace.scenario.draft()
+        };
+        let rest = simulate_to_end(&draft.build().ok()?).0.named_like(trace);
+        Some(Self { step: step.min(rest.len()), rest, crash: Crash { process, sequel } })
+    }
+
+    /// Returns the run without the crash. The steps of the map are those of this run.
+    pub const fn without_crash(&self) -> &Scenario {
+        &self.rest.scenario
+    }
+
+    /// Returns the process that crashes.
+    pub const fn process(&self) -> ProcessId {
+        self.crash.process
+    }
+
+    /// Returns the step after which the original run has the crash, counted from 1.
+    pub const fn step(&self) -> u32 {
+        self.step
+    }
+
+    /// Computes the result of the crash at each moment. Play a moment with [`Self::scenario`], not [`CrashMap::scenario`].
+    ///
+    /// # Errors
+    /// If a moment is not a valid scenario.
+    pub fn map(&self) -> Result<CrashMap, CrashMapError> {
+        Ok(CrashMap::of_crash(&self.rest, &self.crash)?)
+    }
+
+    /// Returns the run with the crash after `step`.
+    ///
+    /// # Errors
+    /// As for [`Self::map`].
+    pub fn scenario(&self, step: u32) -> Result<Scenario, CrashMapError> {
+        Ok(self.crash.added_to(&self.rest, step)?)
+    }
+}
+
+/// Returns the step, the index and the fault of each intervention that takes effect.
+fn taken(trace: &Trace) -> impl Iterator<Item = (u32, u16, Fault)> {
+    (0..).zip(&trace.steps).filter_map(|(step, it)| {
+        let place = it.intervention?;
+        Some((step, place, trace.scenario.interventions[usize::from(place)].fault))
+    })
+}

@@ -1,0 +1,264 @@
+//! Finds the change that keeps a run from going wrong under the same faults.
+
+mod variants;
+
+use alloc::{format, string::String, vec::Vec};
+
+use serde::Serialize;
+
+use super::{
+    Ending, Safeguard,
+    mistake::{self, Mistake},
+    outcome,
+    variation::{Faults, Variation},
+    words::group,
+};
+use crate::{
+    analysis::verdict::{Ruling, Verdict},
+    event::Event,
+    fault::{Fault, Nature},
+    protocol::Decision,
+    scenario::{Draft, Link, Scenario},
+    simulate::simulate_to_end,
+    trace::Trace,
+};
+
+/// A change of rules under which a run no longer goes wrong. A replay has confirmed it: every fault of the run still happens,
+/// and no property is violated.
+///
+/// ```
+/// use coordinator_core::{scenario::entry, simulate::simulate, story::{Ending, Fix}};
+///
+/// let trace = simulate(&entry("m16-key-after-effect").expect("it is in the library").scenario());
+/// let fix = Fix::of(&trace).expect("the run goes wrong through its mistake");
+/// assert_eq!(fix.right, "Save both in one transaction");
+/// assert_eq!(Ending::of_run(&simulate(fix.scenario())), Ending::Committed);
+/// ```
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct Fix {
+    /// The rule that the run follows.
+    pub wrong: String,
+    /// The rule to follow instead.
+    pub right: String,
+    /// A link to the run with the right rule and the same faults.
+    pub link: String,
+    /// What the replay shows, in one sentence.
+    #[serde(skip)]
+    pub sentence: String,
+    #[serde(skip)]
+    scenario: Scenario,
+    #[serde(skip)]
+    change: Change,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Change {
+    /// Mistakes are removed. The first of them becomes a safeguard of the fixed run.
+    Mistake(Safeguard),
+    /// The run is played as the variant with this name.
+    Variant(&'static str),
+}
+
+impl Fix {
+    /// Returns the fix of a run that violates a property or ends blocked: the removal of its mistakes, or else the nearest
+    /// variant that survives its faults. Returns `None` for other runs, for users' protocols, and if no replay confirms a fix.
+    pub fn of(trace: &Trace) -> Option<Self> {
+        let verdict = Verdict::at(trace, trace.len());
+        let ending = Ending::of(trace, &verdict);
+        if !matches!(ending, Ending::Violated | Ending::Blocked) {
+            return None;
+        }
+        let run = Broken { trace, verdict, ending, faults: Faults::of(trace)? };
+        run.without_mistakes().or_else(|| run.as_variant())
+    }
+
+    /// Returns the run with the fix.
+    pub const fn scenario(&self) -> &Scenario {
+        &self.scenario
+    }
+
+    /// Returns the name of the variant, if the fix is another variant rather than the removal of a mistake.
+    pub const fn variant(&self) -> Option<&'static str> {
+        match self.change {
+            Change::Variant(name) => Some(name),
+            Change::Mistake(_) => None,
+        }
+    }
+
+    /// Returns the right rule as a safeguard of the fixed run, if the fix removes a mistake. It links to the original run.
+    pub const fn safeguard(&self) -> Option<&Safeguard> {
+        match &self.change {
+            Change::Mistake(safeguard) => Some(safeguard),
+            Change::Variant(_) => None,
+        }
+    }
+}
+
+/// A run that violates a property or ends blocked.
+struct Broken<'a> {
+    trace: &'a Trace,
+    verdict: Verdict,
+    ending: Ending,
+    faults: Faults<'a>,
+}
+
+impl Broken<'_> {
+    /// Removes one mistake if that is enough, and otherwise all of them.
+    fn without_mistakes(&self) -> Option<Fix> {
+        let run = &self.trace.scenario;
+        let all: Vec<Mistake> = mistake::enabled(run).collect();
+        let mut sets = all.chunks(1).chain((all.len() > 1).then_some(&all[..]));
+        sets.find_map(|set| {
+            let replay =
+                self.mended_by(&set.iter().fold(run.draft(), |run, it| it.removed_from(&run)))?;
+            // Two settings can make the same mistake.
+            let mut rules: Vec<_> = set.iter().map(|it| it.rules).collect();
+            rules.sort_by_key(|it| it.id);
+            rules.dedup();
+            let wrong: Vec<_> = rules.iter().map(|it| it.wrong).collect();
+            let right: Vec<_> = rules.iter().map(|it| it.right).collect();
+            let change = Change::Mistake(Safeguard::new(rules[0], self.trace));
+            Some(self.fix([&wrong.join(". "), &right.join(". ")], &replay, change))
+        })
+    }
+
+    /// Returns the nearest variant that finishes, or else the nearest that blocks instead of violating a property.
+    fn as_variant(&self) -> Option<Fix> {
+        let mut blocking = None;
+        for (variant, choices) in variants::near(&mistake::without_any(&self.trace.scenario)) {
+            let Some(replay) = self.mended_by(&choices) else { continue };
+            let fix =
+                || self.fix([variant.wrong, variant.right], &replay, Change::Variant(variant.name));
+            match replay.ending {
+                Ending::Blocked => blocking = blocking.or_else(|| Some(fix())),
+                Ending::Undecided => {}
+                _ => return Some(fix()),
+            }
+        }
+        blocking
+    }
+
+    /// Returns the replay under other choices, if it has the same faults and ends better.
+    fn mended_by(&self, choices: &Draft) -> Option<Variation> {
+        let replay = self.faults.under(choices)?;
+        let is_better = match replay.ending {
+            Ending::Violated | Ending::Unknown => false,
+            Ending::Blocked | Ending::Undecided => self.ending == Ending::Violated,
+            _ => true,
+        };
+        // Another variant may put a participant on another machine, where a crash no longer reaches it.
+        let has_same_crashes = crashed_workers(&replay.trace) == crashed_workers(self.trace);
+        (is_better && replay.has_all_faults && has_same_crashes).then_some(replay)
+    }
+
+    fn fix(&self, [wrong, right]: [&str; 2], replay: &Variation, change: Change) -> Fix {
+        let rules = match change {
+            Change::Mistake(_) => "the fix",
+            Change::Variant(name) => name,
+        };
+        let faults = self.noun().map(|it| format!(" and the same {it}")).unwrap_or_default();
+        let scenario = as_written(self.trace, &replay.trace);
+        Fix {
+            wrong: wrong.into(),
+            right: right.into(),
+            link: link(&scenario, &replay.trace),
+            sentence: format!("With {rules}{faults}, {}.", self.result(replay)),
+            scenario,
+            change,
+        }
+    }
+
+    /// Names the faults of the run, if it has any.
+    fn noun(&self) -> Option<&'static str> {
+        let mut faults =
+            self.faults.iter().map(|(_, it)| it).filter(|it| it.nature() != Nature::Repair);
+        Some(match (faults.next()?, faults.next()) {
+            (_, Some(_)) => "faults",
+            (Fault::Crash(_), _) => "crash",
+            (Fault::Cut { .. }, _) => "partition",
+            (Fault::Drop(_), _) => "lost message",
+            (Fault::Duplicate(_), _) => "duplicate",
+            (Fault::Delay { .. }, _) => "delay",
+            (Fault::Fire { .. }, _) => "early timeout",
+            _ => "fault",
+        })
+    }
+
+    /// States how the replay ends, and that the violated property holds if it does.
+    fn result(&self, Variation { trace, verdict, ending, .. }: &Variation) -> String {
+        let info = trace.scenario.info();
+        let is_saga = info.family.info().has_steps;
+        let unit = if trace.setup.is_shop() && is_saga { "order" } else { info.family.info().unit };
+        let every = if outcome::decisions(trace, verdict).len() > 1 { "each" } else { "the" };
+        let verb = |decision| match (decision, is_saga) {
+            (Decision::Commit, true) => "completes",
+            (Decision::Commit, false) => "commits",
+            (Decision::Abort, true) => "is rolled back",
+            (Decision::Abort, false) => "aborts",
+        };
+        let end = match ending {
+            Ending::Committed => format!("{every} {unit} {}", verb(Decision::Commit)),
+            Ending::Aborted => format!("{every} {unit} {}", verb(Decision::Abort)),
+            Ending::Mixed | Ending::ReadOnly => format!("{every} {unit} finishes"),
+            Ending::Parked => "an operator is alerted".into(),
+            Ending::Blocked => {
+                let who = group(&trace.setup, verdict.blocked);
+                return format!("no guarantee is broken, but {who} must wait for a repair");
+            }
+            _ => return "no guarantee is broken, but the run ends without an outcome".into(),
+        };
+        let restored = outcome::violation(&self.verdict)
+            .filter(|it| verdict.property(it.id).is_some_and(|it| it.ruling == Ruling::Holds));
+        match restored.and_then(|it| guarantee(it.id)) {
+            Some(guarantee) => format!("{end}, and {guarantee}"),
+            None if self.ending == Ending::Blocked => format!("{end}, and nobody is left blocked"),
+            None => end,
+        }
+    }
+}
+
+/// States a property that holds, unless the outcome already implies it.
+fn guarantee(property: &str) -> Option<&'static str> {
+    Some(match property {
+        "AC1" => "nobody disagrees",
+        "AC2" | "S6" => "the outcome never changes",
+        "ISO" | "DIRTY" => "nobody else uses its unfinished changes",
+        "SER" => "the result is as if they ran one at a time",
+        "FORGET" => "the decision is kept for as long as it is needed",
+        "RELEASE" => "everything that it held is released",
+        "S1" => "nothing is left half done",
+        "S2" => "nothing takes effect twice",
+        "S3" => "steps are undone in reverse order",
+        "S4" => "no step takes effect after its compensation",
+        _ => return None,
+    })
+}
+
+/// Returns whether each participant crashes.
+fn crashed_workers(trace: &Trace) -> Vec<bool> {
+    let crashes = |id| {
+        trace.events.iter().any(|it| matches!(it, Event::Crashed { process, .. } if *process == id))
+    };
+    trace.setup.workers().into_iter().map(crashes).collect()
+}
+
+/// Returns the scenario of a replay, with the interventions as the original run has them if that is the same run. Those are
+/// the ones that the user wrote, and the library may have a name for the result.
+pub(super) fn as_written(original: &Trace, replay: &Trace) -> Scenario {
+    let interventions = original.scenario.interventions.clone();
+    let is_same = |it: &Scenario| {
+        let (trace, _) = simulate_to_end(it);
+        trace.refused.is_empty()
+            && trace.events == replay.events
+            && trace.digest() == replay.digest()
+    };
+    let written = Draft { interventions, ..replay.scenario.draft() }.build().ok();
+    written.filter(is_same).unwrap_or_else(|| replay.scenario.clone())
+}
+
+/// Returns the link to a scenario whose run is `trace`.
+pub(super) fn link(scenario: &Scenario, trace: &Trace) -> String {
+    Link { check: Some(trace.digest()), ..Link::new(scenario.clone()) }.address()
+}

@@ -1,0 +1,112 @@
+//! Finds the rules that save a run from its faults, by replaying it with each known mistake.
+
+use alloc::{string::String, vec::Vec};
+
+use serde::Serialize;
+
+use super::{
+    Ending,
+    fix::{as_written, link},
+    mistake::{self, Rules},
+    variation::{Faults, differences},
+};
+use crate::{
+    scenario::{Draft, Scenario},
+    simulate::simulate_to_end,
+    trace::Trace,
+};
+
+/// The limit on the work of all replays together. The remaining mistakes are not tried.
+const MAX_WORK: u64 = 4_000_000;
+
+/// A rule without which the faults of a run would violate a property.
+///
+/// ```
+/// use coordinator_core::{scenario::entry, simulate::simulate, story::Safeguard};
+///
+/// let trace = simulate(&entry("saga-events-outbox").expect("it is in the library").scenario());
+/// assert_eq!(Safeguard::all(&trace)[0].mistake, "M21");
+/// ```
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct Safeguard {
+    /// The id of the mistake that breaks the rule, such as `M21`.
+    pub mistake: String,
+    /// The rule, in one sentence.
+    pub sentence: String,
+    /// A link to the run with the mistake and the same faults.
+    pub link: String,
+    /// A question to follow the sentence, such as `What if there were no outbox?`.
+    #[serde(skip)]
+    pub question: String,
+}
+
+impl Safeguard {
+    /// Returns the safeguards of a run that survives its faults. Each comes from a mistake that violates a property under these
+    /// faults, and none without them. Those that act soonest after a fault come first.
+    pub fn all(trace: &Trace) -> Vec<Self> {
+        let Some(faults) = Self::may_apply(trace).then(|| Faults::of(trace)).flatten() else {
+            return Vec::new();
+        };
+        let (mut found, mut work) = (Vec::new(), 0);
+        for mistake in mistake::all(trace.scenario.info()) {
+            let choices = mistake.added_to(&trace.scenario);
+            let Some(replay) = faults.under(&choices) else { continue };
+            if replay.ending == Ending::Violated && replay.has_all_faults && is_harmless(choices) {
+                let scenario = as_written(trace, &replay.trace);
+                let safeguard = Self::linking(mistake.rules, &scenario, &replay.trace);
+                found.push((distance(trace, &replay.trace, &faults), safeguard));
+            }
+            work += replay.work;
+            if work > MAX_WORK {
+                break;
+            }
+        }
+        found.sort_by_key(|(distance, _)| *distance);
+        found.into_iter().map(|(_, safeguard)| safeguard).collect()
+    }
+
+    /// Returns whether a run can have safeguards: it follows a built-in protocol without a mistake, has an intervention, and
+    /// neither goes wrong nor blocks. Unlike [`Self::all`], this replays nothing.
+    pub fn may_apply(trace: &Trace) -> bool {
+        let run = &trace.scenario;
+        trace.setup.is_built_in()
+            && !run.info().mistakes.is_empty()
+            && mistake::enabled(run).next().is_none()
+            && trace.steps.iter().any(|it| it.intervention.is_some())
+            && !matches!(
+                Ending::of_run(trace),
+                Ending::Violated | Ending::Blocked | Ending::Unknown
+            )
+    }
+
+    /// Creates the safeguard whose absence breaks a run.
+    pub(super) fn new(rules: &Rules, broken: &Trace) -> Self {
+        Self::linking(rules, &broken.scenario, broken)
+    }
+
+    fn linking(rules: &Rules, scenario: &Scenario, broken: &Trace) -> Self {
+        Self {
+            mistake: rules.id.into(),
+            sentence: rules.safeguard.into(),
+            link: link(scenario, broken),
+            question: rules.question.into(),
+        }
+    }
+}
+
+/// Returns whether a run violates nothing once its interventions are removed.
+fn is_harmless(run: Draft) -> bool {
+    Draft { interventions: Vec::new(), ..run }.build().is_ok_and(|calm| {
+        !matches!(Ending::of_run(&simulate_to_end(&calm).0), Ending::Violated | Ending::Unknown)
+    })
+}
+
+/// Returns the number of steps between a fault and the nearest reaction that a mistake changes.
+fn distance(trace: &Trace, broken: &Trace, faults: &Faults) -> u32 {
+    let to_fault = |step: u32| faults.iter().map(|(fault, _)| fault.abs_diff(step)).min();
+    let steps =
+        differences(trace, broken).into_iter().map(|it| it.here.first().map_or(it.step, |it| it.0));
+    steps.filter_map(to_fault).min().unwrap_or(u32::MAX)
+}

@@ -1,0 +1,66 @@
+//! A fix or a safeguard of a random run is confirmed by its own link.
+
+use coordinator_core::{
+    fault::{Fault, FaultKind},
+    scenario::{Draft, Link, Scenario},
+    simulate::simulate,
+    story::{Advice, Ending},
+    trace::Trace,
+};
+use coordinator_tests::draft;
+use proptest::{prelude::*, test_runner::RngSeed};
+
+use crate::strategies::{FaultClass, faulted};
+
+const PROTOCOLS: [&str; 5] =
+    ["2pc", "3pc", "paxos-commit", "saga-orchestrated", "saga-choreographed"];
+
+/// Returns runs with several faults, of which about half have a mistake.
+fn runs() -> impl Strategy<Value = Scenario> {
+    let drafts =
+        (0..PROTOCOLS.len(), any::<bool>(), any::<u8>()).prop_map(|(nth, is_wrong, mistake)| {
+            let right = draft(PROTOCOLS[nth], 3);
+            let count = u8::try_from(right.info().mistakes.len()).expect("there are few");
+            let wrong = right.clone().with_option("mistake", 1 + mistake % count);
+            if is_wrong && wrong.clone().build().is_ok() { wrong } else { right }
+        });
+    faulted(drafts, FaultClass::Anything)
+}
+
+/// Returns the kinds of the faults and repairs that take effect, in the order of the scenario.
+fn faults(trace: &Trace) -> Vec<FaultKind> {
+    let mut places: Vec<_> = trace.steps.iter().filter_map(|it| it.intervention).collect();
+    places.sort_unstable();
+    let all =
+        places.into_iter().map(|place| trace.scenario.interventions[usize::from(place)].fault);
+    all.filter(|it| {
+        !matches!(it, Fault::Deliver(_) | Fault::Advance(_) | Fault::Finish(_) | Fault::Flush(_))
+    })
+    .map(|it| it.kind())
+    .collect()
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig {
+        cases: crate::cases() / 2, rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default()
+    })]
+
+    #[test]
+    fn advice_holds_in_its_links(scenario in runs()) {
+        let trace = simulate(&scenario);
+        let (Advice { fix, safeguards, .. }, own) = (Advice::of(&trace), Ending::of_run(&trace));
+        let opened = |link: &str| simulate(&Link::parse(link).expect("it is a link").scenario);
+        if let Some(fix) = fix {
+            let fixed = opened(&fix.link);
+            prop_assert!(matches!(own, Ending::Violated | Ending::Blocked));
+            prop_assert!(![own, Ending::Violated, Ending::Unknown].contains(&Ending::of_run(&fixed)));
+            prop_assert_eq!((faults(&fixed), &fixed.refused[..]), (faults(&trace), &[][..]));
+        }
+        for broken in safeguards.iter().map(|it| opened(&it.link)) {
+            prop_assert_ne!(own, Ending::Violated);
+            prop_assert_eq!((Ending::of_run(&broken), faults(&broken)), (Ending::Violated, faults(&trace)));
+            let calm = Draft { interventions: vec![], ..broken.scenario.draft() }.build().expect("it is valid");
+            prop_assert_ne!(Ending::of_run(&simulate(&calm)), Ending::Violated);
+        }
+    }
+}
