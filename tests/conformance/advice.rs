@@ -66,7 +66,7 @@ fn a_fix_says_what_its_replay_shows() {
     );
     assert_eq!(
         sentence("m4-aborts-alone"),
-        "With the fix and the same crash, no guarantee is broken, but all three databases must wait for a repair."
+        "With the fix and the same crash, no guarantee is broken, but both databases must wait for a repair."
     );
 }
 
@@ -120,6 +120,7 @@ fn a_safeguard_is_a_mistake_that_only_these_faults_expose() {
         ("saga-events-outbox", "M21"),
         ("paxos-commit-two-leaders", "M10"),
         ("saga-duplicate", "M14"),
+        ("saga-late-step", "M17"),
         ("2pc-participant-crash", "M1"),
     ] {
         let trace = simulate(&library(id));

@@ -5,13 +5,14 @@
 use coordinator_core::{
     scenario::{Link, Scenario},
     simulate::simulate,
-    story::CrashMap,
+    story::{CrashMap, MovedCrash},
 };
 
 use crate::messages::{Reply, Request};
 
 const STAYS_DOWN: &str = "crash-map/";
 const RESTARTS: &str = "restart-map/";
+const MOVED: &str = "moved-crash-map";
 
 /// Returns the request for the map of the process with this short name. The reply is the map as JSON.
 pub fn request(run: &Scenario, process: &str, restart: bool) -> Request {
@@ -19,10 +20,23 @@ pub fn request(run: &Scenario, process: &str, restart: bool) -> Request {
     Request::Write { link: Link::new(run.clone()).code(), format }
 }
 
+/// Returns the request for the map that [moves](MovedCrash) the only crash of a run. The reply is the map as JSON.
+pub fn request_moved(run: &Scenario) -> Request {
+    Request::Write { link: Link::new(run.clone()).code(), format: MOVED.into() }
+}
+
 /// Computes a map, or returns `None` if `format` does not name one.
 pub(crate) fn answer(run: &Scenario, format: &str) -> Option<Result<Reply, String>> {
-    let process = format.strip_prefix(STAYS_DOWN).or_else(|| format.strip_prefix(RESTARTS))?;
-    let map = CrashMap::of(&simulate(run).with_shop_names(), process, format.starts_with(RESTARTS));
+    let trace = || simulate(run).with_shop_names();
+    let map = if format == MOVED {
+        let Some(moved) = MovedCrash::of(&trace()) else {
+            return Some(Err("the run must have exactly one crash".into()));
+        };
+        moved.map()
+    } else {
+        let process = format.strip_prefix(STAYS_DOWN).or_else(|| format.strip_prefix(RESTARTS))?;
+        CrashMap::of(&trace(), process, format.starts_with(RESTARTS))
+    };
     let json = |map| serde_json::to_string(&map).map_err(|error| error.to_string());
     Some(map.map_err(|error| error.to_string()).and_then(json).map(Reply::Written))
 }

@@ -269,7 +269,8 @@ fn cell(variant: &str, class: &str, memory: u32, last: Option<&CellWork>) -> Res
 
 fn write(link: &str, format: &str) -> Result<Reply, String> {
     let scenario = parse_scenario(link)?;
-    if let Some(reply) = crash_map::answer(&scenario, format) {
+    let replayed = crash_map::answer(&scenario, format);
+    if let Some(reply) = replayed.or_else(|| crate::safeguard::answer(&scenario, format)) {
         return reply;
     }
     let format =

@@ -8,6 +8,7 @@ pub mod saga;
 
 pub mod crash_map;
 mod job_queue;
+pub mod safeguard;
 mod serve;
 
 pub use {job_queue::JobQueue, serve::serve};

@@ -27,7 +27,7 @@ use wasm_bindgen::{JsCast as _, JsValue};
 use crate::saga;
 
 /// The message format version. Increment it whenever [`Request`], [`Reply`] or the link format changes.
-pub const VERSION: u32 = 23;
+pub const VERSION: u32 = 24;
 
 /// The convention by which Compare counts costs, in single runs and in a [`Request::Batch`].
 pub const CONVENTION: Convention = Convention::RStar;
@@ -42,8 +42,8 @@ pub enum Request {
     Write {
         /// The run, encoded by [`coordinator_core::scenario::Link::code`].
         link: String,
-        /// The id of an [export format](coordinator_core::export::Format), or a
-        /// [crash map](crate::crash_map::request).
+        /// The id of an [export format](coordinator_core::export::Format), a
+        /// [crash map](crate::crash_map::request) or a [safeguard](crate::safeguard::request).
         format: String,
     },
     /// Imports a run from a JSON file.

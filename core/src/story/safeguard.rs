@@ -11,7 +11,7 @@ use super::{
     variation::{Faults, differences},
 };
 use crate::{
-    scenario::{Draft, Scenario},
+    scenario::{Draft, Entry, Scenario, entry},
     simulate::simulate_to_end,
     trace::Trace,
 };
@@ -44,7 +44,8 @@ pub struct Safeguard {
 
 impl Safeguard {
     /// Returns the safeguards of a run that survives its faults. Each comes from a mistake that violates a property under these
-    /// faults, and none without them. Those that act soonest after a fault come first.
+    /// faults, and none without them. The mistakes that are known for such faults come first, and then those that
+    /// change a reaction nearest to a fault.
     pub fn all(trace: &Trace) -> Vec<Self> {
         let Some(faults) = Self::may_apply(trace).then(|| Faults::of(trace)).flatten() else {
             return Vec::new();
@@ -56,14 +57,15 @@ impl Safeguard {
             if replay.ending == Ending::Violated && replay.has_all_faults && is_harmless(choices) {
                 let scenario = as_written(trace, &replay.trace);
                 let safeguard = Self::linking(mistake.rules, &scenario, &replay.trace);
-                found.push((distance(trace, &replay.trace, &faults), safeguard));
+                let unlikeness = unlikeness(&scenario, mistake.rules.id);
+                found.push(((unlikeness, distance(trace, &replay.trace, &faults)), safeguard));
             }
             work += replay.work;
             if work > MAX_WORK {
                 break;
             }
         }
-        found.sort_by_key(|(distance, _)| *distance);
+        found.sort_by_key(|(rank, _)| *rank);
         found.into_iter().map(|(_, safeguard)| safeguard).collect()
     }
 
@@ -103,8 +105,20 @@ fn is_harmless(run: Draft) -> bool {
     })
 }
 
+/// Returns 0 if a run is the library's example of a mistake, 1 if it has the same kinds of fault, and otherwise 2.
+fn unlikeness(run: &Scenario, mistake: &str) -> u8 {
+    let known = run.info().mistakes.iter().find(|it| it.id == mistake);
+    let kinds =
+        |run: &Scenario| run.interventions.iter().map(|it| it.fault.kind()).collect::<Vec<_>>();
+    match known.and_then(|it| entry(it.scenario)).map(Entry::scenario) {
+        Some(example) if example == *run => 0,
+        Some(example) if kinds(&example) == kinds(run) => 1,
+        _ => 2,
+    }
+}
+
 /// Returns the number of steps between a fault and the nearest reaction that a mistake changes.
-fn distance(trace: &Trace, broken: &Trace, faults: &Faults) -> u32 {
+fn distance(trace: &Trace, broken: &Trace, faults: &Faults<'_>) -> u32 {
     let to_fault = |step: u32| faults.iter().map(|(fault, _)| fault.abs_diff(step)).min();
     let steps =
         differences(trace, broken).into_iter().map(|it| it.here.first().map_or(it.step, |it| it.0));

@@ -53,7 +53,7 @@ struct Reaction<'a> {
 pub(in crate::story) fn differences<'a>(here: &'a Trace, there: &'a Trace) -> Vec<Difference<'a>> {
     let mut others = reactions(there);
     let compare = |own: Reaction<'a>| {
-        let is_twin = |it: &Reaction| (it.process, it.input) == (own.process, own.input);
+        let is_twin = |it: &Reaction<'_>| (it.process, it.input) == (own.process, own.input);
         let other = others.remove(others.iter().position(is_twin)?);
         let (mut here, mut there) = (&own.effects[..], &other.effects[..]);
         while let ([(_, one), rest @ ..], [(_, other), others @ ..]) = (here, there)
