@@ -24,6 +24,7 @@ pub mod use_popover_open;
 pub mod use_recent_runs;
 pub mod use_reduced_motion;
 pub(crate) mod use_remembered_details;
+pub(crate) mod use_safeguard;
 pub mod use_search;
 pub mod use_smaller_case;
 pub mod use_theme;

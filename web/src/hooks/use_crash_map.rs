@@ -2,7 +2,11 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{protocol::ProcessId, story::CrashMap};
+use coordinator_core::{
+    protocol::ProcessId,
+    scenario::Scenario,
+    story::{CrashMap, CrashMapError, MovedCrash},
+};
 use coordinator_worker::{crash_map, messages::Reply};
 use yew::prelude::*;
 
@@ -14,6 +18,37 @@ pub(crate) struct MapQuery {
     pub(crate) run: Rc<Run>,
     pub(crate) process: ProcessId,
     pub(crate) restart: bool,
+    /// If the map moves a crash, the run that has it. [`Self::run`] is then the same run without the crash.
+    pub(crate) moved: Option<Moved>,
+}
+
+/// A run with exactly one crash.
+#[derive(Clone, PartialEq)]
+pub(crate) struct Moved {
+    pub(crate) from: Rc<Run>,
+    pub(crate) crash: Rc<MovedCrash>,
+}
+
+impl MapQuery {
+    /// Asks for the map of one more crash.
+    pub(crate) const fn adding(run: Rc<Run>, process: ProcessId, restart: bool) -> Self {
+        Self { run, process, restart, moved: None }
+    }
+
+    /// Asks for the map that moves the crash of a run, if it has exactly one.
+    pub(crate) fn moving(run: &Rc<Run>) -> Option<Self> {
+        let crash = Rc::new(MovedCrash::of(&run.trace)?);
+        let without = Self::adding(Run::of(crash.without_crash()).into(), crash.process(), false);
+        Some(Self { moved: Some(Moved { from: run.clone(), crash }), ..without })
+    }
+
+    /// Returns the run of the moment after `step` in this query's map.
+    pub(crate) fn scenario(&self, map: &CrashMap, step: u32) -> Result<Scenario, CrashMapError> {
+        match &self.moved {
+            Some(moved) => moved.crash.scenario(step),
+            None => map.scenario(&self.run.trace, step),
+        }
+    }
 }
 
 /// A map, or the reason that there is none.
@@ -37,7 +72,10 @@ pub(crate) fn use_worker_maps() -> MapSource {
             worker.take();
         }
         let name = query.run.trace.setup.name(query.process);
-        let request = crash_map::request(query.run.scenario(), name, query.restart);
+        let request = match &query.moved {
+            Some(moved) => crash_map::request_moved(moved.from.scenario()),
+            None => crash_map::request(query.run.scenario(), name, query.restart),
+        };
         let answered = done.reform(|answer| match answer {
             Ok(Reply::Written(json)) => parse(&json),
             Ok(Reply::Failed(why)) | Err(why) => Err(why),

@@ -23,7 +23,7 @@ use crate::{
         store::{Action, Dispatch},
     },
     widgets::{
-        conclusion::Conclusion,
+        conclusion::{Conclusion, Offer},
         controls::{live_line::live_line, transport::transport},
         scene::{Place, caption, scene},
         space_time::SpaceTime,
@@ -123,7 +123,7 @@ fn RunInFrame(props: &RunInFrameProps) -> Html {
             }
             { transport(state, shown.track, &dispatch) }
             if state.shows_outcome() && shown.track.1 >= run.conclusion() {
-                <Conclusion run={run.clone()} folded=true dispatch={dispatch.clone()} />
+                <Conclusion run={run.clone()} folded=true offer={Offer::Fix} dispatch={dispatch.clone()} />
             }
             { live_line(&at, state.playing, None) }
         </>

@@ -1,22 +1,24 @@
-//! The end of a run: its outcome, the cause, and what to try next.
+//! The end of a run: its outcome, the cause, its fix or safeguard, and what to try next.
+
+mod actions;
+mod terms;
 
 use std::rc::Rc;
 
 use coordinator_core::{
     protocol::Decision,
-    scenario::{FIRST, Fault, Link},
-    story::{Cause, Ending},
+    story::{Cause, Ending, Fix},
 };
 use yew::prelude::*;
 
 use crate::{
-    platform::{focus, media::reduced_motion},
-    routes,
+    hooks::use_safeguard::{Search, use_safeguard},
     run::{
-        model::{labels, next_actions, run::Run},
+        model::{labels, run::Run},
         store::{Action, Dispatch},
     },
 };
+use terms::Terms;
 
 /// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("conclusion.css");
@@ -68,7 +70,9 @@ pub(crate) enum Offer {
     Nothing,
     /// Playback from the start, and all repairs.
     Replay,
-    /// Repairs, a first fault, another protocol and the lesson.
+    /// The fix, with a link that opens it in Play. This needs no worker.
+    Fix,
+    /// The fix or the safeguard, repairs, a first fault, another protocol and the lesson.
     Everything,
 }
 
@@ -86,45 +90,129 @@ pub(crate) struct ConclusionProps {
     pub(crate) on_line: Option<Callback<u32>>,
 }
 
-/// Renders the outcome of a run, its cause, and the next actions.
+/// Renders the outcome of a run, its cause, its fix or safeguard, and the next actions.
 #[component]
 pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
-    let explanation = props.run.explanation();
-    let Look { class, word, .. } = Look::of(&props.run, explanation.result);
+    let ConclusionProps { run, offer, folded, .. } = props;
+    let fix = use_fix(run, matches!(offer, Offer::Fix | Offer::Everything));
+    let search = use_safeguard(run, *offer == Offer::Everything);
+    let (fix, safeguard) = match &search {
+        // A fixed run can still be blocked. It then shows what the fix saved, rather than another fix.
+        Search::Ended(Some(safeguard)) => (None, Some(safeguard)),
+        _ => ((*fix).as_ref(), None),
+    };
+    let explanation = run.explanation();
+    let Look { class, word, .. } = Look::of(run, explanation.result);
     let tag = html! { <span class={classes!("tag", class)}>{ labels::capitalized(word) }</span> };
+    let terms = Terms::new(run, *offer == Offer::Fix);
     let (asides, events): (Vec<_>, Vec<_>) =
         explanation.cause.iter().partition(|it| it.is_counterfactual());
-    let causes = html! {
+    // One replay is enough to think about, and that of a mistake's fix says more.
+    let asides = asides.into_iter().filter(|_| fix.is_none_or(|it| it.variant().is_some()));
+    let causes: Html = events.into_iter().map(|it| cause(it, props, &terms)).collect();
+    let reasons = html! {
         <>
-            <ol>{ for events.into_iter().map(|it| cause(it, props)) }</ol>
+            <ol>{ causes }</ol>
             for aside in asides { <p class="about">{ &aside.sentence }</p> }
+            if let Some(fix) = fix {
+                { fix_section(props, fix, &terms) }
+            } else if let Some(safeguard) = safeguard {
+                <div class="conclusion-fix">
+                    <b>{ "What saved it" }</b>
+                    <p class="conclusion-safeguard">{ terms.explained(&safeguard.sentence) }</p>
+                </div>
+            }
         </>
     };
+    let is_pending = search == Search::Pending;
+    let class = classes!(
+        "conclusion",
+        format!("is-{class}"),
+        folded.then_some("is-folded"),
+        is_pending.then_some("is-pending")
+    );
     html! {
-        <div class={classes!("conclusion", format!("is-{class}"), props.folded.then_some("is-folded"))} role="group" aria-label="Outcome">
+        <div {class} role="group" aria-label="Outcome">
             <style>{ STYLE }</style>
-            if props.folded {
+            if *folded {
                 <details>
                     <summary>{ tag }{ " " }<b>{ &explanation.outcome }</b>{ " " }<u>{ "Why?" }</u></summary>
-                    { causes }
+                    { reasons }
                 </details>
             } else {
                 { tag }
                 <p class="conclusion-outcome">{ &explanation.outcome }</p>
-                { causes }
+                { reasons }
             }
-            { actions(props) }
+            { actions::actions(props, fix, safeguard) }
         </div>
     }
 }
 
-/// Renders only the outcome, for a screen without controls.
-pub(crate) fn outcome(run: &Run) -> Html {
-    let explanation = run.explanation();
-    html! { <p class={classes!("tag", "ending", Look::of(run, explanation.result).class)}>{ &explanation.outcome }</p> }
+/// Returns the fix of a run, if it is wanted and there is one.
+#[hook]
+fn use_fix(run: &Rc<Run>, is_wanted: bool) -> Rc<Option<Fix>> {
+    use_memo((run.clone(), is_wanted), |(run, is_wanted)| {
+        is_wanted.then(|| Fix::of(&run.trace)).flatten()
+    })
 }
 
-fn cause(cause: &Cause, props: &ConclusionProps) -> Html {
+/// Renders the two rules of a fix, and what its replay shows.
+fn fix_section(
+    ConclusionProps { run, offer, .. }: &ConclusionProps,
+    fix: &Fix,
+    terms: &Terms,
+) -> Html {
+    // Blocking is how the protocol is meant to behave, so it gets no red line.
+    let is_by_design = fix.variant().is_some() && run.explanation().result == Ending::Blocked;
+    html! {
+        <div class="conclusion-fix">
+            if !is_by_design {
+                <b>{ if fix.variant().is_some() { "Rules that survive this run" } else { "The fix" } }</b>
+                { rules(terms.explained(&fix.wrong), terms.explained(&fix.right)) }
+            }
+            <p class="about">{ &fix.sentence }</p>
+            if *offer == Offer::Fix {
+                { actions::link_to(run, fix) }
+            }
+        </div>
+    }
+}
+
+fn rules(wrong: Html, right: Html) -> Html {
+    html! {
+        <div class="conclusion-rules">
+            <p><span class="visually-hidden">{ "Wrong: " }</span>{ wrong }</p>
+            <p><span class="visually-hidden">{ "Right: " }</span>{ right }</p>
+        </div>
+    }
+}
+
+/// Renders only the outcome and the two rules of its fix, for a screen without controls.
+pub(crate) fn outcome(run: &Rc<Run>) -> Html {
+    html! { <Outcome run={run.clone()} /> }
+}
+
+#[derive(PartialEq, Properties)]
+struct OutcomeProps {
+    run: Rc<Run>,
+}
+
+#[component]
+fn Outcome(OutcomeProps { run }: &OutcomeProps) -> Html {
+    let (explanation, fix) = (run.explanation(), use_fix(run, true));
+    html! {
+        <>
+            <p class={classes!("tag", "ending", Look::of(run, explanation.result).class)}>{ &explanation.outcome }</p>
+            if let Some(fix) = (*fix).as_ref().filter(|it| it.variant().is_none()) {
+                <style>{ STYLE }</style>
+                { rules(fix.wrong.clone().into(), fix.right.clone().into()) }
+            }
+        </>
+    }
+}
+
+fn cause(cause: &Cause, props: &ConclusionProps, terms: &Terms) -> Html {
     let line = cause.line.zip(props.on_line.clone());
     // The player hides step numbers by default, so only the accessible name has one.
     let label = line.is_none().then(|| format!("Show step {}", cause.step));
@@ -136,61 +224,5 @@ fn cause(cause: &Cause, props: &ConclusionProps) -> Html {
             on_line.emit(*line);
         }
     };
-    html! { <li>{ &cause.sentence }{ " " }<button type="button" class="plain" aria-label={label} {onclick}>{ place }</button></li> }
-}
-
-fn actions(ConclusionProps { run, dispatch, offer, .. }: &ConclusionProps) -> Html {
-    if *offer == Offer::Nothing {
-        return html! {};
-    }
-    let play = !reduced_motion();
-    let mut all: Vec<_> = next_actions::repairs_at(run, run.end())
-        .into_iter()
-        .map(|(label, fault)| (label, Action::InjectAt { cursor: run.end(), fault, play }))
-        .collect();
-    if *offer == Offer::Replay {
-        let link = Link::new(run.scenario().clone()).into();
-        all.insert(0, ("Watch this run".into(), Action::Open { link, play }));
-    }
-    let mut lesson = None;
-    if *offer == Offer::Everything {
-        all.extend(next_actions::first_crash(run).map(|(id, cursor)| {
-            let label = format!("Now crash {}", run.trace.setup.display_name(id));
-            (label, Action::InjectAt { cursor, fault: Fault::Crash(id), play })
-        }));
-        let other = next_actions::in_another_protocol(run);
-        all.extend(
-            other.map(|(label, run)| (label, Action::Open { link: Link::new(run).into(), play })),
-        );
-        // The first run's lesson is the start of the course, which the page already links to.
-        let is_first = run.entry.is_some_and(|it| it.id == FIRST.id);
-        lesson = if is_first {
-            Some(("Check your own saga", routes::saga::home()))
-        } else if routes::lab::is_workflow(run.scenario()) {
-            let url = routes::lab::of(&Link::new(run.scenario().clone()));
-            url.map(|url| ("Open the findings", url))
-        } else {
-            next_actions::lesson(run).map(|url| ("Open the lesson", url))
-        };
-    }
-    let button = |(nth, (label, action)): (usize, (String, Action))| {
-        let dispatch = dispatch.clone();
-        let onclick = move |event: MouseEvent| {
-            // The conclusion is about to be removed, so move the focus to the player that it belongs to.
-            let player = event.target_unchecked_into::<web_sys::Element>().closest(".player, body");
-            let button =
-                player.ok().flatten().and_then(|it| it.query_selector(".play-button").ok()?);
-            button.inspect(|it| _ = focus::give(it));
-            dispatch.dispatch(action.clone());
-        };
-        html! { <button type="button" class={(nth == 0).then_some("primary")} {onclick}>{ label }</button> }
-    };
-    html! {
-        <div class="actions">
-            { for all.into_iter().enumerate().map(button) }
-            if let Some((words, href)) = lesson {
-                <a {href}>{ words }</a>
-            }
-        </div>
-    }
+    html! { <li>{ terms.explained(&cause.sentence) }{ " " }<button type="button" class="plain" aria-label={label} {onclick}>{ place }</button></li> }
 }

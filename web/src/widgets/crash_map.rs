@@ -1,5 +1,7 @@
 //! The crash map: the result of crashing one process at each moment of a run.
 
+mod scale;
+
 use std::rc::Rc;
 
 use coordinator_core::{
@@ -18,7 +20,10 @@ use super::{
     controls::{field::SelectField, scrubber::position_of},
 };
 use crate::{
-    hooks::use_crash_map::{MapQuery, MapSource, use_crash_map, use_worker_maps},
+    hooks::{
+        use_crash_map::{MapQuery, MapSource, Moved, use_crash_map, use_worker_maps},
+        use_safeguard::use_safeguard,
+    },
     platform::media::reduced_motion,
     run::{
         model::{
@@ -29,11 +34,13 @@ use crate::{
         store::{Action, Dispatch},
     },
 };
+use scale::Scale;
 
 /// The styles, bundled with this code to keep them out of the first load.
 pub(crate) const STYLE: &str = include_str!("crash_map.css");
 const HELP: &str = "Each point is a replay of this run with a crash after that step. The map covers one order of events, \
                     not all of them, and the width of a result is not its probability.";
+const MOVE: &str = "Move the crash";
 const PREVENTED: &str =
     "Faults and repairs that cannot happen after this crash were removed from the run.";
 
@@ -56,77 +63,123 @@ struct Chosen {
     before: Rc<Run>,
 }
 
-/// Renders the choice of a process and its map.
+/// An entry of the list of maps.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Choice {
+    Move,
+    /// One more crash of a process, and whether it restarts at once.
+    Add(ProcessId, bool),
+}
+
+/// Renders the choice of a process and its map. The map of a run with one crash moves that crash, unless the user asks for another.
 #[component]
 pub(crate) fn CrashMapBar(props: &CrashMapProps) -> Html {
-    let (choice, chosen) = (use_state_eq(|| None::<(String, bool)>), use_state(|| None::<Chosen>));
-    let setup = &props.run.trace.setup;
-    let named = choice.as_ref().and_then(|(name, restart)| Some((setup.named(name)?, *restart)));
+    let (added, chosen) = (use_state_eq(|| None::<(String, bool)>), use_state(|| None::<Chosen>));
+    // The run for which the user last chose to add a crash.
+    let adding_to = use_state_eq(|| None::<Rc<Run>>);
+    let (run, has_worker) = (&props.run, props.source.is_none());
+    // The conclusion does not exist until the run ends. Asking now lets it appear complete.
+    use_safeguard(run, has_worker);
+    let moving = use_memo((run.clone(), has_worker), |(run, has_worker)| {
+        has_worker.then(|| MapQuery::moving(run)).flatten()
+    });
+    let setup = &run.trace.setup;
+    let named = added.as_ref().and_then(|(name, restart)| Some((setup.named(name)?, *restart)));
     let leader = setup.leaders().into_iter().next().unwrap_or(ProcessId(0));
     let (process, restart) = named.unwrap_or((leader, false));
+    let moves = (*moving).as_ref().filter(|_| adding_to.as_ref() != Some(run));
     // While a moment plays, the map stays that of the original run, so that the user can try its other moments.
-    let playing = chosen.as_ref().filter(|it| {
-        (is_same_run(&it.scenario, props.run.scenario()) || it.before == props.run)
-            && it.query.process == process
-    });
-    let query =
-        MapQuery { run: playing.map_or(&props.run, |it| &it.query.run).clone(), process, restart };
+    let playing =
+        chosen.as_ref().filter(|it| is_same_run(&it.scenario, run.scenario()) || it.before == *run);
+    let (choice, query) = match (moves, playing.map(|it| &it.query)) {
+        (Some(own), Some(kept)) if kept.process == own.process => (Choice::Move, kept.clone()),
+        (Some(own), _) => (Choice::Move, own.clone()),
+        (None, kept) => {
+            let kept = kept.filter(|it| it.process == process && it.moved.is_none());
+            let base = kept.map_or(run, |it| &it.run).clone();
+            (Choice::Add(process, restart), MapQuery::adding(base, process, restart))
+        }
+    };
     let worker = use_worker_maps();
     let result = use_crash_map(&query, props.source.as_ref().unwrap_or(&worker));
+    let marked = playing.filter(|it| it.query == query && it.before != *run).map(|it| it.step);
+    let marked = marked.or_else(|| query.moved.as_ref().map(|it| it.crash.step()));
 
-    let label = |id, restart| {
-        format!("If {} {}", setup.display_name(id), if restart { "reboots" } else { "crashes" })
-    };
-    let all: Vec<_> =
-        [false, true].into_iter().flat_map(|it| setup.ids().map(move |id| (id, it))).collect();
-    let choices: Vec<AttrValue> =
-        all.iter().map(|(id, restart)| label(*id, *restart).into()).collect();
-    let place = all.iter().position(|it| *it == (process, restart)).unwrap_or(0);
-    let (run, setter) = (props.run.clone(), choice.setter());
-    let onchange = Callback::from(move |place: usize| {
-        setter
-            .set(all.get(place).map(|(id, restart)| (run.trace.setup.name(*id).into(), *restart)));
-    });
-    let (played, setter, dispatch) = (query.clone(), chosen.setter(), props.dispatch.clone());
-    let before = props.run.clone();
-    let on_play = Callback::from(move |(map, step): (Rc<CrashMap>, u32)| {
-        match map.scenario(&played.run.trace, step) {
-            Ok(asked) => {
-                let scenario = without_prevented(&asked).unwrap_or_else(|| asked.clone());
-                let has_lost_faults = count_faults(&scenario) < count_faults(&asked);
-                let link = Link { cursor: Some(step + 1), ..Link::new(scenario.clone()) };
-                setter.set(Some(Chosen {
-                    query: played.clone(),
-                    step,
-                    scenario,
-                    before: before.clone(),
-                }));
-                dispatch.dispatch(Action::Open { link: link.into(), play: !reduced_motion() });
-                if has_lost_faults {
-                    dispatch.dispatch(Action::Say(PREVENTED.into()));
-                }
-            }
-            Err(why) => {
-                dispatch.dispatch(Action::Complain(labels::sentence(&why.to_string()).into()));
-            }
+    let (shown, set_added, set_adding_to) = (run.clone(), added.setter(), adding_to.setter());
+    let on_choose = Callback::from(move |choice| {
+        set_adding_to.set((choice != Choice::Move).then(|| shown.clone()));
+        if let Choice::Add(id, restart) = choice {
+            set_added.set(Some((shown.trace.setup.name(id).into(), restart)));
         }
     });
-    let marked = playing
-        .filter(|it| it.query.restart == restart && it.before != props.run)
-        .map(|it| it.step);
+    let on_play = play_moment(props, query.clone(), chosen.setter());
     html! {
         <>
             <style>{ STYLE }</style>
-            <label class="visually-hidden" for="crash-map-process">{ "Process of the crash map" }</label>
-            <SelectField id="crash-map-process" {choices} chosen={place} {onchange} />
+            { choices(run, moving.is_some(), choice, &on_choose) }
             <p class="crash-hint">{ "Tap the bar below to choose when" }</p>
             { match result {
-                Some(Ok(map)) => html! { <Bar run={query.run} {map} {marked} {on_play} /> },
+                Some(Ok(map)) => html! { <Bar run={query.run} moved={query.moved} {map} {marked} {on_play} /> },
                 Some(Err(why)) => placeholder(Some(&why)),
                 None => placeholder(None),
             } }
         </>
     }
+}
+
+fn choices(run: &Run, may_move: bool, chosen: Choice, on_choose: &Callback<Choice>) -> Html {
+    let setup = &run.trace.setup;
+    let added =
+        [false, true].into_iter().flat_map(|it| setup.ids().map(move |id| Choice::Add(id, it)));
+    let all: Vec<_> = may_move.then_some(Choice::Move).into_iter().chain(added).collect();
+    let label = |choice: &Choice| match *choice {
+        Choice::Move => MOVE.into(),
+        Choice::Add(id, restart) => {
+            format!("If {} {}", setup.display_name(id), if restart { "reboots" } else { "crashes" })
+                .into()
+        }
+    };
+    let choices: Vec<AttrValue> = all.iter().map(label).collect();
+    let chosen = all.iter().position(|it| *it == chosen).unwrap_or(0);
+    let on_choose = on_choose.clone();
+    let onchange = move |place: usize| {
+        if let Some(choice) = all.get(place) {
+            on_choose.emit(*choice);
+        }
+    };
+    html! {
+        <>
+            <label class="visually-hidden" for="crash-map-process">{ "Process of the crash map" }</label>
+            <SelectField id="crash-map-process" {choices} {chosen} {onchange} />
+        </>
+    }
+}
+
+/// Returns the callback that opens the run of a moment.
+fn play_moment(
+    props: &CrashMapProps,
+    query: MapQuery,
+    chosen: UseStateSetter<Option<Chosen>>,
+) -> Callback<(Rc<CrashMap>, u32)> {
+    let (before, dispatch) = (props.run.clone(), props.dispatch.clone());
+    Callback::from(move |(map, step): (Rc<CrashMap>, u32)| match query.scenario(&map, step) {
+        Ok(asked) => {
+            let scenario = without_prevented(&asked).unwrap_or_else(|| asked.clone());
+            let has_lost_faults = count_faults(&scenario) < count_faults(&asked);
+            let link = Link { cursor: Some(step + 1), ..Link::new(scenario.clone()) };
+            chosen.set(Some(Chosen {
+                query: query.clone(),
+                step,
+                scenario,
+                before: before.clone(),
+            }));
+            dispatch.dispatch(Action::Open { link: link.into(), play: !reduced_motion() });
+            if has_lost_faults {
+                dispatch.dispatch(Action::Say(PREVENTED.into()));
+            }
+        }
+        Err(why) => dispatch.dispatch(Action::Complain(labels::sentence(&why.to_string()).into())),
+    })
 }
 
 /// Returns the same run without the interventions that have no effect, such as a crash whose trigger an earlier crash
@@ -176,6 +229,9 @@ pub(crate) struct BarProps {
     /// Whether all steps have the same width. Otherwise they line up with the beats of the player.
     #[prop_or_default]
     pub(crate) even: bool,
+    /// The crash that the map moves, if any.
+    #[prop_or_default]
+    pub(crate) moved: Option<Moved>,
     /// The step of the moment that is playing.
     #[prop_or_default]
     pub(crate) marked: Option<u32>,
@@ -184,10 +240,12 @@ pub(crate) struct BarProps {
 
 /// Renders a map as a slider whose value is the previewed moment.
 #[component]
-pub(crate) fn Bar(BarProps { run, map, label, even, marked, on_play }: &BarProps) -> Html {
+pub(crate) fn Bar(BarProps { run, map, label, even, moved, marked, on_play }: &BarProps) -> Html {
     let (node, previewed) = (use_node_ref(), use_state_eq(|| None::<usize>));
-    let track = use_memo((run.clone(), *even), |(run, even)| {
-        if *even { Track::even(run.end()) } else { Track::new(&run.beats, (0, run.end())) }
+    let track = use_memo((run.clone(), *even, moved.clone()), |(run, even, moved)| match moved {
+        Some(Moved { from, crash }) => Scale::of_moved(run, from, crash.step()),
+        None if *even => Scale::of(&Track::even(run.end()), run.end()),
+        None => Scale::of(&Track::new(&run.beats, (0, run.end())), run.end()),
     });
     let Some(last) = map.moments.len().checked_sub(1) else {
         return html! { <p class="crash-bar is-empty">{ "There is no moment at which to crash this process." }</p> };
@@ -197,7 +255,7 @@ pub(crate) fn Bar(BarProps { run, map, label, even, marked, on_play }: &BarProps
     let under = {
         let (node, track, map) = (node.clone(), track.clone(), map.clone());
         move |event: &MouseEvent| {
-            let step = track.cursor(position_of(event, &node)?).max(1);
+            let step = track.step(position_of(event, &node)?);
             map.moments.iter().position(|it| (it.step..it.step + map.stride).contains(&step))
         }
     };
@@ -270,7 +328,7 @@ fn when(run: &Run, moment: &Moment) -> String {
 }
 
 /// Renders each range of moments with the same result.
-fn segments(run: &Run, map: &CrashMap, track: &Track) -> Html {
+fn segments(run: &Run, map: &CrashMap, track: &Scale) -> Html {
     let ranges = map.moments.chunk_by(|a, b| a.result == b.result && a.step + map.stride == b.step);
     let segment = |same: &[Moment]| {
         let (first, look) = (&same[0], Look::of(run, same[0].result));
@@ -308,7 +366,7 @@ fn tooltip(run: &Run, moment: &Moment, position: u32, stride: u32) -> Html {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::scenario::entry;
+    use coordinator_core::{scenario::entry, story::Explanation};
 
     use super::*;
 
@@ -324,5 +382,27 @@ mod tests {
             assert!(simulate(&played).refused.is_empty(), "step {}", moment.step);
         }
         assert!(shortened < map.moments.len());
+    }
+
+    #[test]
+    fn a_moved_crash_plays_the_run_that_its_map_predicts() {
+        for id in ["m16-key-after-effect", "m7-locks-lost", "saga-orchestrator-turns-and-recovers"]
+        {
+            let run = Rc::new(Run::of(&entry(id).expect("it is in the library").scenario()));
+            let query = MapQuery::moving(&run).expect("the run has one crash");
+            let map =
+                query.moved.as_ref().and_then(|it| it.crash.map().ok()).expect("it has a map");
+            for moment in &map.moments {
+                let asked = query.scenario(&map, moment.step).expect("the map has replayed it");
+                let played = Run::of(&without_prevented(&asked).unwrap_or(asked));
+                let Explanation { result, outcome, .. } = played.explanation();
+                assert_eq!(
+                    (*result, outcome),
+                    (moment.result, &moment.outcome),
+                    "{id}, step {}",
+                    moment.step
+                );
+            }
+        }
     }
 }

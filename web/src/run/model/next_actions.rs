@@ -6,7 +6,7 @@ use coordinator_core::{
     protocol::{ProcessId, ProtocolFamily},
     scenario::{Fault, Scenario},
     simulate::{repairs, simulate},
-    story::Ending,
+    story::{Ending, Fix},
 };
 
 use super::{markers::MarkerKind, run::Run};
@@ -50,18 +50,28 @@ pub(crate) fn first_crash(run: &Run) -> Option<(ProcessId, u32)> {
         .then_some((leader, if is_saga { run.end() / 2 } else { decision.step }))
 }
 
-/// Returns another protocol's run in which every fault of this one happens, and its label. A different outcome is
-/// preferred.
-pub(crate) fn in_another_protocol(run: &Run) -> Option<(String, Scenario)> {
-    let scenario = run.scenario();
+/// Returns the label of the action that plays a run's faults under the rules with this name.
+fn same_faults_in(run: &Run, name: &str) -> String {
     let noun = match faults(run).collect::<Vec<_>>()[..] {
-        _ if scenario.program.is_some() => return None,
-        [] => return None,
+        [] => "run",
         [Fault::Crash(_)] => "crash",
         [Fault::Cut { .. }] => "partition",
         [_] => "fault",
         _ => "faults",
     };
+    format!("Same {noun} in {name}")
+}
+
+/// Returns the label of the action that plays a run with its fix.
+pub(crate) fn label_of_fix(run: &Run, fix: &Fix) -> String {
+    fix.variant().map_or_else(|| "Watch it with the fix".into(), |name| same_faults_in(run, name))
+}
+
+/// Returns another protocol's run in which every fault of this one happens, and its label. A different outcome is
+/// preferred. This is the comparison for a run that has neither a fix nor a safeguard.
+pub(crate) fn in_another_protocol(run: &Run) -> Option<(String, Scenario)> {
+    let scenario = run.scenario();
+    faults(run).next().filter(|_| scenario.program.is_none())?;
     let variants: &[&str] = match scenario.info().family {
         ProtocolFamily::AtomicCommit => &["paxos-commit", "2pc", "3pc"],
         ProtocolFamily::Saga => &["saga-orchestrated", "saga-choreographed"],
@@ -81,7 +91,7 @@ pub(crate) fn in_another_protocol(run: &Run) -> Option<(String, Scenario)> {
     let own = Ending::of_run(&run.trace);
     let (_, other) =
         variants.iter().filter_map(carried).min_by_key(|(ending, _)| *ending == own)?;
-    Some((format!("Same {noun} in {}", other.info().name), other))
+    Some((same_faults_in(run, other.info().name), other))
 }
 
 /// Returns the URL of the lesson about a run's protocol and kind of fault.

@@ -59,7 +59,7 @@ fn MapRow(MapRowProps { name, variant, source }: &MapRowProps) -> Html {
         Run::of(&draft.build().expect("every commit protocol can run the first transaction"))
     });
     let process = run.trace.setup.leaders().into_iter().next().unwrap_or(ProcessId(0));
-    let result = use_crash_map(&MapQuery { run: run.clone(), process, restart: false }, source);
+    let result = use_crash_map(&MapQuery::adding(run.clone(), process, false), source);
     let played = run.clone();
     let on_play = Callback::from(move |(map, step): (Rc<CrashMap>, u32)| {
         let scenario = map.scenario(&played.trace, step).expect("the map has replayed this crash");

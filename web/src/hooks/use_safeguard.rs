@@ -1,0 +1,122 @@
+//! Finds the safeguard of a run in a worker.
+//!
+//! The answer is kept outside the components, because it is requested when a run opens and shown when the run ends.
+
+use std::{cell::RefCell, rc::Rc};
+
+use coordinator_core::{
+    scenario::Scenario,
+    story::{self, Fix},
+};
+use coordinator_worker::safeguard::{self, Safeguard};
+use yew::prelude::*;
+
+use crate::{
+    platform::worker::{Answer, WorkerHandle},
+    run::model::run::Run,
+};
+
+/// What is known about the safeguard of a run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Search {
+    Pending,
+    /// The search has ended. One that failed has no safeguard, and the conclusion does without.
+    Ended(Option<Safeguard>),
+}
+
+#[derive(Default)]
+struct Searches {
+    worker: WorkerHandle,
+    /// The search for the run that was asked about last.
+    latest: Option<(Scenario, Search)>,
+    /// The fixed run that the user chose to watch last, and its fix.
+    fixed: Option<(Scenario, Safeguard)>,
+    /// The components to render again when the latest search ends.
+    waiting: Vec<UseForceUpdateHandle>,
+}
+
+thread_local! {
+    static SEARCHES: RefCell<Searches> = RefCell::default();
+}
+
+impl Searches {
+    fn about(&self, run: &Scenario) -> Option<Search> {
+        if let Some((_, fix)) = self.fixed.as_ref().filter(|(fixed, _)| fixed == run) {
+            return Some(Search::Ended(Some(fix.clone())));
+        }
+        self.latest.as_ref().filter(|(asked, _)| asked == run).map(|(_, search)| search.clone())
+    }
+
+    /// Stores an answer, unless another run was asked about since. Returns the components that wait for it.
+    fn end(&mut self, run: &Scenario, found: Option<Safeguard>) -> Vec<UseForceUpdateHandle> {
+        let Some((_, search)) = self.latest.as_mut().filter(|(asked, _)| asked == run) else {
+            return Vec::new();
+        };
+        *search = Search::Ended(found);
+        std::mem::take(&mut self.waiting)
+    }
+}
+
+/// Makes a fix the safeguard of the run that it leads to, even if a search would prefer another or find none.
+pub(crate) fn remember(fix: &Fix) {
+    let fixed = fix.safeguard().map(|it| (fix.scenario().clone(), it.clone().into()));
+    SEARCHES.with_borrow_mut(|it| it.fixed = fixed);
+}
+
+/// Returns the state of the search for a run's safeguard, and starts it if necessary. Without `is_wanted`, there is none.
+#[hook]
+pub(crate) fn use_safeguard(run: &Rc<Run>, is_wanted: bool) -> Search {
+    let update = use_force_update();
+    let may_apply = use_memo((run.clone(), is_wanted), |(run, is_wanted)| {
+        *is_wanted && story::Safeguard::may_apply(&run.trace)
+    });
+    let known = SEARCHES.with_borrow(|it| it.about(run.scenario())).filter(|_| is_wanted);
+    let search =
+        known.unwrap_or_else(|| if *may_apply { Search::Pending } else { Search::Ended(None) });
+    use_effect_with((run.clone(), search == Search::Pending), move |(run, is_pending)| {
+        if *is_pending {
+            await_answer(run.scenario(), update);
+        }
+    });
+    search
+}
+
+fn await_answer(run: &Scenario, update: UseForceUpdateHandle) {
+    match SEARCHES.with_borrow(|it| it.about(run)) {
+        Some(Search::Ended(_)) => update.force_update(),
+        Some(Search::Pending) => SEARCHES.with_borrow_mut(|it| it.waiting.push(update)),
+        None => {
+            let worker = SEARCHES.with_borrow_mut(|it| {
+                (it.latest, it.waiting) = (Some((run.clone(), Search::Pending)), vec![update]);
+                it.worker.clone()
+            });
+            let asked = run.clone();
+            let answered = move |answer: Answer| {
+                let found = answer.ok().as_ref().and_then(safeguard::of_reply);
+                let waiting = SEARCHES.with_borrow_mut(|it| it.end(&asked, found));
+                waiting.iter().for_each(UseForceUpdateHandle::force_update);
+            };
+            worker.ask(&safeguard::request(run), answered.into());
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use coordinator_core::{scenario::entry, simulate::simulate};
+
+    use super::*;
+
+    #[test]
+    fn an_answer_is_never_given_for_another_run() {
+        let [old, new] = ["saga-events-outbox", "saga-duplicate"]
+            .map(|id| entry(id).expect("it is in the library").scenario());
+        let late = story::Safeguard::all(&simulate(&old)).remove(0).into();
+        let mut searches =
+            Searches { latest: Some((new.clone(), Search::Pending)), ..Searches::default() };
+        searches.end(&old, Some(late));
+        assert_eq!((searches.about(&old), searches.about(&new)), (None, Some(Search::Pending)));
+        searches.end(&new, None);
+        assert_eq!(searches.about(&new), Some(Search::Ended(None)));
+    }
+}

@@ -1,0 +1,117 @@
+//! The buttons and the link at the end of a conclusion.
+
+use coordinator_core::{
+    scenario::{FIRST, Fault, Link, Scenario},
+    story::{Ending, Fix},
+};
+use coordinator_worker::safeguard::Safeguard;
+use yew::prelude::*;
+
+use super::{ConclusionProps, Offer};
+use crate::{
+    hooks::use_safeguard,
+    platform::{focus, media::reduced_motion, page},
+    routes,
+    run::{
+        model::{next_actions, run::Run},
+        store::Action,
+    },
+};
+
+/// Renders the next actions. The first button is the primary one.
+pub(super) fn actions(
+    props: &ConclusionProps,
+    fix: Option<&Fix>,
+    safeguard: Option<&Safeguard>,
+) -> Html {
+    let ConclusionProps { run, dispatch, offer, .. } = props;
+    let (buttons, link) = match offer {
+        Offer::Nothing | Offer::Fix => return html! {},
+        Offer::Replay => {
+            let replay = ("Watch this run".into(), open(run.scenario().clone()));
+            ([vec![replay], repairs(run)].concat(), None)
+        }
+        Offer::Everything => (everything(run, fix, safeguard), further_reading(run)),
+    };
+    let button = |(nth, (label, action)): (usize, (String, Action))| {
+        let dispatch = dispatch.clone();
+        let opened = |fix: &&Fix| matches!(&action, Action::Open { link, .. } if link.scenario == *fix.scenario());
+        let fix = fix.filter(opened).cloned();
+        let onclick = move |event: MouseEvent| {
+            // The conclusion is about to be removed, so move the focus to the player that it belongs to.
+            let player = event.target_unchecked_into::<web_sys::Element>().closest(".player, body");
+            let button =
+                player.ok().flatten().and_then(|it| it.query_selector(".play-button").ok()?);
+            button.inspect(|it| _ = focus::give(it));
+            if let Some(fix) = &fix {
+                use_safeguard::remember(fix);
+            }
+            dispatch.dispatch(action.clone());
+        };
+        html! { <button type="button" class={(nth == 0).then_some("primary")} {onclick}>{ label }</button> }
+    };
+    html! {
+        <div class="actions">
+            { for buttons.into_iter().enumerate().map(button) }
+            if let Some((words, href)) = link {
+                <a {href}>{ words }</a>
+            }
+        </div>
+    }
+}
+
+/// Renders a link that opens a fix in Play, for a player that cannot change its run.
+pub(super) fn link_to(run: &Run, fix: &Fix) -> Html {
+    let href = page::root() + &fix.link;
+    html! { <a {href} target="_blank" rel="noopener">{ next_actions::label_of_fix(run, fix) }</a> }
+}
+
+fn open(scenario: Scenario) -> Action {
+    Action::Open { link: Link::new(scenario).into(), play: !reduced_motion() }
+}
+
+fn inject(cursor: u32, fault: Fault) -> Action {
+    Action::InjectAt { cursor, fault, play: !reduced_motion() }
+}
+
+fn repairs(run: &Run) -> Vec<(String, Action)> {
+    let all = next_actions::repairs_at(run, run.end()).into_iter();
+    all.map(|(label, fault)| (label, inject(run.end(), fault))).collect()
+}
+
+fn everything(
+    run: &Run,
+    fix: Option<&Fix>,
+    safeguard: Option<&Safeguard>,
+) -> Vec<(String, Action)> {
+    let mut all = repairs(run);
+    let what_if = safeguard.and_then(|it| {
+        Some((it.question.clone(), open(Link::parse_without_program(&it.link).ok()?.scenario)))
+    });
+    let fix = fix.map(|it| (next_actions::label_of_fix(run, it), open(it.scenario().clone())));
+    if let Some(main) = fix.or(what_if) {
+        // A blocked run is waiting for its repair, so that stays first.
+        let is_blocked = run.explanation().result == Ending::Blocked;
+        all.insert(if is_blocked { all.len() } else { 0 }, main);
+        return all;
+    }
+    all.extend(next_actions::first_crash(run).map(|(id, cursor)| {
+        (
+            format!("Now crash {}", run.trace.setup.display_name(id)),
+            inject(cursor, Fault::Crash(id)),
+        )
+    }));
+    all.extend(next_actions::in_another_protocol(run).map(|(label, run)| (label, open(run))));
+    all
+}
+
+fn further_reading(run: &Run) -> Option<(&'static str, String)> {
+    // The first run's lesson is the start of the course, which the page already links to.
+    if run.entry.is_some_and(|it| it.id == FIRST.id) {
+        Some(("Check your own saga", routes::saga::home()))
+    } else if routes::lab::is_workflow(run.scenario()) {
+        routes::lab::of(&Link::new(run.scenario().clone())).map(|url| ("Open the findings", url))
+    } else {
+        next_actions::lesson(run).map(|url| ("Open the lesson", url))
+    }
+}
