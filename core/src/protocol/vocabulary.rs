@@ -1,8 +1,9 @@
 //! The meanings and display words of the built-in protocols' messages and records, with one module for each family.
 //!
 //! A trace stores only names, and they cannot change because digests and links include them. These modules are the one
-//! place that decodes a name. Users' programs are never decoded, since their names can mean anything.
+//! place that decodes a name. Users' programs are never translated, since their names can mean anything.
 
+pub(crate) mod commit;
 pub(crate) mod paxos;
 pub(crate) mod saga;
 

@@ -2,24 +2,24 @@
 //!
 //! A beat is one round of messages: the work and log writes of the senders, the sends, and the deliveries. The next
 //! beat begins when a receiver reacts, or when a timer fires. Each fault and the violation have their own beat,
-//! and rounds that only repeat earlier messages are folded into one.
+//! and rounds that only repeat earlier messages or keep the books are folded into the one before.
 
-mod title;
-
-use alloc::{collections::BTreeSet, string::String, vec::Vec};
+use alloc::{collections::BTreeSet, format, string::String, vec::Vec};
 use core::ops::Range;
 
 use serde::Serialize;
 
-use super::{caption::Caption, outcome};
+use super::{
+    caption::{self, Caption, MAX_WORDS, Title},
+    outcome::{self, breach::Breach, remains},
+};
 use crate::{
     analysis::verdict::{Monitor, Verdict},
     event::Event,
     fault::{Fault, FaultKind, Nature},
     protocol::{Phase, ProcessId, ProcessSet, Role},
-    trace::Trace,
+    trace::{End, Trace},
 };
-use title::Title;
 
 /// A range of steps that one caption describes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -32,10 +32,15 @@ pub struct Beat {
     pub last_step: u32,
     /// A title of one to three words, such as `Vote`.
     pub title: String,
-    /// A description of at most 25 words.
+    /// A description of at most 25 words. The last one of a run says what the data is left with.
     pub caption: String,
     #[serde(skip)]
     kind: BeatKind,
+    #[serde(skip)]
+    heading: Option<String>,
+    /// The description of the last beat's own steps, and what the run leaves behind.
+    #[serde(skip)]
+    closing: Option<[String; 2]>,
 }
 
 /// What a beat is about.
@@ -54,26 +59,76 @@ impl Beat {
     /// Returns the beats of a run. Unlike an [`Explanation`](super::Explanation), this needs no replay.
     pub fn all(trace: &Trace) -> Vec<Self> {
         let verdict = Verdict::at(trace, trace.len());
-        let violation = violating_step(trace, &verdict);
-        let is_alone =
-            |step| violation.is_some_and(|(at, _)| at == step) || fault(trace, step).is_some();
+        Self::told(trace, Breach::of(trace, &verdict).as_ref(), &remains::sentence(trace, &verdict))
+    }
+
+    /// Returns the beats of a commit protocol's run that ends without a violation. For such a run this equals
+    /// [`Beat::all`], but it links less code into the first load of the page.
+    #[doc(hidden)]
+    pub fn of_correct_commit(trace: &Trace) -> Vec<Self> {
+        Self::told(trace, None, &remains::of_commit(trace, &Verdict::at(trace, trace.len())))
+    }
+
+    fn told(trace: &Trace, breach: Option<&Breach>, remains: &str) -> Vec<Self> {
         let beat = |steps: Range<u32>| {
-            let violated = violation.filter(|(at, _)| *at == steps.start);
-            let property = violated.map(|(_, id)| verdict.property(id).map_or(id, |it| it.name));
-            let (kind, title) = match (property, fault(trace, steps.start)) {
-                (Some(_), _) => (BeatKind::Violation, Title::Violation),
-                (_, Some(fault)) => (BeatKind::Fault(fault.kind()), Title::Fault(fault)),
-                _ => (BeatKind::Round, Title::of(trace, steps.clone())),
-            };
-            Self {
-                first_step: steps.start + 1,
-                last_step: steps.end,
-                title: title.text(&trace.setup),
-                caption: Caption::fitted(trace, steps, property).text(trace),
-                kind,
-            }
+            let breach = breach.filter(|it| it.step == steps.start);
+            Self::of(trace, steps, breach, remains)
         };
-        fold_retries(trace, rounds(trace, is_alone), is_alone).into_iter().map(beat).collect()
+        ranges(trace, breach.map(|it| it.step)).into_iter().map(beat).collect()
+    }
+
+    fn of(trace: &Trace, steps: Range<u32>, breach: Option<&Breach>, remains: &str) -> Self {
+        let verdict = breach.map_or("", |it| &it.sentence);
+        let fitted = |others: &str| {
+            let room = MAX_WORDS.saturating_sub(word_count(verdict) + word_count(others));
+            Caption::fitted(trace, steps.clone(), room)
+        };
+        let (caption, is_last) = (fitted(""), steps.end == trace.len());
+        let title = match caption.title() {
+            Some(Title::Retry | Title::Timeout | Title::Inquiry)
+                if is_last && trace.end == End::Patience =>
+            {
+                Title::RetryForever
+            }
+            Some(title) => title,
+            None if trace.events.iter().any(|it| it.new_decision().is_some()) => Title::Finish,
+            None => Title::Silence,
+        };
+        let kind = match (breach, fault(trace, steps.start)) {
+            (Some(_), _) => BeatKind::Violation,
+            (_, Some(fault)) => BeatKind::Fault(fault.kind()),
+            _ => BeatKind::Round,
+        };
+        let own = within_limit(&[&caption.text(), verdict]);
+        Self {
+            first_step: steps.start + 1,
+            last_step: steps.end,
+            title: breach.map_or_else(|| title.text(&trace.setup), |it| it.title.clone()),
+            caption: if is_last {
+                within_limit(&[&fitted(remains).text(), verdict, remains])
+            } else {
+                own.clone()
+            },
+            kind,
+            heading: caption.heading(),
+            closing: is_last.then(|| [own, remains.into()]),
+        }
+    }
+
+    /// Returns the first thing that happens as a headline without a full stop, such as `C crashes`.
+    pub fn heading(&self) -> &str {
+        self.heading.as_deref().unwrap_or(&self.title)
+    }
+
+    /// Returns what the customer or the data is left with, if this is the last beat. Its caption ends with this.
+    pub fn consequence(&self) -> Option<&str> {
+        self.closing.as_ref().map(|[_, remains]| &**remains)
+    }
+
+    /// Describes the beat's own steps, without the [consequence](Self::consequence). This is empty if a run ends with
+    /// mere bookkeeping.
+    pub fn description(&self) -> &str {
+        self.closing.as_ref().map_or(&self.caption, |[own, _]| own)
     }
 
     /// Returns what the beat is about.
@@ -85,6 +140,52 @@ impl Beat {
     pub(super) const fn steps(&self) -> Range<u32> {
         self.first_step - 1..self.last_step
     }
+}
+
+fn word_count(text: &str) -> usize {
+    text.split_whitespace().count()
+}
+
+/// Joins the last of some sentences that fit into a caption. One that is too long by itself is cut off.
+fn within_limit(parts: &[&str]) -> String {
+    let mut parts: Vec<&str> = parts.iter().copied().filter(|it| !it.is_empty()).collect();
+    while parts.len() > 1 && parts.iter().copied().map(word_count).sum::<usize>() > MAX_WORDS {
+        parts.remove(0);
+    }
+    let whole = parts.join(" ");
+    let words: Vec<_> = whole.split_whitespace().collect();
+    if words.len() > MAX_WORDS { format!("{}…", words[..MAX_WORDS].join(" ")) } else { whole }
+}
+
+/// Returns the steps of each beat, given the step of the violation.
+fn ranges(trace: &Trace, violation: Option<u32>) -> Vec<Range<u32>> {
+    let is_alone = |step| violation == Some(step) || fault(trace, step).is_some();
+    let mut beats = Vec::<Range<u32>>::new();
+    for round in fold_retries(trace, rounds(trace, is_alone), is_alone) {
+        let continues = |last: &Range<u32>| {
+            if is_alone(round.start) || fault(trace, last.start).is_some() {
+                return false;
+            }
+            // The last beat stays apart, so that the consequence does not displace a description.
+            let is_quiet = caption::is_quiet(trace, round.clone())
+                && (round.end < trace.len() || caption::is_quiet(trace, last.clone()));
+            is_quiet
+                || (violation == Some(last.start) && is_one_reaction(trace, last.start..round.end))
+        };
+        match beats.last_mut() {
+            Some(last) if continues(last) => last.end = round.end,
+            _ => beats.push(round),
+        }
+    }
+    beats
+}
+
+/// Returns whether only one process acts in these steps, and begins nothing new.
+fn is_one_reaction(trace: &Trace, steps: Range<u32>) -> bool {
+    let is_new = |it: &Event| matches!(it, Event::TimedOut { .. } | Event::WorkBegan { .. });
+    let actors = events(trace, steps.clone()).filter(|it| is_action(it)).filter_map(Event::process);
+    actors.collect::<ProcessSet>().len() <= 1
+        && !events(trace, steps.start + 1..steps.end).any(is_new)
 }
 
 /// Returns the index of the step that violates the explanation's property, and its id. A liveness violation has no step.

@@ -1,54 +1,41 @@
-//! Describes several steps in a few words, by merging the processes that do the same.
+//! Describes the steps of a beat in a few words.
+//!
+//! A caption is a list of typed sentences. Its length is measured in words, but it is shortened by leaving out details
+//! and sentences, and its title is that of the most important sentence that remains.
 
-use alloc::{
-    collections::BTreeMap,
-    format,
-    string::{String, ToString},
-    vec,
-    vec::Vec,
-};
+mod action;
+mod clause;
+mod predicate;
+#[cfg(test)]
+mod tests;
+mod title;
+
+use alloc::{format, string::String, vec, vec::Vec};
 use core::ops::Range;
 
 use super::{
     beats::fault,
-    noun::noun,
     words::{agree, group, list, push_new, subject},
 };
 use crate::{
     analysis::narrate,
     event::{Event, Loss},
-    fault::Fault,
-    protocol::{Decision, Note, Phase, ProcessId, ProcessSet, Purpose, Role, Work, WorkOutcome},
-    scenario::phrases::awaited,
-    trace::Trace,
+    fault::{Fault, FaultKind},
+    protocol::{Note, OutcomeStatus, ProcessId, ProcessSet, Work, vocabulary::saga::SagaMessage},
+    trace::{MessageView, Trace},
 };
+use action::{Action, Detail, Meaning, action, settling_step};
+use clause::{Clause, clauses};
+use predicate::{Subject, label};
+pub(super) use title::Title;
 
 /// The maximum length of a caption.
-const MAX_WORDS: usize = 25;
-
-/// Something that a process does.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Action<'a> {
-    TimeOut(u8),
-    Work(Work, WorkOutcome),
-    Log { record: &'a str, forced: bool },
-    Decide { decision: Decision, is_logged: bool },
-    Send { name: &'a str, is_vote: bool, to: ProcessSet },
-}
-
-/// The amount of detail in a caption, the most first.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Detail {
-    All,
-    NoLogs,
-    NoReceivers,
-    NoTimeouts,
-}
+pub(super) const MAX_WORDS: usize = 25;
 
 /// A statement about some steps.
+#[derive(Debug)]
 enum Sentence<'a> {
-    /// A group of processes takes the same actions.
-    Acts(ProcessSet, Vec<Action<'a>>),
+    Acts(Clause<'a>),
     Lost {
         why: Loss,
         names: Vec<&'a str>,
@@ -56,99 +43,161 @@ enum Sentence<'a> {
         to: ProcessSet,
     },
     Received(ProcessSet, &'a str),
+    /// A fault drops, duplicates or delays a message.
+    Disturbed(&'a MessageView, FaultKind),
     Crash(ProcessSet),
-    /// A process crashes because a write failed.
-    Halt(ProcessSet),
     LostRecords(ProcessId, u32),
+    /// A process restarts, and decides or is in doubt at once.
+    Restart {
+        id: ProcessId,
+        decision: Option<Action<'a>>,
+        is_in_doubt: bool,
+    },
     Partition(ProcessSet, ProcessSet),
+    Heal,
     /// An event, in the words of the event list.
     Event(&'a Event),
     /// A fault that has no event to describe.
     Injected(Fault),
     Nothing,
-    /// The name of the property that the steps violate.
-    Violates(&'a str),
 }
 
 /// The statements that describe a beat.
 pub(super) struct Caption<'a> {
-    steps: Vec<u32>,
+    trace: &'a Trace,
+    steps: Range<u32>,
     sentences: Vec<Sentence<'a>>,
 }
 
 impl<'a> Caption<'a> {
-    /// Describes steps in as much detail as [`MAX_WORDS`] allows.
-    pub(super) fn fitted(trace: &'a Trace, steps: Range<u32>, violated: Option<&'a str>) -> Self {
-        let mut caption = Self { steps: steps.collect(), sentences: Vec::new() };
-        // A saga logs before every command and with every step, which would bury what the services do.
-        let is_saga = trace.scenario.info().family.info().has_steps;
-        let details = [Detail::All, Detail::NoLogs, Detail::NoReceivers, Detail::NoTimeouts];
-        for detail in details.into_iter().skip(is_saga.into()) {
-            caption.sentences = match *caption.steps {
-                [step] if fault(trace, step).is_some() => injected(trace, step),
-                _ => describe(trace, &caption.steps, detail),
-            };
-            caption.sentences.extend(violated.map(Sentence::Violates));
-            if caption.fits(trace) {
-                return caption;
+    /// Describes steps in as much detail as fits into `room` words. At least one sentence remains, except that the
+    /// last steps of a run have none if they are only bookkeeping.
+    pub(super) fn fitted(trace: &'a Trace, steps: Range<u32>, room: usize) -> Self {
+        let mut caption = Self { trace, steps: steps.clone(), sentences: Vec::new() };
+        if let Some(fault) = fault(trace, steps.start) {
+            caption.sentences = injected(trace, steps.start, fault);
+        } else {
+            let most =
+                match (trace.scenario.info().family.info().has_steps, steps.end == trace.len()) {
+                    // A saga logs before every command and with every step, which would bury what the services do.
+                    (true, _) => Detail::NoLogs,
+                    (_, true) => Detail::NoLazyLogs,
+                    _ => Detail::All,
+                };
+            let less = [Detail::NoLogs, Detail::NoReceivers, Detail::NoTimeouts];
+            for detail in [most].into_iter().chain(less.into_iter().filter(|it| *it > most)) {
+                caption.sentences = describe(trace, steps.clone(), detail);
+                if caption.words() <= room {
+                    break;
+                }
             }
         }
-        let kept = 1 + usize::from(violated.is_some());
-        while caption.sentences.len() > kept && !caption.fits(trace) {
-            caption.sentences.remove(caption.sentences.len() - kept);
+        while caption.sentences.len() > 1 && caption.words() > room {
+            let least =
+                (0..caption.sentences.len()).max_by_key(|it| caption.sentences[*it].title(trace));
+            caption.sentences.remove(least.expect("there are sentences"));
         }
         caption
     }
 
-    fn fits(&self, trace: &Trace) -> bool {
-        self.whole(trace).split_whitespace().count() <= MAX_WORDS
+    pub(super) fn words(&self) -> usize {
+        self.text().split_whitespace().count()
     }
 
-    fn whole(&self, trace: &Trace) -> String {
-        let all: Vec<_> = self.sentences.iter().map(|it| it.text(trace, &self.steps)).collect();
-        all.join(" ")
+    /// Returns the title of the most important sentence, if there is any.
+    pub(super) fn title(&self) -> Option<Title> {
+        match fault(self.trace, self.steps.start).map(|it| it.kind()) {
+            Some(kind) if kind != FaultKind::Drop => Some(Title::Fault(kind)),
+            _ => self.sentences.iter().map(|it| it.title(self.trace)).min(),
+        }
     }
 
-    /// Returns the text, which is cut off if even one sentence is too long.
-    pub(super) fn text(&self, trace: &Trace) -> String {
-        let whole = self.whole(trace);
-        let words: Vec<_> = whole.split_whitespace().collect();
-        if words.len() > MAX_WORDS { words[..MAX_WORDS].join(" ") + "…" } else { whole }
+    pub(super) fn text(&self) -> String {
+        let text = |it: &Sentence<'_>| match it {
+            Sentence::Event(event) => narrate::sentence(self.trace, event).unwrap_or_default(),
+            _ => it.clause(self.trace, self.steps.clone()).unwrap_or_default() + ".",
+        };
+        self.sentences.iter().map(text).collect::<Vec<_>>().join(" ")
+    }
+
+    /// Returns the first sentence without its full stop, unless the event list words it.
+    pub(super) fn heading(&self) -> Option<String> {
+        self.sentences.first()?.clause(self.trace, self.steps.clone())
     }
 }
 
 impl Sentence<'_> {
-    fn text(&self, trace: &Trace, steps: &[u32]) -> String {
-        let setup = &trace.setup;
+    fn title(&self, trace: &Trace) -> Title {
+        let has_steps = trace.scenario.info().family.info().has_steps;
         match *self {
-            Self::Acts(who, ref actions) => {
-                let all: Vec<_> =
-                    actions.iter().map(|it| predicate(trace, steps, who, *it)).collect();
-                format!("{} {}.", subject(setup, who), list(&all))
+            Self::Acts(ref clause) => {
+                let leads = !clause.who.intersection(trace.setup.leaders()).is_empty();
+                let titles = clause.actions.iter().map(|it| Title::of(*it, leads, has_steps));
+                titles.min().expect("a clause has an action")
+            }
+            Self::Lost { .. } => Title::Loss,
+            Self::Received(..) => Title::Delivery,
+            Self::Disturbed(message, FaultKind::Drop) => {
+                Title::of_loss(Meaning::of(&trace.setup, message))
+            }
+            Self::Disturbed(_, kind) => Title::Fault(kind),
+            Self::Crash(_) => Title::Fault(FaultKind::Crash),
+            Self::Restart { .. } => Title::Fault(FaultKind::Recover),
+            Self::Partition(..) => Title::Fault(FaultKind::Cut),
+            Self::Heal => Title::Fault(FaultKind::Heal),
+            Self::Injected(fault) => Title::Fault(fault.kind()),
+            Self::Event(Event::Began) => Title::Begin,
+            Self::Event(Event::Wrote { .. }) => Title::Log,
+            Self::Event(Event::WorkBegan { .. } | Event::WorkEnded { .. }) => Title::Work,
+            Self::Event(Event::RivalWrote { .. }) => Title::Fault(FaultKind::Rival),
+            Self::Event(Event::Noted { note: Note::Broken { .. }, .. }) => Title::Error,
+            Self::Event(Event::Noted { note: Note::Parked { .. }, .. }) => Title::Parked,
+            Self::Event(_) | Self::LostRecords(..) | Self::Nothing => Title::Continue,
+        }
+    }
+
+    /// Returns the words without the full stop, or `None` if the event list has them.
+    fn clause(&self, trace: &Trace, steps: Range<u32>) -> Option<String> {
+        let setup = &trace.setup;
+        Some(match *self {
+            Self::Acts(Clause { who, ref actions, .. }) => {
+                let actor = Subject { trace, steps, who };
+                let all: Vec<_> = actions.iter().map(|it| actor.predicate(*it)).collect();
+                format!("{} {}", subject(setup, who), list(&all))
             }
             Self::Lost { why, ref names, from, to } => loss(trace, why, names, from, to),
             Self::Received(who, name) => {
-                format!("{} receive{} {name}.", subject(setup, who), agree(who, "s", ""))
+                format!(
+                    "{} receive{} {}",
+                    subject(setup, who),
+                    agree(who, "s", ""),
+                    label(setup, name)
+                )
             }
-            Self::Crash(who) => format!("{} crash{}.", subject(setup, who), agree(who, "es", "")),
-            Self::Halt(who) => {
-                let what = agree(who, "crashes: its", "crash: their");
-                format!("{} {what} volatile state is lost.", setup.display_names(who))
-            }
+            Self::Disturbed(message, kind) => disturbance(trace, message, kind),
+            Self::Crash(who) => format!("{} crash{}", subject(setup, who), agree(who, "es", "")),
             Self::LostRecords(id, count) => {
                 let s = if count == 1 { "" } else { "s" };
-                format!("{} loses {count} non-forced record{s}.", setup.display_name(id))
+                format!("{} loses {count} non-forced record{s}", setup.display_name(id))
+            }
+            Self::Restart { id, decision, is_in_doubt } => {
+                let actor = Subject { trace, steps, who: ProcessSet::one(id) };
+                let then = match decision {
+                    Some(decision) => format!(", and {}", actor.predicate(decision)),
+                    None => if is_in_doubt { ", and is in doubt" } else { "" }.into(),
+                };
+                format!("{} restarts from its log{then}", setup.display_name(id))
             }
             Self::Partition(from, to) => {
-                format!("A partition separates {} from {}.", group(setup, from), group(setup, to))
+                format!("A partition separates {} from {}", group(setup, from), group(setup, to))
             }
-            Self::Event(event) => narrate::sentence(trace, event).unwrap_or_default(),
+            Self::Heal => "The network heals".into(),
+            Self::Event(_) => return None,
             Self::Injected(fault) => {
-                format!("Injected: {}.", narrate::fault(setup, trace.scenario.info(), &fault))
+                format!("Injected: {}", narrate::fault(setup, trace.scenario.info(), &fault))
             }
-            Self::Nothing => "No message is sent and nothing is logged.".into(),
-            Self::Violates(name) => format!("This violates the property “{name}”."),
-        }
+            Self::Nothing => "No message is sent and nothing is logged".into(),
+        })
     }
 }
 
@@ -157,34 +206,57 @@ fn narrated<'a>(trace: &Trace, event: &'a Event) -> Option<Sentence<'a>> {
 }
 
 /// Describes a step that an intervention caused.
-fn injected(trace: &Trace, step: u32) -> Vec<Sentence<'_>> {
-    let fault = fault(trace, step);
-    if let Some(Fault::Cut { from, to, both_ways: true }) = fault {
+fn injected(trace: &Trace, step: u32, fault: Fault) -> Vec<Sentence<'_>> {
+    if let Fault::Cut { from, to, both_ways: true } = fault {
         return vec![Sentence::Partition(from, to)];
     }
     let (mut sentences, mut crashed) = (Vec::new(), ProcessSet::EMPTY);
     for event in trace.events_of(step) {
-        if let Event::Crashed { process, lost_records } = *event {
-            crashed.insert(process);
-            sentences
-                .extend((lost_records > 0).then_some(Sentence::LostRecords(process, lost_records)));
-        }
-        sentences.extend(narrated(trace, event));
+        let action = action(trace, step, step + 1, event, Detail::NoLogs);
+        let restarted = sentences.iter_mut().find_map(|it| match it {
+            Sentence::Restart { id, decision, is_in_doubt } if event.process() == Some(*id) => {
+                Some((decision, is_in_doubt))
+            }
+            _ => None,
+        });
+        let sentence = match (event, restarted, action) {
+            (Event::Changed { status, .. }, Some((decision, is_in_doubt)), _) => {
+                *decision = action.or(*decision);
+                *is_in_doubt = status.outcome_status == OutcomeStatus::InDoubt;
+                None
+            }
+            (&Event::Recovered { process: id }, ..) => {
+                Some(Sentence::Restart { id, decision: None, is_in_doubt: false })
+            }
+            (&Event::Crashed { process, lost_records }, ..) => {
+                crashed.insert(process);
+                (lost_records > 0).then_some(Sentence::LostRecords(process, lost_records))
+            }
+            (
+                Event::Lost { message, why: Loss::Dropped }
+                | Event::Duplicated { message, .. }
+                | Event::Delayed { message },
+                ..,
+            ) => Some(Sentence::Disturbed(&trace.messages[message.index()], fault.kind())),
+            (Event::Healed, ..) => Some(Sentence::Heal),
+            (.., Some(action)) => event.process().map(|id| Sentence::Acts(Clause::one(id, action))),
+            _ => narrated(trace, event),
+        };
+        sentences.extend(sentence);
     }
-    if matches!(fault, Some(Fault::Crash(_))) && !crashed.is_empty() {
-        sentences.insert(0, Sentence::Crash(crashed));
-    } else if !crashed.is_empty() {
-        sentences.push(Sentence::Halt(crashed));
+    if !crashed.is_empty() {
+        // A failed write comes before the crash that it causes.
+        let place = if matches!(fault, Fault::Crash(_)) { 0 } else { sentences.len() };
+        sentences.insert(place, Sentence::Crash(crashed));
     }
     if sentences.is_empty() {
-        sentences.extend(fault.map(Sentence::Injected));
+        sentences.push(Sentence::Injected(fault));
     }
     sentences
 }
 
-fn describe<'a>(trace: &'a Trace, steps: &[u32], detail: Detail) -> Vec<Sentence<'a>> {
-    let events = || steps.iter().flat_map(|step| trace.events_of(*step));
-    // These are rare and decisive, so they come first and survive shortening.
+fn describe(trace: &Trace, steps: Range<u32>, detail: Detail) -> Vec<Sentence<'_>> {
+    let events = || steps.clone().flat_map(|step| trace.events_of(step));
     let is_notable = |event: &&Event| {
         matches!(
             event,
@@ -193,10 +265,12 @@ fn describe<'a>(trace: &'a Trace, steps: &[u32], detail: Detail) -> Vec<Sentence
         )
     };
     let mut sentences: Vec<_> =
-        events().filter(is_notable).filter_map(|it| narrated(trace, it)).collect();
-    sentences
-        .extend(actors(trace, steps, detail).into_iter().map(|(who, it)| Sentence::Acts(who, it)));
+        clauses(trace, steps.clone(), detail).into_iter().map(Sentence::Acts).collect();
+    sentences.extend(events().filter(is_notable).filter_map(|it| narrated(trace, it)));
     sentences.extend(losses(trace, events()));
+    if steps.end == trace.len() {
+        return sentences;
+    }
     if sentences.is_empty() {
         sentences.extend(deliveries(trace, events()));
     }
@@ -209,263 +283,86 @@ fn describe<'a>(trace: &'a Trace, steps: &[u32], detail: Detail) -> Vec<Sentence
     sentences
 }
 
-/// Returns each group of processes that take the same actions, in the order in which they begin.
-fn actors<'a>(
-    trace: &'a Trace,
-    steps: &[u32],
-    detail: Detail,
-) -> Vec<(ProcessSet, Vec<Action<'a>>)> {
-    let mut each: Vec<(ProcessId, Vec<Action<'a>>)> = Vec::new();
-    for events in steps.iter().map(|step| trace.events_of(*step)) {
-        for event in events {
-            let (Some(id), Some(action)) = (event.process(), action(event, events, detail)) else {
-                continue;
-            };
-            match each.iter_mut().find(|(known, _)| *known == id) {
-                Some((_, actions)) => add(actions, action),
-                None => each.push((id, vec![action])),
-            }
-        }
-    }
-    let mut groups: Vec<(ProcessSet, Vec<Action<'a>>)> = Vec::new();
-    for (id, actions) in each {
-        match groups.iter_mut().find(|(_, known)| *known == actions) {
-            Some((who, _)) => _ = who.insert(id),
-            None => groups.push((ProcessSet::one(id), actions)),
-        }
-    }
-    groups
-}
-
-/// Adds an action of one process. Messages with the same name become one action with several receivers.
-fn add<'a>(actions: &mut Vec<Action<'a>>, action: Action<'a>) {
-    for known in actions.iter_mut() {
-        if let (Action::Send { name, to, .. }, Action::Send { name: next, to: more, .. }) =
-            (known, action)
-            && *name == next
-        {
-            *to = to.union(more);
-            return;
-        }
-    }
-    push_new(actions, action);
-}
-
-/// Returns the action in an event, given all events of its step.
-fn action<'a>(event: &'a Event, step: &[Event], detail: Detail) -> Option<Action<'a>> {
-    let logs = |it: &Event| matches!(it, Event::Wrote { .. }) && detail == Detail::All;
-    if let Some(decision) = event.new_decision() {
-        return Some(Action::Decide { decision, is_logged: step.iter().any(logs) });
-    }
-    Some(match event {
-        Event::TimedOut { timer, .. } if detail < Detail::NoTimeouts => Action::TimeOut(timer.kind),
-        Event::WorkEnded {
-            work: Work::Prepare,
-            outcome: WorkOutcome::Done | WorkOutcome::ReadOnly,
-            ..
-        }
-        | Event::Wrote { purpose: Purpose::Receipt, .. } => return None,
-        Event::WorkEnded { work, outcome, .. } => Action::Work(*work, *outcome),
-        Event::Wrote { name, forced, .. }
-            if logs(event) && step.iter().all(|it| it.new_decision().is_none()) =>
-        {
-            Action::Log { record: name, forced: *forced }
-        }
-        Event::Sent { name, vote, phase, to, .. } if *phase != Phase::Receipt => {
-            let to =
-                if detail < Detail::NoReceivers { ProcessSet::one(*to) } else { ProcessSet::EMPTY };
-            Action::Send { name, is_vote: vote.is_some(), to }
-        }
-        _ => return None,
-    })
-}
-
-fn predicate(trace: &Trace, steps: &[u32], who: ProcessSet, action: Action<'_>) -> String {
-    let (setup, info, s) = (&trace.setup, trace.scenario.info(), agree(who, "s", ""));
-    match action {
-        Action::TimeOut(timer) => {
-            let verb = if info.is_interrupt(timer) {
-                agree(who, "is interrupted by", "are interrupted by")
-            } else {
-                agree(who, "times out waiting for", "time out waiting for")
-            };
-            format!("{verb} {}", awaited(info, timer))
-        }
-        Action::Work(work, outcome) => local_work(trace, steps, who, work, outcome),
-        Action::Log { record, forced } => {
-            format!(
-                "log{s} “{}”{}",
-                setup.record_label(record),
-                if forced { "" } else { " lazily" }
+/// Returns whether steps only deliver or confirm messages and keep the books.
+pub(super) fn is_quiet(trace: &Trace, steps: Range<u32>) -> bool {
+    let is_quiet = |step, event: &Event| {
+        !matches!(event, Event::Began | Event::Lost { .. } | Event::Wrote { forced: true, .. })
+            && matches!(
+                action(trace, step, steps.end, event, Detail::NoLogs),
+                None | Some(Action::Confirm(_))
             )
-        }
-        Action::Decide { decision, is_logged } => {
-            if info.family.info().has_steps {
-                format!("mark{s} the saga as {}", info.past_tense(decision))
-            } else if is_logged {
-                format!("log{s} the decision to {}", decision.name())
-            } else {
-                format!("decide{s} to {}", decision.name())
-            }
-        }
-        Action::Send { name, is_vote, to } => {
-            let repeats = repeats(trace, steps, who, name);
-            let has_steps = info.family.info().has_steps;
-            let is_to_leader = |to: ProcessSet| {
-                to.len() == 1 && to.without(setup.with_role(Role::Orchestrator)).is_empty()
-            };
-            // The page labels each arrow with the paper's name, so its captions can say what the message means.
-            let name = if setup.is_shop() && !name.contains(" with ") {
-                noun(trace, name)
-            } else {
-                name.into()
-            };
-            let name = &*name;
-            if is_vote && to.len() <= 1 && ["YES", "NO", "READ"].contains(&name) {
-                format!("vote{s} {name}{repeats}")
-            } else if let Some(result) = reply(name).filter(|_| has_steps && is_to_leader(to)) {
-                format!("report{s} {result}{repeats}")
-            } else if to.is_empty() {
-                format!("send{s} {name}{repeats}")
-            } else {
-                format!("send{s} {name} to {}{repeats}", group(setup, to))
-            }
-        }
-    }
-}
-
-fn local_work(
-    trace: &Trace,
-    steps: &[u32],
-    who: ProcessSet,
-    work: Work,
-    outcome: WorkOutcome,
-) -> String {
-    let (Work::Step(step) | Work::Compensate(step)) = work else {
-        let may_retry = outcome == WorkOutcome::Failed && trace.setup.program.is_some();
-        return if may_retry {
-            agree(who, "fails to prepare", "fail to prepare")
-        } else {
-            "cannot prepare"
-        }
-        .into();
     };
-    let (setup, undoes, s) = (&trace.setup, work != Work::Step(step), agree(who, "s", ""));
-    let shop = setup.shop_action(step, undoes).filter(|_| outcome != WorkOutcome::ReadOnly);
-    let (verb, step) = match shop {
-        Some((verb, object)) => (verb, object.into()),
-        None => (if undoes { "compensate" } else { "execute" }, setup.step_label("step", step)),
-    };
-    match outcome {
-        WorkOutcome::Done if shop.is_some() && !takes_effect(trace, steps, work) => {
-            format!("{} to {verb} {step}", agree(who, "tries", "try"))
-        }
-        WorkOutcome::Done | WorkOutcome::ReadOnly => format!("{verb}{s} {step}"),
-        WorkOutcome::Refused => format!("refuse{s} to {verb} {step}"),
-        WorkOutcome::Failed => format!("fail{s} to {verb} {step}"),
-    }
+    steps.clone().all(|step| trace.events_of(step).iter().all(|event| is_quiet(step, event)))
 }
 
 /// Returns whether work that ends in these steps takes effect. That needs a later log write, which a crash can prevent.
 pub(super) fn takes_effect(trace: &Trace, steps: &[u32], work: Work) -> bool {
-    let ends = |event: &Event| match event {
-        Event::WorkEnded { process, work: it, outcome: WorkOutcome::Done } if *it == work => {
-            Some(*process)
-        }
-        _ => None,
-    };
-    let end = steps.iter().find_map(|at| Some((*at, trace.events_of(*at).iter().find_map(ends)?)));
-    let Some((at, id)) = end else { return false };
-    let later = trace.events[trace.events_until(at).len()..].iter();
-    let mut own = later
-        .filter(|it| it.process() == Some(id))
-        .take_while(|it| !matches!(it, Event::Crashed { .. }));
-    own.any(|event| match event {
-        Event::Noted { note: Note::Applied { step, .. }, .. } => work == Work::Step(*step),
-        Event::Noted { note: Note::Compensated { step, .. }, .. } => {
-            work == Work::Compensate(*step)
-        }
-        _ => false,
-    })
-}
-
-/// Returns what a service's reply says, if its name has one of the usual endings.
-fn reply(name: &str) -> Option<&'static str> {
-    match name.rsplit_once(' ')?.1 {
-        "done" => Some("success"),
-        "refused" => Some("a refusal"),
-        "failed" => Some("a failure"),
-        _ => None,
-    }
-}
-
-/// Returns a phrase for how often a group sends a message, which is empty if it does so for the first time.
-fn repeats(trace: &Trace, steps: &[u32], who: ProcessSet, wanted: &str) -> String {
-    let (mut counts, mut is_retry) = (BTreeMap::new(), true);
-    for event in steps.iter().flat_map(|step| trace.events_of(*step)) {
-        if let Event::Sent { from, to, name, again, .. } = event
-            && who.contains(*from)
-            && name == wanted
-        {
-            *counts.entry((*from, *to)).or_insert(0) += 1;
-            is_retry &= *again;
-        }
-    }
-    match (counts.values().min(), counts.values().max()) {
-        (Some(2), Some(2)) => if is_retry { " twice more" } else { " twice" }.into(),
-        (Some(least), Some(most @ 3..)) if least == most => {
-            // A digit would run into a name such as `T3`.
-            let word =
-                ["three", "four", "five", "six", "seven", "eight", "nine"].get(*most as usize - 3);
-            let most = word.map_or_else(|| most.to_string(), ToString::to_string);
-            format!(" {most} {}times", if is_retry { "more " } else { "" })
-        }
-        (_, Some(2_u32..)) => " repeatedly".into(),
-        _ => if is_retry { " again" } else { "" }.to_string(),
-    }
+    steps.iter().any(|step| settling_step(trace, *step, work, true).is_some())
 }
 
 /// Returns a sentence for each cause of lost messages.
 fn losses<'a>(trace: &'a Trace, events: impl Iterator<Item = &'a Event>) -> Vec<Sentence<'a>> {
-    let mut lost: BTreeMap<Loss, (Vec<&str>, ProcessSet, ProcessSet)> = BTreeMap::new();
+    let mut lost = [Loss::Dropped, Loss::Cut, Loss::ReceiverDown]
+        .map(|why| (why, Vec::new(), ProcessSet::EMPTY, ProcessSet::EMPTY));
     for event in events {
-        if let Event::Lost { message, why } = event {
-            let (message, (names, from, to)) =
-                (&trace.messages[message.index()], lost.entry(*why).or_default());
+        if let Event::Lost { message, why } = event
+            && let Some((_, names, from, to)) = lost.iter_mut().find(|it| it.0 == *why)
+        {
+            let message = &trace.messages[message.index()];
             push_new(names, &*message.name);
             from.insert(message.from);
             to.insert(message.to);
         }
     }
-    lost.into_iter()
-        .map(|(why, (names, from, to))| Sentence::Lost { why, names, from, to })
-        .collect()
+    let lost = lost.into_iter().filter(|it| !it.1.is_empty());
+    lost.map(|(why, names, from, to)| Sentence::Lost { why, names, from, to }).collect()
 }
 
 fn loss(trace: &Trace, why: Loss, names: &[&str], from: ProcessSet, to: ProcessSet) -> String {
     let (senders, receivers) = (group(&trace.setup, from), group(&trace.setup, to));
-    let messages = match names[..] {
+    let messages = match names {
         [name] if from.len() == 1 || to.len() == 1 => {
-            format!("{name} from {senders} to {receivers}")
+            format!("{} from {senders} to {receivers}", label(&trace.setup, name))
         }
         _ => "several messages".into(),
     };
     match why {
-        Loss::Dropped => format!("The network drops {messages}."),
-        Loss::Cut => format!("The partition blocks {messages}."),
-        Loss::ReceiverDown => format!(
-            "Messages to {receivers} are lost, because {} down.",
-            agree(to, "it is", "they are")
-        ),
+        Loss::Dropped => format!("The network drops {messages}"),
+        Loss::Cut => format!("The partition blocks {messages}"),
+        Loss::ReceiverDown => {
+            let it_is = agree(to, "it is", "they are");
+            format!("Messages to {receivers} are lost, because {it_is} down")
+        }
     }
 }
 
+fn disturbance(trace: &Trace, message: &MessageView, kind: FaultKind) -> String {
+    let setup = &trace.setup;
+    let (from, to) = (setup.display_name(message.from), setup.display_name(message.to));
+    let fate = match kind {
+        FaultKind::Drop => "lost",
+        FaultKind::Duplicate => "duplicated",
+        _ => "delayed",
+    };
+    let what = match Meaning::of(setup, message) {
+        Meaning::Saga(SagaMessage::Receipt(..)) => {
+            format!("The {}", setup.message_label(&message.name)).into()
+        }
+        _ => label(setup, &message.name),
+    };
+    format!("{what} from {from} to {to} is {fate}")
+}
+
 fn deliveries<'a>(trace: &'a Trace, events: impl Iterator<Item = &'a Event>) -> Vec<Sentence<'a>> {
-    let mut received: BTreeMap<&str, ProcessSet> = BTreeMap::new();
+    let mut received: Vec<(ProcessSet, &str)> = Vec::new();
     for event in events {
         if let Event::Received { message, process } = event {
-            received.entry(&trace.messages[message.index()].name).or_default().insert(*process);
+            let name = &*trace.messages[message.index()].name;
+            match received.iter_mut().find(|it| it.1 == name) {
+                Some((who, _)) => _ = who.insert(*process),
+                None => received.push((ProcessSet::one(*process), name)),
+            }
         }
     }
-    received.into_iter().map(|(name, who)| Sentence::Received(who, name)).collect()
+    received.into_iter().map(|(who, name)| Sentence::Received(who, name)).collect()
 }

@@ -1,5 +1,9 @@
 //! Classifies how a run ends, and states it in one sentence.
 
+pub(super) mod breach;
+pub(super) mod order;
+pub(super) mod remains;
+
 use alloc::{format, string::String, vec::Vec};
 
 use serde::{Deserialize, Serialize};
@@ -116,6 +120,8 @@ enum Outcome<'a> {
     Unlearned(ProcessSet),
     /// The outcome is decided, but locks or reservations remain.
     Held,
+    /// A saga has not ended, and these processes are down.
+    Stuck(ProcessSet),
     Plain,
 }
 
@@ -129,7 +135,16 @@ impl<'a> Outcome<'a> {
             |id: &ProcessId| has_part(trace, &last, *id) && verdict.decisions[id.index()].is_none();
         let unaware: ProcessSet = trace.setup.ids().filter(is_unaware).collect();
         let is_held = verdict.property("RELEASE").is_some_and(|it| it.ruling != Ruling::Holds);
+        let down: ProcessSet =
+            trace.setup.ids().filter(|id| !last.processes[id.index()].up).collect();
         match Ending::of(trace, verdict) {
+            Ending::Undecided
+                if is_shop_saga(trace)
+                    && verdict.decisions.iter().all(Option::is_none)
+                    && !down.is_empty() =>
+            {
+                Self::Stuck(down)
+            }
             Ending::Blocked => {
                 let who = verdict.blocked;
                 let has_locks = who.into_iter().all(|id| last.processes[id.index()].status.locks);
@@ -140,6 +155,11 @@ impl<'a> Outcome<'a> {
             _ => Self::Plain,
         }
     }
+}
+
+/// Returns whether each saga of a run is an order in the shop.
+fn is_shop_saga(trace: &Trace) -> bool {
+    trace.scenario.info().family == ProtocolFamily::Saga && order::is_order(trace)
 }
 
 /// Returns the outcome as a sentence.
@@ -156,6 +176,11 @@ pub(super) fn sentence(trace: &Trace, verdict: &Verdict) -> String {
         Outcome::Unlearned(who) => {
             let (has, who) = (agree(who, "has", "have"), group(setup, who));
             format!("The {clause}, but {who} {has} not learned the outcome.")
+        }
+        Outcome::Stuck(down) => {
+            let (is, who) = (agree(down, "is", "are"), group(setup, down));
+            let orders = agree(setup.leaders(), "order", "orders");
+            format!("The {orders} cannot finish while {who} {is} down.")
         }
         Outcome::Held => format!("The {clause}, but locks or reservations are still held."),
         Outcome::Plain => format!("The {clause}."),
@@ -209,13 +234,15 @@ pub(super) fn hypothesis(trace: &Trace, verdict: &Verdict) -> String {
 
 fn clause_in_mood(trace: &Trace, verdict: &Verdict, is_conditional: bool) -> String {
     let (info, decisions) = (trace.scenario.info(), decisions(trace, verdict));
-    let unit = info.family.info().unit;
+    let is_order = is_shop_saga(trace);
+    let unit = if is_order { "order" } else { info.family.info().unit };
     let verb = |present: &str, participle: &str| -> String {
         if is_conditional { format!("would have {participle}") } else { present.into() }
     };
     let state = |is: &str, decision: Option<Decision>| {
         let Some(decision) = decision else { return verb("has", "had") + " no outcome" };
-        let ended = info.past_tense(decision);
+        let is_cancelled = is_order && decision == Decision::Abort;
+        let ended = if is_cancelled { "cancelled" } else { info.past_tense(decision) };
         let is_passive = info.family.info().has_steps && decision == Decision::Abort;
         let been = if is_passive { "been " } else { "" };
         verb(&format!("{is} {ended}"), &format!("{been}{ended}"))
@@ -229,7 +256,7 @@ fn clause_in_mood(trace: &Trace, verdict: &Verdict, is_conditional: bool) -> Str
         (_, Ending::Unknown, _) => {
             "run could not be followed to its end, so its outcome is unknown".into()
         }
-        (_, Ending::Parked, [_]) => format!("saga {} handed to an operator", verb("is", "been")),
+        (_, Ending::Parked, [_]) => format!("{unit} {} handed to an operator", verb("is", "been")),
         (_, Ending::Parked, _) => format!("run {} a saga to an operator", verb("hands", "handed")),
         (_, Ending::ReadOnly, _) => {
             let read_only = verb("is read-only, so there is", "been read-only, with");
@@ -242,7 +269,13 @@ fn clause_in_mood(trace: &Trace, verdict: &Verdict, is_conditional: bool) -> Str
         _ => {
             let of = if info.family == ProtocolFamily::Saga { " of" } else { "" };
             let part = |(id, decision)| {
-                format!("{unit}{of} {} {}", trace.setup.display_name(id), state("is", decision))
+                let ProcessId(number) = id;
+                let owner = if is_order {
+                    format!("customer {}", number + 1)
+                } else {
+                    trace.setup.display_name(id).into()
+                };
+                format!("{unit}{of} {owner} {}", state("is", decision))
             };
             let parts: Vec<_> =
                 trace.setup.leaders().into_iter().zip(decisions).map(part).collect();

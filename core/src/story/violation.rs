@@ -3,7 +3,10 @@
 use alloc::{format, string::String, vec::Vec};
 
 use super::{
-    saga,
+    outcome::{
+        order::{Count, Harm, Order, Stock},
+        remains::MAX_STEPS,
+    },
     words::{agree, group, list, subject},
 };
 use crate::{
@@ -13,13 +16,74 @@ use crate::{
         failure, key,
     },
     event::Event,
-    protocol::{Decision, Note, ProcessId, ProcessSet},
+    protocol::{Decision, Note, ProcessId, ProcessSet, WorkOutcome},
     trace::Trace,
 };
 
 /// Returns one sentence for a violated property.
 pub(super) fn sentence(trace: &Trace, verdict: &Verdict, property: &Property) -> String {
-    let plain = match (&property.reason, property.reason.termination()) {
+    if let Some((harm, saga)) = harm(trace, verdict, &property.reason) {
+        return harm.sentence(trace, saga);
+    }
+    plain(trace, verdict, property).unwrap_or_else(|| match property.reason {
+        Reason::Program(ProgramReason::Broken { process, line, column, why, .. }) => {
+            let failure = failure(trace, process, (line, column), why);
+            format!("{} failed{failure}", trace.setup.display_name(process))
+        }
+        _ => property.why.clone(),
+    })
+}
+
+/// Returns the harm that a violation does in the shop, and the saga that suffers it.
+fn harm(trace: &Trace, verdict: &Verdict, reason: &Reason) -> Option<(Harm, u8)> {
+    let order = |saga| Order::of_saga(trace, saga);
+    let ended = |saga: u8| *verdict.decisions.get(usize::from(saga))?;
+    let half_done = |saga| Some((order(saga)?.half_done(ended(saga))?, saga));
+    if let Some(Termination::Never(Unfinished::Saga(saga))) = reason.termination() {
+        return half_done(saga);
+    }
+    let Reason::Saga(reason) = *reason else { return None };
+    match reason {
+        Saga::Repeated { place, compensation } => {
+            Some((order(place.saga)?.repetition(place.step, compensation)?, place.saga))
+        }
+        Saga::OutOfOrder { place, later } if is_undone(trace, place.saga, later) => {
+            order(place.saga).map(|_| (Harm::WrongOrder(place.step, later), place.saga))
+        }
+        Saga::OutOfOrder { place, .. }
+        | Saga::HalfDone(HalfDone { place, .. })
+        | Saga::Unfounded { place, .. } => {
+            // A saga that is still open may yet repair the damage.
+            ended(place.saga).and_then(|_| half_done(place.saga))
+        }
+        Saga::Reversed { saga, .. } => {
+            order(saga).and(ended(saga)).map(|it| (Harm::Reversed(it), saga))
+        }
+        Saga::Late(place) => order(place.saga).map(|_| (Harm::Late(place.step), place.saga)),
+        Saga::Interference { dirty_read, .. } => {
+            let Stock { shown, right } = Stock::of(trace)?;
+            if shown != right {
+                return Some((Harm::WrongStock { shown, right }, 0));
+            }
+            let (saga, ..) = dirty_read?;
+            let is_refusal = |it: &Event| matches!(it, Event::Noted { note, .. } if *note == Note::Refused { saga, step: 0 });
+            // An order that read a count above zero was refused for another reason.
+            let was_sold_out = shown == 1
+                && trace.events.iter().any(is_refusal)
+                && trace.scenario.votes.first() == Some(&WorkOutcome::Done);
+            was_sold_out.then_some((Harm::FalselySoldOut(saga), saga))
+        }
+        _ => None,
+    }
+}
+
+fn is_undone(trace: &Trace, saga: u8, step: u8) -> bool {
+    Count::of(trace, trace.len(), saga, step).undone > 0
+}
+
+/// States a violation in the terms of its protocol, unless its property has no sentence of its own.
+pub(super) fn plain(trace: &Trace, verdict: &Verdict, property: &Property) -> Option<String> {
+    match (&property.reason, property.reason.termination()) {
         (_, Some(Termination::Never(it))) => Some(unfinished(trace, it)),
         // A property without a reason of its own borrows that of non-triviality.
         (Reason::AtomicCommit(Commit::NonTriviality(_)), _) if property.id != "AC4" => None,
@@ -27,14 +91,7 @@ pub(super) fn sentence(trace: &Trace, verdict: &Verdict, property: &Property) ->
         (Reason::Transactions(reason), _) => of_store(trace, reason),
         (Reason::Saga(reason), _) => of_saga(trace, *reason),
         (Reason::Program(_), _) => None,
-    };
-    plain.unwrap_or_else(|| match property.reason {
-        Reason::Program(ProgramReason::Broken { process, line, column, why, .. }) => {
-            let failure = failure(trace, process, (line, column), why);
-            format!("{} failed{failure}", trace.setup.display_name(process))
-        }
-        _ => property.why.clone(),
-    })
+    }
 }
 
 fn unfinished(trace: &Trace, unfinished: Unfinished) -> String {
@@ -177,6 +234,10 @@ fn of_saga(trace: &Trace, reason: Saga) -> Option<String> {
             format!("{} {end}, but {} {flaw}.", saga_name(trace, place.saga), step(place))
         }
         Saga::Repeated { place, compensation } => repeated(trace, place, compensation),
+        Saga::OutOfOrder { place, later } if !is_undone(trace, place.saga, later) => {
+            let (saga, later) = (saga_name(trace, place.saga), step_name(trace, later));
+            format!("{saga} undid {}, but never undid {later}.", step(place))
+        }
         Saga::OutOfOrder { place, later } => {
             format!(
                 "The saga undid {} too early, before it had undone {}.",
@@ -206,34 +267,25 @@ fn of_saga(trace: &Trace, reason: Saga) -> Option<String> {
 
 /// Names every step that a rollback left in place, if the step of the violation is one of them.
 fn not_undone(trace: &Trace, place: Place<u32>) -> Option<String> {
-    let setup = &trace.setup;
-    let steps = Some(saga::not_undone(trace, place.saga)).filter(|it| it.contains(&place.step))?;
-    if steps.len() > saga::MAX_STEPS {
-        return Some(format!("{} steps were not undone", steps.len()));
-    }
-    let in_shop = |step: &u8| {
-        setup.shop_action(*step, true)?;
-        let service = setup.workers().into_iter().nth((*step).into())?;
-        Some(format!("{} never {}", setup.display_name(service), saga::done(trace, *step, true)))
+    let is_left = |step: &u8| {
+        let count = Count::of(trace, trace.len(), place.saga, *step);
+        count.done > 0 && count.undone == 0
     };
-    if let Some(parts) = steps.iter().map(in_shop).collect::<Option<Vec<_>>>() {
-        return Some(list(&parts));
+    let steps: Vec<u8> = (0..).zip(trace.setup.workers()).map(|it| it.0).filter(is_left).collect();
+    if !steps.contains(&place.step) {
+        return None;
+    }
+    if steps.len() > MAX_STEPS {
+        return Some(format!("{} steps were not undone", steps.len()));
     }
     let names: Vec<_> = steps.iter().map(|it| step_name(trace, *it)).collect();
     Some(format!("{} {} not undone", list(&names), if names.len() == 1 { "was" } else { "were" }))
 }
 
 fn repeated(trace: &Trace, Place { saga, step, .. }: Place<u32>, compensation: bool) -> String {
-    let (note, verb) = if compensation {
-        (Note::Compensated { saga, step }, "undid")
-    } else {
-        (Note::Applied { saga, step }, "ran")
-    };
-    let is_effect = |event: &&Event| matches!(event, Event::Noted { note: it, .. } if *it == note);
-    let times = match trace.events.iter().filter(is_effect).count() {
-        2 => "twice",
-        _ => "more than once",
-    };
+    let count = Count::of(trace, trace.len(), saga, step);
+    let (verb, count) = if compensation { ("undid", count.undone) } else { ("ran", count.done) };
+    let times = if count == 2 { "twice" } else { "more than once" };
     format!("{} {verb} {} {times}.", saga_name(trace, saga), step_name(trace, step))
 }
 
@@ -246,7 +298,7 @@ fn saga_name(trace: &Trace, saga: u8) -> String {
 }
 
 /// Names a step after its task, or after its service if that has a name, as in `the Payment step`.
-fn step_name(trace: &Trace, step: u8) -> String {
+pub(super) fn step_name(trace: &Trace, step: u8) -> String {
     let setup = &trace.setup;
     let service =
         setup.workers().into_iter().nth(step.into()).filter(|_| setup.workflow().is_none());

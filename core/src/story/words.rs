@@ -34,6 +34,11 @@ fn counted(setup: &Setup, set: ProcessSet, [both, all]: [&str; 2]) -> Option<Str
     Some(match set.len() {
         2 if is_whole_role => format!("{both} {noun}s"),
         3 if is_whole_role => format!("{all} three {noun}s"),
+        2..=MAX_NAMES if role == Role::Acceptor && has_numbered_names(setup, set) => {
+            let numbers = (1..).zip(peers).filter(|(_, id)| set.contains(*id));
+            let numbers: Vec<_> = numbers.map(|(number, _): (u8, _)| number.to_string()).collect();
+            format!("Acceptors {}", list(&numbers))
+        }
         0..=MAX_NAMES => return None,
         count if set == peers => format!("{all} {count} {noun}s"),
         count if set.without(peers).is_empty() => format!("{count} {noun}s"),
@@ -45,6 +50,14 @@ fn counted(setup: &Setup, set: ProcessSet, [both, all]: [&str; 2]) -> Option<Str
             )
         }
     })
+}
+
+/// Returns whether a group consists of the shop's acceptors, whose names differ only in a number.
+fn has_numbered_names(setup: &Setup, set: ProcessSet) -> bool {
+    let is_named = |id| setup.story_role(id).is_some();
+    setup.is_built_in()
+        && set.without(setup.with_role(Role::Acceptor)).is_empty()
+        && set.into_iter().all(is_named)
 }
 
 /// Names the members of each role in a group, or counts them.

@@ -105,6 +105,14 @@ const RECORDS: [(&str, &str, SagaRecord); 6] = [
     ("the tombstone of ", "", SagaRecord::Tombstone),
 ];
 
+impl Answer {
+    /// Decodes the last word of a reply to an orchestrator. Workflows and most programs use these three.
+    pub(crate) fn of_reply(name: &str) -> Option<Self> {
+        let (_, word) = name.rsplit_once(' ')?;
+        ANSWERS[..3].iter().find(|it| it.0 == word).map(|it| it.1)
+    }
+}
+
 impl Setup {
     fn is_built_in_saga(&self) -> bool {
         self.is_built_in() && !self.with_role(Role::Service).is_empty()

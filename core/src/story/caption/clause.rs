@@ -1,0 +1,122 @@
+//! Groups the actions of a beat by process, in an order that puts no effect before its cause.
+
+use alloc::{vec, vec::Vec};
+use core::ops::Range;
+
+use super::action::{Action, Detail, action};
+use crate::{
+    event::Event,
+    protocol::{ProcessId, ProcessSet},
+    story::words::push_new,
+    trace::Trace,
+};
+
+/// Consecutive actions that each process of a group takes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Clause<'a> {
+    pub(super) who: ProcessSet,
+    pub(super) actions: Vec<Action<'a>>,
+    /// The earlier clauses that this one must follow.
+    after: Vec<usize>,
+}
+
+impl<'a> Clause<'a> {
+    pub(super) fn one(id: ProcessId, action: Action<'a>) -> Self {
+        Self { who: ProcessSet::one(id), actions: vec![action], after: Vec::new() }
+    }
+}
+
+/// Returns the actions in some steps. A process gets a new clause when it reacts to something in a later one.
+pub(super) fn clauses(trace: &Trace, steps: Range<u32>, detail: Detail) -> Vec<Clause<'_>> {
+    let mut all: Vec<Clause<'_>> = Vec::new();
+    // The clauses that each process knows of, and those that the sender of each message knew of.
+    let (mut known, mut sent) = (vec![Vec::new(); trace.setup.processes.len()], Vec::new());
+    for step in steps.clone() {
+        for event in trace.events_of(step) {
+            let Some(id) = event.process() else { continue };
+            let known: &mut Vec<usize> = &mut known[id.index()];
+            if let Some(action) = action(trace, step, steps.end, event, detail) {
+                let place = add(&mut all, id, action, known);
+                push_new(known, place);
+            }
+            match event {
+                Event::Sent { message, .. } => sent.push((message, known.clone())),
+                Event::Received { message, .. } => {
+                    let causes = sent.iter().rfind(|it| it.0 == message);
+                    learn(known, causes.map_or(&[], |it| &it.1));
+                }
+                _ => {}
+            }
+        }
+    }
+    merged(all, detail)
+}
+
+fn learn(known: &mut Vec<usize>, clauses: &[usize]) {
+    for clause in clauses {
+        push_new(known, *clause);
+    }
+}
+
+/// Adds an action of a process that knows of some clauses, and returns the index of the clause that has it.
+fn add<'a>(all: &mut Vec<Clause<'a>>, id: ProcessId, action: Action<'a>, known: &[usize]) -> usize {
+    let who = ProcessSet::one(id);
+    let current = known.iter().max().copied().filter(|it| all[*it].who == who);
+    for (place, clause) in all.iter_mut().enumerate().filter(|(_, it)| it.who == who) {
+        let is_current = current == Some(place);
+        if clause.actions.iter_mut().any(|it| absorb(it, action, is_current)) {
+            if is_current {
+                learn(&mut clause.after, known);
+            }
+            return place;
+        }
+    }
+    let place = current.unwrap_or_else(|| {
+        all.push(Clause { who, actions: Vec::new(), after: Vec::new() });
+        all.len() - 1
+    });
+    all[place].actions.push(action);
+    learn(&mut all[place].after, known);
+    place
+}
+
+/// Merges a repetition into an earlier action, and a message to another receiver into one of the current clause.
+fn absorb<'a>(earlier: &mut Action<'a>, action: Action<'a>, is_current: bool) -> bool {
+    match (earlier, action) {
+        (
+            Action::Send { name, meaning, to, again },
+            Action::Send { name: next, meaning: same, to: more, again: is_retry },
+        ) => {
+            let is_same = *name == next && *meaning == same;
+            let is_merged = is_same && (is_current || more.without(*to).is_empty());
+            if is_merged {
+                (*to, *again) = (to.union(more), *again && is_retry);
+            }
+            is_merged
+        }
+        (earlier, _) => *earlier == action,
+    }
+}
+
+/// Joins the clauses of processes that do the same, unless that would move one before its cause.
+fn merged(all: Vec<Clause<'_>>, detail: Detail) -> Vec<Clause<'_>> {
+    let (mut groups, mut places) = (Vec::<Clause<'_>>::new(), Vec::<usize>::new());
+    for mut clause in all {
+        for action in &mut clause.actions {
+            if let Action::Send { to, .. } = action
+                && detail >= Detail::NoReceivers
+            {
+                *to = ProcessSet::EMPTY;
+            }
+        }
+        let first =
+            clause.after.iter().filter_map(|it| places.get(*it)).max().map_or(0, |it| it + 1);
+        let place = (first..groups.len()).find(|it| groups[*it].actions == clause.actions);
+        places.push(place.unwrap_or(groups.len()));
+        match place {
+            Some(place) => groups[place].who = groups[place].who.union(clause.who),
+            None => groups.push(clause),
+        }
+    }
+    groups
+}

@@ -1,0 +1,190 @@
+//! States what the customer or the data is left with at the end of a run.
+
+use alloc::{format, string::String, vec::Vec};
+
+use super::order::{Count, GOODS, Order, Stock, is_order, times};
+use crate::{
+    analysis::verdict::{AtomicCommitReason, Reason, Verdict, key},
+    event::Event,
+    protocol::{
+        Decision, FactValue, Note, OutcomeStatus, ProcessId, ProcessSet, ProtocolFamily,
+        WorkOutcome,
+    },
+    story::words::{agree, group, list, push_new},
+    trace::{End, Trace},
+};
+
+/// The maximum number of steps that one sentence names.
+pub(in crate::story) const MAX_STEPS: usize = 3;
+
+/// Returns the last sentence of a run.
+pub(in crate::story) fn sentence(trace: &Trace, verdict: &Verdict) -> String {
+    match trace.scenario.info().family {
+        _ if trace.end == End::StepLimit => {
+            "The run is cut off here, so its result is unknown.".into()
+        }
+        ProtocolFamily::AtomicCommit => of_commit(trace, verdict),
+        ProtocolFamily::Saga => of_sagas(trace),
+        ProtocolFamily::Transactions => of_store(trace, verdict),
+    }
+}
+
+/// The fate of each participant's changes. A read-only participant has none.
+#[derive(Default)]
+struct Changes {
+    kept: ProcessSet,
+    discarded: ProcessSet,
+    pending: ProcessSet,
+}
+
+impl Changes {
+    fn of(trace: &Trace, verdict: &Verdict) -> Self {
+        let (mut changes, last) = (Self::default(), trace.snapshot(trace.len()));
+        for (id, vote) in trace.setup.workers().into_iter().zip(&trace.scenario.votes) {
+            let known = trace.events.iter().rev().find_map(|event| match event {
+                Event::Changed { process, status, .. } if *process == id => {
+                    Some(status.outcome_status).filter(|it| {
+                        matches!(it, OutcomeStatus::Decided(_) | OutcomeStatus::InDoubt)
+                    })
+                }
+                _ => None,
+            });
+            let has_lost_work = verdict.properties.iter().any(|it| {
+                matches!(it.reason, Reason::AtomicCommit(AtomicCommitReason::CommittedLostWork { process, .. }) if process == id)
+            });
+            let view = &last.processes[id.index()];
+            // A crash discards a change unless the process has prepared.
+            let is_pending = view.status.outcome_status == OutcomeStatus::InDoubt
+                || (view.up && view.status.locks);
+            let set = match (vote, known) {
+                (WorkOutcome::ReadOnly, _) => continue,
+                (WorkOutcome::Done, Some(OutcomeStatus::Decided(Decision::Commit)))
+                    if !has_lost_work =>
+                {
+                    &mut changes.kept
+                }
+                (WorkOutcome::Done, None | Some(OutcomeStatus::InDoubt)) if is_pending => {
+                    &mut changes.pending
+                }
+                _ => &mut changes.discarded,
+            };
+            set.insert(id);
+        }
+        changes
+    }
+}
+
+/// Returns the last sentence of a run of a commit protocol.
+pub(in crate::story) fn of_commit(trace: &Trace, verdict: &Verdict) -> String {
+    let (setup, Changes { kept, discarded, pending }) = (&trace.setup, Changes::of(trace, verdict));
+    if kept.union(discarded).union(pending).is_empty() {
+        return "No data changes, because every participant only reads.".into();
+    }
+    if !is_order(trace) {
+        let fates = [(kept, "permanent"), (discarded, "discarded"), (pending, "still undecided")];
+        let fates = fates.into_iter().filter(|it| !it.0.is_empty());
+        let parts: Vec<_> =
+            fates.map(|(who, fate)| format!("{fate} at {}", group(setup, who))).collect();
+        return format!("The changes are {}.", parts.join(", and "));
+    }
+    let workers = || setup.workers().into_iter();
+    let order =
+        Order(workers().map(|id| Count { done: kept.contains(id).into(), undone: 0 }).collect());
+    let places: Vec<_> =
+        workers().enumerate().filter(|it| pending.contains(it.1)).map(|it| it.0).collect();
+    let (state, names) = (order.state(&places), places.iter().map(|it| GOODS[*it].name));
+    let (names, s) = (list(&names.collect::<Vec<_>>()), agree(pending, "s", ""));
+    if pending.is_empty() {
+        format!("{state}.")
+    } else if state.is_empty() {
+        format!("The order is stuck: the {names} stay{s} on hold until the outcome is known.")
+    } else {
+        format!("{state}. The {names} stay{s} on hold.")
+    }
+}
+
+fn of_sagas(trace: &Trace) -> String {
+    let is_alone = trace.setup.leaders().len() == 1;
+    let of_saga = |(saga, _): (u8, ProcessId)| match (Order::of_saga(trace, saga), is_alone) {
+        (Some(order), true) => order.state(&[]) + ".",
+        (Some(order), false) => format!("Customer {} {}.", saga + 1, order.share()),
+        (None, true) => format!("The saga {}.", steps_left(trace, saga)),
+        (None, false) => format!("Saga {} {}.", saga + 1, steps_left(trace, saga)),
+    };
+    let mut sentences: Vec<_> = (0..).zip(trace.setup.leaders()).map(of_saga).collect();
+    let stock = Stock::of(trace).filter(|_| !is_alone);
+    sentences.extend(stock.map(|it| format!("The stock shows {}.", it.shown)));
+    sentences.join(" ")
+}
+
+/// Returns the steps that remain in effect, and the first that did not take effect exactly once, as a predicate.
+fn steps_left(trace: &Trace, saga: u8) -> String {
+    let setup = &trace.setup;
+    let steps: Vec<u8> = match setup.workflow() {
+        Some(workflow) => workflow.steps().iter().map(|it| it.0).collect(),
+        None => (0..).zip(setup.workers()).map(|it| it.0).collect(),
+    };
+    let counts = || {
+        steps
+            .iter()
+            .map(|it| (setup.step_label("step", *it), Count::of(trace, trace.len(), saga, *it)))
+    };
+    let kept: Vec<_> = counts().filter(|it| it.1.left() > 0).map(|it| it.0).collect();
+    let kept = match kept.len() {
+        0 => "no step".into(),
+        count if count == steps.len() && count > 1 => "every step".into(),
+        1..=MAX_STEPS => list(&kept),
+        count => format!("{count} steps"),
+    };
+    let repeated = counts().find_map(|(name, count)| match count {
+        _ if count.left() > 1 => Some(format!(", and {name} {}", times(count.left()))),
+        Count { done, undone } if undone > done.max(1) => {
+            Some(format!(", and has undone {name} {}", times(undone)))
+        }
+        _ => None,
+    });
+    format!("leaves {kept} in effect{}", repeated.unwrap_or_default())
+}
+
+fn of_store(trace: &Trace, verdict: &Verdict) -> String {
+    let (setup, last) = (&trace.setup, trace.snapshot(trace.len()));
+    if !setup.is_built_in() {
+        let has_committed =
+            |id: &ProcessId| verdict.decisions[id.index()] == Some(Decision::Commit);
+        let committed: ProcessSet = setup.leaders().into_iter().filter(has_committed).collect();
+        let who =
+            if committed.is_empty() { "no transaction".into() } else { group(setup, committed) };
+        return format!("The store is left with the committed work of {who}.");
+    }
+    let mut written = Vec::new();
+    for event in &trace.events {
+        if let Event::Noted { process, note: Note::Wrote { key: at, .. } } = *event {
+            push_new(&mut written, (&last.processes[process.index()], key(trace, at)));
+        }
+    }
+    let of_writer = |id: ProcessId| {
+        let value = FactValue::Processes(ProcessSet::one(id));
+        let is_own = written.iter().filter(|(shard, key)| {
+            shard.up && shard.status.facts.iter().any(|it| it.name == *key && it.value == value)
+        });
+        let keys: Vec<_> = is_own.map(|it| it.1).collect();
+        let open = if verdict.decisions[id.index()].is_none() { "uncommitted " } else { "" };
+        let s = if keys.len() == 1 { "" } else { "s" };
+        (!keys.is_empty())
+            .then(|| format!("{}'s {open}write{s} to {}", setup.display_name(id), list(&keys)))
+    };
+    let values: Vec<_> = setup.leaders().into_iter().filter_map(of_writer).collect();
+    let values = if values.is_empty() { "no new value".into() } else { values.join(", and ") };
+    let shards = || setup.workers().into_iter();
+    let down: ProcessSet = shards().filter(|id| !last.processes[id.index()].up).collect();
+    let locked: ProcessSet =
+        shards().filter(|id| last.processes[id.index()].status.locks).collect();
+    let rest = if !down.is_empty() {
+        format!(", apart from {}, which {} down", group(setup, down), agree(down, "is", "are"))
+    } else if !locked.is_empty() {
+        format!(", under locks at {}", group(setup, locked))
+    } else {
+        String::new()
+    };
+    format!("The store is left with {values}{rest}.")
+}
