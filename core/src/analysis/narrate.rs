@@ -154,7 +154,12 @@ fn environment_sentence(trace: &Trace, event: &Event) -> Option<String> {
         Event::Fault { process: _, fault } => {
             // Message faults have their own events, so they never reach this arm.
             let fault = fault.try_map_message(|_| Err(())).ok()?;
-            let phrase = self::fault(&trace.setup, trace.scenario.info(), &fault);
+            // The phrase is that of a scenario file, so it takes its names from the setup.
+            let mut shown = trace.setup.clone();
+            for id in trace.setup.ids().filter(|_| trace.setup.is_shop()) {
+                shown.processes[id.index()].name = name(&id).to_string().into();
+            }
+            let phrase = self::fault(&shown, trace.scenario.info(), &fault);
             // A process name is not capitalized, even at the start of a sentence.
             let begins = phrase.split(' ').next().and_then(|word| trace.setup.named(word));
             if begins.is_some() { phrase + "." } else { capitalized(&phrase) + "." }

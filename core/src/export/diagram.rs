@@ -25,6 +25,7 @@ use spans::{Span, SpanKind, Wall};
 
 use crate::{
     protocol::{ProcessId, ProtocolFamily},
+    story::BeatKind,
     trace::{Fate, MessageView, Trace},
 };
 
@@ -57,8 +58,8 @@ pub struct Diagram {
     is_interactive: bool,
     /// The x coordinate of each cursor.
     cursors: Vec<i32>,
-    /// The title and extent of each beat. The title is empty if it does not fit.
-    beats: Vec<(String, Range<i32>)>,
+    /// The title, extent and kind of each beat. The title is empty if it does not fit.
+    beats: Vec<(String, Range<i32>, BeatKind)>,
     /// The arrow of each message.
     arrows: Vec<Arrow>,
     marks: Vec<Mark>,

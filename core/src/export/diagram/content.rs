@@ -23,9 +23,6 @@ use crate::{
 /// The space on each side of the text in a box.
 pub(super) const PADDING: i32 = 3;
 
-/// The title of the beat in which a property is violated.
-pub(super) const VIOLATION: &str = "Violation";
-
 /// An event that needs room on the time axis.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Item {

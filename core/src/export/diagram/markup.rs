@@ -5,14 +5,14 @@ use core::ops::Range;
 
 use super::{
     Arrow, Diagram,
-    content::{Mark, MarkKind, PADDING, VIOLATION},
+    content::{Mark, MarkKind, PADDING},
     labels::{Anchor, Label},
     lanes::AXIS,
     scaled,
     spans::SpanKind,
     text::{Escaped, put, width},
 };
-use crate::{event::MessageId, num::bounded, protocol::Decision, trace::Fate};
+use crate::{event::MessageId, num::bounded, protocol::Decision, story::BeatKind, trace::Fate};
 
 /// Half the height of a box or band on a lane.
 const HALF: i32 = 9;
@@ -133,8 +133,8 @@ impl Diagram {
 
     /// Draws the axis, the lanes, their spans and the partitions.
     fn background(&self, out: &mut String, window: &Range<i32>) {
-        for (title, it) in self.beats.iter().filter(|it| overlaps(window, &it.1)) {
-            let wrong = if title == VIOLATION { " st-wrong" } else { "" };
+        for (title, it, kind) in self.beats.iter().filter(|it| overlaps(window, &it.1)) {
+            let wrong = if *kind == BeatKind::Violation { " st-wrong" } else { "" };
             let (x, end) = (it.start, (it.end - 3).max(it.start));
             put!(out, r#"<g class="st-beat{wrong}"><path d="M{x} {}H{end}"/>"#, AXIS - 2);
             put!(out, "<text x=\"{x}\" y=\"{}\">{}</text></g>\n", AXIS - 9, Escaped(title));

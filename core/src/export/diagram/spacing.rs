@@ -7,12 +7,12 @@ use alloc::{string::String, vec, vec::Vec};
 use core::ops::Range;
 
 use super::{
-    content::{Content, Item, VIOLATION},
+    content::{Content, Item},
     lanes::Lanes,
     scaled,
     text::width,
 };
-use crate::{num::bounded, trace::Trace};
+use crate::{num::bounded, story::BeatKind, trace::Trace};
 
 /// The space at each end of a row.
 const MARGIN: i32 = 8;
@@ -155,8 +155,8 @@ impl Spacing {
         }
     }
 
-    /// Returns the title and extent of each beat. One that continues in the next row has a part in each.
-    pub(super) fn beats(&self, content: &Content) -> Vec<(String, Range<i32>)> {
+    /// Returns the title, extent and kind of each beat. One that continues in the next row has a part in each.
+    pub(super) fn beats(&self, content: &Content) -> Vec<(String, Range<i32>, BeatKind)> {
         let mut parts = Vec::new();
         for beat in &content.beats {
             let mut step = beat.first_step - 1;
@@ -167,7 +167,11 @@ impl Spacing {
                 let left = bounded::<i32>(next_row - 1) * self.row_width + MARGIN / 2;
                 let extent = self.cursors[step as usize].max(left)..self.cursors[end as usize];
                 let fits = width(&beat.title) + 2 <= extent.end - extent.start;
-                parts.push((if fits { beat.title.clone() } else { String::new() }, extent));
+                parts.push((
+                    if fits { beat.title.clone() } else { String::new() },
+                    extent,
+                    beat.kind(),
+                ));
                 step = end;
             }
         }
@@ -195,7 +199,8 @@ impl Row<'_> {
                 i32::from(!is_send && out.detail == Detail::Full && !self.lanes.is_compact());
             let ended = beats.next_if(|it| it.last_step == step + 1);
             if let Some(beat) = ended {
-                let needed = if beat.title == VIOLATION { Detail::Low } else { Detail::Medium };
+                let needed =
+                    if beat.kind() == BeatKind::Violation { Detail::Low } else { Detail::Medium };
                 let title =
                     if out.detail < needed { MIN_BEAT } else { width(&beat.title) + MARGIN };
                 self.now = self.now.max(self.beat_start + title);

@@ -27,7 +27,7 @@ fn boxes(diagram: &Diagram) -> Vec<(Range<i32>, i32, &str)> {
     let marks =
         diagram.marks.iter().map(|it| (it.extent.clone(), diagram.lanes.y(it.lane), &*it.text));
     let labels = diagram.labels.iter().map(|it| (it.extent.clone(), it.y, &*it.text));
-    let beats = diagram.beats.iter().map(|(it, at)| (at.start..at.start + width(it), 11, &**it));
+    let beats = diagram.beats.iter().map(|(it, at, _)| (at.start..at.start + width(it), 11, &**it));
     let results = results.iter().enumerate().filter_map(|(lane, it)| {
         let (_, text) = it.as_ref()?;
         Some((*x..x + width(text) + 12, diagram.lanes.y(lane), &**text))
