@@ -1,10 +1,13 @@
 //! The caption below the network view.
 
+use std::ops::Range;
+
 use coordinator_core::{
     event::Event,
-    protocol::{OutcomeStatus, ProcessSet},
-    story::Beat,
-    trace::End,
+    fault::FaultKind,
+    protocol::{Note, OutcomeStatus, Phase, ProcessId, ProcessSet, Role},
+    story::{Beat, BeatKind},
+    trace::{End, Trace},
 };
 
 use super::{at_cursor::AtCursor, stake};
@@ -24,12 +27,99 @@ impl Caption {
                 ("A customer places an order.".into(), String::new())
             }
             None => (at.sentence().into(), String::new()),
-            Some(beat) if beat.last_step == at.cursor => (beat.caption.clone(), remark(at, beat)),
-            Some(beat) if playing => (beat.caption.clone(), String::new()),
+            Some(beat) if beat.last_step == at.cursor => match beat.consequence() {
+                Some(consequence) => (consequence.into(), last_remark(at, beat).into()),
+                None => (beat.caption.clone(), remark(at, beat)),
+            },
+            Some(beat) if playing && !beat.description().is_empty() => {
+                (beat.description().into(), String::new())
+            }
             Some(_) => (at.sentence().into(), format!("Step {} of {}", at.cursor, at.run.end())),
         };
         Self { text, remark }
     }
+}
+
+/// A word that a newcomer may not know.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Term {
+    Key,
+    Tombstone,
+    Outbox,
+    Acceptor,
+    Ballot,
+}
+
+impl Term {
+    /// Returns the term that a built-in protocol's event depends on, if any.
+    fn of(trace: &Trace, event: &Event) -> Option<Self> {
+        let setup = Some(&trace.setup).filter(|_| trace.scenario.program.is_none())?;
+        let role = |id: ProcessId| setup.processes[id.index()].role;
+        let has_bus = !setup.with_role(Role::Bus).is_empty();
+        match *event {
+            Event::Sent {
+                from, again: true, phase: Phase::Forward | Phase::Compensation, ..
+            } if role(from) == Role::Orchestrator => Some(Self::Key),
+            Event::Duplicated { message, .. } => (role(trace.messages[message.index()].from)
+                == Role::Orchestrator)
+                .then_some(Self::Key),
+            // Nothing is undone if the step has not run yet, or if its key is taken for that of the compensation.
+            Event::Noted { note: Note::Settled { saga, step }, .. } => {
+                let is_applied = |it: &Event| matches!(it, Event::Noted { note, .. } if *note == Note::Applied { saga, step });
+                let mut earlier = trace.events.iter().take_while(|it| *it != event);
+                Some(if earlier.any(is_applied) { Self::Key } else { Self::Tombstone })
+            }
+            Event::Recovered { process } if has_bus && role(process) == Role::Service => {
+                Some(Self::Outbox)
+            }
+            Event::Sent { to, phase, .. } if role(to) == Role::Acceptor => {
+                Some(if phase == Phase::Recovery { Self::Ballot } else { Self::Acceptor })
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns the terms that first matter in some steps, in order.
+    fn first_in(trace: &Trace, steps: Range<u32>) -> Vec<Self> {
+        let (mut all, mut new) = (Vec::new(), Vec::new());
+        for step in 0..steps.end {
+            for term in trace.events_of(step).iter().filter_map(|it| Self::of(trace, it)) {
+                if !all.contains(&term) {
+                    all.push(term);
+                    new.extend(steps.contains(&step).then_some(term));
+                }
+            }
+        }
+        new
+    }
+
+    /// Returns a definition that is true even if a mistake leaves the thing out.
+    const fn definition(self) -> &'static str {
+        match self {
+            Self::Key => {
+                "A service can recognise a retry only if it has saved the request's key, a unique id."
+            }
+            Self::Tombstone => {
+                "A service can refuse a late request only if it has saved a tombstone, a record that the step was cancelled."
+            }
+            Self::Outbox => {
+                "An unsent event survives a crash only in an outbox, which is saved together with the change."
+            }
+            Self::Acceptor => {
+                "Acceptors store the votes. A vote is chosen once a majority of them has it."
+            }
+            Self::Ballot => {
+                "A ballot is a leader's numbered attempt to settle the votes. An acceptor that joins one must refuse older ones."
+            }
+        }
+    }
+}
+
+/// Returns the remark below the consequence: how the run ends, or else the term that it turned on.
+fn last_remark<'a>(at: &AtCursor, beat: &'a Beat) -> &'a str {
+    let terms = Term::first_in(&at.run.trace, 0..at.cursor);
+    let is_routine = beat.kind() == BeatKind::Round && at.run.trace.end == End::Quiet;
+    terms.last().filter(|_| is_routine).map_or_else(|| beat.description(), |it| it.definition())
 }
 
 /// Returns the most important consequence of a beat that ends at the cursor, or an empty string.
@@ -54,10 +144,10 @@ fn remark(at: &AtCursor, beat: &Beat) -> String {
                         && was.is_open() && trace.setup.leaders().contains(*process))
             })
     };
-    if beat.title == "Crash" {
+    if beat.kind() == BeatKind::Fault(FaultKind::Crash) {
         "Everything in memory is lost. Only what is on disk survives.".into()
-    } else if at.cursor == at.run.end() && trace.end == End::Patience {
-        "Only retries remain, and they change nothing.".into()
+    } else if let Some(term) = Term::first_in(trace, beat.first_step - 1..beat.last_step).pop() {
+        term.definition().into()
     } else if promised.len() == 1 {
         let name = trace.setup.display_names(promised);
         format!("{name} is now in doubt: it has promised to commit if told to.")
@@ -96,7 +186,33 @@ mod tests {
     fn remarks_follow_the_events() {
         assert!(caption("2pc-commit", 22, true).1.contains("in doubt"));
         assert!(caption("2pc-commit", 29, true).1.contains("on disk"));
-        assert!(caption("2pc-coordinator-crash", 50, true).1.contains("retries"));
         assert_eq!(caption("2pc-commit", 38, true).1, "");
+    }
+
+    #[test]
+    fn a_run_ends_on_its_consequence() {
+        let (text, remark) = caption("2pc-coordinator-crash", 50, true);
+        assert!(
+            text.starts_with("The order is stuck") && remark.contains("INQUIRY"),
+            "{text} {remark}"
+        );
+        let (text, remark) = caption("m16-key-after-effect", 37, false);
+        assert!(text.contains("charged twice") && remark.contains("key"), "{text} {remark}");
+    }
+
+    #[test]
+    fn a_term_is_explained_once_before_the_end() {
+        for (id, term) in [
+            ("m16-key-after-effect", Term::Key),
+            ("saga-late-step", Term::Tombstone),
+            ("m21-no-outbox", Term::Outbox),
+            ("paxos-commit-two-leaders", Term::Acceptor),
+            ("paxos-commit-two-leaders", Term::Ballot),
+        ] {
+            let run = Rc::new(Run::of(&entry(id).expect("it is in the library").scenario()));
+            let remark = |it: &Beat| Caption::of(&AtCursor::new(&run, it.last_step), true).remark;
+            let remarks = run.beats.iter().rev().skip(1).map(remark);
+            assert_eq!(remarks.filter(|it| it == term.definition()).count(), 1, "{id}");
+        }
     }
 }

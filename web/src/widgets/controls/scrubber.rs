@@ -2,7 +2,10 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{analysis::narrate, story::Beat};
+use coordinator_core::{
+    analysis::narrate,
+    story::{Beat, BeatKind},
+};
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
@@ -113,7 +116,7 @@ fn Beats(BeatsProps { run, track, current }: &BeatsProps) -> Html {
         let class = classes!(
             "beat",
             (*current == Some(it.first_step)).then_some("is-current"),
-            (run.fault_of(it).is_some() || it.title == "Violation").then_some("is-fault")
+            (run.fault_of(it).is_some() || it.kind() == BeatKind::Violation).then_some("is-fault")
         );
         html! { <div {class} style={track.span(it.first_step - 1, it.last_step)} title={it.caption.clone()}>{ &it.title }</div> }
     };
