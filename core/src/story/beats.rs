@@ -85,8 +85,8 @@ impl Beat {
         };
         let (caption, is_last) = (fitted(""), steps.end == trace.len());
         let title = match caption.title() {
-            Some(Title::Retry | Title::Timeout | Title::Inquiry)
-                if is_last && trace.end == End::Patience =>
+            Some(_)
+                if is_last && trace.end == End::Patience && only_retries(trace, steps.clone()) =>
             {
                 Title::RetryForever
             }
@@ -178,6 +178,11 @@ fn ranges(trace: &Trace, violation: Option<u32>) -> Vec<Range<u32>> {
         }
     }
     beats
+}
+
+fn only_retries(trace: &Trace, steps: Range<u32>) -> bool {
+    let mut events = events(trace, steps);
+    !events.clone().any(is_progress) && events.any(|it| matches!(it, Event::TimedOut { .. }))
 }
 
 /// Returns whether only one process acts in these steps, and begins nothing new.

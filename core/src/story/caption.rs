@@ -93,8 +93,8 @@ impl<'a> Caption<'a> {
             }
         }
         while caption.sentences.len() > 1 && caption.words() > room {
-            let least =
-                (0..caption.sentences.len()).max_by_key(|it| caption.sentences[*it].title(trace));
+            let least = (0..caption.sentences.len())
+                .max_by_key(|it| caption.sentences[*it].title(trace, steps.start));
             caption.sentences.remove(least.expect("there are sentences"));
         }
         caption
@@ -108,7 +108,7 @@ impl<'a> Caption<'a> {
     pub(super) fn title(&self) -> Option<Title> {
         match fault(self.trace, self.steps.start).map(|it| it.kind()) {
             Some(kind) if kind != FaultKind::Drop => Some(Title::Fault(kind)),
-            _ => self.sentences.iter().map(|it| it.title(self.trace)).min(),
+            _ => self.sentences.iter().map(|it| it.title(self.trace, self.steps.start)).min(),
         }
     }
 
@@ -127,11 +127,20 @@ impl<'a> Caption<'a> {
 }
 
 impl Sentence<'_> {
-    fn title(&self, trace: &Trace) -> Title {
+    /// Returns the title for a beat that begins with the step `start`.
+    fn title(&self, trace: &Trace, start: u32) -> Title {
         let has_steps = trace.scenario.info().family.info().has_steps;
         match *self {
             Self::Acts(ref clause) => {
-                let leads = !clause.who.intersection(trace.setup.leaders()).is_empty();
+                let leaders = trace.setup.leaders();
+                // Once a leader has decided, the other leaders of its transaction only follow.
+                let decides = |it: &Event| {
+                    it.new_decision().is_some()
+                        && it.process().is_some_and(|id| leaders.contains(id))
+                };
+                let is_open = !trace.setup.script.transactions.is_empty()
+                    || !trace.events_until(start).iter().any(decides);
+                let leads = !clause.who.intersection(leaders).is_empty() && is_open;
                 let titles = clause.actions.iter().map(|it| Title::of(*it, leads, has_steps));
                 titles.min().expect("a clause has an action")
             }

@@ -179,8 +179,8 @@ pub(super) fn sentence(trace: &Trace, verdict: &Verdict) -> String {
         }
         Outcome::Stuck(down) => {
             let (is, who) = (agree(down, "is", "are"), group(setup, down));
-            let orders = agree(setup.leaders(), "order", "orders");
-            format!("The {orders} cannot finish while {who} {is} down.")
+            let orders = agree(setup.leaders(), "order is", "orders are");
+            format!("The {orders} unfinished, and {who} {is} down.")
         }
         Outcome::Held => format!("The {clause}, but locks or reservations are still held."),
         Outcome::Plain => format!("The {clause}."),

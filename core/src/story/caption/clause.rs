@@ -109,8 +109,11 @@ fn merged(all: Vec<Clause<'_>>, detail: Detail) -> Vec<Clause<'_>> {
                 *to = ProcessSet::EMPTY;
             }
         }
+        // Processes that only time out and ask each other do so side by side.
+        let is_waiting = |it: &Action<'_>| matches!(it, Action::TimeOut(_) | Action::Send { .. });
+        let gap = usize::from(!clause.actions.iter().all(is_waiting));
         let first =
-            clause.after.iter().filter_map(|it| places.get(*it)).max().map_or(0, |it| it + 1);
+            clause.after.iter().filter_map(|it| places.get(*it)).max().map_or(0, |it| it + gap);
         let place = (first..groups.len()).find(|it| groups[*it].actions == clause.actions);
         places.push(place.unwrap_or(groups.len()));
         match place {

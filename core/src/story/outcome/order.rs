@@ -108,6 +108,7 @@ impl Order {
                 (1, 0) => format!("{the} {name} is {did}"),
                 (_, 0) => format!("{the} {name} is {did} {}", times(done)),
                 (0, _) => format!("{the} {name} is {undid} without being {did}"),
+                (1, 2..) => format!("{the} {name} is {undid} {}", times(undone)),
                 _ if done == undone => format!("{the} {name} is {undid}"),
                 _ => format!("{the} {name} is {did} {} and {undid} {}", times(done), times(undone)),
             };
