@@ -11,7 +11,7 @@ use coordinator_core::{
     job::{Job, JobBuilder, JobReport, Options},
     report::SearchResult,
     simulate::simulate,
-    story::Explanation,
+    story::{AdvisedExplanation, Explanation},
 };
 use serde::Serialize;
 
@@ -31,7 +31,7 @@ pub(crate) struct Report {
     pub(crate) job: JobReport,
     seconds: f64,
     /// The explanation of the run that was found.
-    explanation: Option<Explanation>,
+    explanation: Option<AdvisedExplanation>,
     /// Its outcome and cause, if they belong in the text.
     #[serde(skip)]
     summary: Option<String>,
@@ -112,6 +112,10 @@ impl Report {
             .and_then(|(it, run)| explain::summary(it, run.cursor));
         let early_timeout =
             job.early_timeout_run().map(|it| Explanation::of(&simulate(&it.scenario)).summary());
+        let mut explanation = explanation
+            .zip(witness)
+            .map(|(it, run)| AdvisedExplanation::new(it, &simulate(&run.scenario)));
+        base.apply(explanation.iter_mut().flat_map(|it| it.advice.links_mut()));
         let mut job = job.report();
         base.apply(job.notes.iter_mut().flat_map(|note| &mut note.link));
         let check = &mut job.check;

@@ -123,7 +123,12 @@ pub struct AdvisedExplanation {
 impl AdvisedExplanation {
     /// Explains a run, and finds its fix and its safeguards.
     pub fn of(trace: &Trace) -> Self {
-        Self { explanation: Explanation::of(trace), advice: Advice::of(trace) }
+        Self::new(Explanation::of(trace), trace)
+    }
+
+    /// Adds the fix and the safeguards of a run to its explanation.
+    pub fn new(explanation: Explanation, trace: &Trace) -> Self {
+        Self { explanation, advice: Advice::of(trace) }
     }
 }
 

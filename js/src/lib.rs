@@ -12,7 +12,7 @@ mod types;
 use coordinator_core::{
     job::{Job, JobReport},
     report::{self, Played},
-    story::Explanation,
+    story::{AdvisedExplanation, Explanation},
 };
 use js_sys::{Date, JSON};
 use serde::Serialize;
@@ -99,7 +99,8 @@ struct Timed {
     /// Seconds spent searching.
     seconds: f64,
     /// The explanation of the run that was found, if there is one.
-    explanation: Option<Explanation>,
+    #[tsify(type = "(Explanation & Advice) | null")]
+    explanation: Option<AdvisedExplanation>,
 }
 
 #[wasm_bindgen]
@@ -163,6 +164,7 @@ impl Search {
         }
         let run = self.job.witness().map(|it| coordinator_core::simulate::simulate(&it.scenario));
         let explanation = run.as_ref().map(Explanation::of);
+        let explanation = explanation.zip(run).map(|(it, run)| AdvisedExplanation::new(it, &run));
         object(&Timed { search: self.job.report(), seconds: self.seconds, explanation })
     }
 

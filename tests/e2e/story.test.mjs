@@ -119,6 +119,29 @@ suite('the outcome', (test) => {
     await button(page, 'Undo').click();
     await cardsShow(page, 'Blocked');
   }, STILL);
+
+  test('shows the fix, which becomes the safeguard of the fixed run, and leads back', async ({ page, open }) => {
+    // A search would not find this safeguard, because the mistake needs no fault.
+    await open('#/play/m19-forward-order');
+    await seek(page, await lastStep(page));
+    await outcome(page).getByText('Undo them from last to first').waitFor();
+    await button(outcome(page), 'Watch it with the fix').click();
+    await eventually(async () => assert.match(await fragment(page), /saga-refused-late/));
+    await page.keyboard.press('End');
+    await outcome(page).getByText('The orchestrator undoes the steps from last to first.').waitFor();
+    await button(outcome(page), 'What if it began with the first?').click();
+    await eventually(async () => assert.match(await fragment(page), /m19-forward-order/));
+  }, STILL);
+
+  test('names the safeguard that the worker finds, and explains its term', async ({ page, open }) => {
+    await open('#/play/saga-events-outbox@999');
+    await button(outcome(page), 'What if there were no outbox?').waitFor();
+    assert.match(await outcome(page).getByRole('link', { name: 'outbox' }).getAttribute('title'), /same transaction/);
+    await assertAccessible(page);
+    await page.evaluate(() => (location.hash = '#/play/saga-duplicate@999'));
+    await button(outcome(page), 'What if there were no keys?').waitFor();
+    assert.doesNotMatch(await outcome(page).innerText(), /outbox/);
+  }, STILL);
 });
 
 suite('the crash map', (test) => {
@@ -168,8 +191,25 @@ suite('the crash map', (test) => {
     await endsAs(page, 'Blocked');
   }, { ...STILL, ...DEVICES.phone });
 
+  test('moves the only crash of a run, with its restart', async ({ page, open }) => {
+    const words = ['Would complete', 'Runs twice', 'Would complete'];
+    await open('#/play/m16-key-after-effect');
+    for (const [word, tag] of [['Would complete', 'Completed'], ['Runs twice', 'Went wrong']]) {
+      await mapShows(page, words);
+      assert.equal(await page.getByLabel('Process of the crash map').locator(':checked').textContent(), 'Move the crash');
+      const before = await fragment(page);
+      await page.mouse.click(...(await centre(segment(page, word).last())));
+      await eventually(async () => assert.notEqual((await fragment(page)).split('@')[0], before.split('@')[0]));
+      await cardsShow(page, 'Crashed', ['s2']);
+      await seek(page, await lastStep(page));
+      await endsAs(page, tag);
+      assert.match(await library(page).textContent(), /, 1 fault/);
+    }
+  }, STILL);
+
   test('removes a fault that the new crash prevents, and says so', async ({ page, open }) => {
     await open('#/play/2pc-coordinator-crash');
+    await page.getByLabel('Process of the crash map').selectOption('If Checkout crashes');
     await crashMap(page).press('Enter');
     await eventually(async () => assert.match(await said(page), /cannot happen after this crash were removed/));
     assert.match(await library(page).textContent(), /, 1 fault$/);

@@ -63,3 +63,30 @@ fn a_counterexample_is_explained_before_its_evidence() {
     assert!(position(&explained["cause"][0]["sentence"]) < position(&json["why"]), "{text}");
     assert!(say(&["check", "2pc-commit", "--json"]).json()["explanation"].is_null());
 }
+
+#[test]
+fn an_explanation_links_to_its_fix_or_its_safeguard() {
+    let explain = |run| say(&["explain", run, "--json", "--base-url", "http://localhost/"]).json();
+    let (wrong, right) = (explain("m21-no-outbox"), explain("saga-events-outbox"));
+    assert_eq!(wrong["fix"]["wrong"], "Save the change, then publish the event");
+    assert_eq!(wrong["fix"]["link"], "http://localhost/#/play/saga-events-outbox");
+    assert_eq!((&wrong["safeguards"], &right["fix"]), (&serde_json::json!([]), &().into()));
+    assert_eq!(right["safeguards"][0]["mistake"], "M21");
+    assert_eq!(right["safeguards"][0]["link"], "http://localhost/#/play/m21-no-outbox");
+    let text = say(&["explain", "m21-no-outbox"]).out;
+    let places = ["Why:", "The fix:", "What happens:"].map(|it| text.find(it).expect(it));
+    assert!(places.is_sorted(), "{text}");
+}
+
+#[test]
+fn the_crash_map_of_a_lab_file_has_the_size_that_was_asked_for() {
+    let map = |more: &[&str]| {
+        let file = "tests/terminal/sources/retried-prepare.lab";
+        say(&[&["crash-map", file, "--process", "p3"], more].concat())
+    };
+    let (default, two) = (map(&[]), map(&["--participants", "2"]));
+    assert!(default.status == 0 && default.err.contains("has 3 participants"), "{}", default.err);
+    assert!(two.status == 2 && two.err.contains("this run has C, p1 and p2"), "{}", two.err);
+    assert!(!map(&["--participants", "3"]).err.contains("--participants"));
+    assert_eq!(map(&["--participants", "0"]).status, 2);
+}

@@ -57,6 +57,10 @@ pub struct Moment {
     pub result: Ending,
     /// The outcome, in one sentence.
     pub outcome: String,
+    /// The harm of a violation in two or three words, if it has such a name. Only the map of a moved crash has it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "typescript", tsify(optional))]
+    pub harm: Option<String>,
 }
 
 /// An error from computing a [`CrashMap`].
@@ -85,7 +89,12 @@ impl CrashMap {
     /// If there is no such process, or the run already has the maximum number of interventions.
     pub fn of(trace: &Trace, process: &str, restart: bool) -> Result<Self, CrashMapError> {
         let crash = Crash::new(process_of(trace, process)?, restart);
-        Ok(Self::of_crash(anchored_run(trace).as_ref().unwrap_or(trace), &crash)?)
+        let mut map = Self::of_crash(anchored_run(trace).as_ref().unwrap_or(trace), &crash)?;
+        // The command line and the JavaScript module print this map, and have the whole sentence instead.
+        for moment in &mut map.moments {
+            moment.harm = None;
+        }
+        Ok(map)
     }
 
     fn of_crash(trace: &Trace, crash: &Crash) -> Result<Self, Invalid> {
@@ -127,7 +136,12 @@ fn moment(
     work: &mut u64,
 ) -> Result<Option<Moment>, Invalid> {
     if *work > 2 * MAX_WORK {
-        return Ok(Some(Moment { step, result: Ending::Unknown, outcome: NOT_TRIED.into() }));
+        return Ok(Some(Moment {
+            step,
+            result: Ending::Unknown,
+            outcome: NOT_TRIED.into(),
+            harm: None,
+        }));
     }
     let (replay, cost) = simulate_to_end(&crash.added_to(trace, step)?);
     let replay = replay.named_like(trace);
@@ -136,8 +150,21 @@ fn moment(
     Ok(has_crashed.then(|| {
         let verdict = Verdict::at(&replay, replay.len());
         let outcome = outcome::sentence(&replay, &verdict);
-        Moment { step, result: Ending::of(&replay, &verdict), outcome }
+        let harm = outcome::violation(&verdict).and_then(|it| harm(it.id)).map(String::from);
+        Moment { step, result: Ending::of(&replay, &verdict), outcome, harm }
     }))
+}
+
+fn harm(property: &str) -> Option<&'static str> {
+    Some(match property {
+        "AC1" => "Disagree",
+        "AC5" | "S5" => "Never ends",
+        "S1" => "Half done",
+        "S2" => "Runs twice",
+        "S3" => "Wrong order",
+        "DIRTY" => "Dirty read",
+        _ => return None,
+    })
 }
 
 fn process_of(trace: &Trace, name: &str) -> Result<ProcessId, CrashMapError> {

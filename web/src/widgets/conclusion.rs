@@ -163,14 +163,15 @@ fn fix_section(
     fix: &Fix,
     terms: &Terms,
 ) -> Html {
-    // Blocking is how the protocol is meant to behave, so it gets no red line.
-    let is_by_design = fix.variant().is_some() && run.explanation().result == Ending::Blocked;
+    // Blocking is the known price of 2PC rather than a wrong rule. Its button already names the alternative.
+    let is_2pc = run.scenario().info().id == "2pc";
+    if is_2pc && fix.variant().is_some() && run.explanation().result == Ending::Blocked {
+        return html! {};
+    }
     html! {
         <div class="conclusion-fix">
-            if !is_by_design {
-                <b>{ if fix.variant().is_some() { "Rules that survive this run" } else { "The fix" } }</b>
-                { rules(terms.explained(&fix.wrong), terms.explained(&fix.right)) }
-            }
+            <b>{ if fix.variant().is_some() { "Rules that survive this run" } else { "The fix" } }</b>
+            { rules(terms.explained(&fix.wrong), terms.explained(&fix.right)) }
             <p class="about">{ &fix.sentence }</p>
             if *offer == Offer::Fix {
                 { actions::link_to(run, fix) }

@@ -329,13 +329,15 @@ fn when(run: &Run, moment: &Moment) -> String {
 
 /// Renders each range of moments with the same result.
 fn segments(run: &Run, map: &CrashMap, track: &Scale) -> Html {
-    let ranges = map.moments.chunk_by(|a, b| a.result == b.result && a.step + map.stride == b.step);
+    let is_same = |a: &Moment, b: &Moment| (a.result, &a.harm) == (b.result, &b.harm);
+    let ranges = map.moments.chunk_by(|a, b| is_same(a, b) && a.step + map.stride == b.step);
     let segment = |same: &[Moment]| {
         let (first, look) = (&same[0], Look::of(run, same[0].result));
         let end = first.step - 1 + map.stride * bounded::<u32>(same.len());
+        let word = first.harm.as_deref().unwrap_or(look.verb);
         html! {
             <div class={look.class} style={track.span(first.step - 1, end)} aria-hidden="true"
-                data-word={look.verb} data-short={look.verb.trim_start_matches("Would ")} data-sign={look.sign} />
+                data-word={word.to_owned()} data-short={word.trim_start_matches("Would ").to_owned()} data-sign={look.sign} />
         }
     };
     let starts = [0].into_iter().chain(map.moments.iter().map(|it| it.step - 1 + map.stride));
