@@ -166,7 +166,7 @@ fn a_moved_crash_keeps_its_downtime_and_plays_as_the_map_predicts() {
         }
         let own = moments.iter().find(|it| it.step == moved.step()).expect("it is a moment");
         assert_eq!(own.result, Ending::of_run(&trace), "{id}");
-        assert_eq!(own.harm.is_some(), own.result == Ending::Violated, "{id}");
+        assert_eq!(own.harm.as_deref() == Some("Runs twice"), id.starts_with("m16"), "{id}");
         assert!(moments.iter().any(|it| it.result != own.result), "{id}");
     }
     for id in ["2pc-commit", "m13-fresh-voter", "2pc-write-fails"] {

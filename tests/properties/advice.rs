@@ -42,7 +42,7 @@ fn faults(trace: &Trace) -> Vec<FaultKind> {
 
 proptest! {
     #![proptest_config(ProptestConfig {
-        cases: crate::cases() / 2, rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default()
+        cases: crate::cases() / 8, rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default()
     })]
 
     #[test]

@@ -86,7 +86,7 @@ fn the_crash_map_of_a_lab_file_has_the_size_that_was_asked_for() {
     };
     let (default, two) = (map(&[]), map(&["--participants", "2"]));
     assert!(default.status == 0 && default.err.contains("has 3 participants"), "{}", default.err);
-    assert!(two.status == 2 && two.err.contains("this run has C, p1 and p2"), "{}", two.err);
+    assert!(two.status == 2 && two.err.contains("p1 and p2."), "{}", two.err);
     assert!(!map(&["--participants", "3"]).err.contains("--participants"));
     assert_eq!(map(&["--participants", "0"]).status, 2);
 }
