@@ -250,6 +250,8 @@ suite('labels', (test) => {
   test("on a phone the library's filters scroll out of the way", async ({ page, open }) => {
     await open('#/play/2pc-commit');
     await library(page).click();
+    await page.getByRole('button', { name: /^All \d+ runs$/ }).click();
+    await page.locator('.library-groups').waitFor();
     await page.locator('.library li button').last().scrollIntoViewIfNeeded();
     await settled(page);
     const { y, height } = await page.locator('.library-head').boundingBox();

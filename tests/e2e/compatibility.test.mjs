@@ -111,6 +111,7 @@ suite('data saved by 0.1.2', (test) => {
     await becomes(() => fragment(page), '#/play/3pc-commit@9');
     await library(page).click();
     const titles = local['coordinator-runs'].trim().split('\n').map((line) => line.replace(/^\S+ /, ''));
+    if (titles.length > 3) await button(page, 'Show older runs').click();
     for (const title of titles) await button(page, title).waitFor();
     await button(page, titles.at(-1)).click();
     await library(page).filter({ hasText: lecture.title }).waitFor();

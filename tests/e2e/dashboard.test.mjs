@@ -2,7 +2,9 @@
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { eventually } from './harness/patience.mjs';
-import { button, cardsShow, choose, lastStep, link, menuTakesKeys, seek, showPanel, told } from './harness/play.mjs';
+import {
+  button, card, cardsShow, choose, lastStep, library, link, menu, menuTakesKeys, message, outcome, seek, showPanel, step, told,
+} from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const STILL = { reducedMotion: 'reduce' };
@@ -34,6 +36,84 @@ suite('the Play screen', (test) => {
     await button(page, 'Pause').waitFor();
     await button(page, 'Drop').and(page.locator(':focus')).waitFor();
   });
+
+  for (const [device, options] of Object.entries({ laptop: STILL, phone: PHONE })) {
+    test(`on a ${device}, a fault button applies to the message that is chosen in the picture`, async ({ page, open }) => {
+      for (const [name, subtitle] of [['Drop', '1 fault'], ['Duplicate', '1 fault'], ['Delay', '1 delay']]) {
+        await open('#/play/2pc-commit@22');
+        await button(page, name).click();
+        await menuTakesKeys(page);
+        // A click that misses leaves the menu open. Playwright would refuse to click a message that the menu covers.
+        await card(page, 'p1', 'in doubt').click();
+        await message(page, 'YES', 'p2', 'C')[options.hasTouch ? 'tap' : 'click']();
+        await menu(page).waitFor({ state: 'detached' });
+        await page.getByRole('heading', { name: /YES from Payment/ }).waitFor();
+        await page.getByText(`2PC · 3 databases, ${subtitle}`).waitFor();
+      }
+    }, options);
+  }
+
+  test('moves to the nearest messages if it shows none, and back on Escape', async ({ page, open }) => {
+    for (const [cursor, name, from, to] of [[0, 'VOTE-REQ', 'C', 'p1'], [39, 'ACK', 'p1', 'C']]) {
+      await open(`#/play/2pc-commit@${cursor}`);
+      await eventually(async () => assert.equal(await step(page), cursor));
+      await button(page, 'Drop').click();
+      await message(page, name, from, to).waitFor();
+      await button(page, cursor ? 'Show earlier messages' : 'Show later messages').click();
+      await menu(page).getByRole('group', { name: 'In the picture' }).getByText(cursor ? /^COMMIT/ : /^YES/).first().waitFor();
+      await page.keyboard.press('Escape');
+      await menu(page).waitFor({ state: 'detached' });
+      await eventually(async () => assert.equal(await step(page), cursor));
+    }
+  }, STILL);
+
+  test('changes a card only once its message has arrived', async ({ page, open }) => {
+    await page.clock.install();
+    await open('#/play/2pc-commit@0');
+    await button(page, 'Next beat').waitFor();
+    await page.clock.pauseAt(Date.now() + 600_000);
+    await button(page, 'Next beat').click();
+    await eventually(async () => {
+      await page.clock.runFor(1);
+      assert.ok(await message(page, 'VOTE-REQ', 'C', 'p1').count());
+    });
+    assert.equal(await card(page, 'p1', 'Preparing').count(), 0);
+    await page.clock.runFor(1_000);
+    await cardsShow(page, 'Preparing');
+  });
+
+  test('keeps the next actions on the first screen of a phone at the end of a run', async ({ page, open }) => {
+    for (const run of ['2pc-commit', 'paxos-commit-leader-crash', 'm21-no-outbox']) {
+      await page.goto('about:blank');
+      await open(`#/play/${run}`);
+      await seek(page, await lastStep(page));
+      for (const part of [outcome(page).locator('.primary'), button(page, 'Duplicate')]) {
+        const box = await part.boundingBox();
+        assert.ok(box.y + box.height <= PHONE.viewport.height, `${part} is in view in ${run}`);
+      }
+    }
+  }, PHONE);
+
+  test('counts Paxos Commit and 2PC alike beside the counters', async ({ page, open }) => {
+    await open('#/play/paxos-commit-happy');
+    await page.getByText('12 messages and 5 forced writes; 2PC takes 8 and 4.').waitFor();
+  }, STILL);
+
+  test('opens its library with featured runs and three recent ones, and keeps the older ones', async ({ page, open }) => {
+    await open('#/play/2pc-commit');
+    const stored = ['3pc-commit', '2pc-abort', 'x1', 'x5'].map((id) => `${id} Saved ${id}\n`).join('');
+    await page.evaluate((text) => localStorage.setItem('coordinator-runs', text), stored);
+    await library(page).click();
+    await button(page, 'Saved x1').waitFor();
+    assert.equal(await page.locator('.library li').count(), 8 + 3);
+    await button(page, 'Show older runs').click();
+    await button(page, 'Saved x5').waitFor();
+    await page.getByRole('button', { name: /^All \d+ runs$/ }).click();
+    await button(page, 'Key-value store').waitFor();
+    await page.getByRole('searchbox').fill('dual write');
+    await page.locator('.library-texts').waitFor();
+    await page.locator('.library li [title=m21-no-outbox]').waitFor();
+  }, STILL);
 
   test('fits its name, purpose, counters and fault buttons on a phone', async ({ page, open }) => {
     await open();

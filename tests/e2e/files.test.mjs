@@ -62,12 +62,12 @@ suite('files', (test) => {
 
   test('runs of the reader are kept, and one that is removed comes back', async ({ page, open }) => {
     await broken(page, open);
-    const own = page.getByRole('button', { name: /^2PC.* · .*1 fault/ });
+    const own = page.getByRole('button', { name: /^(?!Remove).* · 2PC, 1 fault$/ });
     await open('#/play/3pc-commit');
     await page.reload();
     await page.getByRole('button', { name: /^Run:/ }).click();
     await own.waitFor();
-    await page.getByRole('button', { name: /^Remove 2PC/ }).click();
+    await page.getByRole('button', { name: /^Remove .* · 2PC/ }).click();
     await own.waitFor({ state: 'detached' });
     await page.locator('#picker').getByRole('button', { name: 'Undo', exact: true }).click();
     await own.click();

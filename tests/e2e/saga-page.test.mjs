@@ -123,4 +123,19 @@ suite('the page Check my saga', (test) => {
       await page.getByRole('list', { name: 'Hotel' }).getByText(/CancelHotel is retried/).waitFor();
     }, { ...STILL, ...options, colorScheme: device === 'laptop' ? 'dark' : 'light' });
   }
+
+  test("the browser's Back button returns from a run to the findings", async ({ page, open }) => {
+    await open('#/play/2pc-commit');
+    await open(`${SAGA}/step-functions`);
+    await button(page, 'Watch this run').click();
+    await stage(page).waitFor();
+    await page.goBack();
+    await button(page, 'Apply fix').waitFor();
+    await page.goForward();
+    // The page's own button removes the run's entry, so that Back then leaves the page.
+    await button(page, 'Back to the findings').click();
+    await page.waitForFunction(() => history.state === null);
+    await page.goBack();
+    await page.waitForURL(/#\/play\//);
+  }, STILL);
 });

@@ -61,7 +61,7 @@ fn Faults(FaultsProps { at, dispatch }: &FaultsProps) -> Html {
     html! {
         <>
             <FaultButtons pressed={*pressed} on_press={on_press.clone()} dispatch={dispatch.clone()} />
-            { pressed.map(menu) }
+            if let Some(fault) = *pressed { { menu(fault) } }
         </>
     }
 }

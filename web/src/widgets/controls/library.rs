@@ -82,7 +82,7 @@ pub fn Library(props: &LibraryProps) -> Html {
             <style>{ STYLE }</style>
             <div class="library-head">
                 <input type="search" aria-label="Find a run"
-                    placeholder="Search by protocol, symptom or question"
+                    placeholder="Protocol, symptom or question"
                     value={(*query).clone()} {oninput} />
                 <button type="button" onclick={browse}>
                     { if is_start || is_asked { format!("All {} runs", LIBRARY.len()) } else { "Featured".into() } }

@@ -116,12 +116,10 @@ fn what_a_search_finds_is_shown_where_it_shows_it() {
         .with(Trigger::Tick(60), Fault::Recover(ProcessId(0)));
     let found = Link::new(found.build().unwrap()).code();
     let shown = state.clone().reduce(Action::ShowFound(found.clone()));
-    let violated = |cursor| {
-        shown.run.run.markers.iter().any(|it| {
-            it.kind == crate::run::model::markers::MarkerKind::Violated && it.step + 1 == cursor
-        })
-    };
-    assert!(violated(shown.run.cursor), "{:?}", shown.run.run.markers);
+    let (run, cursor) = (&shown.run.run, shown.run.cursor);
+    // Two participants abort. The first violates agreement, and the outcome names both.
+    assert_eq!(cursor, run.conclusion() + 1);
+    assert!(cursor < run.end());
     let changed = typed(&state, template("2pc")).reduce(Action::ShowFound(found));
     assert!(changed.notice.is_some() && changed.run.run.scenario().is_undisturbed());
 }
@@ -245,7 +243,7 @@ fn the_model_answer_goes_with_its_stage() {
 
 #[test]
 fn a_disagreement_is_shown_once_the_processes_that_the_outcome_names_have_decided() {
-    let run = Run::of(&Link::parse("m1").unwrap().scenario);
+    let run = Run::of(&Link::parse("3pc-split-brain").unwrap().scenario);
     let decisions = |cursor| Verdict::at(&run.trace, cursor).decisions;
     assert_ne!(decisions(run.conclusion()), decisions(run.end()));
     assert_eq!(decisions(shown_at(&run)), decisions(run.end()));

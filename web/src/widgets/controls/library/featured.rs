@@ -7,13 +7,13 @@ use super::{LibraryProps, item};
 
 /// The id of each run, and a line for a reader who does not know its protocol yet.
 const FEATURED: [(&str, &str); 8] = [
-    ("2pc-commit", "Two-phase commit: three databases commit one order together."),
-    ("2pc-coordinator-crash", "Two-phase commit: everyone waits, and keeps their locks."),
-    ("3pc-split-brain", "Three-phase commit: one side commits while the other aborts."),
-    ("paxos-commit-leader-crash", "Paxos Commit: a standby finishes where 2PC would block."),
+    ("2pc-commit", "Two-phase commit: one order, three databases."),
+    ("2pc-coordinator-crash", "Two-phase commit: everyone is left waiting."),
+    ("3pc-split-brain", "Three-phase commit: one commits, another aborts."),
+    ("paxos-commit-leader-crash", "Paxos Commit: a standby finishes the order."),
     ("checkout-payment-declined", "Orchestrated saga: a finished step is undone."),
     ("m16-key-after-effect", "Orchestrated saga: a retry charges the card twice."),
-    ("m21-no-outbox", "Choreographed saga: the customer pays, and nothing ships."),
+    ("m21-no-outbox", "Choreographed saga: paid for, never shipped."),
     ("checkout-lost-update", "Two sagas at once: the stock count ends up wrong."),
 ];
 
