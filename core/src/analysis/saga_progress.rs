@@ -1,16 +1,26 @@
 //! Reports the progress of each saga step and its compensation.
 
+mod events;
+mod keys;
+mod plan;
+mod stock;
+
 use alloc::{
     borrow::{Cow, ToOwned},
     vec::Vec,
 };
 
 use coordinator_workflow::Workflow;
+pub use events::{Choreography, Delivery, SagaEvent};
+pub use keys::{Key, KeyState, keys};
+pub use plan::{PlanStep, Reply, Request};
+pub use stock::Stock;
 
 use super::workflow_progress::called;
 use crate::{
     event::Event,
-    protocol::{Decision, Note, Options, Phase, ProcessId, ProtocolFamily, ProtocolInfo, Work},
+    protocol::{Decision, Note, Phase, ProcessId, ProtocolFamily, Work},
+    scenario::Scenario,
     trace::Trace,
 };
 
@@ -75,9 +85,8 @@ impl Kind {
     }
 
     /// Returns the kind of a step, counted from 0. Protocols that distinguish kinds set them with two options.
-    fn of(info: &ProtocolInfo, options: &Options, step: u8) -> Self {
-        let number = |id| info.option(id).map_or(0, |place| options.get(place));
-        let (pivot, retriable) = (number("pivot"), number("retriable-from"));
+    fn of(scenario: &Scenario, step: u8) -> Self {
+        let (pivot, retriable) = (option(scenario, "pivot"), option(scenario, "retriable-from"));
         match step + 1 {
             step if step == pivot => Self::Pivot,
             step if retriable != 0 && step >= retriable => Self::Retriable,
@@ -187,6 +196,17 @@ fn of_workflow(workflow: &Workflow, trace: &Trace, cursor: u32) -> SagaProgress 
     view
 }
 
+/// Returns the value of an option, or 0 if the protocol has no such option.
+fn option(scenario: &Scenario, id: &str) -> u8 {
+    scenario.info().option(id).map_or(0, |place| scenario.options.get(place))
+}
+
+/// Returns whether the mistake with this catalogue id is enabled.
+fn makes(scenario: &Scenario, id: &str) -> bool {
+    let place = usize::from(option(scenario, "mistake")).checked_sub(1);
+    place.and_then(|place| scenario.info().mistakes.get(place)).is_some_and(|it| it.id == id)
+}
+
 fn empty(trace: &Trace) -> Vec<SagaProgress> {
     let scenario = &trace.scenario;
     if scenario.info().family != ProtocolFamily::Saga {
@@ -197,7 +217,7 @@ fn empty(trace: &Trace) -> Vec<SagaProgress> {
         .map(|(step, service)| {
             let (name, compensation) = scenario.protocol.step_names(&scenario.options, step);
             let (forward, backward) = (Forward::Waiting, Backward::Waiting);
-            let kind = Kind::of(scenario.info(), &scenario.options, step);
+            let kind = Kind::of(scenario, step);
             Row { service, name, compensation, kind, forward, backward }
         })
         .collect();

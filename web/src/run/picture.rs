@@ -4,6 +4,7 @@
 
 mod part;
 mod paxos;
+mod saga;
 
 use coordinator_core::{
     analysis::stored_votes::StoredVotes,
@@ -30,7 +31,7 @@ pub(crate) type Arranger = fn(&Run, Room) -> Option<Box<dyn Picture>>;
 
 /// Returns the function that arranges the picture of a run, if its protocol has one.
 pub(crate) fn arranger(trace: &Trace) -> Option<Arranger> {
-    StoredVotes::applies(&trace.setup).then_some(paxos::arrange)
+    if StoredVotes::applies(&trace.setup) { Some(paxos::arrange) } else { saga::arranger(trace) }
 }
 
 /// The picture of one run in one room.

@@ -14,41 +14,85 @@ struct Database {
     name: &'static str,
     /// The row that a transaction changes, with its value before and after.
     row: [&'static str; 3],
-    /// What a saga's step changes, the amount of one step, and the words for the step and its compensation.
-    step: (&'static str, Amount, &'static str, &'static str),
+    step: Effect,
+}
+
+/// What a saga's step does to one of the shop's databases.
+pub(crate) struct Effect {
+    pub(crate) label: &'static str,
+    /// The amount of one step.
+    pub(crate) amount: Amount,
+    /// The past participles of the step and its compensation.
+    pub(crate) done: &'static str,
+    pub(crate) undone: &'static str,
 }
 
 #[derive(Clone, Copy)]
-enum Amount {
+pub(crate) enum Amount {
     Count(u32),
     Dollars(u32),
+}
+
+impl Amount {
+    /// Formats the amount of a number of steps.
+    pub(crate) fn of(self, steps: u32) -> String {
+        match self {
+            Self::Count(each) => (each * steps).to_string(),
+            Self::Dollars(each) => format!("${}", each * steps),
+        }
+    }
 }
 
 const SHOP: [Database; 5] = [
     Database {
         name: "Inventory",
         row: ["In stock", "5", "4"],
-        step: ("Items", Amount::Count(1), "reserved", "released"),
+        step: Effect {
+            label: "Items",
+            amount: Amount::Count(1),
+            done: "reserved",
+            undone: "released",
+        },
     },
     Database {
         name: "Payment",
         row: ["Balance", "$100", "$70"],
-        step: ("Card", Amount::Dollars(30), "charged", "refunded"),
+        step: Effect {
+            label: "Card",
+            amount: Amount::Dollars(30),
+            done: "charged",
+            undone: "refunded",
+        },
     },
     Database {
         name: "Shipping",
         row: ["Parcels", "0", "1"],
-        step: ("Parcels", Amount::Count(1), "shipped", "cancelled"),
+        step: Effect {
+            label: "Parcels",
+            amount: Amount::Count(1),
+            done: "shipped",
+            undone: "recalled",
+        },
     },
     Database {
         name: "Loyalty",
         row: ["Points", "0", "30"],
-        step: ("Points", Amount::Count(30), "credited", "deducted"),
+        step: Effect {
+            label: "Points",
+            amount: Amount::Count(30),
+            done: "credited",
+            undone: "deducted",
+        },
     },
     Database {
         name: "Invoicing",
         row: ["Invoices", "0", "1"],
-        step: ("Invoices", Amount::Count(1), "issued", "voided"),
+        step: Effect {
+            label: "Invoices",
+            amount: Amount::Count(1),
+            done: "issued",
+            undone: "voided",
+        },
     },
 ];
 
@@ -64,6 +108,11 @@ pub(crate) struct Stake {
 /// Returns whether a run's participants are the shop's databases.
 pub(crate) fn is_shop(run: &Run) -> bool {
     run.trace.setup.workers().into_iter().all(|id| database(run, id).is_some())
+}
+
+/// Returns what a service's step does, if the service is one of the shop's.
+pub(crate) fn effect(run: &Run, id: ProcessId) -> Option<&'static Effect> {
+    database(run, id).map(|it| &it.step)
 }
 
 fn database(run: &Run, id: ProcessId) -> Option<&'static Database> {
@@ -120,7 +169,7 @@ impl Stake {
             let undone = if let Backward::Done(times) = row.backward { times } else { 0 };
             (u32::from(done), u32::from(undone))
         };
-        let Some(Database { step: (label, amount, done, undone), .. }) = database else {
+        let Some(Database { step: Effect { label, amount, done, undone }, .. }) = database else {
             let row =
                 rows().rfind(|it| it.forward != Forward::Waiting).or_else(|| rows().next())?;
             let (done, undone) = counts(row);
@@ -131,19 +180,15 @@ impl Stake {
                 _ => "not applied",
             };
             return Some(Self {
-                label: row.name.to_string(),
+                label: at.run.trace.setup.message_label(&row.name).into_owned(),
                 value: value.into(),
                 is_changed: done > undone,
             });
         };
         let (times, undos) = rows().map(counts).fold((0, 0), |a, b| (a.0 + b.0, a.1 + b.1));
-        let amount = |times: u32| match amount {
-            Amount::Count(each) => (each * times).to_string(),
-            Amount::Dollars(each) => format!("${}", each * times),
-        };
         let value = match (times, undos) {
-            _ if times > undos => format!("{} {done}", amount(times - undos)),
-            (_, 1..) => format!("{} {undone}", amount(undos)),
+            _ if times > undos => format!("{} {done}", amount.of(times - undos)),
+            (_, 1..) => format!("{} {undone}", amount.of(undos)),
             _ => format!("not {done}"),
         };
         Some(Self { label: (*label).into(), value, is_changed: times > undos })

@@ -1,0 +1,102 @@
+//! The pictures of sagas: an orchestrator's plan above its services, or a chain of services with nobody above them.
+
+mod chain;
+mod choreography;
+mod grid;
+mod orchestration;
+mod plan;
+mod service;
+#[cfg(test)]
+mod tests;
+
+use coordinator_core::{
+    protocol::{ProcessId, ProtocolFamily, Role},
+    trace::{End, Trace},
+};
+
+use super::{Arranger, Drawing, Part};
+use crate::run::{diagram::nodes::Density, model::at_cursor::AtCursor};
+
+const STYLE: &[&str] = &[include_str!("saga.css")];
+
+/// Returns the arranger of a saga's picture. A program that has neither shape keeps the plain view.
+pub(super) fn arranger(trace: &Trace) -> Option<Arranger> {
+    let (setup, scenario) = (&trace.setup, &trace.scenario);
+    let (leaders, services) = (setup.leaders(), setup.workers());
+    let is_alone = |id| setup.on_host_of(id).len() == 1;
+    let has_a_part = |id| is_alone(id) && (leaders.contains(id) || services.contains(id));
+    if scenario.info().family != ProtocolFamily::Saga
+        || leaders.is_empty()
+        || services.is_empty()
+        || !setup.ids().all(has_a_part)
+    {
+        return None;
+    }
+    if !setup.with_role(Role::Bus).is_empty() {
+        return Some(choreography::arrange);
+    }
+    let is_star =
+        trace.messages.iter().all(|it| leaders.contains(it.from) != leaders.contains(it.to));
+    is_star.then_some(orchestration::arrange)
+}
+
+/// How much the card of a service shows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Detail {
+    /// A table of labels and values.
+    Full,
+    /// The same values, one below the other.
+    Compact,
+    /// The state and the data.
+    Brief,
+    /// The state.
+    Tiny,
+}
+
+impl Detail {
+    const fn density(self) -> Density {
+        match self {
+            Self::Full => Density::Full,
+            Self::Compact | Self::Brief => Density::Compact,
+            Self::Tiny => Density::Dense,
+        }
+    }
+
+    /// Returns the font sizes to try, the largest first.
+    fn fonts(self) -> impl Iterator<Item = i32> {
+        match self {
+            Self::Full => 12..=17,
+            Self::Compact => 11..=14,
+            Self::Brief => 11..=13,
+            Self::Tiny => 11..=11,
+        }
+        .rev()
+    }
+}
+
+/// Converts tenths of the font size to pixels. The style sheet uses the same measures.
+const fn tenths(font: i32, tenths: i32) -> i32 {
+    font * tenths / 10
+}
+
+/// Returns whether the cursor is at the end of a run that was not cut off, so that nothing more will happen.
+fn is_over(at: &AtCursor) -> bool {
+    at.cursor == at.run.end() && at.run.trace.end != End::StepLimit
+}
+
+/// Returns whether a message between two processes takes the place of their link's label. In the last picture none does.
+fn is_busy(at: &AtCursor, a: ProcessId, b: ProcessId) -> bool {
+    let mut shown = at.messages().iter().map(|(id, _)| &at.run.trace.messages[id.index()]);
+    !is_over(at) && shown.any(|it| [(a, b), (b, a)].contains(&(it.from, it.to)))
+}
+
+/// Adds a panel that the labels of messages must not cover.
+fn add_panel(drawing: &mut Drawing, panel: Part) {
+    drawing.taken.extend(panel.place);
+    drawing.panels.push(panel);
+}
+
+/// Returns a label with the number of times that it applies, if that is more than one.
+fn times(label: &str, count: u32) -> String {
+    if count > 1 { format!("{label} ×{count}") } else { label.into() }
+}

@@ -1,0 +1,297 @@
+//! The picture of a choreography: a chain of services, with the bus as a pipe below them.
+
+use coordinator_core::{
+    analysis::saga_progress::{self, Delivery, SagaEvent},
+    num::bounded,
+    protocol::ProcessId,
+};
+
+use super::{
+    Detail, STYLE, add_panel,
+    chain::{self, Chain},
+    grid::{GUTTER, Grid},
+    is_busy,
+    service::Service,
+    tenths,
+};
+use crate::run::{
+    diagram::{Point, Rect, Size, nodes::StageLayout, route::Route, text_width},
+    model::{at_cursor::AtCursor, run::Run},
+    picture::{Drawing, Part, Picture, Room},
+};
+
+/// The height of the arc between two neighbours that stand too close for a label between them.
+const ARC: i32 = 12;
+/// The height of the label of an arrow, in tenths of the font size.
+const LABEL: i32 = 24;
+
+struct Choreography {
+    layout: StageLayout,
+    detail: Detail,
+    bus: ProcessId,
+    /// Whether the services are far enough apart for labelled arrows between them.
+    is_spaced: bool,
+    /// The place of the list of events, if there is room for it.
+    list: Option<Rect>,
+}
+
+/// One way to draw the services in a row.
+#[derive(Clone, Copy)]
+struct Scale {
+    detail: Detail,
+    font: i32,
+    is_spaced: bool,
+    has_list: bool,
+}
+
+pub(super) fn arrange(run: &Run, room: Room) -> Option<Box<dyn Picture>> {
+    let end =
+        saga_progress::Choreography::at(&run.trace, run.end(), &run.trace.snapshot(run.end()))?;
+    let kinds = [
+        (Detail::Full, true, true),
+        (Detail::Full, true, false),
+        (Detail::Full, false, true),
+        (Detail::Full, false, false),
+        (Detail::Compact, false, true),
+        (Detail::Compact, false, false),
+        (Detail::Brief, false, true),
+        (Detail::Brief, false, false),
+    ];
+    let mut scales = kinds.into_iter().flat_map(|(detail, is_spaced, has_list)| {
+        detail.fonts().map(move |font| Scale { detail, font, is_spaced, has_list })
+    });
+    let row = scales.find_map(|scale| in_a_row(run, &end, room.size, scale));
+    Some(Box::new(row.unwrap_or_else(|| in_a_grid(run, room.size))))
+}
+
+fn in_a_row(
+    run: &Run,
+    end: &saga_progress::Choreography,
+    room: Size,
+    scale: Scale,
+) -> Option<Choreography> {
+    let Scale { detail, font, is_spaced, has_list } = scale;
+    let (em, count) = (|it| tenths(font, it), bounded::<i32>(run.trace.setup.workers().len()));
+    let outbox = i32::from(end.has_outbox);
+    let (least, most, height) = match detail {
+        Detail::Full => (135, 160, 41 + 30 + 21 + 34 + 21 * outbox),
+        Detail::Compact => (100, 140, 36 + 28 + 17 + 32 + 18 * outbox),
+        _ => (60, 140, 70),
+    };
+    let margin = em(if detail == Detail::Full { 12 } else { 3 });
+    let between = em(if is_spaced { 74 } else { 4 });
+    let width = ((room.width - 2 * margin + between) / count - between).min(em(most));
+    let pitch = ((room.width - 2 * margin - width) / (count - 1).max(1))
+        .min(width + between.max(em(30)) * 3 / 2);
+    let span = pitch * (count - 1) + width;
+    let wide = span.max(em(320).min(room.width - 2 * margin));
+    // Each event in the list takes about this much room, including a remark on a few of them.
+    let events = bounded::<i32>(end.events.len() + end.ahead.len()) + 2;
+    let lines = events * em(88) / wide.max(1) + 1;
+    let list = if has_list { em(36 + 21 * lines) } else { 0 };
+    let above = if is_spaced { em(20) } else { ARC + em(LABEL) + 2 };
+    let (height, below, pipe) = (em(height) + 4, above.max(em(34)) + 4, em(24).max(26));
+    let spare = room.height - above - height - below - pipe - list - 4;
+    if width < em(least) || spare < 0 || (has_list && lines > 3) {
+        return None;
+    }
+    let wider = (spare / 2).min(em(16));
+    let y = above + (spare - wider) / 2;
+    let services = (0..).map(|nth| Rect {
+        x: (room.width - span) / 2 + nth * pitch,
+        y,
+        size: Size { width, height },
+    });
+    let bus = Rect {
+        x: (room.width - wide) / 2,
+        y: y + height + below + wider,
+        size: Size { width: wide, height: pipe },
+    };
+    let list = has_list.then_some(Rect {
+        y: bus.bottom() + em(10),
+        size: Size { width: wide, height: list - em(10) },
+        ..bus
+    });
+    Some(Choreography {
+        is_spaced,
+        list,
+        ..Choreography::new(run, room, (detail, font), bus, services)
+    })
+}
+
+fn in_a_grid(run: &Run, room: Size) -> Choreography {
+    const PIPE: i32 = 26;
+    const GAP: i32 = 30;
+    let taken = GAP + PIPE + 2 * GUTTER;
+    let grid = Grid::new(
+        bounded(run.trace.setup.workers().len()),
+        Size { height: room.height - taken, ..room },
+    );
+    let size = Size { height: room.height.max(taken + grid.height), ..room };
+    let top = GUTTER + (size.height - taken - grid.height) / 2;
+    let bus = Rect {
+        x: 2,
+        y: top + grid.height + GAP,
+        size: Size { width: room.width - 4, height: PIPE },
+    };
+    Choreography::new(
+        run,
+        size,
+        (Detail::Tiny, 11),
+        bus,
+        (0..).map(|nth| grid.card(nth, top, true)),
+    )
+}
+
+impl Choreography {
+    fn new(
+        run: &Run,
+        size: Size,
+        (detail, font): (Detail, i32),
+        pipe: Rect,
+        services: impl Iterator<Item = Rect>,
+    ) -> Self {
+        let setup = &run.trace.setup;
+        let mut cards = vec![pipe; setup.processes.len()];
+        for (id, card) in setup.workers().into_iter().zip(services) {
+            cards[id.index()] = card;
+        }
+        let bus = setup.leaders().into_iter().next().expect("a choreography has a bus");
+        let layout =
+            StageLayout { size, density: detail.density(), font, cards, machines: Vec::new() };
+        Self { layout, detail, bus, is_spaced: false, list: None }
+    }
+
+    fn to_bus(&self, service: ProcessId) -> Route {
+        let (card, y) = (self.layout.card(service), self.layout.card(self.bus).y);
+        let from = Point { x: card.center().x, y: card.bottom() };
+        if !self.layout.cards.iter().any(|it| it.x == card.x && it.y > card.y && it.y < y) {
+            return Route::straight(from, Point { y, ..from });
+        }
+        let turn = Point { x: card.x - GUTTER / 2, y: from.y + GUTTER / 2 };
+        Route::through(from, &[Point { y: turn.y, ..from }, turn], Point { y, ..turn })
+    }
+
+    /// Returns the route between two services: above the chain if it leads forwards, and otherwise below.
+    fn along(&self, from: ProcessId, to: ProcessId) -> Route {
+        let (a, b, is_forward) = (self.layout.card(from), self.layout.card(to), from < to);
+        let is_next = from.0.abs_diff(to.0) == 1;
+        if is_next && self.detail == Detail::Tiny {
+            return Route::straight(a.edge_towards(b.center()), b.edge_towards(a.center()));
+        }
+        if is_next && self.is_spaced {
+            let inset = tenths(self.layout.font, 30);
+            let (x, y, to_x) = if is_forward {
+                (a.right(), a.y + inset, b.x)
+            } else {
+                (a.x, a.bottom() - inset, b.right())
+            };
+            return Route::straight(Point { x, y }, Point { x: to_x, y });
+        }
+        let inwards = (b.x - a.x).signum() * a.size.width / 4;
+        let edge = |card: Rect, x| Point {
+            x: card.center().x + x,
+            y: if is_forward { card.y } else { card.bottom() },
+        };
+        let (start, end, outwards) =
+            (edge(a, inwards), edge(b, -inwards), if is_forward { -1 } else { 1 });
+        if is_next {
+            return Route::curve(
+                start,
+                Point { x: start.x.midpoint(end.x), y: start.y + outwards * 2 * ARC },
+                end,
+            );
+        }
+        let lane = outwards * if self.detail == Detail::Tiny { GUTTER / 2 } else { ARC + 4 };
+        let (first, last) =
+            (Point { y: start.y + lane, ..start }, Point { y: end.y + lane, ..end });
+        if a.y == b.y {
+            return Route::through(start, &[first, last], end);
+        }
+        let x = b.x - GUTTER / 2;
+        Route::through(start, &[first, Point { x, ..first }, Point { x, ..last }, last], end)
+    }
+
+    /// Draws the arrow of an event that has arrived, or has failed to.
+    fn arrow(&self, at: &AtCursor, event: &SagaEvent, drawing: &mut Drawing) {
+        let Some((class, remark)) = chain::remark(event) else { return };
+        let (route, font) = (self.route(event.source, event.target), self.layout.font);
+        let head = route.head(if self.detail == Detail::Tiny { 7 } else { tenths(font, 7) });
+        drawing.paths.push((class.0, route.path()));
+        drawing.paths.push((class.1, head));
+        let is_shown =
+            event.delivery != Delivery::Forgotten && is_busy(at, event.source, event.target);
+        if self.detail == Detail::Tiny || is_shown {
+            return;
+        }
+        let (middle, height) = (route.until(50).to, tenths(font, LABEL));
+        let width = text_width(&event.label, tenths(font, 8).max(10));
+        let (center, size) = match () {
+            () if event.target == self.bus && !self.is_spaced => return,
+            () if event.target == self.bus => {
+                (Point { x: middle.x + width / 2 + 6, ..middle }, Size { width, height })
+            }
+            () if self.is_spaced => {
+                (middle, Size { width: (route.to.x - route.from.x).abs(), height: height + font })
+            }
+            () => (
+                Point {
+                    y: middle.y + (middle.y - route.from.y).signum() * (height / 2 + 2),
+                    ..middle
+                },
+                Size { width, height },
+            ),
+        };
+        let lines = [Part::text("saga-arrow-name", &event.label), Part::text("", remark)];
+        add_panel(
+            drawing,
+            Part::group("saga-arrow-label", lines).with(class.0).at(Rect::around(center, size)),
+        );
+    }
+}
+
+impl Picture for Choreography {
+    fn style(&self) -> (&'static str, &'static [&'static str]) {
+        ("saga-picture is-choreography", STYLE)
+    }
+
+    fn layout(&self) -> &StageLayout {
+        &self.layout
+    }
+
+    fn draw(&self, at: &AtCursor) -> Drawing {
+        let mut drawing = Drawing::default();
+        let Some(chain) = Chain::new(at) else { return drawing };
+        let services = at.run.trace.setup.workers();
+        drawing.cards.push((self.bus, chain.bus(self.bus, self.detail)));
+        for id in services {
+            drawing
+                .cards
+                .push((id, chain.service(id, &Service::new(at, id, self.detail, &self.layout))));
+            let next = Some(ProcessId(id.0 + 1)).filter(|it| services.contains(*it));
+            let to_bus = (next.is_none() || chain.story.is_through_bus).then_some(self.bus);
+            let ends = next.into_iter().chain(to_bus);
+            let is_free = |to: &ProcessId| chain.latest(id, *to).and_then(chain::remark).is_none();
+            drawing
+                .paths
+                .extend(ends.filter(is_free).map(|to| ("saga-track", self.route(id, to).path())));
+        }
+        for event in
+            chain.story.events.iter().filter(|it| chain.latest(it.source, it.target) == Some(it))
+        {
+            self.arrow(at, event, &mut drawing);
+        }
+        if let Some(place) = self.list {
+            add_panel(&mut drawing, chain.list().at(place));
+        }
+        drawing
+    }
+
+    fn route(&self, from: ProcessId, to: ProcessId) -> Route {
+        match (from == self.bus, to == self.bus) {
+            (true, _) => self.to_bus(to).reversed(),
+            (_, true) => self.to_bus(from),
+            _ => self.along(from, to),
+        }
+    }
+}

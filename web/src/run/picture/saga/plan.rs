@@ -1,0 +1,238 @@
+//! The card of an orchestrator: each step of its plan, with its attempts and its compensation.
+
+use coordinator_core::{
+    analysis::saga_progress::{Kind, PlanStep, Reply, Request, SagaProgress, SagaState},
+    event::Event,
+    num::bounded,
+    protocol::{Decision, OutcomeStatus, ProcessId},
+    trace::MessageView,
+};
+
+use super::{Detail, is_over, service, times};
+use crate::run::{
+    model::{at_cursor::AtCursor, labels},
+    picture::{Card, Part, Tone},
+};
+
+/// The least width of a step, in tenths of the font size.
+const STEP: i32 = 62;
+/// The least width of a step that has a name of the user's own.
+const NAMED_STEP: i32 = 100;
+/// The width from which a step has room for whole phrases.
+const WIDE_STEP: i32 = 125;
+
+/// The width from which a step has room to name a compensation that has not been requested.
+const FAIR_STEP: i32 = 72;
+
+/// The space on an orchestrator's card.
+#[derive(Clone, Copy)]
+pub(super) struct Room {
+    pub(super) detail: Detail,
+    /// The width, in tenths of the font size.
+    pub(super) width: i32,
+}
+
+pub(super) struct Plan<'a> {
+    at: &'a AtCursor,
+    saga: &'a SagaProgress,
+    steps: Vec<PlanStep>,
+    /// Whether the replies are those that the orchestrator has received, rather than what the services did.
+    is_built_in: bool,
+    /// Whether the run has ended with a restarted orchestrator that does nothing about its unfinished saga.
+    is_stalled: bool,
+}
+
+impl<'a> Plan<'a> {
+    pub(super) fn new(at: &'a AtCursor, saga: &'a SagaProgress) -> Self {
+        let view = &at.snapshot.processes[saga.leader.index()];
+        let is_built_in = at.run.scenario().program.is_none();
+        let is_idle = view.up && view.timers.is_empty() && view.plan.is_empty();
+        let is_open = saga.state == SagaState::Open;
+        let is_stalled = is_built_in && is_over(at) && is_idle && is_open;
+        Self { at, saga, steps: saga.plan(&at.run.trace, at.cursor), is_built_in, is_stalled }
+    }
+
+    pub(super) const fn leader(&self) -> ProcessId {
+        self.saga.leader
+    }
+
+    pub(super) fn card(&self, room: Room) -> Card {
+        let count = self.steps.len();
+        let least = if self.is_built_in { STEP } else { NAMED_STEP };
+        let slots: usize = bounded(((room.width - 10) / least).max(1));
+        let is_list = count > slots && count <= 3;
+        let shown = if count <= slots || is_list { count } else { (slots - 1).clamp(1, 5) };
+        let latest = self.steps.iter().position(|it| it.forward.is_latest || it.backward.is_latest);
+        let first = latest.unwrap_or(0).saturating_sub(shown / 2).min(count - shown);
+        let width = if is_list { 0 } else { room.width / bounded::<i32>(shown.max(1)) };
+        let more = |hidden: usize, side: &str| {
+            (hidden > 0).then(|| Part::text("saga-more", format!("{hidden} {side}")))
+        };
+        let steps = (first..first + shown).map(|nth| self.step(nth, width, is_list));
+        let steps = more(first, "before")
+            .into_iter()
+            .chain(steps)
+            .chain(more(count - first - shown, "after"));
+        let mut body =
+            vec![Part::group(if is_list { "saga-plan is-list" } else { "saga-plan" }, steps)];
+        if room.detail == Detail::Full
+            && self.at.run.scenario().program.as_ref().is_some_and(|it| it.workflow().is_none())
+        {
+            body.push(service::log(self.at, self.leader()).with("saga-log"));
+        }
+        body.extend(service::restarts(self.at, self.leader()));
+        Card { class: "saga-leader", state: self.state(room), body }
+    }
+
+    /// Returns the state of an orchestrator that is mistaken about its saga.
+    fn state(&self, room: Room) -> Option<(Tone, String)> {
+        let view = &self.at.snapshot.processes[self.leader().index()];
+        let is_harmed = self.at.consequences().iter().any(|it| it.property != "ISO");
+        let is_alone = self.at.sagas().len() == 1 && self.is_built_in && view.up;
+        let (tone, state) = match view.status.outcome_status {
+            _ if self.is_stalled && view.log.is_empty() => (Tone::Wrong, "forgot the order"),
+            _ if self.is_stalled => (Tone::Wrong, "never resumes"),
+            _ if !is_harmed || !is_alone => return None,
+            OutcomeStatus::Decided(Decision::Commit) => {
+                (Tone::Committed, "believes that all went well")
+            }
+            OutcomeStatus::Decided(Decision::Abort) => {
+                (Tone::Aborted, "believes that all is undone")
+            }
+            _ => return None,
+        };
+        let role = if room.detail == Detail::Full { "orchestrator, " } else { "" };
+        Some((tone, labels::capitalized(&format!("{role}{state}"))))
+    }
+
+    fn step(&self, nth: usize, width: i32, is_list: bool) -> Part {
+        let is_wide = width >= WIDE_STEP;
+        let PlanStep { forward, backward, .. } = &self.steps[nth];
+        let (mut class, mark, mut remark) = self.progress(forward, is_wide);
+        let is_next = self.steps[..nth].iter().all(|it| it.forward.reply == Some(Reply::Done));
+        if self.is_stalled && is_next && forward.attempts == 0 {
+            (class, remark) = ("is-missing", "never sent".into());
+        }
+        let undo = self.compensation(nth, is_wide);
+        if backward.reply == Some(Reply::Done) {
+            class = "is-undone";
+        }
+        let name = forward.label.as_deref().unwrap_or_default();
+        let mut lines = vec![Part::text("saga-step-name", format!("{mark}{name}")).hint(name)];
+        // A step in a list has one line, for the latest news.
+        let has_news = backward.attempts > 0 || undo.class.contains("is-missing");
+        if !remark.is_empty() && !(is_list && has_news) {
+            lines.push(Part::text("saga-step-note", remark));
+        }
+        lines.extend((has_news || (width >= FAIR_STEP && !undo.text.is_empty())).then_some(undo));
+        Part::group("saga-step", lines).with(class)
+    }
+
+    /// Returns the CSS class, the mark and the remark for a request.
+    fn progress(&self, request: &Request, is_wide: bool) -> (&'static str, &'static str, String) {
+        let Request { attempts, reply, is_latest, .. } = *request;
+        let count = |words: &str| match attempts {
+            2.. if is_wide && words.is_empty() => format!("at attempt {attempts}"),
+            2.. if words.is_empty() => format!("attempt {attempts}"),
+            2.. if is_wide => format!("{words}, {attempts} attempts"),
+            _ => times(words, attempts),
+        };
+        let is_awaited = is_latest && self.saga.state == SagaState::Open && !self.is_stalled;
+        let class = if is_awaited { "is-asked" } else { "is-unknown" };
+        match reply {
+            _ if attempts == 0 => ("is-idle", "", String::new()),
+            Some(Reply::Done) if self.is_built_in => ("is-done", "✓ ", count("")),
+            Some(Reply::Done) => ("is-done", "✓ ", count("applied")),
+            Some(Reply::Refused) => ("is-refused", "✕ ", count("refused")),
+            Some(Reply::Busy) => (class, "", count("locked")),
+            Some(_) => (class, "", count("failed")),
+            None if !self.is_built_in => (class, "", count("requested")),
+            None if is_awaited && attempts == 1 && !is_over(self.at) => (class, "", "sent".into()),
+            None => (class, "", count("no reply")),
+        }
+    }
+
+    fn compensation(&self, nth: usize, is_wide: bool) -> Part {
+        let (PlanStep { forward, backward, .. }, row) = (&self.steps[nth], &self.saga.rows[nth]);
+        let line =
+            |class: &str, text: String| Part::text("saga-step-undo", &text).with(class).hint(text);
+        let either = |wide: String, narrow: String| if is_wide { wide } else { narrow };
+        let Some(name) = backward.label.as_deref() else { return line("", "no undo".into()) };
+        let is_left = is_over(self.at)
+            && self.saga.state == SagaState::Ended(Decision::Abort)
+            && forward.attempts > 0
+            && forward.reply != Some(Reply::Refused)
+            && (self.is_built_in || forward.reply == Some(Reply::Done))
+            && self.at.consequences().iter().any(|it| it.process == row.service);
+        let sent = times(name, backward.attempts);
+        match (backward.attempts, backward.reply) {
+            (0, _) if row.kind == Kind::Pivot => line(
+                if is_left { "is-missing" } else { "" },
+                either("cannot be undone".into(), "no undo".into()),
+            ),
+            (0, _) if is_left => {
+                line("is-missing", either(format!("{name} never sent"), format!("no {name}")))
+            }
+            (0, _) if forward.reply == Some(Reply::Refused) => {
+                line("", either("nothing to undo".into(), String::new()))
+            }
+            (0, _) => line("", either(format!("to undo: {name}"), format!("undo: {name}"))),
+            (_, Some(Reply::Done)) => line(
+                "is-done",
+                either(format!("undone by {sent}"), times("undone", backward.attempts)),
+            ),
+            _ if self.saga.state == SagaState::Parked && backward.is_latest => line(
+                "is-unknown",
+                either(format!("{sent}, left to an operator"), "undo parked".into()),
+            ),
+            _ if self.is_built_in
+                && (!backward.is_latest || self.saga.state != SagaState::Open) =>
+            {
+                line("is-missing", either(format!("gave up on {sent}"), "gave up".into()))
+            }
+            _ => line(
+                "is-asked",
+                either(format!("undoing: {sent}"), times("undoing", backward.attempts)),
+            ),
+        }
+    }
+
+    /// Returns a line for each command to a service that was retried, and for each kind of fault on its link.
+    pub(super) fn traffic(&self, service: ProcessId) -> Vec<Part> {
+        let (trace, cursor) = (&self.at.run.trace, self.at.cursor);
+        let steps =
+            self.steps.iter().zip(&self.saga.rows).filter(|(_, row)| row.service == service);
+        let requests = steps.flat_map(|(step, _)| [&step.forward, &step.backward]);
+        let retried = requests
+            .filter(|it| it.attempts > 1)
+            .filter_map(|it| Some(times(it.label.as_ref()?, it.attempts)));
+        let mut lines: Vec<_> = retried.map(|it| Part::text("", format!("↓ {it}"))).collect();
+        let mut faults: Vec<(String, u32)> = Vec::new();
+        for event in trace.events_until(cursor) {
+            let (message, what) = match event {
+                Event::Lost { message, .. } => (message, "lost"),
+                Event::Duplicated { message, .. } => (message, "duplicated"),
+                Event::Delayed { message } if !trace.scenario.is_undisturbed() => {
+                    (message, "delayed")
+                }
+                _ => continue,
+            };
+            let text = match &trace.messages[message.index()] {
+                MessageView { from, .. } if *from == service => format!("reply {what}"),
+                MessageView { to, copy: 1.., .. } if *to == service => format!("copy {what}"),
+                MessageView { to, name, .. } if *to == service => {
+                    format!("{} {what}", trace.setup.message_label(name))
+                }
+                _ => continue,
+            };
+            match faults.iter_mut().find(|it| it.0 == text) {
+                Some((_, count)) => *count += 1,
+                None => faults.push((text, 1)),
+            }
+        }
+        lines
+            .extend(faults.iter().map(|(text, count)| Part::text("is-fault", times(text, *count))));
+        lines.dedup();
+        lines
+    }
+}

@@ -1,0 +1,170 @@
+use std::rc::Rc;
+
+use coordinator_core::{
+    protocol::ProcessId,
+    protocols::ProtocolId,
+    scenario::{Draft, LIBRARY, Scenario, entry},
+};
+
+use crate::run::{
+    diagram::{Rect, Size, links::links},
+    model::{at_cursor::AtCursor, run::Run},
+    picture::{Drawing, Part, Picture, Room},
+};
+
+const DESKTOP: (i32, i32) = (955, 600);
+const ROOMS: [(i32, i32); 6] =
+    [DESKTOP, (794, 435), (700, 300), (460, 250), (372, 300), (300, 200)];
+
+fn run(id: &str) -> Rc<Run> {
+    Rc::new(Run::of(&entry(id).expect("it is in the library").scenario()))
+}
+
+fn picture(run: &Run, (width, height): (i32, i32)) -> Box<dyn Picture> {
+    let room = Room { size: Size { width, height }, whole: false };
+    run.picture.and_then(|arrange| arrange(run, room)).expect("a saga has a picture")
+}
+
+fn drawn(run: &Rc<Run>, cursor: u32) -> Drawing {
+    picture(run, DESKTOP).draw(&AtCursor::new(run, cursor))
+}
+
+/// Returns the words of a process's card.
+fn card(drawing: &Drawing, id: u8) -> String {
+    let (_, card) = drawing.cards.iter().find(|it| it.0 == ProcessId(id)).expect("it has a card");
+    let state = card.state.iter().map(|it| it.1.clone());
+    state.chain(card.body.iter().map(Part::words)).collect::<Vec<_>>().join(" | ")
+}
+
+fn words(drawing: &Drawing) -> String {
+    let cards = drawing.cards.iter().map(|(id, _)| card(drawing, id.0));
+    let others = drawing.panels.iter().map(Part::words);
+    cards.chain(others).collect::<Vec<_>>().join("\n")
+}
+
+#[test]
+fn the_last_picture_shows_what_went_wrong() {
+    for (id, process, expected) in [
+        ("m16-key-after-effect", 0, "believes that all went well"),
+        ("m16-key-after-effect", 0, "✓ Charge at attempt 2 to undo: Refund"),
+        ("m16-key-after-effect", 2, "Card $30 + $30 | Saved keys saved too late"),
+        ("m14-refunded-twice", 2, "$30 refunded ×2 | Saved keys none for Charge none for Refund"),
+        ("m15-no-direction", 2, "Saved keys Charge same for Refund"),
+        ("m17-no-tombstone", 1, "no tombstone"),
+        ("saga-late-step", 1, "not reserved | Saved keys tombstone"),
+        ("m18-unknown-not-undone", 0, "never sent"),
+        ("m20-gives-up", 0, "gave up on Refund ×3"),
+        ("m23-after-the-pivot", 0, "cannot be undone"),
+        ("saga-dead-letter", 0, "Release ×3, left to an operator"),
+        ("m30-log-not-resumed", 0, "Charge never sent"),
+        ("x16-log-in-memory", 0, "forgot the order"),
+        (
+            "m21-no-outbox",
+            2,
+            "Forgot its event | Heard ItemReserved | Card $30 charged | Published nothing",
+        ),
+        ("m21-no-outbox", 3, "Waits forever | Heard nothing"),
+        ("saga-events-outbox", 2, "Published CardCharged | Outbox empty"),
+        ("checkout-lost-update", 2, "In stock 2 → 1 → 0 → 2 | Should be 1"),
+        ("checkout-no-lock", 2, "Customer 1 1 released | Customer 2 sold out"),
+    ] {
+        let run = run(id);
+        let found = card(&drawn(&run, run.end()), process);
+        assert!(found.contains(expected), "{id}: {found}");
+    }
+}
+
+#[test]
+fn an_event_is_missing_only_once_its_service_has_restarted_without_it() {
+    let run = run("m21-no-outbox");
+    let mut has_crashed = false;
+    for cursor in 0..=run.end() {
+        let is_up = run.trace.snapshot(cursor).processes[2].up;
+        has_crashed |= !is_up;
+        let is_missing = words(&drawn(&run, cursor)).contains("CardCharged: never sent");
+        assert_eq!(is_missing, has_crashed && is_up, "at {cursor}");
+    }
+}
+
+#[test]
+fn an_event_waits_in_the_outbox_while_its_service_is_down() {
+    let run = run("saga-events-outbox");
+    let down = (0..run.end()).find(|it| !run.trace.snapshot(*it).processes[2].up);
+    let found = card(&drawn(&run, down.expect("Payment crashes")), 2);
+    assert!(found.ends_with("Published nothing | Outbox CardCharged"), "{found}");
+}
+
+fn has_class(part: &Part, class: &str) -> bool {
+    part.class.contains(class) || part.children.iter().any(|it| has_class(it, class))
+}
+
+#[test]
+fn a_saga_without_a_mistake_never_shows_harm() {
+    let mut sagas = 0;
+    for entry in LIBRARY {
+        let scenario = entry.scenario();
+        let mistake = scenario.info().option("mistake").map(|it| scenario.options.get(it));
+        if !scenario.info().id.starts_with("saga") || mistake != Some(0) {
+            continue;
+        }
+        let run = Rc::new(Run::of(&scenario));
+        sagas += 1;
+        for cursor in 0..=run.end() {
+            let drawing = drawn(&run, cursor);
+            let parts = drawing.cards.iter().flat_map(|it| &it.1.body).chain(&drawing.panels);
+            let mut harm =
+                parts.filter(|it| has_class(it, "is-missing") || has_class(it, "is-wrong"));
+            assert_eq!(harm.next().map(Part::words), None, "{}@{cursor}", entry.id);
+        }
+    }
+    assert!(sagas > 20, "{sagas}");
+}
+
+#[test]
+fn a_workflow_keeps_its_names_and_has_no_keys() {
+    let run = run("workflow-parallel");
+    let found = words(&drawn(&run, run.end()));
+    assert!(
+        found.contains("ReleaseStock never sent") && !found.contains("key") && !found.contains('$'),
+        "{found}"
+    );
+}
+
+#[test]
+fn cards_stay_apart_and_no_route_passes_under_one() {
+    let kinds = [
+        ("saga-orchestrated", "sagas", 1),
+        ("saga-orchestrated", "sagas", 2),
+        ("saga-choreographed", "failure", 1),
+    ];
+    for ((protocol, option, value), count) in
+        kinds.into_iter().flat_map(|it| [1, 2, 3, 5, 8, 32].map(|count| (it, count)))
+    {
+        let protocol = ProtocolId::named(protocol).expect("it is in the registry");
+        let mut draft = Draft::new(protocol, count).with_option(option, value);
+        // The last step is refused, so that a failure goes to every service.
+        draft.votes[usize::from(count) - 1] = coordinator_core::protocol::WorkOutcome::Refused;
+        let scenario: Scenario = draft.build().expect("it is valid");
+        let run = Run::of(&scenario);
+        let mut pairs: Vec<_> = run.trace.messages.iter().map(|it| (it.from, it.to)).collect();
+        pairs.extend(links(&run.trace).iter().map(|it| (it.0, it.1)));
+        for room in ROOMS {
+            let picture = picture(&run, room);
+            let (layout, which) =
+                (picture.layout(), format!("{option} {value}, {count} in {room:?}"));
+            for (nth, card) in layout.cards.iter().enumerate() {
+                let is_inside = card.x.min(card.y) >= 0
+                    && card.right() <= room.0
+                    && card.bottom() <= layout.size.height;
+                let is_apart =
+                    layout.cards[..nth].iter().all(|it: &Rect| !it.closer_than(*card, 3));
+                assert!(is_inside && is_apart, "{which}: {card:?}");
+            }
+            for (from, to) in pairs.iter().copied() {
+                let others = run.trace.setup.ids().filter(|it| ![from, to].contains(it));
+                let under = picture.route(from, to).passes_under(others.map(|it| layout.card(it)));
+                assert_eq!(under, None, "{which}: {from:?} to {to:?}");
+            }
+        }
+    }
+}
