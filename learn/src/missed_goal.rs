@@ -35,9 +35,12 @@ fn facts(goal: &Expression, trace: &Trace, end: &TraceCursor<'_>) -> Vec<String>
             vec![violation(trace)]
         }
         Expression::Not(part) => vec![part.sentence(setup)],
-        Expression::Ever(part) => {
-            vec![format!("there is no step at which {}", part.sentence(setup))]
-        }
+        Expression::Ever(part) => vec![match &**part {
+            Expression::Atom(Atom::Is(Predicate::Blocked, ids)) if ids.len() == 1 => {
+                format!("{} is never blocked", setup.display_name(ids[0]))
+            }
+            part => format!("there is no step at which {}", part.sentence(setup)),
+        }],
         Expression::Atom(atom) => atom_facts(atom, trace, end),
     }
 }
@@ -54,10 +57,10 @@ fn atom_facts(atom: &Atom, trace: &Trace, end: &TraceCursor<'_>) -> Vec<String> 
             }
             outcomes(trace, ids, false)
         }
-        Atom::Is(..) => {
+        Atom::Is(..) | Atom::Decided(_, None) => {
             vec![Expression::Not(Expression::Atom(atom.clone()).into()).sentence(setup)]
         }
-        Atom::Decided(_, None) | Atom::AtEnd => outcomes(trace, setup.ids(), false),
+        Atom::AtEnd => outcomes(trace, setup.ids(), false),
         Atom::Decided(_, Some(id)) => outcomes(trace, [*id], false),
         Atom::State(id, _) => outcomes(trace, [*id], true),
         Atom::Violated(_) => vec![violation(trace)],

@@ -151,11 +151,7 @@ mod tests {
     fn a_choice_is_contradicted_in_the_words_of_the_picture() {
         for (run, holds, expected) in [
             ("2pc-commit", "blocked(p1) and messages = 1", Some("Inventory committed")),
-            (
-                "2pc-commit",
-                "ever blocked(p2)",
-                Some("there is no step at which Payment is blocked"),
-            ),
+            ("2pc-commit", "ever blocked(p2)", Some("Payment is never blocked")),
             ("2pc-commit", "violated(AC1) and up(C)", None),
             ("2pc-commit", "decided(commit)", None),
             ("checkout", "state(O) = ABORTED", Some("Checkout reports the order as completed")),

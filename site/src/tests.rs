@@ -214,8 +214,8 @@ fn a_task_is_tried_from_three_sides() {
 #[test]
 fn a_choice_is_right_or_wrong_for_the_reason_that_is_given() {
     let fix = "```fix\nrun = \"2pc-coordinator-crash\"\nask = \"?\"\ngoal = \"not blocked and not violated\"\n\
-               [[choices]]\nsay = \"a\"\nset = \"protocol: 2pc-cooperative\"\nbecause = \"not blocked\"\nwhy = \"\"\n\
-               [[choices]]\nsay = \"b\"\nset = \"protocol: 3pc\"\nwhy = \"\"\n```\n";
+               [[choices]]\nsay = \"a\"\nset = \"protocol: 2pc-cooperative\"\nbecause = \"not blocked\"\nwhy = \"c\"\n\
+               [[choices]]\nsay = \"b\"\nset = \"protocol: 3pc\"\nwhy = \"c\"\n```\n";
     assert_eq!(complaints(fix), [""; 0]);
     let unreasoned = complaints(&fix.replace("because = \"not blocked\"\n", ""));
     assert!(unreasoned[0].contains("`a` does not reach the goal"), "{unreasoned:?}");

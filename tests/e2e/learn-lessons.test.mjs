@@ -106,7 +106,7 @@ suite('an exercise', (test) => {
     await open('learn/tasks/paxos-commit.html#break-2');
     await button(block(page, 'break-2'), 'Crash').waitFor();
     assert.ok(await block(page, 'prove-1').isHidden());
-    await page.getByRole('link', { name: /^Exercise 8: Prove it/ }).click();
+    await page.getByRole('link', { name: /^Exercise 8: Prove it,/ }).click();
     await button(block(page, 'prove-1'), 'Try it by hand').waitFor();
   }, STILL);
 

@@ -96,6 +96,15 @@ fn removing_the_starting_fault_does_not_pass() {
 }
 
 #[test]
+fn a_starting_fault_of_a_forbidden_kind_cannot_be_repeated() {
+    let start = run::read(SOLUTION).unwrap();
+    let mut draft = start.draft();
+    draft.interventions.extend(start.interventions.clone());
+    let broken = |run| judge::against_the_rules(Some(&["drop".into()]), &start, run).len();
+    assert_eq!((broken(&start), broken(&draft.build().unwrap())), (0, 1));
+}
+
+#[test]
 fn an_answer_link_is_not_accepted_as_the_task() {
     let error = |text: &str| Assignment::parse(text).unwrap_err();
     assert!(matches!(error(&answer(&task(), SOLUTION)), AssignmentError::Answer));

@@ -78,15 +78,16 @@ impl Writer<'_, '_> {
             }
             (Some(label), None) => format!(r#" data-exercise="{label}""#),
             (None, _) if self.is_opening => " data-opening".into(),
-            (None, _) if self.page.front.players => " data-player".into(),
             (None, _) => String::new(),
         };
+        let is_player = self.page.front.players && matches!(block, Block::Run(_));
+        let player = if is_player { " data-player" } else { "" };
         let reasons = match self.reasons {
             [] => String::new(),
             reasons => format!(r#" data-reasons="{}""#, json(&reasons)),
         };
         format!(
-            "<section class=\"block {name}\" id=\"{name}-{place}\" data-block=\"{definition}\"{role}{reasons}>{body}</section>\n"
+            "<section class=\"block {name}\" id=\"{name}-{place}\" data-block=\"{definition}\"{role}{player}{reasons}>{body}</section>\n"
         )
     }
 

@@ -128,7 +128,7 @@ pub(crate) fn TaskBuilder(props: &TaskBuilderProps) -> Html {
                     _ if task.goal.trim().is_empty() => html! {
                         <p role="status" class="about">{ "The link appears here once you have set a goal." }</p>
                     },
-                    Ok(code) => task_link(&code),
+                    Ok(code) => task_link(&code, props.run.is_none()),
                     Err(error) => html! {
                         <>
                             <p role="status" class="against">{ labels::sentence(&error.to_string()) }</p>
@@ -227,13 +227,15 @@ fn task_url(code: &str) -> String {
     page::absolute(&routes::learn::task(code))
 }
 
-/// Renders the finished link.
-fn task_link(code: &str) -> Html {
+/// Renders the finished link. In the Share dialog, the field with the URL is already at the top.
+fn task_link(code: &str, has_field: bool) -> Html {
     let url = task_url(code);
     html! {
         <div class="task-link">
             <p>{ format!("Your task is ready. Its link is {} characters long.", url.chars().count()) }</p>
-            <input type="text" aria-label="Link to the task" readonly=true value={url.clone()} />
+            if has_field {
+                <input type="text" aria-label="Link to the task" readonly=true value={url.clone()} />
+            }
             <a href={url.clone()}>{ "Open the task" }</a>
             <CopyButton label="Copy the task’s link" text={url} />
             <p>

@@ -44,6 +44,7 @@ pub(super) fn LiveFigure(props: &LiveFigureProps) -> Html {
             </>
         };
     }
+    let starts_at_end = props.is_player && !props.is_opening && beside.is_none();
     let one =
         |reference: &str, at: Option<u32>, caption: Option<&String>| match run::read(reference) {
             Ok(scenario) => html! {
@@ -58,7 +59,7 @@ pub(super) fn LiveFigure(props: &LiveFigureProps) -> Html {
         };
     html! {
         <div ref={home} tabindex="-1" class={classes!(beside.is_some().then_some("two-live"))}>
-            { one(run, at.or((props.is_player && beside.is_none()).then_some(END)), caption.as_ref()) }
+            { one(run, at.or(starts_at_end.then_some(END)), caption.as_ref()) }
             if let Some(beside) = beside {
                 { one(beside, Some(0), beside_caption.as_ref()) }
             }

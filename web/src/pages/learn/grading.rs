@@ -43,7 +43,7 @@ pub(super) fn Grading() -> Html {
             <input id="grading-task" class="link-field" type="text" spellcheck="false" aria-describedby="grading-task-help"
                 value={(*link).clone()} oninput={on_link} />
             <p id="grading-task-help" role="status">{ match &*task {
-                Ok((summary, task)) => html! { <><strong>{ task.title() }</strong>{ " " }{ summary }</> },
+                Ok((summary, task)) => html! { <><strong>{ task.title() }</strong>{ summary }</> },
                 Err(_) if link.trim().is_empty() => html! {
                     <span class="may">
                         { "Paste the link that you sent to the class, or " }<a href="task-builder.html">{ "make a task" }</a>{ " first." }
