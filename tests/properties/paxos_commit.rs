@@ -2,9 +2,13 @@
 //! reach a majority of the acceptors.
 
 use coordinator_core::{
-    analysis::verdict::{Ruling, Verdict},
-    protocol::{OutcomeStatus, ProcessId, ProcessSet, Role, WorkOutcome},
-    scenario::{Draft, Link},
+    analysis::{
+        stored_votes::StoredVotes,
+        verdict::{Ruling, Verdict},
+    },
+    event::Event,
+    protocol::{Decision, OutcomeStatus, ProcessId, ProcessSet, Role, WorkOutcome},
+    scenario::{Draft, LIBRARY, Link},
     simulate::simulate,
     trace::Trace,
 };
@@ -56,8 +60,80 @@ fn able_leaders(trace: &Trace, participant: ProcessId) -> ProcessSet {
     trace.setup.with_role(Role::Coordinator).into_iter().filter(able).collect()
 }
 
+/// Asserts that the chosen values justify every decision of a run when it is made, and returns whether they are
+/// wrong at its end: two for one participant, or a YES that it never sent.
+fn check_chosen(trace: &Trace) -> bool {
+    let (setup, link) = (&trace.setup, Link::new(trace.scenario.clone()));
+    let at = |cursor| StoredVotes::at(trace, cursor).expect("it is Paxos Commit");
+    let has =
+        |votes: &StoredVotes, id, is_yes| votes.chosen(id).iter().any(|it| it.is_yes == is_yes);
+    for step in 0..trace.len() {
+        for event in trace.events_of(step) {
+            let Event::Changed { process, status, .. } = event else { continue };
+            let OutcomeStatus::Decided(decision) = status.outcome_status else { continue };
+            let (votes, mut all) = (at(step + 1), setup.workers().into_iter());
+            let is_justified = match decision {
+                Decision::Commit => all.all(|id| has(&votes, id, true)),
+                // A participant may abort by itself until it has voted YES.
+                Decision::Abort
+                    if setup.workers().contains(*process)
+                        && votes.cast_by(*process) != Some(true) =>
+                {
+                    true
+                }
+                Decision::Abort => {
+                    all.any(|id| has(&votes, id, false) || votes.cast_by(id) == Some(false))
+                }
+            };
+            let has_lost_log = trace
+                .events
+                .iter()
+                .any(|it| matches!(it, Event::Fault { process: at, .. } if at == process));
+            assert!(is_justified || has_lost_log, "{decision:?} in step {step}: {link}");
+        }
+    }
+    let votes = at(trace.len());
+    let is_wrong =
+        |id| has(&votes, id, true) && (has(&votes, id, false) || votes.cast_by(id) != Some(true));
+    setup.workers().into_iter().any(is_wrong)
+}
+
+fn is_violated(trace: &Trace) -> bool {
+    Verdict::at(trace, trace.len()).properties.iter().any(|it| it.ruling == Ruling::Violated)
+}
+
+#[test]
+fn the_chosen_values_are_wrong_in_exactly_the_library_runs_that_violate_a_property() {
+    let mut wrong = 0;
+    for entry in LIBRARY.iter().filter(|it| StoredVotes::applies(&it.scenario().setup())) {
+        let trace = simulate(&entry.scenario());
+        assert_eq!(check_chosen(&trace), is_violated(&trace), "{}", entry.id);
+        wrong += usize::from(is_violated(&trace));
+    }
+    assert!(wrong >= 4);
+}
+
+#[test]
+fn other_protocols_have_no_stored_votes() {
+    let trace = simulate(&draft("2pc", 2).build().expect("it is valid"));
+    assert_eq!(StoredVotes::at(&trace, u32::MAX), None);
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { cases: crate::cases(), ..ProptestConfig::default() })]
+
+    #[test]
+    fn the_chosen_values_justify_every_decision_under_every_mistake(
+        (mistake, loses_logs, scenario) in (0..4u8, proptest::bool::weighted(0.2))
+            .prop_flat_map(|(mistake, loses_logs)| {
+                let drafts = paxos_commit().prop_map(move |it| it.with_option("mistake", mistake));
+                let class = if loses_logs { FaultClass::AnythingAndLostLogs } else { FaultClass::Anything };
+                (Just(mistake), Just(loses_logs), faulted(drafts, class))
+            }),
+    ) {
+        let is_wrong = check_chosen(&simulate(&scenario));
+        prop_assert!(!is_wrong || mistake > 0 || loses_logs, "{}", Link::new(scenario));
+    }
 
     #[test]
     fn it_is_safe_under_every_class_of_faults_and_blocks_only_without_a_majority(

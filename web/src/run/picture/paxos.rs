@@ -4,6 +4,8 @@ mod layout;
 mod routes;
 mod states;
 mod table;
+#[cfg(test)]
+mod tests;
 
 use coordinator_core::{
     analysis::stored_votes::StoredVotes,
