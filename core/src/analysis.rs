@@ -6,6 +6,7 @@ pub mod costs;
 pub mod doubt;
 pub mod formulas;
 pub mod narrate;
+pub mod pre_commits;
 pub mod saga_progress;
 pub mod stored_votes;
 pub mod verdict;

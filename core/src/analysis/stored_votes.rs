@@ -15,7 +15,7 @@
 use alloc::{collections::BTreeMap, vec::Vec};
 
 use crate::{
-    event::{Event, MessageId},
+    event::{Event, MessageId, Planned},
     fault::Fault,
     num::bounded,
     protocol::{
@@ -52,7 +52,7 @@ pub struct Vote {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Custody {
-    /// It has received the vote, and waits for the others so that it can accept them with one write.
+    /// It has received the vote. It is writing it, or waits for the others so that one write stores them all.
     Received,
     /// It has confirmed the vote, which is not yet in its log.
     Unsaved,
@@ -74,6 +74,8 @@ pub struct Acceptor {
     pub lost_log: bool,
     /// Whether it crashed after confirming votes and before writing them.
     pub lost_unsaved: bool,
+    /// Whether it has restarted.
+    pub has_restarted: bool,
     stored: Values,
     received: Values,
     unsaved: Values,
@@ -108,6 +110,8 @@ pub enum Activity {
     Spare,
     /// It waits for the result of ballot 0.
     Collecting,
+    /// It has asked for the votes, and the acceptors report them to the participants (Faster Paxos Commit).
+    Asked,
     /// It asks the acceptors for their promises and their votes (phase 1).
     Reading,
     /// It asks the acceptors to accept its values (phase 2).
@@ -256,6 +260,13 @@ impl Acceptor {
                     self.unsaved = self.offered;
                 }
             }
+            Event::Planned { plan, .. }
+                if plan.iter().any(|it| matches!(it, Planned::Write { .. }))
+                    && !self.offered.is_empty() =>
+            {
+                self.received = self.offered;
+            }
+            Event::Recovered { .. } => self.has_restarted = true,
             // The record counts even if a crash prevents the new state from being seen.
             Event::Wrote { purpose: Purpose::Accept, forced: true, .. } => {
                 (self.stored, self.unsaved) = (self.offered, Values::default());
@@ -270,7 +281,8 @@ impl Acceptor {
                 }
                 (self.stored, self.promised) = (stored, promised);
                 // A NO vote is accepted at once, so only YES votes wait.
-                self.received.yes = processes(status, "2a received");
+                self.received =
+                    Values { yes: processes(status, "2a received"), ..Values::default() };
                 (self.unsaved, self.offered) = Default::default();
                 self.saved.push((self.records, self.promised, stored));
             }
@@ -309,6 +321,7 @@ impl Leader {
                 Some(Role::Participant) => Activity::Refused,
                 _ => Activity::Told(decision),
             },
+            (OutcomeStatus::NotInvolved, "VOTING") => Activity::Asked,
             (_, "INITIAL" | "VOTING") => Activity::Collecting,
             (_, "PHASE 1") => Activity::Reading,
             (_, "PHASE 2") => Activity::Proposing,

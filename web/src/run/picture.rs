@@ -5,9 +5,10 @@
 mod part;
 mod paxos;
 mod saga;
+mod three_phase;
 
 use coordinator_core::{
-    analysis::stored_votes::StoredVotes,
+    analysis::{pre_commits, stored_votes::StoredVotes},
     protocol::{ProcessId, ProcessSet},
     trace::Trace,
 };
@@ -31,7 +32,13 @@ pub(crate) type Arranger = fn(&Run, Room) -> Option<Box<dyn Picture>>;
 
 /// Returns the function that arranges the picture of a run, if its protocol has one.
 pub(crate) fn arranger(trace: &Trace) -> Option<Arranger> {
-    if StoredVotes::applies(&trace.setup) { Some(paxos::arrange) } else { saga::arranger(trace) }
+    if pre_commits::applies(trace) {
+        Some(three_phase::arrange)
+    } else if StoredVotes::applies(&trace.setup) {
+        Some(paxos::arrange)
+    } else {
+        saga::arranger(trace)
+    }
 }
 
 /// The picture of one run in one room.

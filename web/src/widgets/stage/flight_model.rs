@@ -60,7 +60,7 @@ pub(super) fn flights(input: &Input<'_>, space: &mut FreeSpace) -> Vec<FlightMod
         flight.dot = flights.iter().filter(|it| it.name == flight.name && !it.dot).any(|it| {
             if flight.route.is_bundled() {
                 // Messages that share a trunk share a label, unless they fare differently.
-                return it.mark == flight.mark
+                return (it.fate != Fate::InFlight || it.mark == flight.mark)
                     && discriminant(&it.fate) == discriminant(&flight.fate);
             }
             shown.len() > MAX_LABELS || (is_long && all[it.id.index()].from == message.from)

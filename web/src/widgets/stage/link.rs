@@ -110,7 +110,7 @@ impl Labels<'_> {
         let middle = self.layout.size.width / 2;
         let horizontal = wall.iter().filter(|it| it.from.y == it.to.y);
         let ends = horizontal.flat_map(|it| [it.from, it.to]);
-        if let Some(end) = ends.max_by_key(|it| (it.x - middle).abs()) {
+        if let Some(end) = ends.max_by_key(|it| ((it.x - middle).abs(), it.y)) {
             self.add(
                 "Partition",
                 Point { x: end.x + (middle - end.x).signum() * 44, y: end.y - 13 },

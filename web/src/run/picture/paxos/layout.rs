@@ -107,7 +107,7 @@ impl Scale {
             promises: if is_wide { font * 11 / 2 } else { 0 },
             widths,
             gutter: if is_wide { 12 } else { 6 },
-            leader: font * 7 / 2,
+            leader: if is_wide { font * 7 / 2 } else { font * 4 + 2 },
             header: if is_wide { font * 3 / 2 } else { 0 },
             row: font * 5 / 2,
             participant,

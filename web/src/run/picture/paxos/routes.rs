@@ -78,7 +78,8 @@ fn to_cell(layout: &Layout, participant: ProcessId, row: Rect, direction: i32) -
     let y = row.center().y + direction * row.size.height / 5;
     let (last, to) = (at(x, y), at(column.x, y));
     if column.participants.len() == 1 {
-        return Some(Route::through(at(x, card.y), &[last], to));
+        // It starts inside the card, whose corner is round.
+        return Some(Route::through(at(x, card.y + 4), &[last], to));
     }
     let bus = layout.table.bottom() + scale.lane * (5 + direction) + 1;
     if is_in_first_line(layout, card) {

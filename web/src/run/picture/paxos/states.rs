@@ -14,8 +14,8 @@ pub(super) fn leader(at: &AtCursor, leader: &Leader) -> (Tone, String) {
         |decision| if decision == Decision::Commit { Tone::Committed } else { Tone::Aborted };
     if !at.snapshot.processes[leader.id.index()].up {
         let words = match leader.activity {
-            Activity::Decided(decision) => format!("Crashed after deciding to {}", decision.name()),
-            Activity::Collecting => "Leader, crashed".into(),
+            Activity::Decided(decision) => format!("Decided to {}, crashed", decision.name()),
+            Activity::Collecting | Activity::Asked => "Leader, crashed".into(),
             Activity::Reading | Activity::Proposing => format!("Crashed in ballot {ballot}"),
             _ => "Crashed".into(),
         };
@@ -24,7 +24,8 @@ pub(super) fn leader(at: &AtCursor, leader: &Leader) -> (Tone, String) {
     let is_first = at.run.trace.setup.leaders().into_iter().next() == Some(leader.id);
     match leader.activity {
         Activity::Collecting => (Tone::Active, "Leader, waiting for votes".into()),
-        Activity::Reading => (Tone::Active, format!("Ballot {ballot}: asking for stored votes")),
+        Activity::Asked => (Tone::Idle, "Leader, asked for votes".into()),
+        Activity::Reading => (Tone::Active, format!("Ballot {ballot}: reading votes")),
         Activity::Proposing => (Tone::Active, format!("Ballot {ballot}: proposing votes")),
         Activity::Overtaken => (Tone::Idle, format!("Ballot {ballot} rejected")),
         Activity::Decided(decision) if ballot == 0 => {
@@ -38,7 +39,7 @@ pub(super) fn leader(at: &AtCursor, leader: &Leader) -> (Tone, String) {
             (tone(decision), format!("Was told to {}", decision.name()))
         }
         Activity::Told(decision) => {
-            (tone(decision), format!("Led ballot {ballot}, was told to {}", decision.name()))
+            (tone(decision), format!("Led ballot {ballot}; told to {}", decision.name()))
         }
         _ if is_first && at.cursor == 0 => (Tone::Idle, "Leader".into()),
         _ if is_first => (Tone::Idle, "Restarted, waiting".into()),
@@ -87,6 +88,8 @@ pub(super) fn acceptor(
         )
     } else if acceptor.promised > 0 && !is_wide {
         (Tone::Idle, format!("Promised {}", acceptor.promised))
+    } else if acceptor.has_restarted {
+        (Tone::Idle, words("Crashed and restarted".into(), "Restarted"))
     } else {
         let long = mate.map_or_else(|| "Up".into(), |mate| format!("On {mate}’s machine"));
         (Tone::Idle, words(long, "Up"))

@@ -10,6 +10,7 @@ use crate::run::{diagram::Rect, model::at_cursor::AtCursor, picture::Part};
 
 const BALLOT: &str =
     "A ballot is a numbered attempt to choose the votes. Ballot 0 is the participants’ own.";
+const CHOSEN: &str = "A value is chosen once a majority has stored it in one ballot. The transaction commits only if every chosen value is YES.";
 const PROMISE: &str = "An acceptor that has promised a ballot ignores all older ballots.";
 /// The width of a cell that has room for a value and its ballot on one line.
 const WIDE_CELL: i32 = 96;
@@ -43,7 +44,7 @@ impl Table<'_> {
             parts.push(cell.hint(BALLOT).at(within(layout.cell(card, *column))));
         }
         if layout.scale.promises > 0 {
-            let promise = match acceptor.promised {
+            let promise = match acceptor.promised.max(acceptor.broken_promise.unwrap_or(0)) {
                 0 => "–".into(),
                 ballot => format!("ballot {ballot}"),
             };
@@ -93,7 +94,9 @@ impl Table<'_> {
                 .at(place)
         });
         let title = title.at(Rect { x: 0, y: 0, ..heading });
-        panels.push(Part::group("vote-chosen", [title].into_iter().chain(cells)).at(*chosen));
+        panels.push(
+            Part::group("vote-chosen", [title].into_iter().chain(cells)).hint(CHOSEN).at(*chosen),
+        );
         panels
     }
 
@@ -149,11 +152,9 @@ impl Table<'_> {
             held.filter(|(_, custody)| *custody == Custody::Stored).map(|(vote, _)| vote)
         };
         let (class, value, remark) = match *self.votes.chosen(participant) {
-            [] if stored().count() > 0 => {
-                ("is-empty", "nothing".into(), words("no majority".into(), ""))
-            }
+            [] if stored().count() > 0 => ("is-empty", "no majority".into(), String::new()),
             [] if self.votes.cast_by(participant) == Some(false) => {
-                ("is-empty", "nothing".into(), "voted NO".into())
+                ("is-empty", words("nothing; it voted NO".into(), "voted NO"), String::new())
             }
             [] => ("is-empty", "nothing".into(), String::new()),
             [vote] if self.is_invented(participant, vote) => {
