@@ -285,6 +285,25 @@ suite('the picture', (test) => {
     assert.deepEqual([await separates('p1', 'p2'), await separates('C', 'p3'), await separates('p2', 'p3')], [true, true, false]);
   }, STILL);
 
+  for (const [device, options] of Object.entries(DEVICES)) {
+    test(`on a ${device} shows the acceptors' votes, and a vote opens the menu of its acceptor`, async ({ page, open }) => {
+      await open('#/play/paxos-commit-two-leaders@999');
+      const chosen = stage(page).locator('.vote-chosen .vote-value');
+      await eventually(async () => assert.deepEqual((await chosen.allInnerTexts()).map((it) => it.trim()), ['YES', 'Abort', 'YES']));
+      assert.deepEqual(await cardFlaws(page), []);
+      await seek(page, 0);
+      const cell = process(page, 'a2').locator('.vote').nth(1);
+      await (options.hasTouch ? cell.tap() : cell.click());
+      await page.getByRole('menuitem', { name: /^Crash/ }).first().click();
+      await process(page, 'a2').filter({ hasText: 'Crashed' }).waitFor();
+      await process(page, 'a2').focus();
+      await page.keyboard.press('ArrowDown');
+      await page.keyboard.press('Enter');
+      await page.getByRole('menuitem', { name: /^Crash/ }).first().click();
+      await process(page, 'a3').filter({ hasText: 'Crashed' }).waitFor();
+    }, { ...STILL, ...options });
+  }
+
   test('says whether the acceptors have a quorum', async ({ page, open }) => {
     await open('#/play/paxos-commit-majority-down');
     await stage(page).getByText('Quorum: 3 of 3 acceptors up, 2 needed').waitFor();

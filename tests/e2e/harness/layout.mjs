@@ -39,10 +39,10 @@ export const cardFlaws = (page) =>
         const range = document.createRange();
         range.selectNode(texts.currentNode);
         const box = range.getBoundingClientRect();
-        // A badge sits on the border of its card.
-        // Play hides the short names on a phone.
-        if (parent.matches('.node-id') && !parent.checkVisibility()) continue;
-        const frame = parent.closest('.node-id, .node-note') ? card.closest('.stage') : card;
+        // Play hides the short names on a phone, and Paxos Commit hides the logs.
+        if (parent.closest('.node-id, .paxos') && !parent.checkVisibility()) continue;
+        // A badge sits on the border of its card, and an acceptor's votes are beside it.
+        const frame = parent.closest('.node-id, .node-note, .vote-cell, .vote-promise') ? card.closest('.stage') : card;
         if (!within(box, parent.getBoundingClientRect())) flaws.push(`“${data}” is truncated`);
         else if (!within(box, frame.getBoundingClientRect())) flaws.push(`“${data}” is outside its card`);
         for (const other of seen.filter((it) => overlap(it.box, box))) flaws.push(`“${data}” overlaps “${other.data}”`);
