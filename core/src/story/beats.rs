@@ -37,6 +37,8 @@ pub struct Beat {
     #[serde(skip)]
     kind: BeatKind,
     #[serde(skip)]
+    is_milestone: bool,
+    #[serde(skip)]
     heading: Option<String>,
     /// The description of the last beat's own steps, and what the run leaves behind.
     #[serde(skip)]
@@ -110,6 +112,7 @@ impl Beat {
                 own.clone()
             },
             kind,
+            is_milestone: is_last || breach.is_some() || title.is_milestone(),
             heading: caption.heading(),
             closing: is_last.then(|| [own, remains.into()]),
         }
@@ -129,6 +132,11 @@ impl Beat {
     /// mere bookkeeping.
     pub fn description(&self) -> &str {
         self.closing.as_ref().map_or(&self.caption, |[own, _]| own)
+    }
+
+    /// Returns whether an outline of the run should name this beat, as it does a fault, a vote or a decision.
+    pub const fn is_milestone(&self) -> bool {
+        self.is_milestone
     }
 
     /// Returns what the beat is about.

@@ -15,8 +15,11 @@ use super::{
 use crate::{
     analysis::verdict::{Blocking, Property, Ruling, Verdict, has_part},
     event::Event,
-    protocol::{Decision, Note, ProcessId, ProcessSet, ProtocolFamily, WorkOutcome},
-    trace::{End, Trace},
+    protocol::{
+        Decision, Note, ProcessId, ProcessSet, ProtocolFamily, WorkOutcome,
+        vocabulary::paxos::PaxosMessage,
+    },
+    trace::{End, MessageView, Trace},
 };
 
 /// The kind of outcome of a run. If several apply, it is the first of them in this list.
@@ -122,6 +125,12 @@ enum Outcome<'a> {
     Held,
     /// A saga has not ended, and these processes are down.
     Stuck(ProcessSet),
+    /// These leaders began ballots, one of which is not the first leader, and every database has this decision.
+    Ballots {
+        leaders: ProcessSet,
+        is_contest: bool,
+        decision: Decision,
+    },
     Plain,
 }
 
@@ -129,6 +138,9 @@ impl<'a> Outcome<'a> {
     fn of(trace: &Trace, verdict: &'a Verdict) -> Self {
         if let Some(property) = violation(verdict) {
             return Self::Violated(property);
+        }
+        if let Some(outcome) = Self::of_ballots(trace, verdict) {
+            return outcome;
         }
         let last = trace.snapshot(trace.len());
         let is_unaware =
@@ -154,6 +166,28 @@ impl<'a> Outcome<'a> {
             Ending::Committed | Ending::Aborted if is_held => Self::Held,
             _ => Self::Plain,
         }
+    }
+
+    fn of_ballots(trace: &Trace, verdict: &Verdict) -> Option<Self> {
+        let setup = Some(&trace.setup).filter(|it| it.is_shop() && verdict.blocked.is_empty())?;
+        let is_query = |it: &&MessageView| {
+            matches!(setup.paxos_message(&it.name), Some(PaxosMessage::Query(_)))
+        };
+        let leaders: ProcessSet =
+            trace.messages.iter().filter(is_query).map(|it| it.from).collect();
+        let standbys = leaders.without(ProcessSet::one(setup.leaders().into_iter().next()?));
+        let mut decisions = setup.workers().into_iter().map(|id| verdict.decisions[id.index()]);
+        let decision = decisions.next()??;
+        let crashes =
+            |it: &Event| matches!(it, Event::Crashed { process, .. } if leaders.contains(*process));
+        let is_contest = leaders.len() > 1 && !trace.events.iter().any(crashes);
+        (!standbys.is_empty() && decisions.all(|it| it == Some(decision))).then_some(
+            Self::Ballots {
+                leaders: if is_contest { leaders } else { standbys },
+                is_contest,
+                decision,
+            },
+        )
     }
 }
 
@@ -181,6 +215,12 @@ pub(super) fn sentence(trace: &Trace, verdict: &Verdict) -> String {
             let (is, who) = (agree(down, "is", "are"), group(setup, down));
             let orders = agree(setup.leaders(), "order is", "orders are");
             format!("The {orders} unfinished, and {who} {is} down.")
+        }
+        Outcome::Ballots { leaders, is_contest, decision } => {
+            let did = if is_contest { "competed to lead" } else { "stepped in as leader" };
+            let (databases, ended) =
+                (group(setup, setup.workers()), trace.scenario.info().past_tense(decision));
+            format!("{} {did}, and {databases} {ended}.", setup.display_names(leaders))
         }
         Outcome::Held => format!("The {clause}, but locks or reservations are still held."),
         Outcome::Plain => format!("The {clause}."),

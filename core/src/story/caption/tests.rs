@@ -234,6 +234,11 @@ fn the_headline_states_the_harm_and_the_last_caption_what_remains() {
             "The item is reserved, but the card is not charged and no parcel ships.",
         ),
         (
+            "paxos-commit-two-leaders",
+            "Checkout and Standby competed to lead, and all three databases aborted.",
+            "The item is not reserved, the card is not charged and no parcel ships.",
+        ),
+        (
             "checkout-lost-update",
             "The stock count is 2, but should be 1.",
             "Customer 1 pays nothing. Customer 2 pays $30 and gets a parcel. The stock shows 2.",

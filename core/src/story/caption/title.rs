@@ -148,6 +148,11 @@ impl Title {
         }
     }
 
+    /// Returns whether the title marks a turn of the run, rather than the messages in between.
+    pub(in crate::story) fn is_milestone(self) -> bool {
+        self <= Self::Ballot(u8::MAX)
+    }
+
     pub(in crate::story) fn text(self, setup: &Setup) -> String {
         String::from(match self {
             Self::Step { step, undoes } => return step_title(setup, step, undoes),

@@ -28,7 +28,7 @@ impl Caption {
             }
             None => (at.sentence().into(), String::new()),
             Some(beat) if beat.last_step == at.cursor => match beat.consequence() {
-                Some(consequence) => (consequence.into(), last_remark(at, beat).into()),
+                Some(consequence) => (consequence.into(), last_remark(at, beat)),
                 None => (beat.caption.clone(), remark(at, beat)),
             },
             Some(beat) if playing && !beat.description().is_empty() => {
@@ -100,7 +100,7 @@ impl Term {
                 "A service can recognise a retry only if it has saved the request's key, a unique id."
             }
             Self::Tombstone => {
-                "A service can refuse a late request only if it has saved a tombstone, a record that the step was cancelled."
+                "A tombstone records that a step was cancelled. Without one, a late request still runs."
             }
             Self::Outbox => {
                 "An unsent event survives a crash only in an outbox, which is saved together with the change."
@@ -109,17 +109,23 @@ impl Term {
                 "Acceptors store the votes. A vote is chosen once a majority of them has it."
             }
             Self::Ballot => {
-                "A ballot is a leader's numbered attempt to settle the votes. An acceptor that joins one must refuse older ones."
+                "A ballot is a leader's numbered attempt. An acceptor that joins one must refuse older ones."
             }
         }
     }
 }
 
 /// Returns the remark below the consequence: how the run ends, or else the term that it turned on.
-fn last_remark<'a>(at: &AtCursor, beat: &'a Beat) -> &'a str {
-    let terms = Term::first_in(&at.run.trace, 0..at.cursor);
-    let is_routine = beat.kind() == BeatKind::Round && at.run.trace.end == End::Quiet;
-    terms.last().filter(|_| is_routine).map_or_else(|| beat.description(), |it| it.definition())
+fn last_remark(at: &AtCursor, beat: &Beat) -> String {
+    let term = Term::first_in(&at.run.trace, 0..at.cursor).pop();
+    match (beat.kind(), at.run.trace.end, term) {
+        (BeatKind::Round, End::Quiet, Some(term)) => term.definition().into(),
+        // The picture shows what becomes of the retries.
+        (BeatKind::Round, End::Patience, _) if !beat.description().is_empty() => {
+            format!("{}.", beat.heading())
+        }
+        _ => beat.description().into(),
+    }
 }
 
 /// Returns the most important consequence of a beat that ends at the cursor, or an empty string.

@@ -2,13 +2,24 @@
 //!
 //! Every beat gets room for its title, so a crash of one step is visible beside fifty steps of retries.
 
-use coordinator_core::{num::bounded, story::Beat};
+use std::ops::Range;
+
+use coordinator_core::{
+    num::bounded,
+    story::{Beat, BeatKind},
+};
 
 /// The position of the end of a track.
 pub(crate) const LENGTH: u32 = 10_000;
 /// The weight of a beat, to which its number of steps is added up to [`MAX_STEPS`].
 const BASE: u32 = 10;
 const MAX_STEPS: u32 = 12;
+
+/// The room for a character of a title and for the gap after a title, on the narrowest bar that has an outline.
+const CHARACTER: u32 = 90;
+const GAP: u32 = 130;
+/// The room that the title of the current beat keeps at the end of the bar.
+const CURRENT: u32 = 1_300;
 
 /// The beats between two cursors, laid out from 0 to [`LENGTH`].
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -50,6 +61,39 @@ impl Track {
         if position == 0 { before } else { (before + 1).min(last) }
     }
 
+    /// Chooses the titles for a bar that has no room for all, and returns their positions. None overlaps another, or
+    /// that of the beat that begins at the step `current`.
+    pub(crate) fn outline<'a>(
+        &self,
+        beats: &'a [Beat],
+        current: Option<u32>,
+    ) -> Vec<(u32, &'a str)> {
+        let extent = |beat: &Beat, character: u32, least: u32| {
+            let width = GAP + character * bounded::<u32>(beat.title.chars().count() as u64);
+            let left =
+                self.position(beat.first_step - 1).min(LENGTH.saturating_sub(width.max(least)));
+            left..left + width
+        };
+        let is_apart = |a: &Range<u32>, b: &Range<u32>| a.end <= b.start || b.end <= a.start;
+        let mut chosen: Vec<(Range<u32>, &str)> = Vec::new();
+        // Where there is no room for both, the violation wins, and then the earlier beat.
+        let violation = beats.iter().filter(|it| it.kind() == BeatKind::Violation);
+        for beat in violation.chain(beats).filter(|it| it.is_milestone()) {
+            let own = extent(beat, CHARACTER, 0);
+            let is_shown = self.position(beat.first_step - 1) < self.position(beat.last_step);
+            let is_repeat = chosen.last().is_some_and(|it| it.1 == beat.title);
+            if is_shown && !is_repeat && chosen.iter().all(|it| is_apart(&it.0, &own)) {
+                chosen.push((own, &beat.title));
+            }
+        }
+        if let Some(beat) = beats.iter().find(|it| Some(it.first_step) == current) {
+            // The current title is larger and bold, and may be anywhere between these two places.
+            let (first, last) = (extent(beat, 0, CURRENT), extent(beat, CHARACTER + 20, 0));
+            chosen.retain(|it| is_apart(&it.0, &(first.start.min(last.start)..last.end)));
+        }
+        chosen.into_iter().map(|(extent, title)| (extent.start, title)).collect()
+    }
+
     /// Returns the CSS that places an element between two cursors.
     pub(crate) fn span(&self, from: u32, to: u32) -> String {
         let (left, right) = (self.position(from), self.position(to));
@@ -84,6 +128,18 @@ mod tests {
 
     use super::*;
     use crate::run::model::run::Run;
+
+    #[test]
+    fn the_outline_of_a_long_run_names_its_turns() {
+        let entry = LIBRARY.iter().find(|it| it.id == "paxos-commit-two-leaders");
+        let run = Run::of(&entry.expect("it is in the library").scenario());
+        let outline = Track::new(&run.beats, (0, run.end())).outline(&run.beats, None);
+        let titles: Vec<_> = outline.iter().map(|it| it.1).collect();
+        for title in ["Vote lost", "Ballot 1", "Ballot 2", "Chosen"] {
+            assert!(titles.contains(&title), "{titles:?}");
+        }
+        assert!(!titles.contains(&"Delivery"), "{titles:?}");
+    }
 
     #[test]
     fn the_middle_of_each_step_leads_to_it() {

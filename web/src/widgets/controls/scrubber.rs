@@ -123,6 +123,11 @@ fn Beats(BeatsProps { run, track, current }: &BeatsProps) -> Html {
     html! {
         <div aria-hidden="true">
             { for run.beats.iter().filter(is_shown).map(beat) }
+            if (MAX_TITLES.1 + 1..=MAX_BEATS).contains(&run.beats.len()) {
+                for (left, title) in track.outline(&run.beats, *current) {
+                    <span class="beats-outline" style={format!("left:{}", percent(left))}>{ title }</span>
+                }
+            }
             for (cursor, _) in &run.notes {
                 <i class="mark-note" style={format!("left:{}", percent(track.position(*cursor)))} />
             }
