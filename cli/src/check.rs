@@ -105,7 +105,11 @@ impl Report {
 
     fn new(job: &Job, start: Instant, base: &BaseUrl) -> Self {
         let (seconds, witness) = (start.elapsed().as_secs_f64(), job.witness());
-        let explanation = witness.map(|it| Explanation::of(&simulate(&it.scenario)));
+        let report = job.report();
+        let explanation = witness.map(|it| {
+            let asked = report.check.search.asked_properties(&it.scenario);
+            Explanation::about(&simulate(&it.scenario), &asked)
+        });
         let summary = explanation
             .as_ref()
             .zip(witness)
@@ -116,7 +120,7 @@ impl Report {
             .zip(witness)
             .map(|(it, run)| AdvisedExplanation::new(it, &simulate(&run.scenario)));
         base.apply(explanation.iter_mut().flat_map(|it| it.advice.links_mut()));
-        let mut job = job.report();
+        let mut job = report;
         base.apply(job.notes.iter_mut().flat_map(|note| &mut note.link));
         let check = &mut job.check;
         base.apply(&mut check.search.link);

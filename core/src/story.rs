@@ -14,6 +14,7 @@
 
 mod advice;
 mod beats;
+mod blocked;
 mod caption;
 mod cause;
 mod conflict;
@@ -21,17 +22,19 @@ mod consensus;
 mod counterfactual;
 mod crash;
 mod crash_map;
+mod deviation;
 mod fix;
 mod intervention;
 mod mistake;
-mod noun;
 mod outcome;
 mod reaction;
+mod recovery;
 mod safeguard;
 mod saga;
 mod source_mark;
 mod statement;
 mod suspects;
+mod three_phase;
 mod variation;
 mod violation;
 mod words;
@@ -73,11 +76,21 @@ pub struct Explanation {
 impl Explanation {
     /// Explains a run. This replays it without some of its faults, a bounded number of times.
     pub fn of(trace: &Trace) -> Self {
-        let (verdict, beats) = (Verdict::at(trace, trace.len()), Beat::all(trace));
-        let cause::Account { statements, marks, focus } = cause::of(trace, &verdict, &beats);
+        Self::judged(trace, &Verdict::at(trace, trace.len()))
+    }
+
+    /// Explains how a run violates one of the properties with these ids, such as those that a search asked about, even
+    /// if it violates others too. If it violates none of them, this equals [`Explanation::of`].
+    pub fn about(trace: &Trace, properties: &[&str]) -> Self {
+        Self::judged(trace, &outcome::narrowed(Verdict::at(trace, trace.len()), properties))
+    }
+
+    fn judged(trace: &Trace, verdict: &Verdict) -> Self {
+        let beats = Beat::judged(trace, verdict);
+        let cause::Account { statements, marks, focus } = cause::of(trace, verdict, &beats);
         Self {
-            result: Ending::of(trace, &verdict),
-            outcome: outcome::sentence(trace, &verdict),
+            result: Ending::of(trace, verdict),
+            outcome: outcome::sentence(trace, verdict),
             cause: statements,
             beats,
             marks,

@@ -163,9 +163,12 @@ impl Search {
             return Ok(JsValue::UNDEFINED);
         }
         let run = self.job.witness().map(|it| coordinator_core::simulate::simulate(&it.scenario));
-        let explanation = run.as_ref().map(Explanation::of);
-        let explanation = explanation.zip(run).map(|(it, run)| AdvisedExplanation::new(it, &run));
-        object(&Timed { search: self.job.report(), seconds: self.seconds, explanation })
+        let search = self.job.report();
+        let explanation = run.map(|run| {
+            let asked = search.check.search.asked_properties(&run.scenario);
+            AdvisedExplanation::new(Explanation::about(&run, &asked), &run)
+        });
+        object(&Timed { search, seconds: self.seconds, explanation })
     }
 
     fn go_on(&mut self, states: u32) {

@@ -1,9 +1,10 @@
 //! The cause of a program's run points to its source, and the inspector sees all of its variables.
 
 use coordinator_core::{
+    explore::Goal,
     fault::Fault,
-    protocol::{FactValue, ProcessId},
-    scenario::{Draft, LIBRARY, Trigger},
+    protocol::{FactValue, ProcessId, WorkOutcome},
+    scenario::{Draft, LIBRARY, Scenario, Trigger},
     simulate::{Variables, simulate},
     story::{Explanation, SourceMarkKind},
     trace::Trace,
@@ -111,4 +112,135 @@ fn the_variables_of_a_lab_program_include_empty_sets() {
     assert_eq!(yes(1), Some(FactValue::Word("{}".into())));
     assert_eq!(yes(trace.len()), Some(FactValue::Processes(trace.setup.workers())));
     assert_eq!(Variables::of(&simulate(&library("2pc-commit"))).at(5, COORDINATOR), []);
+}
+
+fn cause_of(trace: &Trace) -> String {
+    Explanation::of(trace).cause.iter().map(|it| format!("{}\n", it.sentence)).collect()
+}
+
+/// Returns the cause of a scenario whose lines are separated by ` / `.
+fn cause_of_text(text: &str) -> String {
+    cause_of(&simulate(&Scenario::from_text(&text.replace(" / ", "\n")).expect("the run is valid")))
+}
+
+#[test]
+fn a_cause_names_what_mattered_and_nothing_else() {
+    let two = "protocol: 2pc / participants: 2";
+    let drop = |from: &str, to: &str, nth: &str| {
+        let message = format!("the {nth} message from {from} to {to}");
+        format!("once {message} is in flight: drop {message}")
+    };
+    let cases = [
+        // Without the crash, the first message of p1 is its vote rather than its ACK.
+        (format!("{two} / at tick 5: crash p1 / at tick 300: recover p1 / {}", drop("p1", "C", "1st")), "p1 crashed", "lost ACK"),
+        // Without the lost vote, the second write of p1 is another record.
+        (format!("{two} / {} / just after p1's 2nd log write: crash p1 / at tick 400: recover p1", drop("p2", "C", "1st")), "lost YES", "crashed"),
+        (format!("{two} / at tick 1: crash p1 / {}", drop("C", "p1", "2nd")), "p1 crashed", "network lost"),
+        (format!("{two} / {}", drop("C", "p2", "2nd")), "asked C for the outcome, and committed", "was lost"),
+        (format!("{two} / at tick 900: cut the network between C and p1"), "did not change", "A partition"),
+        (
+            format!("{two} / just after C's 1st log write: cut the network between C and p1 / at tick 300: crash p2"),
+            "while the network is partitioned",
+            "p2 is down",
+        ),
+        ("protocol: checkout / participants: 3 / just after Inventory's 1st message: crash Inventory".into(), "would have been released", "did not change"),
+        ("protocol: checkout-no-lock / participants: 3".into(), "read the stock for saga 2", "began"),
+        (
+            format!("protocol: kv-timeout / script: T1: w(x) w(y); T2: w(y) w(x) / participants: 2 / {}", drop("T1", "s1", "2nd")),
+            "T2 had to wait for the lock on x",
+            "network lost",
+        ),
+    ];
+    for (text, wanted, unwanted) in cases {
+        let cause = cause_of_text(&text);
+        assert!(cause.contains(wanted) && !cause.contains(unwanted), "{text}\n{cause}");
+    }
+}
+
+#[test]
+fn the_cause_of_every_mistake_names_what_did_not_happen() {
+    let omissions = [
+        "instead of",
+        "did not",
+        "before it",
+        "found no key",
+        "nothing in its log",
+        "without undoing",
+    ];
+    for entry in LIBRARY {
+        let trace = simulate(&entry.scenario()).with_shop_names();
+        if trace.scenario.to_text().contains("\nmistake:") {
+            let cause = cause_of(&trace);
+            assert!(omissions.iter().any(|it| cause.contains(it)), "{}\n{cause}", entry.id);
+            assert!(!cause.contains("receipt") && !cause.contains("started in state"), "{cause}");
+        }
+    }
+}
+
+/// Runs a Lab saga with these handlers. Its records `did` and `noted` apply and settle a step.
+fn lab_saga(orchestrator: &str, service: &str, votes: &[WorkOutcome]) -> Trace {
+    let source = format!(
+        "lab 1\nprotocol \"Test\"\njudge saga\nmessages {{ DO, DONE, READ, EMPTY, CANCEL: forward }}\n\
+         records {{ did(step: number): applies; noted(step: number): settles }}\n\
+         role orchestrator {{\nstates {{ RUNNING: undecided; COMPLETED: decided commit }}\n{orchestrator}\n}}\n\
+         role service {{\nstates {{ IDLE }}\n{service}\n}}"
+    );
+    let draft = Draft { votes: votes.into(), ..Draft::of_program(&program(&source), 1) };
+    simulate(&draft.build().expect("the run is valid"))
+}
+
+const WORK: &str =
+    "on DO { perform step(0) }\non step(n) done { force did(n); send DONE to orchestrator }";
+
+#[test]
+fn the_cause_of_a_program_has_the_deciding_step() {
+    let (yes, no) = (WorkOutcome::Done, WorkOutcome::Refused);
+    let start = "on start { send DO to first(services) }\nignore DONE";
+    let overtaken = lab_saga(
+        "on start { send CANCEL to services; send DO to services }\nignore DONE",
+        &format!("{WORK}\non CANCEL {{ force noted(0) }}"),
+        &[yes],
+    );
+    let early_read = lab_saga(
+        "on start { send CANCEL to last(services); send DO to first(services) }\non DONE { }",
+        &format!(
+            "{WORK}\non CANCEL {{ send READ to first(services) }}\non READ from w {{ send EMPTY to w }}\non EMPTY {{ }}"
+        ),
+        &[yes, yes],
+    );
+    let timer =
+        "timer silence awaits {}\non start { arm silence }\non timeout silence { goto COMPLETED }";
+    let cases = [
+        (overtaken, "received CANCEL"),
+        (lab_saga(start, WORK, &[no]), "refused to execute step 1, but did nothing"),
+        (early_read, "received EMPTY from s1 in state IDLE, but did nothing"),
+        (lab_saga(timer, WORK, &[yes]), "timed out on its timer “silence”"),
+    ];
+    for (trace, wanted) in cases {
+        assert!(cause_of(&trace).contains(wanted), "{}", cause_of(&trace));
+    }
+}
+
+#[test]
+fn a_decision_is_placed_at_its_record() {
+    let source = source("2pc").replace(
+        "force commit\n      send COMMIT to silent",
+        "force commit\n      send COMMIT to silent\n      append end",
+    );
+    let cause = cause_of(&simulate(&Draft::of_program(&program(&source), 2).build().unwrap()));
+    assert!(cause.contains("decided to commit, sent COMMIT to them and logged “end”"), "{cause}");
+}
+
+#[test]
+fn an_explanation_is_about_the_property_that_was_asked_for() {
+    let orchestrator = "on start { send DO to first(services) }\n\
+        on DONE in RUNNING { goto COMPLETED; send DO to first(services) }\nignore DONE";
+    let trace = lab_saga(orchestrator, WORK, &[WorkOutcome::Done; 2]);
+    let (any, asked) = (Explanation::of(&trace), Explanation::about(&trace, &["S7"]));
+    assert!(any.outcome.contains("twice") && asked.outcome.contains("step 2"), "{any}{asked}");
+    assert!(asked.focus().unwrap().sentence.contains("marked the saga as completed"), "{asked}");
+    assert_eq!(Explanation::about(&trace, &["S4", "no such property"]), any);
+    let goal = Goal::Expression("violated(S7) and up(O)".into());
+    assert_eq!(goal.properties(&trace.scenario), ["S7"]);
+    assert!(Goal::Expression("violated(".into()).properties(&trace.scenario).is_empty());
 }

@@ -6,6 +6,7 @@ mod advice;
 mod anchors;
 mod batch;
 mod causal_past;
+mod causes;
 mod kv;
 mod paxos_commit;
 mod readers;

@@ -27,7 +27,7 @@ const UPDATE: &str = "COORDINATOR_UPDATE";
 const EXPORTED: [&str; 2] = ["2pc-partition", "2pc-log-lost"];
 
 /// The runs whose explanations are also compared with the names of the shop, as the site shows them.
-const IN_THE_SHOP: [&str; 10] = [
+const IN_THE_SHOP: [&str; 15] = [
     "2pc-abort",
     "2pc-coordinator-crash",
     "3pc-split-brain",
@@ -38,6 +38,11 @@ const IN_THE_SHOP: [&str; 10] = [
     "m2-commit-before-force",
     "2pc-lost-vote",
     "kv-two-transactions",
+    "m16-key-after-effect",
+    "m21-no-outbox",
+    "paxos-commit-two-leaders",
+    "checkout-lost-update",
+    "3pc-crash-in-pre-commit",
 ];
 
 fn main() -> ExitCode {

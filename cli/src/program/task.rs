@@ -79,7 +79,8 @@ fn failed_check(outcome: &TaskOutcome) -> Option<&CheckOutcome> {
 /// Explains the counterexample of the failed check. A run that only costs too much is none.
 fn explanation(outcome: &TaskOutcome) -> Option<Explanation> {
     let failed = failed_check(outcome).filter(|it| it.because.as_deref() != Some("cost"))?;
-    Some(Explanation::of(&simulate(&Link::parse(failed.link.as_ref()?).ok()?.scenario)))
+    let trace = simulate(&Link::parse(failed.link.as_ref()?).ok()?.scenario);
+    Some(Explanation::about(&trace, failed.asked_property().as_slice()))
 }
 
 fn text(task: &Task, Graded { task: report, explanation }: &Graded, is_thorough: bool) -> String {

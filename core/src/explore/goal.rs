@@ -102,6 +102,12 @@ fn state_name(text: &str) -> Option<&str> {
 }
 
 impl Goal {
+    /// Returns the ids of the properties that the goal names, if it is a valid expression for this scenario.
+    pub fn properties(&self, scenario: &Scenario) -> Vec<&'static str> {
+        let Self::Expression(text) = self else { return Vec::new() };
+        Expression::parse(text, scenario).map(|it| it.properties()).unwrap_or_default()
+    }
+
     /// All named goals, except state goals.
     pub const NAMED: &'static [Self] = &[
         Self::Violated,

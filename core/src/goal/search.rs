@@ -1,5 +1,7 @@
 //! Determines which expressions a search can evaluate, given that it sees one state at a time.
 
+use alloc::vec::Vec;
+
 use thiserror::Error;
 
 use super::{Atom, Counter, Expression, Number, Predicate};
@@ -60,6 +62,18 @@ impl Expression {
         let mut named = ProcessSet::EMPTY;
         self.any_atom(&mut |atom| {
             named = named.union(atom.processes());
+            false
+        });
+        named
+    }
+
+    /// Returns the ids of the properties that the expression names.
+    pub(crate) fn properties(&self) -> Vec<&'static str> {
+        let mut named = Vec::new();
+        self.any_atom(&mut |atom| {
+            if let Atom::Holds(id) | Atom::Violated(Some(id)) = atom {
+                named.push(*id);
+            }
             false
         });
         named

@@ -79,6 +79,15 @@ pub enum SearchResult {
 }
 
 impl SearchReport {
+    /// Returns the ids of the properties whose violation the goal asked for, given the scenario of the witness. There are
+    /// none if any violation would do.
+    pub fn asked_properties(&self, scenario: &Scenario) -> Vec<&str> {
+        match self.goal {
+            Goal::Blocked | Goal::Undecided => self.property.as_deref().into_iter().collect(),
+            _ => self.goal.properties(scenario),
+        }
+    }
+
     /// Creates the report for a search, or returns `None` if it has not finished.
     pub fn new(query: &Query, result: &QueryResult, progress: &Progress) -> Option<Self> {
         let (ending, witness, limit) = match result {

@@ -60,8 +60,12 @@ pub enum BeatKind {
 impl Beat {
     /// Returns the beats of a run. Unlike an [`Explanation`](super::Explanation), this needs no replay.
     pub fn all(trace: &Trace) -> Vec<Self> {
-        let verdict = Verdict::at(trace, trace.len());
-        Self::told(trace, Breach::of(trace, &verdict).as_ref(), &remains::sentence(trace, &verdict))
+        Self::judged(trace, &Verdict::at(trace, trace.len()))
+    }
+
+    /// Returns the beats of a run that has this verdict at its end.
+    pub(super) fn judged(trace: &Trace, verdict: &Verdict) -> Vec<Self> {
+        Self::told(trace, Breach::of(trace, verdict).as_ref(), &remains::sentence(trace, verdict))
     }
 
     /// Returns the beats of a commit protocol's run that ends without a violation. For such a run this equals

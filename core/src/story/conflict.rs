@@ -6,7 +6,7 @@ use super::reaction::Reaction;
 use crate::{
     analysis::verdict::key,
     event::Event,
-    protocol::{Note, ProcessId, ProcessSet},
+    protocol::{Note, ProcessId, ProcessSet, vocabulary::commit::Keyword},
     trace::Trace,
 };
 
@@ -32,7 +32,7 @@ impl Conflict {
             Event::Noted { note: Note::Waits { transaction, key }, .. } => {
                 Some(Self { shard, step, transaction, key, is_refused: false })
             }
-            Event::Sent { ref name, to, .. } if name == "DIE" => {
+            Event::Sent { ref name, to, .. } if Keyword::of(name) == Some(Keyword::Die) => {
                 let (_, wanted) = reaction.message(trace)?.name.split_once(' ')?;
                 let key = (0..=u8::MAX).find(|it| key(trace, *it) == wanted)?;
                 Some(Self { shard, step, transaction: to.0, key, is_refused: true })
@@ -41,7 +41,7 @@ impl Conflict {
         })
     }
 
-    pub(super) fn sentence(self, trace: &Trace) -> String {
+    pub(super) fn words(self, trace: &Trace) -> String {
         let (setup, shard) = (&trace.setup, self.shard);
         let (who, key) = (setup.display_name(ProcessId(self.transaction)), key(trace, self.key));
         let (holders, verb) = self.holders(trace);
@@ -50,10 +50,10 @@ impl Conflict {
             lock = format!("{lock}, which {} had {verb}", setup.display_names(holders));
         }
         if self.is_refused {
-            return format!("{} refused {who} {lock}.", setup.display_name(shard));
+            return format!("{} refused {who} {lock}", setup.display_name(shard));
         }
         let until = self.release(trace, holders).unwrap_or_default();
-        format!("{who} had to wait for {lock}{until}.")
+        format!("{who} had to wait for {lock}{until}")
     }
 
     /// Returns the unfinished transactions that had written the key, or else those that had read it.

@@ -1,110 +1,234 @@
-//! Describes the messages of Paxos Commit in words, since names such as `2b(2, prepared)` need the paper to decode.
+//! Explains Paxos Commit by the votes that the acceptors held, what a new ballot found, and what was chosen.
 
-use alloc::{format, string::String};
+mod fact;
 
-use super::{reaction::Reaction, words::group};
+use alloc::{vec, vec::Vec};
+
+use fact::Found;
+pub(super) use fact::{Fact, noun};
+
+use super::{
+    beats::violating_step,
+    cause::{Chain, Link},
+    statement::Statement,
+    suspects::Run,
+};
 use crate::{
+    analysis::stored_votes::{Custody, StoredVotes, Vote},
     event::Event,
-    protocol::{ProcessId, ProcessSet, Role, WorkOutcome},
-    trace::Trace,
+    protocol::{
+        Decision, Phase, ProcessId, ProcessSet, WorkOutcome,
+        vocabulary::paxos::{PaxosMessage, Votes},
+    },
+    trace::{Fate, MessageView, Trace},
 };
 
-/// The meaning of a message to or from an acceptor. The flag says whether its values lead to a commit.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Meaning {
-    Vote(bool),
-    Query,
-    Report,
-    Proposal(bool),
-    Confirmation(bool),
-}
-
-/// Returns whether the run is of a built-in protocol with acceptors. A program's author knows its message names.
-pub(super) fn applies(trace: &Trace) -> bool {
-    !trace.setup.has_source() && !trace.setup.with_role(Role::Acceptor).is_empty()
-}
-
-fn meaning(trace: &Trace, name: &str) -> Option<Meaning> {
-    let (phase, values) = name.split_once('(').filter(|_| applies(trace))?;
-    let commits = values.ends_with("prepared)");
-    Some(match phase.rsplit(' ').next()? {
-        "1a" => Meaning::Query,
-        "1b" => Meaning::Report,
-        "2a" if values.starts_with("0,") => Meaning::Vote(commits),
-        "2a" => Meaning::Proposal(commits),
-        "2b" => Meaning::Confirmation(commits),
-        _ => return None,
-    })
-}
-
-/// Returns a noun phrase for a message that belongs to the consensus.
-pub(super) fn noun(trace: &Trace, name: &str) -> Option<&'static str> {
-    meaning(trace, name).map(|meaning| match meaning {
-        Meaning::Vote(true) => "a YES vote",
-        Meaning::Vote(false) => "a NO vote",
-        Meaning::Query => "a request for the stored votes",
-        Meaning::Report => "a report of the stored votes",
-        Meaning::Proposal(true) => "a proposal to commit",
-        Meaning::Proposal(false) => "a proposal to abort",
-        Meaning::Confirmation(_) => "a confirmation",
-    })
-}
-
-/// A send that begins a ballot or confirms its values.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Send {
-    Query { to: ProcessSet, takes_over: bool },
-    Confirmation { to: ProcessSet, commits: bool },
-}
-
-impl Send {
-    pub(super) fn of(trace: &Trace, from: ProcessId, name: &str, to: ProcessSet) -> Option<Self> {
-        let takes_over = trace.setup.leaders().into_iter().next() != Some(from);
-        match meaning(trace, name)? {
-            Meaning::Query => Some(Self::Query { to, takes_over }),
-            Meaning::Confirmation(commits) => Some(Self::Confirmation { to, commits }),
-            _ => None,
-        }
-    }
-
-    pub(super) fn words(self, trace: &Trace) -> String {
-        let setup = &trace.setup;
-        let voted_yes = |id| {
-            trace.messages.iter().any(|it| it.from == id && it.vote == Some(WorkOutcome::Done))
+/// Returns the account of a run of the built-in Paxos Commit in which the acceptors or a leader reached a decision.
+pub(super) fn chain(run: Run<'_>) -> Option<Chain<'_>> {
+    let Run { trace, reactions, .. } = run;
+    StoredVotes::applies(&trace.setup).then_some(())?;
+    let concludes = |index: &usize| {
+        let it = &reactions[*index];
+        it.decision.is_some() && it.message(trace).is_some_and(|it| it.phase != Phase::Decision)
+    };
+    let first = |decision| {
+        (0..reactions.len()).filter(concludes).find(|it| reactions[*it].decision == Some(decision))
+    };
+    let mut chain =
+        Chain { essential: broken_promise(run).into_iter().collect(), optional: vec![] };
+    // An abort needs more explanation, since a commit can only repeat the votes.
+    let mut rest = Vec::new();
+    for index in [Decision::Abort, Decision::Commit].into_iter().filter_map(first) {
+        let message = reactions[index].message(trace)?;
+        let Some(PaxosMessage::Stored(votes)) = trace.setup.paxos_message(&message.name) else {
+            let fact = Fact::Refused { leader: reactions[index].process, by: message.from };
+            chain.essential.extend(reactions[index].trigger.map(Link::Reaction));
+            chain.essential.push(link(run, index, fact));
+            continue;
         };
-        let (Self::Query { to, .. } | Self::Confirmation { to, .. }) = self;
-        let voters = if to == setup.workers() && to.len() > 1 {
-            "they all".into()
+        chain.essential.extend(chosen(run, index, votes));
+        if let Some((proposal, held)) = proposal(run, reactions[index].process, votes) {
+            let is_first = rest.is_empty();
+            if is_first { &mut chain.essential } else { &mut rest }.push(proposal);
+            rest.extend(held);
         } else {
-            group(setup, setup.workers())
-        };
-        let to = group(setup, to);
-        match self {
-            Self::Query { takes_over: false, .. } => format!("asked {to} for the stored votes"),
-            Self::Query { .. } => format!("took over by asking {to} for the stored votes"),
-            Self::Confirmation { commits: false, .. } => {
-                format!("confirmed to {to} that the transaction should abort")
-            }
-            Self::Confirmation { .. } if setup.workers().into_iter().all(voted_yes) => {
-                format!("confirmed to {to} that {voters} had voted YES")
-            }
-            Self::Confirmation { .. } => format!("confirmed to {to} the proposal to commit"),
+            let no = reactions.iter().position(|it| it.has(is_no)).filter(|_| !votes.are_yes);
+            rest.extend(no.map(Link::Reaction));
+            chain.optional.extend(voted(run, reactions[index].step).filter(|_| votes.are_yes));
         }
     }
+    chain.essential.extend(rest);
+    (!chain.essential.is_empty()).then_some(chain)
 }
 
-fn sends(trace: &Trace, reaction: &Reaction<'_>, is_match: impl Fn(Meaning) -> bool) -> bool {
-    reaction.has(
-        |it| matches!(it, Event::Sent { name, .. } if meaning(trace, name).is_some_and(&is_match)),
-    )
+const fn is_no(event: &Event) -> bool {
+    matches!(event, Event::Sent { vote: Some(WorkOutcome::Refused), .. })
 }
 
-/// Returns whether an acceptor confirms values.
-pub(super) fn confirms(trace: &Trace, reaction: &Reaction<'_>) -> bool {
-    sends(trace, reaction, |it| matches!(it, Meaning::Confirmation(_)))
+fn link(run: Run<'_>, index: usize, fact: Fact) -> Link<'_> {
+    Link::Fact(index, run.reactions[index].main_step(), Statement::Consensus(fact))
 }
 
-/// Returns whether a leader asks the acceptors to join a ballot.
-pub(super) fn begins_ballot(trace: &Trace, reaction: &Reaction<'_>) -> bool {
-    sends(trace, reaction, |it| it == Meaning::Query)
+/// Returns the messages of one kind that a process had received up to a step.
+fn received(
+    trace: &Trace,
+    id: ProcessId,
+    step: u32,
+    kind: PaxosMessage,
+) -> impl Iterator<Item = &MessageView> + Clone {
+    trace.messages.iter().filter(move |it| {
+        it.to == id
+            && matches!(it.fate, Fate::Received(at) if at <= step)
+            && trace.setup.paxos_message(&it.name) == Some(kind)
+    })
+}
+
+/// Returns the votes that the senders of some messages had when they sent them, with the participant of each.
+fn reported<'a>(
+    trace: &Trace,
+    messages: impl Iterator<Item = &'a MessageView>,
+) -> Vec<(ProcessId, Vote, Custody)> {
+    let (mut all, mut senders) = (Vec::new(), ProcessSet::EMPTY);
+    for message in messages {
+        if !senders.contains(message.from)
+            && let Some(state) = StoredVotes::at(trace, message.sent_in + 1)
+            && let Some((_, acceptor)) = state.acceptors().iter().find(|it| it.0 == message.from)
+        {
+            senders.insert(message.from);
+            let own =
+                trace.setup.workers().into_iter().filter_map(|id| Some((id, acceptor.vote(id)?)));
+            let held = own.filter(|(_, (_, it))| matches!(it, Custody::Stored | Custody::Unsaved));
+            all.extend(held.map(|(id, (vote, custody))| (id, vote, custody)));
+        }
+    }
+    all
+}
+
+/// Describes the confirmations on which a process decided, and an older ballot that those acceptors rejected.
+fn chosen(run: Run<'_>, index: usize, votes: Votes) -> Option<Link<'_>> {
+    let (trace, it) = (run.trace, &run.reactions[index]);
+    let confirmations = received(trace, it.process, it.step, PaxosMessage::Stored(votes));
+    let held = reported(trace, confirmations.clone());
+    let fact = Fact::Chosen {
+        by: confirmations.map(|it| it.from).collect(),
+        ballot: votes.ballot,
+        against: held.iter().filter(|it| !it.1.is_yes).map(|it| it.0).collect(),
+        is_saved: held.iter().all(|it| it.2 == Custody::Stored),
+        learner: it.process,
+        decision: it.decision?,
+    };
+    let rejects = |message: &&MessageView| {
+        trace.setup.paxos_message(&message.name) == Some(PaxosMessage::Rejected(votes.ballot))
+    };
+    let rival =
+        trace.messages.iter().find_map(|sent| match trace.setup.paxos_message(&sent.name)? {
+            PaxosMessage::Store(other)
+                if (1..votes.ballot).contains(&other.ballot) && other.are_yes != votes.are_yes =>
+            {
+                Some((sent.from, other))
+            }
+            _ => None,
+        });
+    let rejected =
+        rival.filter(|_| run.verdict.violated().is_none()).and_then(|(leader, proposal)| {
+            let by: ProcessSet = trace
+                .messages
+                .iter()
+                .filter(rejects)
+                .filter(|it| it.to == leader)
+                .map(|it| it.from)
+                .collect();
+            (!by.is_empty()).then_some(Statement::Consensus(Fact::Rejected {
+                by,
+                leader,
+                proposal,
+            }))
+        });
+    let parts = [Statement::Consensus(fact)].into_iter().chain(rejected).collect();
+    Some(Link::Fact(index, it.main_step(), Statement::Several(parts)))
+}
+
+/// Describes what the leader of a ballot found and proposed, and where the votes were that it did not find.
+fn proposal(run: Run<'_>, leader: ProcessId, votes: Votes) -> Option<(Link<'_>, Option<Link<'_>>)> {
+    let Run { trace, reactions, .. } = run;
+    let proposes = |it: &Event| matches!(it, Event::Sent { name, .. } if trace.setup.paxos_message(name) == Some(PaxosMessage::Store(votes)));
+    let index = reactions
+        .iter()
+        .position(|it| votes.ballot > 0 && it.process == leader && it.has(proposes))?;
+    let promises =
+        received(trace, leader, reactions[index].step, PaxosMessage::Promise(votes.ballot));
+    let reports = reported(trace, promises.clone());
+    let newest = reports.iter().map(|it| it.1.ballot).max();
+    let with = |is_yes| -> ProcessSet {
+        reports
+            .iter()
+            .filter(|it| Some(it.1.ballot) == newest && it.1.is_yes == is_yes)
+            .map(|it| it.0)
+            .collect()
+    };
+    let missing = trace.setup.workers().without(with(true));
+    let found = match with(false) {
+        against if !against.is_empty() => Found::Against(against),
+        _ if missing.is_empty() => Found::AllYes,
+        _ => Found::Missing { who: missing, proposes_yes: votes.are_yes },
+    };
+    let takes_over = trace.setup.leaders().into_iter().next() != Some(leader);
+    let asked = promises.clone().map(|it| it.from).collect();
+    let fact = Fact::Proposed { leader, takes_over, ballot: votes.ballot, asked, found };
+    let start = promises.map(|it| it.sent_in).min()?;
+    let held = matches!(found, Found::Missing { .. }).then(|| held(run, missing, start)).flatten();
+    Some((link(run, index, fact), held))
+}
+
+/// Says which acceptors the votes of some participants had reached before a step, if they were no majority.
+fn held(Run { trace, reactions, .. }: Run<'_>, missing: ProcessSet, step: u32) -> Option<Link<'_>> {
+    let state = StoredVotes::at(trace, step)?;
+    let status = |id| {
+        let holders = state.acceptors().iter().filter(|(_, it)| it.vote(id).is_some());
+        (state.cast_by(id), holders.map(|it| it.0).collect::<ProcessSet>())
+    };
+    let first = missing.into_iter().min_by_key(|id| state.cast_by(*id))?;
+    let (vote, holders) = status(first);
+    if vote == Some(false) {
+        return reactions
+            .iter()
+            .position(|it| it.process == first && it.has(is_no))
+            .map(Link::Reaction);
+    }
+    let who = missing.into_iter().filter(|id| status(*id) == (vote, holders)).collect();
+    let fact = Statement::Consensus(Fact::Held { who, has_voted: vote.is_some(), holders });
+    ((holders.len() as usize) < state.quorum()).then_some(Link::State(step, fact))
+}
+
+/// Says that every participant had sent its YES to the acceptors before a step.
+fn voted(Run { trace, .. }: Run<'_>, step: u32) -> Option<Link<'_>> {
+    let votes = trace
+        .messages
+        .iter()
+        .filter(|it| it.vote == Some(WorkOutcome::Done) && !it.again && it.sent_in < step);
+    let last = votes.clone().map(|it| it.sent_in).max()?;
+    Some(Link::State(last, Statement::Consensus(Fact::Voted(votes.map(|it| it.from).collect()))))
+}
+
+/// Returns the first reaction before the violation in which an acceptor accepts a ballot below its promise.
+fn broken_promise(run: Run<'_>) -> Option<Link<'_>> {
+    let (trace, (end, _)) = (run.trace, violating_step(run.trace, run.verdict)?);
+    let state = StoredVotes::at(trace, end + 1)?;
+    let (who, promised) =
+        state.acceptors().iter().find_map(|(id, it)| Some((*id, it.broken_promise?)))?;
+    let own = run.reactions.iter().enumerate().filter(|(_, it)| it.process == who);
+    let ballot = |it: &Event| match it {
+        Event::Sent { name, .. } => match trace.setup.paxos_message(name)? {
+            PaxosMessage::Promise(ballot) | PaxosMessage::Stored(Votes { ballot, .. }) => {
+                Some(ballot)
+            }
+            _ => None,
+        },
+        _ => None,
+    };
+    let answers =
+        own.filter_map(|(index, it)| Some((index, it.effects().find_map(|(_, it)| ballot(it))?)));
+    let (index, accepted) = answers.skip_while(|it| it.1 < promised).find(|it| it.1 < promised)?;
+    let from = run.reactions[index].message(trace)?.from;
+    Some(link(run, index, Fact::BrokePromise { who, promised, accepted, from }))
 }

@@ -3,12 +3,16 @@
 use alloc::{format, string::String, vec::Vec};
 
 use super::{
-    SourceMark, SourceMarkKind, beats::fault, noun::noun, reaction::Reaction, words::push_new,
+    SourceMark, SourceMarkKind, beats::fault, reaction::Reaction, saga, statement::message,
+    words::push_new,
 };
 use crate::{
     event::{Event, Planned},
     fault::Fault,
-    protocol::{ProcessId, ProcessSet},
+    protocol::{
+        ProcessId, ProcessSet,
+        vocabulary::saga::{Call, SagaMessage, SagaRecord},
+    },
     simulate::SourceLines,
     trace::Trace,
 };
@@ -96,9 +100,12 @@ impl<'a> Crash<'a> {
     /// Returns the facts of the crash. `is_placed` says that another statement describes the interrupted reaction.
     pub(super) fn statement(&self, is_placed: bool) -> Crashed<'a> {
         let (_, reaction) = self.reaction;
+        let is_lost = |it: &Moment<'_>| {
+            self.lost.first().is_some_and(|(_, name)| *it == Moment::Logged(name))
+        };
         Crashed {
             process: self.process,
-            after: (!is_placed).then(|| Moment::after(self.trace, reaction)).flatten(),
+            after: Moment::after(self.trace, reaction).filter(|it| !is_placed && !is_lost(it)),
             before: self.next().map(|(effect, _)| effect.clone()),
             is_disk_error: !matches!(fault(self.trace, self.step), Some(Fault::Crash(_))),
             lost: self.lost.iter().map(|(_, name)| *name).collect(),
@@ -112,10 +119,13 @@ impl<'a> Crash<'a> {
         lost.or_else(|| self.next()?.1).or_else(|| self.last_line())
     }
 
-    /// Returns the discarded effect that explains the most: a write, or else a send.
+    /// Returns the discarded effect that explains the most: a write, or else a send, or else a receipt.
     fn next(&self) -> Option<&(Planned, Option<u32>)> {
         let next = self.discarded.iter().filter(|(it, _)| !matches!(it, Planned::Work(_)));
-        next.min_by_key(|(it, _)| !matches!(it, Planned::Write { .. }))
+        next.min_by_key(|(it, _)| match it {
+            Planned::Send { name, .. } => 1 + u8::from(is_receipt(self.trace, name)),
+            _ => 0,
+        })
     }
 
     /// Marks the line after which the crash fell, and the lines of the effects that it discarded.
@@ -183,11 +193,15 @@ enum Moment<'a> {
 
 impl<'a> Moment<'a> {
     fn after(trace: &'a Trace, reaction: &Reaction<'a>) -> Option<Self> {
-        Some(match reaction.effects().next_back().map_or(reaction.input, |(_, event)| event) {
+        let mut effects = reaction.effects().map(|(_, event)| event);
+        let last =
+            effects.rfind(|it| !matches!(it, Event::Sent { name, .. } if is_receipt(trace, name)));
+        Some(match last.unwrap_or(reaction.input) {
             Event::Sent { name, to, .. } => Self::Sent(name, *to),
+            Event::Wrote { name, .. } if is_receipt(trace, name) => return None,
             Event::Wrote { name, .. } => Self::Logged(name),
             Event::Received { .. } => {
-                let message = reaction.message(trace)?;
+                let message = reaction.message(trace).filter(|it| !is_receipt(trace, &it.name))?;
                 Self::Received(&message.name, message.from)
             }
             Event::WorkBegan { .. } => Self::BeganWork,
@@ -201,12 +215,24 @@ impl<'a> Moment<'a> {
     fn words(self, trace: &Trace) -> String {
         let setup = &trace.setup;
         match self {
-            Self::Sent(name, to) => {
-                format!("sent {} to {}", noun(trace, name), setup.display_name(to))
+            Self::Sent(name, _)
+                if matches!(setup.saga_message(name), Some(SagaMessage::Event(..))) =>
+            {
+                format!("published {}", message(trace, name))
             }
-            Self::Logged(name) => format!("logged “{}”", setup.record_label(name)),
+            Self::Sent(name, to) => {
+                format!("sent {} to {}", message(trace, name), setup.display_name(to))
+            }
+            Self::Logged(name) => match setup.saga_record(name) {
+                Some((SagaRecord::Key, _)) => "saved the request's key".into(),
+                Some((SagaRecord::Refusal, _)) => "saved its refusal".into(),
+                Some((SagaRecord::Tombstone, _)) => "saved a tombstone".into(),
+                Some((_, Call::Step(step))) => saga::done(trace, step, false),
+                Some((_, Call::Compensation(step))) => saga::done(trace, step, true),
+                _ => format!("logged “{}”", setup.record_label(name)),
+            },
             Self::Received(name, from) => {
-                format!("received {} from {}", noun(trace, name), setup.display_name(from))
+                format!("received {} from {}", message(trace, name), setup.display_name(from))
             }
             Self::BeganWork => "began its local work".into(),
             Self::FinishedWork => "finished its local work".into(),
@@ -217,7 +243,7 @@ impl<'a> Moment<'a> {
 }
 
 impl Crashed<'_> {
-    pub(super) fn sentence(&self, trace: &Trace) -> String {
+    pub(super) fn words(&self, trace: &Trace) -> String {
         let setup = &trace.setup;
         let mut sentence = format!("{} crashed", setup.display_name(self.process));
         sentence.extend(self.after.map(|it| format!(" after it {}", it.words(trace))));
@@ -233,6 +259,9 @@ impl Crashed<'_> {
         }
         sentence.extend(match self.lost[..] {
             [] => None,
+            _ if saga::is_built_in(trace) => {
+                Some(", and lost the records that were only in memory".into())
+            }
             [name] => {
                 Some(format!(", and lost the unforced record “{}”", setup.record_label(name)))
             }
@@ -241,8 +270,13 @@ impl Crashed<'_> {
         if !self.others.is_empty() {
             sentence.extend([", taking ", &setup.display_names(self.others), " down with it"]);
         }
-        sentence + "."
+        sentence
     }
+}
+
+/// Returns whether a name is that of a receipt in the built-in choreography. A lost receipt only causes a retry.
+fn is_receipt(trace: &Trace, name: &str) -> bool {
+    matches!(trace.setup.saga_message(name), Some(SagaMessage::Receipt(..)))
 }
 
 fn number(count: usize) -> String {

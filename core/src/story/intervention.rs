@@ -1,25 +1,21 @@
-//! Describes a fault other than a crash as a sentence in the past tense.
+//! Describes a fault other than a crash.
 
 use alloc::{format, string::String};
 
-use super::{beats::fault, noun::noun, words::group};
+use super::{beats::fault, statement::message, words::group};
 use crate::{
     analysis::narrate,
     event::{Event, Loss},
-    fault::Fault,
-    protocol::{ProcessId, ProcessSet},
+    protocol::{Phase, ProcessId, ProcessSet},
+    scenario::Fault,
     trace::{Fate, MessageView, Trace},
 };
 
 /// An intervention other than a crash or a restart.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Disturbance<'a> {
-    Message {
-        mishap: Mishap,
-        name: &'a str,
-        from: ProcessId,
-        to: ProcessId,
-    },
+    /// `is_repeated` says that it happened more than once to the same receiver.
+    Message { mishap: Mishap, name: &'a str, from: ProcessId, to: ProcessSet, is_repeated: bool },
     /// `missed` is the first message that the partition stopped, and the receivers that never got it.
     Partition {
         from: ProcessSet,
@@ -27,8 +23,8 @@ pub(super) enum Disturbance<'a> {
         both_ways: bool,
         missed: Option<(&'a str, ProcessSet)>,
     },
-    /// The intervention of this step.
-    Other(u32),
+    /// A fault that its kind and its process describe.
+    Other(Fault),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -36,85 +32,138 @@ pub(super) enum Mishap {
     Lost,
     Duplicated,
     Delayed,
+    DuplicatedAndDelayed,
 }
 
 impl<'a> Disturbance<'a> {
-    pub(super) fn at(trace: &'a Trace, step: u32) -> Self {
-        let message = trace.events_of(step).iter().find_map(Event::message);
+    pub(super) fn at(trace: &'a Trace, step: u32) -> Option<Self> {
         let of_message = |mishap| {
-            message.map_or(Self::Other(step), |id| {
-                let MessageView { name, from, to, .. } = &trace.messages[id.index()];
-                Self::Message { mishap, name, from: *from, to: *to }
+            let id = trace.events_of(step).iter().find_map(Event::message)?;
+            let MessageView { name, from, to, .. } = &trace.messages[id.index()];
+            Some(Self::Message {
+                mishap,
+                name,
+                from: *from,
+                to: ProcessSet::one(*to),
+                is_repeated: false,
             })
         };
-        match fault(trace, step) {
-            Some(Fault::Drop(_)) => of_message(Mishap::Lost),
-            Some(Fault::Duplicate(_)) => of_message(Mishap::Duplicated),
-            Some(Fault::Delay { .. }) => of_message(Mishap::Delayed),
-            Some(Fault::Cut { from, to, both_ways }) => {
-                Self::Partition { from, to, both_ways, missed: cut_off(trace, step) }
+        match fault(trace, step)? {
+            Fault::Drop(_) => of_message(Mishap::Lost),
+            Fault::Duplicate(_) => of_message(Mishap::Duplicated),
+            Fault::Delay { .. } => of_message(Mishap::Delayed),
+            Fault::Cut { from, to, both_ways } => {
+                Some(Self::Partition { from, to, both_ways, missed: cut_off(trace, step) })
             }
-            _ => Self::Other(step),
+            other => Some(Self::Other(other)),
         }
     }
 
-    pub(super) fn sentence(self, trace: &Trace) -> String {
+    /// Returns one disturbance that says the same as this one and a later one, if there is one.
+    pub(super) fn merged(self, later: Self) -> Option<Self> {
+        match (self, later) {
+            (
+                Self::Message { mishap, name, from, to, is_repeated },
+                Self::Message { mishap: next, name: same, from: sender, to: other, .. },
+            ) if (name, from) == (same, sender) => {
+                let is_again = !to.intersection(other).is_empty();
+                let (mishap, is_repeated) = match (mishap, next) {
+                    (Mishap::Duplicated, Mishap::Delayed) if to == other => {
+                        (Mishap::DuplicatedAndDelayed, is_repeated)
+                    }
+                    _ if mishap == next => (mishap, is_repeated || is_again),
+                    _ => return None,
+                };
+                Some(Self::Message { mishap, name, from, to: to.union(other), is_repeated })
+            }
+            (Self::Other(one), Self::Other(other)) => {
+                ((one.kind(), one.process()) == (other.kind(), other.process())).then_some(self)
+            }
+            _ => (self == later).then_some(self),
+        }
+    }
+
+    pub(super) fn words(self, trace: &Trace) -> String {
         let setup = &trace.setup;
         match self {
-            Self::Message { mishap, name, from, to } => {
-                let verb = match mishap {
-                    Mishap::Lost => "lost",
-                    Mishap::Duplicated => "duplicated",
-                    Mishap::Delayed => "delayed",
+            Self::Message { mishap, name, from, to, is_repeated } => {
+                let (verb, end) = match mishap {
+                    Mishap::Lost => ("lost", ""),
+                    Mishap::Duplicated => ("duplicated", ""),
+                    Mishap::Delayed => ("delayed", ""),
+                    Mishap::DuplicatedAndDelayed => ("duplicated", ", and delayed one copy"),
                 };
-                let (from, to) = (setup.display_name(from), setup.display_name(to));
-                format!("The network {verb} {} from {from} to {to}.", noun(trace, name))
+                let (from, to) = (setup.display_name(from), group(setup, to));
+                let times = if is_repeated { " more than once" } else { "" };
+                format!(
+                    "The network {verb} {} from {from} to {to}{times}{end}",
+                    message(trace, name)
+                )
             }
             Self::Partition { from, to, both_ways, missed } => {
                 let (from, to) = (group(setup, from), group(setup, to));
                 let effect = missed.map(|(name, who)| {
-                    format!(", so {} never received {}", group(setup, who), noun(trace, name))
+                    format!(", so {} missed {}", group(setup, who), message(trace, name))
                 });
                 let effect = effect.unwrap_or_default();
                 if both_ways {
-                    format!("A partition separated {from} from {to}{effect}.")
+                    format!("A partition separated {from} from {to}{effect}")
                 } else {
-                    format!("A partition blocked messages from {from} to {to}{effect}.")
+                    format!("A partition blocked messages from {from} to {to}{effect}")
                 }
             }
-            Self::Other(step) => other(trace, step).unwrap_or_else(|| narrate::step(trace, step)),
+            Self::Other(fault) => other(trace, fault),
         }
     }
 }
 
+/// Returns the messages that the partition of a step kept from a running process.
+pub(super) fn stopped(trace: &Trace, step: u32) -> impl Iterator<Item = &MessageView> {
+    let is_heal = |at: &u32| trace.events_of(*at).contains(&Event::Healed);
+    let end = (step..trace.len()).find(is_heal).unwrap_or(u32::MAX);
+    trace.messages.iter().filter(move |it| {
+        let crosses = |event: &Event| {
+            matches!(event, Event::Cut { from, to } if from.contains(it.from) && to.contains(it.to))
+        };
+        matches!(it.fate, Fate::Lost(at, Loss::Cut) if (step..end).contains(&at))
+            && trace.events_of(step).iter().any(crosses)
+            && is_cut_off(trace, it)
+    })
+}
+
+/// Returns whether a partition kept a message from a process that was running.
+pub(super) fn is_cut_off(trace: &Trace, message: &MessageView) -> bool {
+    let Fate::Lost(at, Loss::Cut) = message.fate else { return false };
+    let mut own = trace.events_until(at).iter().rev().filter(|it| it.process() == Some(message.to));
+    !matches!(own.find(|it| !matches!(it, Event::Fault { .. })), Some(Event::Crashed { .. }))
+}
+
 /// Returns the first message that a partition stops, if some of its receivers never get it.
 fn cut_off(trace: &Trace, step: u32) -> Option<(&str, ProcessSet)> {
-    let later = trace.events[trace.events_until(step + 1).len()..].iter();
-    let mut lasting = later.take_while(|it| !matches!(it, Event::Cut { .. } | Event::Healed));
-    let first = lasting.find(|it| matches!(it, Event::Lost { why: Loss::Cut, .. }))?;
-    let name = &trace.messages[first.message()?.index()].name;
-    let receivers = |is_match: fn(Fate) -> bool| -> ProcessSet {
-        let all = trace.messages.iter().filter(|it| it.name == *name && is_match(it.fate));
-        all.map(|it| it.to).collect()
-    };
-    let missed = receivers(|it| matches!(it, Fate::Lost(_, Loss::Cut)))
-        .without(receivers(|it| matches!(it, Fate::Received(_))));
+    let first = stopped(trace, step).next()?;
+    // A request that recovery repeats to others says little about the outcome.
+    let name = (first.phase != Phase::Recovery).then_some(&*first.name)?;
+    let arrived = |it: &&MessageView| it.name == name && matches!(it.fate, Fate::Received(_));
+    let reached: ProcessSet = trace.messages.iter().filter(arrived).map(|it| it.to).collect();
+    let lost = stopped(trace, step).filter(|it| it.name == name);
+    let missed = lost.map(|it| it.to).collect::<ProcessSet>().without(reached);
     (!missed.is_empty()).then_some((name, missed))
 }
 
-fn other(trace: &Trace, step: u32) -> Option<String> {
+fn other(trace: &Trace, fault: Fault) -> String {
     let name = |id| trace.setup.display_name(id);
-    Some(match fault(trace, step)? {
-        Fault::Heal => "The network healed.".into(),
-        Fault::Rival(id) => format!("Another transaction asked for the rows of {}.", name(id)),
-        Fault::Fail { process, .. } => {
-            format!("The local work of {} began to fail.", name(process))
-        }
-        Fault::Flush(id) => format!("The unforced log records of {} reached the disk.", name(id)),
-        Fault::LoseLog(id) => format!("{} lost its log.", name(id)),
+    match fault {
+        Fault::Heal => "The network healed".into(),
+        Fault::Rival(id) => format!("Another transaction asked for the rows of {}", name(id)),
+        Fault::Fail { process, .. } => format!("The local work of {} began to fail", name(process)),
+        Fault::Flush(id) => format!("The unforced log records of {} reached the disk", name(id)),
+        Fault::LoseLog(id) => format!("{} lost its log", name(id)),
         Fault::SetBackLog { process, .. } => {
-            format!("The log of {} was set back to an older copy.", name(process))
+            format!("The log of {} was set back to an older copy", name(process))
         }
-        _ => return None,
-    })
+        _ => format!(
+            "A fault occurred: {}",
+            narrate::fault(&trace.setup, trace.scenario.info(), &fault)
+        ),
+    }
 }

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     violation,
-    words::{agree, group, subject},
+    words::{agree, group},
 };
 use crate::{
     analysis::verdict::{Blocking, Property, Ruling, Verdict, has_part},
@@ -102,6 +102,15 @@ pub(super) fn violation(verdict: &Verdict) -> Option<&Property> {
     // Most saga violations also break S1, which says the least about the cause.
     let violated = verdict.properties.iter().filter(|it| it.ruling == Ruling::Violated);
     violated.min_by_key(|it| (it.reason.termination().is_some(), it.id == "S1"))
+}
+
+/// Removes the other violations from a verdict, if it has a violation of one of these properties.
+pub(super) fn narrowed(mut verdict: Verdict, ids: &[&str]) -> Verdict {
+    let is_violated = |it: &Property| it.ruling == Ruling::Violated;
+    if verdict.properties.iter().any(|it| is_violated(it) && ids.contains(&it.id)) {
+        verdict.properties.retain(|it| !is_violated(it) || ids.contains(&it.id));
+    }
+    verdict
 }
 
 /// Returns the outcome of each transaction or saga.
@@ -225,41 +234,6 @@ pub(super) fn sentence(trace: &Trace, verdict: &Verdict) -> String {
         Outcome::Held => format!("The {clause}, but locks or reservations are still held."),
         Outcome::Plain => format!("The {clause}."),
     }
-}
-
-/// Explains why the blocked processes cannot decide, if the run ends blocked.
-pub(super) fn why_blocked(trace: &Trace, verdict: &Verdict) -> Option<String> {
-    let Blocking::Blocked { processes, bound, .. } = verdict.blocking else { return None };
-    if verdict.violated().is_some() {
-        return None;
-    }
-    let (setup, last) = (&trace.setup, trace.snapshot(trace.len()));
-    let down: ProcessSet = setup.ids().filter(|id| !last.processes[id.index()].up).collect();
-    let mut obstacles = Vec::new();
-    if !down.is_empty() {
-        obstacles.push(format!("{} {} down", group(setup, down), agree(down, "is", "are")));
-    }
-    obstacles.extend((!last.cuts.is_empty()).then(|| "the network is partitioned".into()));
-    let obstacle = match bound {
-        Some(bound) => {
-            let name = setup.display_name(bound.process);
-            format!("because {name} has reached the limit of the option “{}”", bound.option.name)
-        }
-        None if obstacles.is_empty() => "in the rest of this run".into(),
-        None => format!("while {}", obstacles.join(" and ")),
-    };
-    let (who, they) = (subject(setup, processes), agree(processes, "it", "they"));
-    Some(format!(
-        "{who} must wait: {they} may not decide alone, and cannot learn the outcome {obstacle}."
-    ))
-}
-
-/// Returns the processes that a repair unblocked, the ticks for which all of them had been blocked, and the step of the
-/// repair. If that happens several times, it is the last one.
-pub(super) fn unblocked(trace: &Trace) -> Option<(ProcessSet, u32, u32)> {
-    let [.., (start, who), (end, after)] = trace.blocked[..] else { return None };
-    let ticks = trace.at(end).0.saturating_sub(trace.at(start).0);
-    (after.is_empty() && !who.is_empty() && ticks > 0).then_some((who, ticks, end.checked_sub(1)?))
 }
 
 /// Returns the outcome as a clause that follows "the".

@@ -1,34 +1,55 @@
-//! Describes the steps of a saga by their effect on the business, and those of several services together.
+//! Explains a saga by the effect of its steps on the business.
+
+mod chain;
+mod fact;
+mod history;
 
 use alloc::{format, string::String, vec::Vec};
 
-use super::{
-    caption::takes_effect,
-    outcome,
-    reaction::Reaction,
-    suspects::Run,
-    words::{agree, list, subject},
-};
+pub(super) use chain::chain;
+pub(super) use fact::Fact;
+use fact::Job;
+
+use super::{caption::takes_effect, outcome, reaction::Reaction, suspects::Run};
 use crate::{
     analysis::verdict::{Reason, SagaReason},
     event::Event,
     protocol::{
-        Decision, Note, Phase, ProcessId, ProcessSet, Purpose, Work, WorkOutcome,
-        vocabulary::saga::{Answer, SagaMessage},
+        Decision, Note, ProcessId, Role, Work, WorkOutcome,
+        vocabulary::saga::{Answer, Call, SagaMessage},
     },
     trace::Trace,
 };
 
 /// The maximum number of steps that one sentence lists.
-pub(super) const MAX_STEPS: usize = 3;
+const MAX_STEPS: usize = 3;
 
 /// Returns whether the run is of a built-in saga, whose records and replies are routine.
 pub(super) fn is_built_in(trace: &Trace) -> bool {
     trace.scenario.info().family.info().has_steps && !trace.setup.has_source()
 }
 
+fn is_choreographed(trace: &Trace) -> bool {
+    !trace.setup.with_role(Role::Bus).is_empty()
+}
+
+fn service(trace: &Trace, step: u8) -> Option<ProcessId> {
+    trace.setup.workers().into_iter().nth(step.into())
+}
+
+/// Returns the noun phrase for a step or its compensation, such as `Charge` or `step 2`.
+pub(super) fn call(trace: &Trace, step: u8, undoes: bool) -> String {
+    let setup = &trace.setup;
+    match (setup.shop_action(step, undoes), undoes) {
+        (Some(_), false) => Call::Step(step).label(setup),
+        (Some(_), true) => Call::Compensation(step).label(setup),
+        (None, false) => setup.step_label("step", step),
+        (None, true) => format!("the compensation of {}", setup.step_label("step", step)),
+    }
+}
+
 /// Returns whether a message reports that a call of a built-in saga succeeded.
-pub(super) fn is_success(trace: &Trace, name: &str) -> bool {
+fn is_success(trace: &Trace, name: &str) -> bool {
     matches!(
         trace.setup.saga_message(name),
         Some(SagaMessage::Reply(_, Answer::Done) | SagaMessage::Event(_, Answer::Done))
@@ -40,7 +61,7 @@ fn action(trace: &Trace, step: u8, undoes: bool) -> (&'static str, &'static str,
     let setup = &trace.setup;
     let shop = || {
         let (verb, object) = setup.shop_action(step, undoes)?;
-        let (done, undone) = setup.story_role(setup.workers().into_iter().nth(step.into())?)?.verbs;
+        let (done, undone) = setup.story_role(service(trace, step)?)?.verbs;
         Some((verb, if undoes { undone } else { done }, object.into()))
     };
     let (verb, past) = if undoes { ("compensate", "compensated") } else { ("execute", "executed") };
@@ -64,6 +85,23 @@ pub(super) struct Deed {
 }
 
 impl Deed {
+    /// Returns the work whose end is the input of a reaction.
+    const fn ended(reaction: &Reaction<'_>) -> Option<Self> {
+        match *reaction.input {
+            Event::WorkEnded {
+                work: work @ (Work::Step(step) | Work::Compensate(step)),
+                outcome,
+                ..
+            } => Some(Self {
+                step,
+                undoes: matches!(work, Work::Compensate(_)),
+                outcome,
+                is_void: false,
+            }),
+            _ => None,
+        }
+    }
+
     pub(super) fn of(trace: &Trace, reaction: &Reaction<'_>) -> Option<Self> {
         let refused = notes(reaction).find_map(|note| match note {
             Note::Refused { step, .. } => Some((Work::Step(step), WorkOutcome::Refused)),
@@ -101,40 +139,6 @@ impl Deed {
     }
 }
 
-/// A fact about several services.
-#[derive(Clone, PartialEq, Eq)]
-pub(super) enum Fact {
-    Effects { steps: Vec<(ProcessId, u8)>, undoes: bool },
-    FalseReplies(ProcessSet),
-}
-
-impl Fact {
-    pub(super) fn sentence(&self, trace: &Trace) -> String {
-        let setup = &trace.setup;
-        match self {
-            Self::Effects { steps, undoes } if steps.len() > MAX_STEPS => {
-                let who = subject(setup, steps.iter().map(|(id, _)| *id).collect());
-                format!(
-                    "{who} {} {} steps.",
-                    if *undoes { "compensated" } else { "executed" },
-                    steps.len()
-                )
-            }
-            Self::Effects { steps, undoes } => {
-                let part = |&(id, step)| {
-                    format!("{} {}", setup.display_name(id), done(trace, step, *undoes))
-                };
-                list(&steps.iter().map(part).collect::<Vec<_>>()) + "."
-            }
-            Self::FalseReplies(who) => format!(
-                "{} replied “done” without undoing anything: {} did no work, and answered from the record of the original request.",
-                subject(setup, *who),
-                agree(*who, "it", "each"),
-            ),
-        }
-    }
-}
-
 fn notes(reaction: &Reaction<'_>) -> impl Iterator<Item = Note> {
     reaction.events.iter().filter_map(|(_, event)| match event {
         Event::Noted { note, .. } => Some(*note),
@@ -143,7 +147,7 @@ fn notes(reaction: &Reaction<'_>) -> impl Iterator<Item = Note> {
 }
 
 /// Returns the steps of a saga that took effect and were never compensated, in order.
-pub(super) fn not_undone(trace: &Trace, wanted: u8) -> Vec<u8> {
+fn not_undone(trace: &Trace, wanted: u8) -> Vec<u8> {
     let (mut applied, mut undone) = (Vec::new(), Vec::new());
     for event in &trace.events {
         match *event {
@@ -172,62 +176,27 @@ pub(super) fn half_undone(run: Run<'_>) -> Option<u8> {
     }
 }
 
-/// Describes a reaction together with those in which other services did the same. Also returns the last of their steps.
-pub(super) fn together(run: Run<'_>, reaction: &Reaction<'_>) -> Option<(Fact, u32)> {
-    if let Some(wanted) = half_undone(run) {
-        let left = not_undone(run.trace, wanted);
-        let is_left = |saga, step| (saga == wanted && left.contains(&step)).then_some(step);
-        let applied = alike(run, reaction, |note| match note {
-            Note::Applied { saga, step } => is_left(saga, step),
-            _ => None,
-        });
-        let skipped = alike(run, reaction, |note| match note {
-            Note::Settled { saga, step } => is_left(saga, step),
-            _ => None,
-        });
-        return effects(&applied, false).or_else(|| false_replies(run, &skipped));
-    }
+/// Describes a reaction of a workflow together with those in which other services did the same. Also returns the last
+/// of their steps.
+pub(super) fn together<'a>(run: Run<'_>, reaction: &Reaction<'_>) -> Option<(Fact<'a>, u32)> {
+    let half_undone = half_undone(run).map(|saga| (saga, not_undone(run.trace, saga)));
     let is_routine = is_built_in(run.trace) && run.verdict.violated().is_none();
-    let wanted = notes(reaction).filter(|_| is_routine).find_map(|note| match note {
-        Note::Compensated { saga, .. } => Some(saga),
-        _ => None,
-    })?;
-    let undone = alike(run, reaction, |note| match note {
-        Note::Compensated { saga, step } if saga == wanted => Some(step),
-        _ => None,
-    });
-    effects(&undone, true)
-}
-
-/// Returns the reactions with a note for which `step_of` returns a step, provided that `reaction` is one of them.
-fn alike<'a>(
-    run: Run<'a>,
-    reaction: &Reaction<'_>,
-    step_of: impl Fn(Note) -> Option<u8>,
-) -> Vec<(&'a Reaction<'a>, u8)> {
-    if notes(reaction).find_map(&step_of).is_none() {
-        return Vec::new();
-    }
-    run.reactions.iter().filter_map(|it| Some((it, notes(it).find_map(&step_of)?))).collect()
-}
-
-fn effects(all: &[(&Reaction<'_>, u8)], undoes: bool) -> Option<(Fact, u32)> {
-    let (last, _) = all.last().filter(|_| all.len() > 1)?;
-    let steps = all.iter().map(|(it, step)| (it.process, *step)).collect();
-    Some((Fact::Effects { steps, undoes }, last.main_step()))
-}
-
-/// Describes the services that confirmed a compensation although their step, which had taken effect, stayed in place.
-fn false_replies(run: Run<'_>, all: &[(&Reaction<'_>, u8)]) -> Option<(Fact, u32)> {
-    let is_false = |(it, _): &(&Reaction<'_>, u8)| {
-        let log = run.trace.snapshot(it.step).processes.swap_remove(it.process.index()).log;
-        let only_replies = it.effects().all(|(_, event)| {
-            matches!(event, Event::Sent { name, phase: Phase::Compensation, .. } if is_success(run.trace, name))
-        });
-        only_replies
-            && it.effects().next().is_some()
-            && log.iter().any(|record| record.purpose == Purpose::Effect)
+    let job = |it: &Reaction<'_>| {
+        notes(it).find_map(|note| match (note, &half_undone) {
+            (Note::Applied { saga, step }, Some((wanted, left))) => (saga == *wanted
+                && left.contains(&step))
+            .then_some(Job { saga, step, undoes: false }),
+            (Note::Compensated { saga, step }, None) => {
+                is_routine.then_some(Job { saga, step, undoes: true })
+            }
+            _ => None,
+        })
     };
-    let (last, _) = all.last().filter(|_| all.iter().all(is_false))?;
-    Some((Fact::FalseReplies(all.iter().map(|(it, _)| it.process).collect()), last.main_step()))
+    job(reaction)?;
+    let all: Vec<_> = run.reactions.iter().filter_map(|it| Some((it, job(it)?))).collect();
+    let (last, _) = all.last().filter(|_| all.len() > 1)?;
+    Some((
+        Fact::Effects(all.iter().map(|(it, job)| (it.process, *job)).collect()),
+        last.main_step(),
+    ))
 }

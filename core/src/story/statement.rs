@@ -3,21 +3,25 @@
 pub(super) mod predicate;
 mod wording;
 
-use alloc::{format, string::String, vec::Vec};
+use alloc::{borrow::Cow, boxed::Box, format, string::String, vec::Vec};
 
 use predicate::{Action, Input, Predicate};
 
 use super::{
+    blocked::Blocked,
     conflict::Conflict,
+    consensus,
     counterfactual::Comparison,
     crash::Crashed,
+    deviation::Omitted,
     intervention::Disturbance,
-    outcome, saga,
+    recovery::Recovery,
+    saga, three_phase,
     words::{agree, list, subject},
 };
 use crate::{
-    analysis::{narrate, verdict::Verdict},
-    protocol::{ProcessId, ProcessSet},
+    analysis::narrate,
+    protocol::{ProcessId, ProcessSet, vocabulary::saga::SagaMessage},
     trace::Trace,
 };
 
@@ -41,51 +45,78 @@ pub(super) enum Statement<'a> {
         actions: Vec<Action<'a>>,
         has_no_timer: bool,
     },
+    /// A reaction, and what the process does there once its mistake is fixed.
+    Deviated(Box<Self>, Omitted<'a>),
     Crashed(Crashed<'a>),
     CrashedTogether(ProcessSet),
     Disturbed(Disturbance<'a>),
-    MoreFaults(usize),
+    MoreFaults,
     Conflict(Conflict),
-    Saga(saga::Fact),
+    Saga(saga::Fact<'a>),
+    Consensus(consensus::Fact),
+    ThreePhase(three_phase::Fact),
+    Recovered(Recovery<'a>),
     /// Processes were blocked until a process restarted, or else until the network healed.
     Unblocked {
         who: ProcessSet,
         ticks: u32,
         restart: Option<(ProcessId, Predicate<'a>)>,
     },
-    Blocked,
+    Blocked(Blocked),
     Compared(Comparison<'a>),
+    /// Statements that share one place in the list.
+    Several(Vec<Self>),
     Ended,
 }
 
 impl Statement<'_> {
-    pub(super) fn sentence(&self, trace: &Trace, verdict: &Verdict) -> String {
+    /// Returns the statements that this one consists of.
+    pub(super) fn parts(&self) -> &[Self] {
+        if let Self::Several(parts) = self { parts } else { core::slice::from_ref(self) }
+    }
+
+    /// Returns whether another statement adds nothing to this one.
+    pub(super) fn covers(&self, other: &Self) -> bool {
+        match (self, other) {
+            (
+                Self::Reacted { who, predicate, .. },
+                Self::Reacted { who: others, predicate: same, .. },
+            ) => others.without(*who).is_empty() && predicate == same,
+            _ => self == other,
+        }
+    }
+
+    /// Returns whether the statement ends with an action, which an omitted one can follow.
+    pub(super) const fn takes_omission(&self) -> bool {
+        matches!(self, Self::Reacted { .. } | Self::Saga(saga::Fact::GaveUp { .. }))
+    }
+
+    pub(super) fn sentence(&self, trace: &Trace) -> String {
         let setup = &trace.setup;
         let wait =
             |has_no_timer: &bool| if *has_no_timer { "; it has no timer running" } else { "" };
-        match self {
+        let words = match self {
             Self::Reacted { who, predicate, has_no_timer } => {
-                format!(
-                    "{} {}{}.",
-                    subject(setup, *who),
-                    predicate.words(trace),
-                    wait(has_no_timer)
-                )
+                format!("{} {}{}", subject(setup, *who), predicate.words(trace), wait(has_no_timer))
             }
             Self::Took { who, input } => {
-                format!("{} {}.", setup.display_name(*who), input.words(trace))
+                format!("{} {}", setup.display_name(*who), input.words(trace))
             }
             Self::Continued { who, actions, has_no_timer } => {
                 let all: Vec<_> =
                     actions.iter().map(|it| it.words(trace, ProcessSet::EMPTY)).collect();
-                format!("{} then {}{}.", setup.display_name(*who), list(&all), wait(has_no_timer))
+                format!("{} then {}{}", setup.display_name(*who), list(&all), wait(has_no_timer))
             }
-            Self::Crashed(crash) => crash.sentence(trace),
-            Self::CrashedTogether(who) => format!("{} crashed.", subject(setup, *who)),
-            Self::Disturbed(disturbance) => disturbance.sentence(trace),
-            Self::MoreFaults(count) => format!("The run has {count} more faults or repairs."),
-            Self::Conflict(conflict) => conflict.sentence(trace),
-            Self::Saga(fact) => fact.sentence(trace),
+            Self::Deviated(statement, omitted) => statement.deviated(trace, *omitted),
+            Self::Crashed(crash) => crash.words(trace),
+            Self::CrashedTogether(who) => format!("{} crashed", subject(setup, *who)),
+            Self::Disturbed(disturbance) => disturbance.words(trace),
+            Self::MoreFaults => "The run has other faults too".into(),
+            Self::Conflict(conflict) => conflict.words(trace),
+            Self::Saga(fact) => fact.words(trace),
+            Self::Consensus(fact) => fact.words(trace),
+            Self::ThreePhase(fact) => fact.words(trace),
+            Self::Recovered(recovery) => recovery.words(trace),
             Self::Unblocked { who, ticks, restart } => {
                 let until = restart.as_ref().map_or_else(
                     || "the network healed".into(),
@@ -93,11 +124,42 @@ impl Statement<'_> {
                 );
                 let (were, who) = (agree(*who, "was", "were"), subject(setup, *who));
                 let s = if *ticks == 1 { "" } else { "s" };
-                format!("{who} {were} blocked for {ticks} tick{s}, until {until}.")
+                format!("{who} {were} blocked for {ticks} tick{s}, until {until}")
             }
-            Self::Blocked => outcome::why_blocked(trace, verdict).unwrap_or_default(),
-            Self::Compared(comparison) => comparison.sentence(),
-            Self::Ended => narrate::end(trace),
+            Self::Blocked(blocked) => blocked.words(trace),
+            Self::Compared(comparison) => comparison.words(),
+            Self::Several(all) => {
+                return all.iter().map(|it| it.sentence(trace)).collect::<Vec<_>>().join(" ");
+            }
+            Self::Ended => return narrate::end(trace),
+        };
+        words + "."
+    }
+
+    fn deviated(&self, trace: &Trace, omitted: Omitted<'_>) -> String {
+        match self {
+            Self::Reacted { who, predicate, .. } => {
+                let has_no_log =
+                    matches!(predicate.input, Some(Input::Restarted { last_record: None, .. }));
+                let who = subject(&trace.setup, *who);
+                format!("{who} {}{}", predicate.acts(trace), omitted.words(trace, has_no_log))
+            }
+            Self::Saga(fact) => fact.words(trace) + &omitted.words(trace, false),
+            _ => omitted.words(trace, false),
         }
+    }
+}
+
+/// Returns the noun phrase for a message.
+pub(super) fn message<'a>(trace: &Trace, name: &'a str) -> Cow<'a, str> {
+    let (setup, label) = (&trace.setup, trace.setup.message_label(name));
+    match setup.saga_message(name) {
+        // These have two words, which would merge with the sentence.
+        Some(SagaMessage::Reply(..)) => format!("“{label}”").into(),
+        Some(SagaMessage::Event(..)) if setup.shop_action(0, false).is_none() => {
+            format!("“{label}”").into()
+        }
+        Some(SagaMessage::Receipt(..)) => format!("the {label}").into(),
+        _ => consensus::noun(trace, name).map_or(label, Cow::Borrowed),
     }
 }

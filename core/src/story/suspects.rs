@@ -2,16 +2,14 @@
 
 use alloc::{collections::BTreeSet, vec, vec::Vec};
 
-use super::{
-    beats::violating_step, conflict::Conflict, consensus, outcome, reaction::Reaction, saga,
-};
+use super::{beats::violating_step, conflict::Conflict, outcome, reaction::Reaction, saga};
 use crate::{
     analysis::verdict::{
         AtomicCommitReason as Commit, Place, Reason, SagaReason, Termination::Never,
         TransactionReason as Store, Unfinished, Verdict,
     },
     event::Event,
-    protocol::{Note, OutcomeStatus, Phase, ProcessId, ProcessSet, WorkOutcome},
+    protocol::{Note, OutcomeStatus, Phase, ProcessId, ProcessSet, Role, WorkOutcome},
     trace::Trace,
 };
 
@@ -26,6 +24,8 @@ pub(super) struct Suspects {
     pub(super) near: Vec<usize>,
     /// The other reactions in their causal past that are worth a statement if there is room.
     pub(super) far: Vec<usize>,
+    /// Their whole causal past, in the order of the run.
+    pub(super) past: Vec<usize>,
 }
 
 /// The run to search for suspects.
@@ -77,7 +77,6 @@ impl Run<'_> {
             triggers(&decisive)
         };
         let mut near = [of_past(&|it| it.has(is_refusal)), direct.clone(), conflicts].concat();
-        near.extend(decisive.first().and_then(|it| self.takeover(*it)));
         near.extend(of_past(&|it| it.is_timeout() && !it.is_idle()).first());
         let silence = decisive.iter().flat_map(|it| self.before_timeout(*it)).collect();
         let mut far = [ends, silence, triggers(&direct), of_past(&|it| it.has(is_new))].concat();
@@ -85,7 +84,7 @@ impl Run<'_> {
             // An earlier handler may have left the process in the wrong state.
             far.extend(decisive.iter().chain(&direct).filter_map(|it| self.entry(*it)));
         }
-        Suspects { decisive, restarts: of_past(&|it| it.is_restart()), near, far }
+        Suspects { decisive, restarts: of_past(&|it| it.is_restart()), near, far, past }
     }
 
     /// Explains a reaction in which a program's process reverses a decision that it discarded without a crash. Returns
@@ -147,14 +146,6 @@ impl Run<'_> {
         let it = &self.reactions[trigger];
         let only_works = it.effects().all(|(_, event)| matches!(event, Event::WorkBegan { .. }));
         if only_works && it.handler.is_none() { it.trigger } else { Some(trigger) }
-    }
-
-    /// Returns the reaction in which a leader began its first ballot, before it decided in another reaction.
-    fn takeover(self, index: usize) -> Option<usize> {
-        let id = self.reactions[index].process;
-        let begins =
-            |it: &Reaction<'_>| it.process == id && consensus::begins_ballot(self.trace, it);
-        self.reactions[..index].iter().position(begins)
     }
 
     /// Returns the reaction that put a process in the state in which it takes an input.
@@ -254,6 +245,11 @@ impl Run<'_> {
                     applied.map(|it| it.step),
                 ]
             }
+            Some(&Reason::Saga(SagaReason::Late(Place { saga, step: at, .. }))) => {
+                let cancels =
+                    [Note::Settled { saga, step: at }, Note::Compensated { saga, step: at }];
+                vec![Some(step), last_note(&|note| cancels.contains(&note))]
+            }
             _ => vec![Some(step)],
         };
         steps.into_iter().flatten().filter_map(|step| self.at(step)).collect()
@@ -275,6 +271,18 @@ impl Run<'_> {
         found
     }
 
+    /// Returns the last input of a service that ignores it and never begins its step, which is where a saga stops.
+    fn idle_service(self, is_ignored: &dyn Fn(&Reaction<'_>) -> bool) -> Option<usize> {
+        self.trace.setup.with_role(Role::Service).into_iter().find_map(|id| {
+            let mut own = self.indices().filter(|it| self.reactions[*it].process == id);
+            let works = |it: usize| {
+                self.reactions[it].has(|event| matches!(event, Event::WorkBegan { .. }))
+            };
+            let last = own.clone().next_back().filter(|it| is_ignored(&self.reactions[*it]))?;
+            (!own.any(works)).then_some(last)
+        })
+    }
+
     /// Returns the last input that was ignored, and the last progress of a waiting process and of the others.
     fn stalled(self, waiting: ProcessSet) -> Vec<usize> {
         let last =
@@ -289,12 +297,23 @@ impl Run<'_> {
         let vote = last(&|it| waiting.contains(it.process) && !it.is_restart() && it.has(doubts));
         let is_ignored = |it: &Reaction<'_>| {
             let is_input = it.is_timeout()
+                || matches!(
+                    it.input,
+                    Event::WorkEnded { outcome: WorkOutcome::Refused | WorkOutcome::Failed, .. }
+                )
                 || it.message(self.trace).is_some_and(|it| it.phase != Phase::Receipt);
             is_input && it.is_idle() && !it.has(|event| matches!(event, Event::Changed { .. }))
         };
         let ignored = last(&is_ignored);
         if self.trace.setup.is_built_in() && self.verdict.violated().is_none() {
             return [vote, ignored].into_iter().flatten().collect();
+        }
+        if let Some(index) = self.idle_service(&is_ignored) {
+            let answer = self.trigger(index);
+            return [Some(index), answer, answer.and_then(|it| self.trigger(it))]
+                .into_iter()
+                .flatten()
+                .collect();
         }
         let acts = |it: &Reaction<'_>| !it.is_idle() && !it.is_restart();
         let own = last(&|it| waiting.contains(it.process) && acts(it));

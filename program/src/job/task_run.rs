@@ -62,6 +62,14 @@ pub struct CheckOutcome {
     pub hints: Vec<Hint>,
 }
 
+impl CheckOutcome {
+    /// Returns the reason to pass to [`Explanation::about`](coordinator_core::story::Explanation::about). Most violations
+    /// of a saga also break S1, so there is none in that case, and the explanation chooses a more telling one.
+    pub fn asked_property(&self) -> Option<&str> {
+        self.because.as_deref().filter(|it| *it != "S1")
+    }
+}
+
 /// Whether a check of a task has passed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]

@@ -14,6 +14,8 @@ pub(crate) enum Keyword {
     Poll,
     /// Reports that the sender is in doubt.
     Uncertain,
+    /// Any other answer to a poll from a process that has not decided.
+    State,
     /// Asks a shard for the value of a key.
     Read,
     /// Asks a shard to change a key.
@@ -33,6 +35,7 @@ impl Keyword {
             ("INQUIRY", _) => Self::Inquiry,
             ("STATE-REQ", _) => Self::Poll,
             ("UNCERTAIN", _) => Self::Uncertain,
+            ("PRE-COMMITTED", _) | ("STATE", true) => Self::State,
             ("READ", true) => Self::Read,
             ("WRITE", true) => Self::Write,
             ("DIE", _) => Self::Die,

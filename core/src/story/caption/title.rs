@@ -130,7 +130,7 @@ impl Title {
             Meaning::Keyword(Keyword::PreAbort) => Self::PreAbort,
             Meaning::Keyword(Keyword::Inquiry) => Self::Inquiry,
             Meaning::Keyword(Keyword::Poll) => Self::Poll,
-            Meaning::Keyword(Keyword::Uncertain) => Self::Phase(Phase::Recovery),
+            Meaning::Keyword(Keyword::Uncertain | Keyword::State) => Self::Phase(Phase::Recovery),
             Meaning::Keyword(Keyword::Read) => Self::Read,
             Meaning::Keyword(Keyword::Write) => Self::Write,
             Meaning::Keyword(Keyword::Die) => Self::Die,

@@ -3,10 +3,14 @@
 use alloc::vec::Vec;
 
 use crate::{
+    analysis::stored_votes::StoredVotes,
     event::Event,
-    protocol::{Decision, Note, OutcomeStatus, Phase, ProcessSet, Purpose, Work, WorkOutcome},
+    protocol::{
+        Decision, Note, OutcomeStatus, Phase, ProcessSet, Purpose, Work, WorkOutcome,
+        vocabulary::commit::Keyword,
+    },
     story::{
-        consensus,
+        intervention::is_cut_off,
         reaction::Reaction,
         saga::{self, Deed},
         words::push_new,
@@ -65,7 +69,6 @@ pub(in crate::story) enum Action<'a> {
     Logged { name: &'a str, is_forced: bool },
     Sent { name: &'a str, to: ProcessSet, lost: ProcessSet, is_retry: bool },
     Voted { name: &'a str, is_retry: bool },
-    Consensus(consensus::Send),
     Began(Work),
     Noted(Note),
     Entered(&'a str),
@@ -117,10 +120,6 @@ pub(in crate::story) fn input<'a>(
     Some(match *reaction.input {
         Event::Received { .. } => {
             let name = &*reaction.message(trace)?.name;
-            let ends_saga = reaction.decision.is_some() && saga::is_success(trace, name);
-            if consensus::confirms(trace, reaction) || ends_saga {
-                return None;
-            }
             Input::Received { name, from, state, knew: knew() }
         }
         Event::TimedOut { timer, .. } => Input::TimedOut { timer: timer.kind, state, knew: knew() },
@@ -146,10 +145,11 @@ pub(in crate::story) fn input<'a>(
 
 /// Returns whether a process that decides on its own has seen PRE-COMMIT, which its decision depends on.
 fn pre_commit<'a>(trace: &'a Trace, reaction: &Reaction<'_>) -> Option<Knew<'a>> {
-    // A reply that leads to a commit is reason enough.
+    // In a program, a reply that leads to a commit is reason enough.
     let is_alone = match reaction.message(trace) {
-        Some(it) => it.phase == Phase::Recovery && reaction.decision == Some(Decision::Abort),
-        None => reaction.decision.is_some(),
+        Some(it) if it.phase != Phase::Recovery => false,
+        Some(_) if trace.setup.has_source() => reaction.decision == Some(Decision::Abort),
+        _ => reaction.decision.is_some(),
     };
     let first = || trace.messages.iter().find(|it| it.phase == Phase::PreCommit);
     let MessageView { name, .. } = is_alone.then(first).flatten()?;
@@ -170,7 +170,12 @@ fn is_routine(trace: &Trace, reaction: &Reaction<'_>, event: &Event) -> bool {
         |it: &Event| matches!(it, Event::Crashed { process, .. } if *process == reaction.process);
     match event {
         Event::Wrote { purpose: Purpose::Accept | Purpose::Promise, .. } => {
-            consensus::applies(trace)
+            StoredVotes::applies(&trace.setup)
+        }
+        Event::Wrote { purpose: Purpose::Decision, .. }
+            if trace.setup.is_built_in() && reaction.decision.is_some() =>
+        {
+            true
         }
         Event::Wrote { .. } => {
             saga::is_built_in(trace)
@@ -197,14 +202,20 @@ pub(in crate::story) fn actions<'a>(trace: &Trace, reaction: &Reaction<'a>) -> V
     let decided = reaction.decision.map(|decision| Action::Decided { decision, leads });
     for &(_, event) in &reaction.events {
         let action = match event {
+            Event::Wrote { purpose: Purpose::Decision, .. }
+                if is_routine(trace, reaction, event) =>
+            {
+                decided.clone()
+            }
             _ if is_routine(trace, reaction, event) => None,
             // Receipts only confirm a delivery, but a program may send one too early.
             Event::Sent { phase: Phase::Receipt, .. } if reaction.handler.is_none() && has_more => {
                 None
             }
             Event::Changed { .. } if event.new_decision().is_some() => decided.clone(),
+            // The state changes only after the handler's last write, but this record is what decides.
             Event::Wrote { purpose: Purpose::Decision, forced: true, .. } if decided.is_some() => {
-                None
+                decided.clone()
             }
             Event::Wrote { name, forced, .. } => Some(Action::Logged { name, is_forced: *forced }),
             Event::Sent { name, .. } => Some(sent(trace, reaction, name)),
@@ -242,15 +253,14 @@ fn sent<'a>(trace: &Trace, reaction: &Reaction<'_>, wanted: &'a str) -> Action<'
             && name == wanted
         {
             receivers.insert(*to);
-            let is_lost = matches!(trace.messages[message.index()].fate, Fate::Lost(..));
+            // A dropped message has a statement of its own if it matters, and a process that is down misses everything.
+            let is_lost = is_cut_off(trace, &trace.messages[message.index()]);
             lost.set(*to, is_lost && matches!(phase, Phase::Decision | Phase::PreCommit));
             is_retry &= *again && *phase != Phase::Receipt;
-            is_vote = vote.is_some() && ["YES", "NO", "READ"].contains(&wanted);
+            is_vote = vote.is_some() && Keyword::of(wanted) == Some(Keyword::Vote);
         }
     }
-    if let Some(send) = consensus::Send::of(trace, reaction.process, wanted, receivers) {
-        Action::Consensus(send)
-    } else if is_vote {
+    if is_vote {
         Action::Voted { name: wanted, is_retry }
     } else {
         Action::Sent { name: wanted, to: receivers, lost, is_retry }

@@ -2,18 +2,29 @@
 
 use alloc::{format, string::String, vec::Vec};
 
-use super::predicate::{Action, Input, Knew, Predicate, Response};
+use super::{
+    message,
+    predicate::{Action, Input, Knew, Predicate, Response},
+};
 use crate::{
     analysis::verdict::key,
     protocol::{Note, ProcessId, ProcessSet, Work},
     story::{
-        noun::noun,
-        words::{agree, group, list},
+        consensus,
+        words::{group, list},
     },
     trace::Trace,
 };
 
 impl Predicate<'_> {
+    /// Like [`Self::words`], but says nothing about the lack of an action.
+    pub(super) fn acts(&self, trace: &Trace) -> String {
+        match (&self.input, &self.response) {
+            (Some(input), Response::Noted | Response::Ignored) => input.words(trace),
+            _ => self.words(trace),
+        }
+    }
+
     /// Returns the words that follow the name of the process.
     pub(in crate::story) fn words(&self, trace: &Trace) -> String {
         let input = self.input.as_ref().map(|it| it.words(trace));
@@ -54,18 +65,26 @@ impl Input<'_> {
         };
         match *self {
             Self::Received { name, from, state, knew } => {
-                let (name, from) = (noun(trace, name), group(setup, from));
-                format!("received {name} from {from}{}{}", in_state(state), knowing(knew))
+                let each = if from.len() > 1 && consensus::noun(trace, name).is_some() {
+                    "each of "
+                } else {
+                    ""
+                };
+                let (name, from) = (message(trace, name), group(setup, from));
+                format!("received {name} from {each}{from}{}{}", in_state(state), knowing(knew))
             }
             Self::TimedOut { timer, state, knew } => {
                 let awaited =
                     info.timers.get(usize::from(timer)).map_or("an answer", |it| &it.awaits);
-                let verb = if info.is_interrupt(timer) {
-                    "was interrupted by"
+                let event = if info.is_interrupt(timer) {
+                    format!("was interrupted by {awaited}")
+                } else if setup.has_source() && setup.program.is_some() {
+                    // A program names its timers, and a name need not be a noun.
+                    format!("timed out on its timer “{awaited}”")
                 } else {
-                    "timed out waiting for"
+                    format!("timed out waiting for {awaited}")
                 };
-                format!("{verb} {awaited}{}{}", in_state(state), knowing(knew))
+                format!("{event}{}{}", in_state(state), knowing(knew))
             }
             Self::Worked(deed) => deed.words(trace),
             Self::CouldNotPrepare => "could not prepare".into(),
@@ -98,22 +117,18 @@ impl Action<'_> {
             }
             Self::Sent { name, to, lost, is_retry } => {
                 let (name, again, names) =
-                    (noun(trace, name), again(is_retry), |set| group(setup, set));
+                    (message(trace, name), again(is_retry), |set| group(setup, set));
                 if lost.is_empty() {
                     let to = if to == them && !is_retry { "them".into() } else { names(to) };
                     format!("sent {name} to {to}{again}")
                 } else if lost == to {
-                    let fate = agree(lost, "it was lost", "every copy was lost");
-                    format!("sent {name} to {}{again} ({fate})", names(to))
+                    format!("sent {name} to {}{again} (a partition stopped it)", names(to))
                 } else {
-                    let (copies, were) =
-                        (agree(lost, "copy", "copies"), agree(lost, "was", "were"));
                     let (reached, lost) = (names(to.without(lost)), names(lost));
-                    format!("sent {name} to {reached}{again} (the {copies} for {lost} {were} lost)")
+                    format!("sent {name} to {reached}{again} (a partition kept it from {lost})")
                 }
             }
             Self::Voted { name, is_retry } => format!("voted {name}{}", again(is_retry)),
-            Self::Consensus(send) => send.words(trace),
             Self::Began(Work::Prepare) => "began to prepare".into(),
             Self::Began(Work::Step(step)) => format!("began {}", label(step)),
             Self::Began(Work::Compensate(step)) => format!("began to compensate {}", label(step)),

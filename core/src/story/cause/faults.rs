@@ -1,0 +1,104 @@
+//! Describes the faults of a run in a limited number of statements.
+
+use alloc::{vec, vec::Vec};
+
+use super::{Placed, Subject};
+use crate::{
+    event::Event,
+    fault::Fault,
+    simulate::SourceLines,
+    story::{
+        beats::fault, counterfactual::is_repair, crash::Crash, intervention::Disturbance,
+        statement::Statement, suspects::Run,
+    },
+};
+
+/// The maximum number of faults to examine.
+const MAX_EXAMINED: usize = 40;
+/// The maximum number of faults that share the last statement.
+const MAX_SHARED: usize = 2;
+
+/// The statements about some faults, and the crashes among them with their steps.
+pub(super) struct Faults<'a> {
+    pub(super) statements: Vec<(Subject, Placed<'a>)>,
+    pub(super) crashes: Vec<(u32, Crash<'a>)>,
+}
+
+impl<'a> Faults<'a> {
+    /// Describes the faults of these steps in at most `room` statements, or in one if there is no room.
+    pub(super) fn of(run: Run<'a>, steps: &[u32], lines: &SourceLines, room: usize) -> Self {
+        let mut faults = Self { statements: vec![], crashes: vec![] };
+        for step in steps.iter().take(MAX_EXAMINED) {
+            faults.add(run, *step, lines);
+        }
+        faults.merge_crashes();
+        let (all, room) = (&mut faults.statements, room.max(1));
+        if all.len() > room {
+            all.retain(|(_, it)| !is_repair(run.trace, it.step));
+        }
+        let has_more = steps.len() > MAX_EXAMINED;
+        if all.len() > room || has_more {
+            all.sort_by_key(|(_, it)| match fault(run.trace, it.step) {
+                Some(Fault::Duplicate(_) | Fault::Delay { .. } | Fault::Fail { .. }) => 2,
+                Some(Fault::Crash(_) | Fault::Cut { .. }) => 0,
+                _ => 1,
+            });
+            let mut last: Vec<_> = all.drain(all.len().min(room - 1)..).map(|it| it.1).collect();
+            let crash = |it: &Placed<'_>| faults.crashes.iter().find(|(step, _)| *step == it.step);
+            if last.len() > MAX_SHARED
+                && let Some(crashes) = last.iter().map(crash).collect::<Option<Vec<_>>>()
+                && last.iter().all(|it| matches!(it.statement, Statement::Crashed(_)))
+            {
+                let who = crashes.iter().flat_map(|(_, it)| it.victims()).collect();
+                last = vec![Placed::new(Statement::CrashedTogether(who), last[0].step, None)];
+            }
+            let has_more = has_more || last.len() > MAX_SHARED;
+            last.truncate(MAX_SHARED);
+            last.sort_by_key(|it| it.step);
+            let (step, line) = last.first().map_or((steps[0], None), |it| (it.step, it.line));
+            let counted = has_more.then_some(Statement::MoreFaults);
+            let shared = last.into_iter().map(|it| it.statement).chain(counted).collect();
+            all.push((Subject::Other, Placed::new(Statement::Several(shared), step, line)));
+        }
+        faults
+    }
+
+    fn add(&mut self, Run { trace, reactions, .. }: Run<'a>, step: u32, lines: &SourceLines) {
+        if let Some(crash) = Crash::at(trace, step, reactions, lines) {
+            let statement = Statement::Crashed(crash.statement(false));
+            if self.statements.iter().all(|(_, it)| it.statement != statement) {
+                self.statements
+                    .push((Subject::Fault(step), Placed::new(statement, step, crash.line())));
+                self.crashes.push((step, crash));
+            }
+            return;
+        }
+        let Some(new) = Disturbance::at(trace, step) else { return };
+        for (_, known) in &mut self.statements {
+            if let Statement::Disturbed(known) = &mut known.statement
+                && let Some(merged) = known.merged(new)
+            {
+                *known = merged;
+                return;
+            }
+        }
+        let message = trace.events_of(step).iter().find_map(Event::message);
+        let line =
+            message.and_then(|it| trace.steps[trace.messages[it.index()].sent_in as usize].line);
+        self.statements
+            .push((Subject::Fault(step), Placed::new(Statement::Disturbed(new), step, line)));
+    }
+
+    /// Gives crashes in consecutive steps one statement, unless one of them has details to report.
+    fn merge_crashes(&mut self) {
+        let plain: Vec<_> = self.crashes.iter().filter(|(_, it)| it.is_plain()).collect();
+        for series in plain.chunk_by(|one, next| one.0 + 1 == next.0) {
+            let [.., _, (last, _)] = series else { continue };
+            let who = series.iter().flat_map(|(_, it)| it.victims()).collect();
+            self.statements
+                .retain(|(it, _)| series.iter().all(|(at, _)| *it != Subject::Fault(*at)));
+            let merged = Placed::new(Statement::CrashedTogether(who), *last, None);
+            self.statements.push((Subject::Fault(*last), merged));
+        }
+    }
+}

@@ -1,0 +1,370 @@
+//! Fills the few statements of a cause, in the order of their importance.
+
+use alloc::{boxed::Box, vec, vec::Vec};
+
+use super::{
+    Account, Cause, Chain, Link, MAX_FAULTS, MAX_STATEMENTS, Placed, Subject, faults::Faults,
+};
+use crate::{
+    fault::Fault,
+    protocol::ProcessSet,
+    simulate::SourceLines,
+    story::{
+        Beat, SourceMark, SourceMarkKind,
+        beats::fault,
+        blocked::{Blocked, unblocked},
+        conflict::Conflict,
+        crash::Crash,
+        deviation::Deviation,
+        intervention::Disturbance,
+        recovery, saga,
+        statement::{
+            Statement,
+            predicate::{self, Input, Predicate},
+        },
+        suspects::{Run, Suspects},
+    },
+};
+
+/// The number of statements that is enough to explain a correct run.
+const ENOUGH: usize = 3;
+/// The maximum number of reactions of one rank to consider, since a long run repeats itself.
+const MAX_SUSPECTS: usize = 100;
+/// The maximum number of reactions between two that one statement describes together.
+const MAX_DISTANCE: usize = 200;
+
+/// The statements chosen so far.
+pub(super) struct Selection<'a> {
+    run: Run<'a>,
+    beats: &'a [Beat],
+    deviation: Option<Deviation<'a>>,
+    chosen: Vec<(Subject, Placed<'a>)>,
+    /// The statements that follow the chronological ones.
+    closing: Vec<Placed<'a>>,
+    crashes: Vec<(u32, Crash<'a>)>,
+}
+
+impl<'a> Selection<'a> {
+    pub(super) fn new(
+        run: Run<'a>,
+        beats: &'a [Beat],
+        deviation: Option<Deviation<'a>>,
+        blocked: Option<Blocked>,
+    ) -> Self {
+        let wait = blocked.map(|it| Placed::new(Statement::Blocked(it), run.trace.len() - 1, None));
+        Self {
+            run,
+            beats,
+            deviation,
+            chosen: vec![],
+            closing: wait.into_iter().collect(),
+            crashes: vec![],
+        }
+    }
+
+    const fn room(&self) -> usize {
+        MAX_STATEMENTS.saturating_sub(self.chosen.len() + self.closing.len())
+    }
+
+    const fn has_room(&self) -> bool {
+        self.room() > 0
+    }
+
+    fn is_wrong(&self) -> bool {
+        self.run.verdict.violated().is_some()
+    }
+
+    pub(super) fn add_faults(&mut self, steps: &[u32], lines: &SourceLines, room: usize) {
+        let Faults { statements, crashes } = Faults::of(self.run, steps, lines, room);
+        self.chosen.extend(statements);
+        self.crashes = crashes;
+    }
+
+    /// Adds the lock conflicts, which explain more than faults that were tolerated. Returns the room for those faults.
+    pub(super) fn add_conflicts(&mut self) -> usize {
+        let Run { trace, reactions, .. } = self.run;
+        let all = (0..reactions.len()).filter(|it| Conflict::of(trace, &reactions[*it]).is_some());
+        for index in all.take(MAX_SUSPECTS) {
+            if self.chosen.len() < 2 {
+                self.add(index, true);
+            }
+        }
+        (MAX_FAULTS - 1).saturating_sub(self.chosen.len())
+    }
+
+    /// Adds a family's own account. `inputs` are the restarts and early timeouts that the outcome needs.
+    pub(super) fn add_chain(
+        &mut self,
+        Chain { essential, optional }: Chain<'a>,
+        (faults, lines): (&[u32], &SourceLines),
+        inputs: &[usize],
+        comparison: Option<Placed<'a>>,
+    ) {
+        let Run { trace, reactions, .. } = self.run;
+        // If nothing is wrong, the comparison is the point of the account. Otherwise the mistake is.
+        let (early, late) = if self.is_wrong() { (None, comparison) } else { (comparison, None) };
+        let links = essential.len().min(ENOUGH + usize::from(self.is_wrong()));
+        let was_blocked = !self.is_wrong() && unblocked(trace).is_some();
+        let reserved = links + usize::from(early.is_some()) + usize::from(was_blocked);
+        // A saga's chain names the work that failed.
+        let is_told = |step: &u32| {
+            saga::is_built_in(trace) && matches!(fault(trace, *step), Some(Fault::Fail { .. }))
+        };
+        let faults: Vec<u32> = faults.iter().copied().filter(|it| !is_told(it)).collect();
+        self.add_faults(&faults, lines, self.room().saturating_sub(reserved).min(MAX_FAULTS));
+        self.closing.extend(early.filter(|_| self.has_room()));
+        essential.into_iter().for_each(|it| self.add_link(it));
+        self.add_unblocking();
+        for index in inputs.iter().take(MAX_SUSPECTS) {
+            if !saga::is_built_in(trace) || reactions[*index].is_timeout() {
+                self.add(*index, true);
+            }
+        }
+        for link in optional {
+            if self.chosen.len() < ENOUGH {
+                self.add_link(link);
+            }
+        }
+        self.closing.extend(late.filter(|_| self.has_room()));
+    }
+
+    fn add_link(&mut self, link: Link<'a>) {
+        match link {
+            Link::Reaction(index) => self.add(index, true),
+            Link::Fact(index, step, statement) => {
+                self.push(index, Placed::new(statement, step, None))
+            }
+            Link::State(step, statement) if self.has_room() => {
+                self.chosen.push((Subject::Other, Placed::new(statement, step, None)));
+            }
+            Link::State(..) => {}
+        }
+    }
+
+    /// Says that processes were blocked until a restart or a healed network, if the run then ends correctly.
+    fn add_unblocking(&mut self) {
+        let Run { trace, reactions, .. } = self.run;
+        let Some((who, ticks, step)) = unblocked(trace).filter(|_| !self.is_wrong()) else {
+            return;
+        };
+        let (repair, restart, line) = match (fault(trace, step), self.run.at(step)) {
+            (Some(Fault::Heal), _) => (Subject::Fault(step), None, None),
+            (Some(Fault::Recover(_)), Some(index)) => {
+                let it = &reactions[index];
+                (
+                    Subject::Reaction(index),
+                    Some((it.process, self.predicate(index))),
+                    it.line(trace),
+                )
+            }
+            _ => return,
+        };
+        self.chosen.retain(|(it, _)| *it != repair);
+        let is_partition =
+            |it: &Statement<'_>| matches!(it, Statement::Disturbed(Disturbance::Partition { .. }));
+        let is_named =
+            self.chosen.iter().any(|(_, it)| it.statement.parts().iter().any(is_partition));
+        // A healed network means nothing to a reader who has not heard of the partition.
+        if self.has_room() && (restart.is_some() || is_named) {
+            let statement = Statement::Unblocked { who, ticks, restart };
+            self.chosen.push((repair, Placed::new(statement, step, line)));
+        }
+    }
+
+    pub(super) fn add_reactions(
+        &mut self,
+        suspects: &Suspects,
+        faults: &[u32],
+        comparison: Option<Placed<'a>>,
+    ) {
+        let Suspects { decisive, restarts, near, far, .. } = suspects;
+        let is_wrong = self.is_wrong();
+        let (early, late) = if is_wrong { (None, comparison) } else { (comparison, None) };
+        decisive.iter().take(1).for_each(|it| self.add(*it, true));
+        self.deviation.into_iter().for_each(|it| self.add(it.reaction, true));
+        if let Some(last) = decisive.first().filter(|_| is_wrong) {
+            self.add_all(&self.run.reversal(*last), true);
+        }
+        self.closing.extend(early.filter(|_| self.has_room()));
+        self.add_unblocking();
+        let is_fine = !is_wrong && self.run.waiting().is_empty();
+        let recovery = is_fine.then(|| recovery::of(self.run, faults)).flatten();
+        let has_recovered = recovery.is_some();
+        recovery.into_iter().for_each(|it| self.add_link(it));
+        self.add_all(restarts, true);
+        let interrupted: Vec<_> =
+            self.crashes.iter().filter_map(|(_, it)| it.interrupted()).collect();
+        self.add_all(&interrupted, true);
+        self.add_all(decisive, true);
+        if !has_recovered {
+            self.add_all(near, false);
+        }
+        if is_fine {
+            let count = self.chosen.len();
+            self.add_all(far, false);
+            return self.chosen.truncate(count.max(ENOUGH));
+        }
+        decisive
+            .iter()
+            .chain(near)
+            .filter(|it| !interrupted.contains(it))
+            .for_each(|it| self.split(*it));
+        self.closing.extend(late.filter(|_| self.has_room()));
+        for index in far.iter().take(MAX_SUSPECTS) {
+            if self.chosen.len() < 2 || (is_wrong && self.run.reactions[*index].handler.is_some()) {
+                self.add(*index, false);
+            }
+        }
+    }
+
+    /// Gives the effects of a chosen reaction their own statement, if there is room and they have another line.
+    fn split(&mut self, index: usize) {
+        let (trace, reaction) = (self.run.trace, &self.run.reactions[index]);
+        let line = reaction.helper_line(trace).filter(|_| self.has_room());
+        let is_new = line.is_some() && self.chosen.iter().all(|(_, it)| it.line != line);
+        let position = self.chosen.iter().position(|(it, _)| *it == Subject::Reaction(index));
+        if let Some(position) = position.filter(|_| is_new)
+            && let Some(input) = predicate::input(trace, reaction, self.senders(index))
+            && let actions = predicate::actions(trace, reaction)
+            && !actions.is_empty()
+        {
+            let (who, has_no_timer) = (reaction.process, self.has_no_timer(index));
+            let second = Statement::Continued { who, actions, has_no_timer };
+            self.chosen[position].1 =
+                Placed::new(Statement::Took { who, input }, reaction.step, reaction.handler);
+            self.chosen.push((Subject::Other, Placed::new(second, reaction.main_step(), line)));
+        }
+    }
+
+    fn add_all(&mut self, indices: &[usize], is_needed: bool) {
+        for index in indices.iter().take(MAX_SUSPECTS) {
+            self.add(*index, is_needed);
+        }
+    }
+
+    /// Adds a reaction if there is room and it says something new. A handler is named twice only if that `is_needed`.
+    fn add(&mut self, index: usize, is_needed: bool) {
+        let reactions = self.run.reactions;
+        let handler = reactions[index].handler.filter(|_| self.is_wrong() && !is_needed);
+        let is_known = |(subject, _): &(Subject, Placed<'_>)| match *subject {
+            Subject::Reaction(it) => {
+                it == index || (handler.is_some() && reactions[it].handler == handler)
+            }
+            Subject::Fault(_) | Subject::Other => false,
+        };
+        if self.has_room() && !self.chosen.iter().any(is_known) {
+            self.push(index, self.describe(index));
+        }
+    }
+
+    fn push(&mut self, index: usize, mut placed: Placed<'a>) {
+        let omitted = self.deviation.filter(|it| it.reaction == index).and_then(|it| it.omitted);
+        if let Some(omitted) = omitted.filter(|_| placed.statement.takes_omission()) {
+            placed.statement = Statement::Deviated(Box::new(placed.statement), omitted);
+        }
+        if self.has_room()
+            && !self.chosen.iter().any(|(_, it)| it.statement.covers(&placed.statement))
+        {
+            self.chosen.push((Subject::Reaction(index), placed));
+        }
+    }
+
+    /// Describes a reaction, together with the equal ones of other processes in the same beat.
+    fn describe(&self, index: usize) -> Placed<'a> {
+        let Run { trace, reactions, .. } = self.run;
+        let (reaction, predicate) = (&reactions[index], self.predicate(index));
+        if let Some(conflict) = Conflict::of(trace, reaction) {
+            return Placed::new(Statement::Conflict(conflict), reaction.main_step(), None);
+        }
+        if let Some((fact, step)) = saga::together(self.run, reaction) {
+            return Placed::new(Statement::Saga(fact), step, reaction.line(trace));
+        }
+        let (mut who, mut step) = (ProcessSet::one(reaction.process), reaction.main_step());
+        let beat =
+            self.beats.iter().map(Beat::steps).find(|it| it.contains(&step)).unwrap_or_default();
+        let is_special = |index| {
+            self.crashes.iter().any(|(_, it)| it.interrupted() == Some(index))
+                || self.deviation.is_some_and(|it| it.reaction == index)
+        };
+        // The other predicates read the same for one process and for several.
+        let is_interrupt = matches!(predicate.input,
+            Some(Input::TimedOut { timer, .. }) if trace.scenario.info().is_interrupt(timer));
+        if !reaction.is_restart() && !is_special(index) && !is_interrupt {
+            let nearby = reactions.iter().enumerate().skip(index.saturating_sub(MAX_DISTANCE));
+            for (index, other) in nearby.take(2 * MAX_DISTANCE) {
+                if !who.contains(other.process)
+                    && beat.contains(&other.main_step())
+                    && self.predicate(index) == predicate
+                {
+                    who.insert(other.process);
+                    step = step.max(other.main_step());
+                }
+            }
+        }
+        let has_no_timer = who.len() == 1 && self.has_no_timer(index);
+        Placed::new(Statement::Reacted { who, predicate, has_no_timer }, step, reaction.line(trace))
+    }
+
+    /// Returns whether this is the last reaction of a program's process that waits forever because it has no timer.
+    fn has_no_timer(&self, index: usize) -> bool {
+        let Run { trace, reactions, .. } = self.run;
+        let id = reactions[index].process;
+        let is_last = reactions[index + 1..].iter().all(|it| it.process != id);
+        if !is_last || !trace.setup.has_source() || !self.run.waiting().contains(id) {
+            return false;
+        }
+        let end = &trace.snapshot(trace.len()).processes[id.index()];
+        end.up && end.timers.is_empty()
+    }
+
+    fn predicate(&self, index: usize) -> Predicate<'a> {
+        Predicate::of(self.run.trace, &self.run.reactions[index], self.senders(index))
+    }
+
+    /// Returns the sender of a reaction's message, and those of equal messages that the process collected before it acted.
+    fn senders(&self, index: usize) -> ProcessSet {
+        let Run { trace, reactions, .. } = self.run;
+        let reaction = &reactions[index];
+        let Some(message) = reaction.message(trace) else { return ProcessSet::EMPTY };
+        let earlier = reactions[..index].iter().rev().filter(|it| it.process == reaction.process);
+        let earlier = earlier
+            .take_while(|it| it.is_idle() && !reaction.is_idle())
+            .filter_map(|it| it.message(trace));
+        earlier.filter(|it| it.name == message.name).chain([message]).map(|it| it.from).collect()
+    }
+
+    pub(super) fn finish(mut self, suspects: &Suspects) -> Account {
+        let trace = self.run.trace;
+        for (step, crash) in &self.crashes {
+            let position = |wanted| self.chosen.iter().position(|(subject, _)| *subject == wanted);
+            let placed = crash.interrupted().and_then(|it| position(Subject::Reaction(it)));
+            if let Some((before, at)) = placed.zip(position(Subject::Fault(*step))) {
+                self.chosen[before].1.line = crash.last_line();
+                self.chosen[at].1.statement = Statement::Crashed(crash.statement(true));
+            }
+        }
+        self.chosen.sort_by_key(|(subject, it)| match subject {
+            Subject::Reaction(_) => (it.step, 0),
+            Subject::Fault(_) => (it.step, 1),
+            Subject::Other => (it.step, 2),
+        });
+        let harmful = self.crashes.iter().filter(|(_, it)| it.loses_record());
+        let decisive = self.deviation.iter().map(|it| &it.reaction).chain(&suspects.decisive);
+        let mut wanted = harmful
+            .map(|(step, _)| Subject::Fault(*step))
+            .chain(decisive.map(|it| Subject::Reaction(*it)));
+        let focus = wanted.find_map(|wanted| self.chosen.iter().position(|(it, _)| *it == wanted));
+        let all = self.chosen.into_iter().map(|(_, it)| it).chain(self.closing);
+        let mut statements: Vec<_> = all.map(|it| it.cause(trace)).collect();
+        if statements.is_empty() {
+            statements.push(Placed::new(Statement::Ended, trace.len() - 1, None).cause(trace));
+        }
+        let mark = |it: &Cause| {
+            let (kind, text) = (SourceMarkKind::Cause, it.sentence.clone());
+            Some(SourceMark { line: it.line?, step: it.step, kind, text })
+        };
+        let mut marks: Vec<_> = statements.iter().filter_map(mark).collect();
+        marks.extend(self.crashes.iter().flat_map(|(_, crash)| crash.marks()));
+        Account { statements, marks, focus: focus.or(Some(0)) }
+    }
+}

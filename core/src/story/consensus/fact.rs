@@ -1,0 +1,182 @@
+//! The statements about Paxos Commit, and their words. Acceptors store votes; they never store a decision.
+
+use alloc::{format, string::String};
+
+use crate::{
+    protocol::{
+        Decision, ProcessId, ProcessSet,
+        vocabulary::paxos::{PaxosMessage, Votes},
+    },
+    story::words::{agree, group, subject},
+    trace::Trace,
+};
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(in crate::story) enum Fact {
+    /// These participants sent YES to the acceptors.
+    Voted(ProcessSet),
+    /// The acceptors that the votes of some participants had reached.
+    Held {
+        who: ProcessSet,
+        has_voted: bool,
+        holders: ProcessSet,
+    },
+    Proposed {
+        leader: ProcessId,
+        takes_over: bool,
+        ballot: u8,
+        asked: ProcessSet,
+        found: Found,
+    },
+    /// A majority confirmed values, which were not YES for the participants in `against`.
+    Chosen {
+        by: ProcessSet,
+        ballot: u8,
+        against: ProcessSet,
+        is_saved: bool,
+        learner: ProcessId,
+        decision: Decision,
+    },
+    /// Acceptors refused the older ballot of a leader that had proposed the other value.
+    Rejected {
+        by: ProcessSet,
+        leader: ProcessId,
+        proposal: Votes,
+    },
+    BrokePromise {
+        who: ProcessId,
+        promised: u8,
+        accepted: u8,
+        from: ProcessId,
+    },
+    /// A leader aborted on a NO that a participant sent to it directly.
+    Refused {
+        leader: ProcessId,
+        by: ProcessId,
+    },
+}
+
+/// What a leader learned from a majority of the acceptors.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(in crate::story) enum Found {
+    AllYes,
+    Against(ProcessSet),
+    Missing { who: ProcessSet, proposes_yes: bool },
+}
+
+impl Fact {
+    pub(in crate::story) fn words(self, trace: &Trace) -> String {
+        let setup = &trace.setup;
+        let (name, names) = (|id| setup.display_name(id), |set| group(setup, set));
+        match self {
+            Self::Voted(who) => {
+                let their = agree(who, "its vote", "their votes");
+                format!("{} voted YES, and sent {their} to the acceptors", subject(setup, who))
+            }
+            Self::Held { who, has_voted: false, .. } => {
+                format!(
+                    "{} had not voted, so the acceptors held no vote from {}",
+                    subject(setup, who),
+                    agree(who, "it", "them")
+                )
+            }
+            Self::Held { who, has_voted: true, holders } => {
+                let holders = if holders.is_empty() {
+                    "no acceptor".into()
+                } else {
+                    format!("only {}", names(holders))
+                };
+                format!("The YES of {} had reached {holders}", names(who))
+            }
+            Self::Proposed { leader, takes_over, ballot, asked, found } => {
+                let start =
+                    if takes_over { "took over with" } else { "had no result yet, and began" };
+                let (leader, asked) = (name(leader), names(asked));
+                format!(
+                    "{leader} {start} a new attempt, ballot {ballot}. At {asked} it found {}",
+                    found.words(trace)
+                )
+            }
+            Self::Chosen { by, ballot, against, is_saved, learner, decision } => {
+                let (value, whose) = match (decision, ballot) {
+                    (Decision::Commit, _) => ("YES", setup.workers()),
+                    (Decision::Abort, 0) => ("NO", against),
+                    (Decision::Abort, _) => ("Abort", against),
+                };
+                let (by, whose, learner) = (subject(setup, by), names(whose), name(learner));
+                let (verb, so) = if is_saved {
+                    ("stored", format!("{value} was chosen, and "))
+                } else {
+                    ("confirmed", String::new())
+                };
+                format!(
+                    "{by} {verb} {value} for {whose}. That is a majority, so {so}{learner} decided to {}",
+                    decision.name()
+                )
+            }
+            Self::Rejected { by, leader, proposal: Votes { ballot, are_yes } } => {
+                let (by, leader, value) =
+                    (subject(setup, by), name(leader), if are_yes { "YES" } else { "Abort" });
+                format!(
+                    "{by} had promised to reject older ballots, so {leader} could not get {value} chosen in ballot {ballot}"
+                )
+            }
+            Self::BrokePromise { who, promised, accepted, from } => format!(
+                "{} had promised to reject ballots older than {promised}, but stored ballot {accepted} from {} instead of rejecting it",
+                name(who),
+                name(from)
+            ),
+            Self::Refused { leader, by } => format!(
+                "One NO is enough, so {} decided to abort as soon as {} told it, without waiting for the acceptors",
+                name(leader),
+                name(by)
+            ),
+        }
+    }
+}
+
+impl Found {
+    fn words(self, trace: &Trace) -> String {
+        let names = |set| group(&trace.setup, set);
+        match self {
+            Self::AllYes => {
+                let all = trace.setup.workers();
+                format!(
+                    "YES from {}, so it proposed the same {}",
+                    names(all),
+                    agree(all, "vote", "votes")
+                )
+            }
+            Self::Against(who) => {
+                format!("Abort stored for {}, so it proposed that again", names(who))
+            }
+            Self::Missing { who, proposes_yes } => {
+                let (found, whom) = if who == trace.setup.workers() && who.len() > 1 {
+                    ("no votes at all".into(), names(who))
+                } else {
+                    (format!("no vote from {}", names(who)), agree(who, "it", "them").into())
+                };
+                if proposes_yes {
+                    format!("{found}, but proposed YES for {whom} instead of Abort")
+                } else {
+                    format!("{found}, so it proposed Abort for {whom}")
+                }
+            }
+        }
+    }
+}
+
+/// Returns a noun phrase for a message that belongs to the consensus.
+pub(in crate::story) fn noun(trace: &Trace, name: &str) -> Option<&'static str> {
+    Some(match trace.setup.paxos_message(name)? {
+        PaxosMessage::Store(Votes { ballot: 0, are_yes: true }) | PaxosMessage::BeginAndStore => {
+            "a YES vote"
+        }
+        PaxosMessage::Store(Votes { ballot: 0, .. }) => "a NO vote",
+        PaxosMessage::Store(_) => "a request to store votes",
+        PaxosMessage::Query(_) => "a request for the stored votes",
+        PaxosMessage::Promise(_) => "a report of the stored votes",
+        PaxosMessage::Stored(_) => "a confirmation of the stored votes",
+        PaxosMessage::Rejected(_) => "a rejection",
+    })
+}

@@ -1,0 +1,121 @@
+//! Compares the outcome of a run with that of the run without any fault.
+
+use alloc::{format, string::String};
+
+use super::Outcome;
+use crate::{
+    analysis::verdict::Verdict,
+    scenario::Fault,
+    story::{Ending, beats::fault, outcome},
+    trace::Trace,
+};
+
+/// A comparison with the run without faults.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(in crate::story) struct Comparison<'a> {
+    removed: Removed,
+    difference: Difference,
+    calm: &'a Trace,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Removed {
+    One(Fault),
+    Timeouts,
+    Several,
+}
+
+/// How the run without faults differs.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Difference {
+    SameViolation,
+    /// It has a violation, which the faults prevent.
+    Violation,
+    /// It has the same decisions, and no violation.
+    NoViolation,
+    SameOutcome,
+    /// It has the same decisions, and releases every lock.
+    Released,
+    /// It has the same decisions, and more processes learn them.
+    Known,
+    OtherOutcome,
+}
+
+impl<'a> Comparison<'a> {
+    /// Compares a run with `calm`, which lacks the faults of these steps. Returns `None` if that shows nothing.
+    pub(in crate::story) fn of(
+        trace: &Trace,
+        verdict: &Verdict,
+        calm: &'a Trace,
+        faults: &[u32],
+    ) -> Option<Self> {
+        let calm_verdict = Verdict::at(calm, calm.len());
+        let (here, there) = (Outcome::of(trace, verdict), Outcome::of(calm, &calm_verdict));
+        let are_timeouts =
+            faults.iter().all(|it| matches!(fault(trace, *it), Some(Fault::Fire { .. })));
+        let removed = match (faults.len(), fault(trace, *faults.first()?)?) {
+            (1, only) => Removed::One(only),
+            _ if are_timeouts => Removed::Timeouts,
+            _ => Removed::Several,
+        };
+        let decides_alike =
+            outcome::decisions(trace, verdict) == outcome::decisions(calm, &calm_verdict);
+        let ends_alike = decides_alike && here.ending == there.ending;
+        let difference = match (here.ending, there.ending, here.recurs_in(calm)) {
+            (Ending::Unknown, ..) | (_, Ending::Unknown, _) => return None,
+            // A search fires a timer by an intervention even if it is due.
+            (Ending::Violated, _, true) if are_timeouts => return None,
+            (Ending::Violated, _, true) => Difference::SameViolation,
+            (.., true) => Difference::SameOutcome,
+            (ending, Ending::Violated, _) if ending != Ending::Violated => Difference::Violation,
+            (_, Ending::Violated | Ending::Blocked, _) => Difference::OtherOutcome,
+            (Ending::Violated, ..) if decides_alike => Difference::NoViolation,
+            _ if ends_alike
+                && here.ending != Ending::Undecided
+                && here.unaware != there.unaware =>
+            {
+                Difference::Known
+            }
+            _ if ends_alike && here.is_held => Difference::Released,
+            _ if ends_alike => return None,
+            _ => Difference::OtherOutcome,
+        };
+        Some(Self { removed, difference, calm })
+    }
+
+    pub(in crate::story) fn words(&self) -> String {
+        let faults = match self.removed {
+            Removed::One(Fault::Crash(_)) => "crash",
+            Removed::One(Fault::Cut { .. }) => "partition",
+            Removed::One(Fault::Drop(_)) => "lost message",
+            Removed::One(Fault::Duplicate(_)) => "duplicate",
+            Removed::One(Fault::Delay { .. }) => "delay",
+            Removed::One(Fault::Fire { .. }) => "early timeout",
+            Removed::One(_) => "fault",
+            Removed::Timeouts => "early timeouts",
+            Removed::Several => "faults",
+        };
+        match self.difference {
+            Difference::SameViolation => {
+                format!("The same guarantee would have been broken without the {faults}")
+            }
+            Difference::Violation => {
+                format!("Without the {faults}, a guarantee would have been broken")
+            }
+            Difference::NoViolation => {
+                format!("Without the {faults}, nothing would have gone wrong")
+            }
+            Difference::SameOutcome => format!("The {faults} did not change the outcome"),
+            Difference::Released => {
+                format!("Without the {faults}, every lock and reservation would have been released")
+            }
+            Difference::Known => {
+                format!("The {faults} did not change the decision, only who knows it")
+            }
+            Difference::OtherOutcome => {
+                let verdict = Verdict::at(self.calm, self.calm.len());
+                format!("Without the {faults}, the {}", outcome::hypothesis(self.calm, &verdict))
+            }
+        }
+    }
+}

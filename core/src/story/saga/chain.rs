@@ -1,0 +1,275 @@
+//! Chooses the facts that explain a run of a built-in saga.
+
+use alloc::vec::Vec;
+
+use super::{
+    fact::{Fact, Guard, Job, Stock},
+    history::{Entry, History},
+    is_choreographed, service,
+};
+use crate::{
+    analysis::verdict::{Place, Reason, Ruling, SagaReason},
+    event::Loss,
+    protocol::{
+        Decision, Phase, ProcessId, Role, WorkOutcome,
+        vocabulary::saga::{Answer, Call, SagaMessage},
+    },
+    story::{
+        beats::violating_step,
+        cause::{Chain, Link},
+        deviation::{Deviation, Duty},
+        outcome,
+        statement::Statement,
+        suspects::Run,
+    },
+    trace::{Fate, Trace},
+};
+
+/// The worst rank of a fact that is essential.
+const ESSENTIAL: u8 = 4;
+
+/// Returns the account of a run of a built-in saga.
+pub(in crate::story) fn chain<'a>(
+    run: Run<'a>,
+    deviation: Option<Deviation<'a>>,
+) -> Option<Chain<'a>> {
+    let Run { trace, verdict, .. } = run;
+    if !trace.setup.is_built_in() || trace.setup.with_role(Role::Service).is_empty() {
+        return None;
+    }
+    let History { mut entries, effects, .. } = History::of(run);
+    let reason = outcome::violation(verdict).and_then(|it| match it.reason {
+        Reason::Saga(reason) => Some(reason),
+        _ => None,
+    });
+    if let Some(reason) = reason.filter(|it| !matches!(it, SagaReason::Interference { .. })) {
+        let end = violating_step(trace, verdict).map_or(u32::MAX, |(step, _)| step);
+        entries.retain(|it| run.reactions[it.reaction].step <= end && concerns(&it.fact, reason));
+    }
+    if is_choreographed(trace) && entries.iter().any(|it| matches!(it.fact, Fact::Resumed { .. })) {
+        // The outbox is what saved such a run. The repeated events are a side effect of the crash.
+        let is_down = |who| {
+            trace
+                .messages
+                .iter()
+                .any(|it| it.from == who && matches!(it.fate, Fate::Lost(_, Loss::ReceiverDown)))
+        };
+        entries.retain(|it| {
+            !matches!(it.fact, Fact::Retried { who, .. } if is_down(who))
+                && !matches!(it.fact, Fact::Recognised { .. })
+        });
+    }
+    let entries = merge_effects(entries).into_iter().chain(stays_down(run));
+    let rank = |fact: &Fact<'_>| {
+        reason.map_or_else(|| rank_if_correct(trace, fact), |it| rank_if_wrong(trace, fact, it))
+    };
+    let mut ranked: Vec<(u8, Link<'a>)> =
+        entries.filter_map(|it| Some((rank(&it.fact)?, it.into()))).collect();
+    // The facts of rank 0 are mistakes that describe themselves.
+    if let Some(deviation) = deviation.filter(|_| ranked.iter().all(|it| it.0 > 0)) {
+        add_deviation(run, deviation, &effects, &mut ranked);
+    }
+    if let Some(SagaReason::Reversed { .. } | SagaReason::Unfounded { .. }) = reason {
+        let last = violating_step(trace, verdict).and_then(|(step, _)| run.at(step));
+        let first = run.reactions.iter().position(|it| it.decision.is_some());
+        ranked.extend(
+            last.into_iter()
+                .chain(first.filter(|it| Some(*it) < last))
+                .map(|it| (2, Link::Reaction(it))),
+        );
+    }
+    ranked.sort_by_key(|(rank, _)| *rank);
+    let optional = ranked.split_off(ranked.partition_point(|(rank, _)| *rank <= ESSENTIAL));
+    let links = |all: Vec<(u8, Link<'a>)>| all.into_iter().map(|(_, link)| link).collect();
+    Some(Chain { essential: links(ranked), optional: links(optional) })
+}
+
+impl<'a> From<Entry<'a>> for Link<'a> {
+    fn from(Entry { reaction, step, fact }: Entry<'a>) -> Self {
+        match fact {
+            Fact::StaysDown { .. } => Self::State(step, Statement::Saga(fact)),
+            _ => Self::Fact(reaction, step, Statement::Saga(fact)),
+        }
+    }
+}
+
+/// Returns whether a fact may bear on a violation. Work on other steps does not.
+fn concerns(fact: &Fact<'_>, reason: SagaReason) -> bool {
+    let Fact::Effects(all) = fact else { return true };
+    let is_at =
+        |job: &Job, Place { saga, step, .. }: Place<u32>| (job.saga, job.step) == (saga, step);
+    all.iter().all(|(_, job)| match reason {
+        SagaReason::Repeated { place, compensation } => {
+            is_at(job, place) && job.undoes == compensation
+        }
+        SagaReason::OutOfOrder { place, .. } if job.undoes => is_at(job, place),
+        SagaReason::OutOfOrder { place, later } => is_at(job, Place { step: later, ..place }),
+        SagaReason::HalfDone(it) => job.saga == it.place.saga,
+        _ => true,
+    })
+}
+
+/// Gives the steps of each saga one fact, and its compensations another.
+fn merge_effects(entries: Vec<Entry<'_>>) -> Vec<Entry<'_>> {
+    let mut merged: Vec<Entry<'_>> = Vec::new();
+    let kind = |fact: &Fact<'_>| match fact {
+        Fact::Effects(all) => all.first().map(|(_, it)| (it.saga, it.undoes)),
+        _ => None,
+    };
+    for mut entry in entries {
+        let earlier = merged
+            .iter()
+            .position(|it| kind(&it.fact).is_some_and(|it| Some(it) == kind(&entry.fact)));
+        if let Some(earlier) = earlier
+            && let (Fact::Effects(before), Fact::Effects(own)) =
+                (merged.remove(earlier).fact, &mut entry.fact)
+        {
+            own.splice(0..0, before);
+        }
+        merged.push(entry);
+    }
+    merged
+}
+
+/// Ranks a fact of a run that violates nothing: first what decided the outcome, then how the saga recovered.
+fn rank_if_correct(trace: &Trace, fact: &Fact<'_>) -> Option<u8> {
+    let is_alone = trace.setup.leaders().len() == 1;
+    Some(match fact {
+        Fact::StaysDown { .. } | Fact::GaveUp { .. } => 1,
+        Fact::Unsuccessful { deed, .. } if deed.outcome == WorkOutcome::Refused => 1,
+        Fact::Stock(..)
+        | Fact::Resumed { .. }
+        | Fact::Recognised { .. }
+        | Fact::TurnedAway { .. }
+        | Fact::Unsuccessful { .. } => 2,
+        Fact::NothingToUndo { .. } => 3,
+        Fact::Retried { had_reply, .. } if is_alone || !had_reply => 4,
+        Fact::Effects(all) if is_alone && all.iter().any(|(_, it)| it.undoes) => 3,
+        Fact::Restarted { .. } => 5,
+        Fact::Effects(_) if is_alone => 6,
+        Fact::Ended { .. } if is_alone => 7,
+        _ => return None,
+    })
+}
+
+/// Ranks a fact of a run by how much it says about the violation.
+fn rank_if_wrong(trace: &Trace, fact: &Fact<'_>, reason: SagaReason) -> Option<u8> {
+    let is_repeat = |name| match (trace.setup.saga_message(name), reason) {
+        (Some(SagaMessage::Command(call)), SagaReason::Repeated { place, compensation }) => {
+            call == if compensation {
+                Call::Compensation(place.step)
+            } else {
+                Call::Step(place.step)
+            }
+        }
+        _ => false,
+    };
+    Some(match (fact, reason) {
+        (Fact::Stock(_, _, Stock::MustWait), _) => return None,
+        (Fact::Repeated(..), SagaReason::Repeated { .. })
+        | (Fact::Late(..), SagaReason::Late(_))
+        | (Fact::Stock(..), SagaReason::Interference { .. }) => 0,
+        (Fact::FalseReplies(_), SagaReason::HalfDone(it)) if it.decision == Decision::Abort => 0,
+        (Fact::NothingToUndo { step, guard, .. }, SagaReason::Late(place))
+            if *step == place.step =>
+        {
+            u8::from(*guard == Guard::Tombstone)
+        }
+        (Fact::Unsuccessful { .. }, SagaReason::Interference { .. }) => 2,
+        (_, SagaReason::Interference { .. }) => return None,
+        (Fact::Retried { name, .. } | Fact::Resumed { name, .. }, _) if is_repeat(name) => 2,
+        (Fact::Effects(_), SagaReason::Repeated { .. } | SagaReason::OutOfOrder { .. }) => 2,
+        (
+            Fact::Unsuccessful { .. } | Fact::GaveUp { .. },
+            SagaReason::Repeated { .. } | SagaReason::Reversed { .. },
+        )
+        | (Fact::NothingToUndo { .. }, SagaReason::OutOfOrder { .. }) => 5,
+        (Fact::Resumed { .. }, SagaReason::Reversed { .. }) => 3,
+        (
+            Fact::GaveUp { .. }
+            | Fact::StaysDown { .. }
+            | Fact::Repeated(..)
+            | Fact::Late(..)
+            | Fact::FalseReplies(_),
+            _,
+        ) => 3,
+        (Fact::Unsuccessful { .. } | Fact::Effects(_) | Fact::NothingToUndo { .. }, _) => 4,
+        (Fact::Stock(..) | Fact::Resumed { .. }, _) => 5,
+        _ => return None,
+    })
+}
+
+/// Adds the reaction in which a mistake shows. If a message is never sent, also adds the work that it would have started.
+fn add_deviation<'a>(
+    run: Run<'a>,
+    deviation: Deviation<'a>,
+    effects: &[Job],
+    ranked: &mut Vec<(u8, Link<'a>)>,
+) {
+    let (trace, index) = (run.trace, deviation.reaction);
+    let it = &run.reactions[index];
+    let unsent =
+        deviation.omitted.filter(|_| it.is_restart()).and_then(|omitted| match omitted.duty {
+            Duty::Send { name, .. } => Some(name),
+            _ => None,
+        });
+    let gave_up = ranked.iter_mut().find(|(_, link)| matches!(link, Link::Fact(at, _, fact) if *at == index && fact.takes_omission()));
+    match (gave_up, unsent) {
+        (Some((rank, _)), _) => *rank = 1,
+        (None, Some(name)) if is_choreographed(trace) => {
+            ranked.push((
+                1,
+                Entry {
+                    reaction: index,
+                    step: it.step,
+                    fact: Fact::Forgot { who: it.process, name },
+                }
+                .into(),
+            ));
+        }
+        (None, _) => ranked.push((1, Link::Reaction(index))),
+    }
+    let never_asked = unsent.and_then(|name| {
+        let (saga, step, undoes) = match trace.setup.saga_message(name)? {
+            SagaMessage::Command(Call::Step(step)) => (it.process.0, step, false),
+            SagaMessage::Command(Call::Compensation(step)) => (it.process.0, step, true),
+            SagaMessage::Event(Call::Step(step), Answer::Done) => (0, step + 1, false),
+            SagaMessage::Event(Call::Step(step) | Call::Compensation(step), _) => {
+                (0, step.checked_sub(1)?, true)
+            }
+            _ => return None,
+        };
+        let (who, job) = (service(trace, step)?, Job { saga, step, undoes });
+        let arrived = trace
+            .messages
+            .iter()
+            .any(|it| it.to == who && it.name == name && matches!(it.fate, Fate::Received(_)));
+        (!arrived && !effects.contains(&job)).then_some(Fact::NeverAsked { who, name, job })
+    });
+    ranked.extend(never_asked.map(|fact| (2, Link::State(trace.len() - 1, Statement::Saga(fact)))));
+}
+
+/// Returns a process that is still down at the end, if a saga is unfinished or its lock is held.
+fn stays_down(Run { trace, verdict, reactions }: Run<'_>) -> Option<Entry<'_>> {
+    let is_held = verdict.property("RELEASE").is_some_and(|it| it.ruling != Ruling::Holds);
+    let is_open = |id: ProcessId| verdict.decisions[id.index()].is_none();
+    let (last, leaders) = (trace.snapshot(trace.len()), trace.setup.leaders());
+    let missed = |who| {
+        let lost =
+            trace.messages.iter().rev().find(|it| {
+                it.to == who && it.phase != Phase::Receipt && it.fate != Fate::InFlight
+            })?;
+        matches!(lost.fate, Fate::Lost(..)).then_some(&*lost.name)
+    };
+    let mut down = trace.setup.ids().filter(|id| !last.processes[id.index()].up);
+    let who = down.find(|id| {
+        let is_needed = if leaders.contains(*id) { is_open(*id) } else { missed(*id).is_some() };
+        is_needed && (is_held || leaders.into_iter().any(is_open))
+    })?;
+    let reaction = reactions.iter().position(|it| it.process == who)?;
+    Some(Entry {
+        reaction,
+        step: trace.len() - 1,
+        fact: Fact::StaysDown { who, missed: missed(who) },
+    })
+}

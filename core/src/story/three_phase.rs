@@ -1,0 +1,165 @@
+//! Explains three-phase commit by who knew of PRE-COMMIT when somebody had to decide without the coordinator.
+
+use alloc::{format, string::String, vec::Vec};
+
+use super::{
+    blocked::unblocked,
+    cause::{Chain, Link},
+    deviation::Deviation,
+    reaction::Reaction,
+    recovery,
+    statement::Statement,
+    suspects::{Run, Suspects},
+    words::{agree, group, subject},
+};
+use crate::{
+    event::Event,
+    protocol::{Decision, Phase, ProcessId, ProcessSet, WorkOutcome, vocabulary::commit::Keyword},
+    trace::{Fate, MessageView, Trace},
+};
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Fact {
+    /// The participants that had received PRE-COMMIT.
+    Informed(ProcessSet),
+    /// A process took over, and decided from its own state and those of the processes that answered.
+    Terminated { who: ProcessId, heard: ProcessSet, knew: ProcessSet, decision: Decision },
+}
+
+/// Returns the account of a run in which every participant voted YES, and a timeout or a restart then mattered.
+pub(super) fn chain<'a>(
+    run: Run<'a>,
+    deviation: Option<Deviation<'a>>,
+    suspects: &Suspects,
+) -> Option<Chain<'a>> {
+    let Run { trace, verdict, reactions } = run;
+    let voters: ProcessSet = trace
+        .messages
+        .iter()
+        .filter(|it| it.vote == Some(WorkOutcome::Done))
+        .map(|it| it.from)
+        .collect();
+    let is_three_phase =
+        trace.setup.is_built_in() && ["3pc", "3pc-quorum"].contains(&trace.scenario.info().id);
+    if !is_three_phase || voters != trace.setup.workers() {
+        return None;
+    }
+    let first = |decision| {
+        reactions.iter().position(|it| it.decision == Some(decision) && !it.obeys(trace))
+    };
+    let mut deciding: Vec<usize> =
+        [Decision::Commit, Decision::Abort].into_iter().filter_map(first).collect();
+    deciding.sort_unstable();
+    let start = |index: usize| poll(run, index).unwrap_or(index);
+    let is_unusual = |index: &usize| {
+        start(*index) != *index
+            || reactions[*index].message(trace).is_none_or(|it| it.phase == Phase::Recovery)
+    };
+    // A coordinator that misses a vote aborts as in two-phase commit.
+    let misses_vote = |it: &usize| {
+        let it = &reactions[*it];
+        it.is_timeout()
+            && trace.setup.leaders().contains(it.process)
+            && !knew(trace, it.process, it.step)
+    };
+    let moment = match deciding.iter().copied().find(is_unusual) {
+        _ if deciding.len() == 1 && deciding.iter().any(misses_vote) => return None,
+        Some(index) => start(index),
+        None if deciding.is_empty() && !verdict.blocked.is_empty() => {
+            reactions.iter().rposition(Reaction::is_timeout)?
+        }
+        None => return None,
+    };
+    let step = reactions[moment].step;
+    let informed = trace.setup.workers().into_iter().filter(|id| knew(trace, *id, step)).collect();
+    let mut essential: Vec<_> = deviation.iter().map(|it| Link::Reaction(it.reaction)).collect();
+    let others = deciding.iter().filter(|it| deviation.is_none_or(|wrong| wrong.reaction != **it));
+    essential.extend(others.map(|it| terminated(run, *it).unwrap_or(Link::Reaction(*it))));
+    let informed =
+        Link::State(step.saturating_sub(1), Statement::ThreePhase(Fact::Informed(informed)));
+    // A termination says who knew.
+    let is_told = essential.iter().any(|it| matches!(it, Link::Fact(..)));
+    let mut optional = Vec::new();
+    if is_told { &mut optional } else { &mut essential }.push(informed);
+    let votes = suspects.decisive.first().filter(|_| deciding.is_empty());
+    essential.extend(votes.map(|it| Link::Reaction(*it)));
+    let is_fine = verdict.violated().is_none() && unblocked(trace).is_none();
+    essential.extend(recovery::learned(run).filter(|_| is_fine));
+    Some(Chain { essential, optional })
+}
+
+/// Returns whether a process had sent or received PRE-COMMIT before a step.
+fn knew(trace: &Trace, id: ProcessId, step: u32) -> bool {
+    let tells = |it: &MessageView| {
+        (it.from == id && it.sent_in < step)
+            || (it.to == id && matches!(it.fate, Fate::Received(at) if at < step))
+    };
+    trace.messages.iter().any(|it| tells(it) && Keyword::of(&it.name) == Some(Keyword::PreCommit))
+}
+
+/// Returns the last reaction, up to this one and since its last restart, in which a process asked for the others' states.
+fn poll(Run { reactions, .. }: Run<'_>, index: usize) -> Option<usize> {
+    let asks = |it: &Event| matches!(it, Event::Sent { name, again: false, .. } if Keyword::of(name) == Some(Keyword::Poll));
+    let own = (0..=index).rev().filter(|it| reactions[*it].process == reactions[index].process);
+    own.take_while(|it| !reactions[*it].is_restart()).find(|it| reactions[*it].has(asks))
+}
+
+/// Describes a decision that follows from who knew of PRE-COMMIT. Under quorum rules, a newer PRE-ABORT can outweigh that.
+fn terminated(run: Run<'_>, index: usize) -> Option<Link<'_>> {
+    let (trace, it, start) = (run.trace, &run.reactions[index], poll(run, index)?);
+    let (who, decision) = (it.process, it.decision?);
+    let own = run.reactions[start..=index].iter().filter(|it| it.process == who);
+    let answers = own
+        .filter_map(|it| it.message(trace))
+        .filter(|it| matches!(Keyword::of(&it.name), Some(Keyword::Uncertain | Keyword::State)));
+    let heard = answers.clone().map(|it| it.from).collect();
+    let mut informed: ProcessSet =
+        answers.filter(|it| knew(trace, it.from, it.sent_in)).map(|it| it.from).collect();
+    informed.set(who, knew(trace, who, run.reactions[start].step));
+    let fact = Fact::Terminated { who, heard, knew: informed, decision };
+    (informed.is_empty() == (decision == Decision::Abort))
+        .then(|| Link::Fact(index, it.main_step(), Statement::ThreePhase(fact)))
+}
+
+impl Fact {
+    pub(super) fn words(self, trace: &Trace) -> String {
+        let setup = &trace.setup;
+        match self {
+            Self::Informed(who) if who.is_empty() => {
+                "PRE-COMMIT, which says that every vote was YES, had reached nobody".into()
+            }
+            Self::Informed(who) if who == setup.workers() => {
+                format!(
+                    "{} had received PRE-COMMIT, so {} knew that every vote was YES",
+                    subject(setup, who),
+                    agree(who, "it", "they")
+                )
+            }
+            Self::Informed(who) => {
+                let (who, others) = (group(setup, who), group(setup, setup.workers().without(who)));
+                format!(
+                    "PRE-COMMIT, which says that every vote was YES, had reached {who}, but not {others}"
+                )
+            }
+            Self::Terminated { who, heard, knew, decision } => {
+                let (name, verb) = (setup.display_name(who), decision.name());
+                let asked = if heard.is_empty() {
+                    "nobody answered it".into()
+                } else {
+                    format!("heard from {}", group(setup, heard))
+                };
+                let state = match (heard.len(), knew.is_empty()) {
+                    (0, true) => "It did not know".into(),
+                    (0, false) => "It knew".into(),
+                    (1, true) => "Neither of them knew".into(),
+                    (_, true) => "None of them knew".into(),
+                    (_, false) => format!("{} knew", subject(setup, knew)),
+                };
+                let decider = if heard.is_empty() { "it" } else { name };
+                format!(
+                    "{name} took over, and {asked}. {state} of PRE-COMMIT, so {decider} decided to {verb}"
+                )
+            }
+        }
+    }
+}

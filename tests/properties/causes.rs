@@ -1,0 +1,227 @@
+//! The cause of a run is true, and names what mattered, whatever faults the run has.
+//!
+//! The oracles avoid the explanation's own replays: they read the trace, or replay a prefix of the run, which needs no
+//! fault to be kept on its target. `CAUSE_RUNS` sets the number of runs.
+
+use coordinator_core::{
+    analysis::verdict::{Reason, Ruling, SagaReason, Verdict},
+    event::Loss,
+    fault::{Fault, Nature},
+    protocol::{ProcessId, ProcessSet},
+    scenario::{Draft, LIBRARY, Link, Notes, Scenario, Trigger},
+    simulate::{repairs, simulate},
+    story::{Cause, Ending, Explanation},
+    trace::{Fate, Trace},
+};
+
+/// A seeded linear congruential generator.
+struct Dice(u64);
+
+impl Dice {
+    fn below(&mut self, limit: usize) -> usize {
+        self.0 =
+            self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+        usize::try_from(self.0 >> 33).expect("31 bits fit") % limit
+    }
+}
+
+fn without_faults(scenario: &Scenario) -> Draft {
+    Draft { interventions: vec![], notes: Notes::default(), ..scenario.draft() }
+}
+
+/// Returns a library run's protocol with two or three random faults. Triggers count messages and writes, so that they
+/// name other events once an earlier fault is removed.
+fn random_run(seed: u32) -> Trace {
+    let dice = &mut Dice(u64::from(seed) << 20);
+    let mut draft = without_faults(&LIBRARY[seed as usize % LIBRARY.len()].scenario());
+    let mut trace = simulate(&draft.clone().build().unwrap());
+    for _ in 0..2 + dice.below(2) {
+        let message = trace.messages[dice.below(trace.messages.len().min(24))].named();
+        let (process, nth) = (message.from, u16::try_from(1 + dice.below(3)).unwrap());
+        let tick = u32::try_from(dice.below(150)).unwrap();
+        let moments =
+            [Trigger::Sent(message), Trigger::AfterWrite { process, nth }, Trigger::Tick(tick)];
+        let (moment, later) = (moments[dice.below(3)].clone(), Trigger::Tick(tick + 200));
+        let (from, to) = (ProcessSet::one(message.from), ProcessSet::one(message.to));
+        let cut = Fault::Cut { from, to, both_ways: true };
+        let bolder = match dice.below(8) {
+            0 | 1 => draft.clone().with(Trigger::Sent(message), Fault::Drop(message)),
+            2 => draft.clone().with(Trigger::Sent(message), Fault::Duplicate(message)),
+            3 => draft.clone().with(Trigger::Sent(message), Fault::Delay { message, ticks: 200 }),
+            4 => draft.clone().with(moment, Fault::Crash(process)),
+            5 => draft
+                .clone()
+                .with(moment, Fault::Crash(process))
+                .with(later, Fault::Recover(process)),
+            6 => draft.clone().with(moment, cut),
+            _ => draft.clone().with(moment, cut).with(later, Fault::Heal),
+        };
+        if let Ok(scenario) = bolder.clone().build() {
+            (draft, trace) = (bolder, simulate(&scenario));
+        }
+    }
+    trace.with_shop_names()
+}
+
+/// Returns the intervention of the step that a statement describes, with its index.
+fn fault_of(trace: &Trace, cause: &Cause) -> Option<(usize, Fault)> {
+    let place = usize::from(
+        trace.steps[cause.step as usize - 1].intervention.filter(|_| !cause.is_counterfactual())?,
+    );
+    Some((place, trace.scenario.interventions[place].fault))
+}
+
+/// Returns whether each statement about a loss or a partition concerns a message that could have arrived.
+fn losses_matter(trace: &Trace, cause: &[Cause]) -> bool {
+    cause.iter().all(|it| match fault_of(trace, it) {
+        Some((place, Fault::Drop(message))) if it.sentence.starts_with("The network lost") => {
+            // The replay equals the run up to the loss, so the message has the same number in both.
+            let mut draft = trace.scenario.draft();
+            draft.interventions.remove(place);
+            let replay = simulate(&draft.build().unwrap());
+            let (id, step) = (replay.message(message).unwrap(), it.step - 1);
+            let fate = replay.messages[id.index()].fate;
+            // Only the faults that came before the loss are certain to be the same in the replay.
+            let then = trace.snapshot(step + 1);
+            let was_down = !then.processes[message.to.index()].up;
+            let has_cut = trace.messages.iter().any(|it| matches!(it.fate, Fate::Lost(_, Loss::Cut)));
+            !match fate {
+                Fate::Lost(_, Loss::ReceiverDown) => was_down,
+                Fate::Lost(_, Loss::Cut) => has_cut && !then.cuts.is_empty(),
+                _ => false,
+            }
+        }
+        Some((_, Fault::Cut { .. })) if it.sentence.starts_with("A partition") => trace.messages.iter().any(|message| {
+            matches!(message.fate, Fate::Lost(at, Loss::Cut) if at >= it.step - 1 && trace.snapshot(at).processes[message.to.index()].up)
+        }) || !trace.blocked_at(trace.len()).is_empty(),
+        _ => true,
+    })
+}
+
+/// Returns whether the last statement is true of the run without faults.
+fn comparison_holds(
+    trace: &Trace,
+    calm: &Trace,
+    Explanation { result, cause, .. }: &Explanation,
+) -> bool {
+    let Some(Cause { sentence, .. }) = cause.last().filter(|it| it.is_counterfactual()) else {
+        return true;
+    };
+    let facts = |it: &Trace| {
+        let verdict = Verdict::at(it, it.len());
+        (Ending::of_run(it), verdict.property("RELEASE").map(|it| it.ruling == Ruling::Holds))
+    };
+    let (ending, is_released) = facts(calm);
+    match sentence {
+        it if it.ends_with("did not change the outcome.") => facts(trace) == facts(calm),
+        it if it.contains("did not change the decision") => ending == *result,
+        it if it.starts_with("The same guarantee") => ending == Ending::Violated,
+        it if it.contains("nothing would have gone wrong") => {
+            ![Ending::Violated, Ending::Blocked].contains(&ending)
+        }
+        it if it.contains("would have been released") => is_released == Some(true),
+        _ => {
+            ending != *result
+                || matches!(result, Ending::Mixed | Ending::Violated | Ending::Blocked)
+        }
+    }
+}
+
+/// Returns whether an abort that faults caused is blamed on a fault that came before the first decision.
+fn abort_has_early_fault(
+    trace: &Trace,
+    calm: &Trace,
+    Explanation { result, cause, .. }: &Explanation,
+) -> bool {
+    if (*result, Ending::of_run(calm)) != (Ending::Aborted, Ending::Committed) {
+        return true;
+    }
+    let decided =
+        (0..=trace.len()).find(|it| Verdict::at(trace, *it).decisions.iter().any(Option::is_some));
+    let is_fault = |it: &Cause| {
+        fault_of(trace, it).is_some_and(|(_, it)| it.kind().info().nature != Nature::Repair)
+    };
+    cause.iter().any(|it| is_fault(it) && Some(it.step) <= decided)
+}
+
+/// Returns whether a blocked run names only obstacles whose repair helps, if one repair is enough.
+fn obstacles_matter(trace: &Trace, cause: &[Cause]) -> bool {
+    let Some((_, obstacles)) =
+        cause.iter().find_map(|it| it.sentence.split_once("cannot learn the outcome while"))
+    else {
+        return true;
+    };
+    let all = repairs(trace, trace.len());
+    let frees =
+        |fault| all.iter().any(|it| it.fault == fault && it.frees == trace.blocked_at(trace.len()));
+    let is_named =
+        |id: &ProcessId| obstacles.contains(&format!(" {} is down", trace.setup.display_name(*id)));
+    let mut named = trace
+        .setup
+        .ids()
+        .filter(is_named)
+        .map(Fault::Recover)
+        .chain(obstacles.contains("partitioned").then_some(Fault::Heal));
+    !all.iter().any(|it| frees(it.fault)) || named.all(frees)
+}
+
+/// Returns whether the explanation of each violation of a built-in saga speaks of that violation.
+fn violations_are_told(trace: &Trace) -> bool {
+    let verdict = Verdict::at(trace, trace.len());
+    verdict.properties.iter().filter(|_| trace.scenario.program.is_none()).all(|property| {
+        let words: &[&str] = match property.reason {
+            Reason::Saga(SagaReason::Repeated { .. }) => &["found no key", "found no record"],
+            Reason::Saga(SagaReason::Late(_)) => &["had been cancelled"],
+            Reason::Saga(SagaReason::Interference { .. }) => &["could still be undone", "erased"],
+            _ => return true,
+        };
+        let cause = Explanation::about(trace, &[property.id]).cause;
+        cause.iter().any(|it| words.iter().any(|words| it.sentence.contains(words)))
+    })
+}
+
+fn is_well_formed(trace: &Trace, cause: &[Cause]) -> bool {
+    let has_partition = cause.iter().any(|it| it.sentence.contains("A partition"));
+    let is_noise = |it: &Cause| {
+        it.sentence.contains("a proposal to")
+            || it.sentence.contains("Event bus started")
+            || (it.sentence.contains("until the network healed") && !has_partition)
+    };
+    let is_repeated = |(index, it): (usize, &Cause)| {
+        cause[..index].iter().any(|other| other.sentence == it.sentence)
+    };
+    (1..=5).contains(&cause.len())
+        && cause.iter().all(|it| (1..=trace.len()).contains(&it.step) && !is_noise(it))
+        && !cause.iter().enumerate().any(is_repeated)
+}
+
+#[test]
+fn the_cause_of_a_run_with_several_faults_is_true_and_relevant() {
+    let mut failures = Vec::new();
+    for seed in 0..runs() {
+        let trace = random_run(seed);
+        let (explanation, calm) =
+            (Explanation::of(&trace), simulate(&without_faults(&trace.scenario).build().unwrap()));
+        let checks = [
+            ("form", is_well_formed(&trace, &explanation.cause)),
+            ("losses", losses_matter(&trace, &explanation.cause)),
+            ("comparison", comparison_holds(&trace, &calm, &explanation)),
+            ("early fault", abort_has_early_fault(&trace, &calm, &explanation)),
+            ("obstacles", obstacles_matter(&trace, &explanation.cause)),
+            ("violations", violations_are_told(&trace)),
+        ];
+        for (name, _) in checks.iter().filter(|(_, holds)| !holds) {
+            failures.push(format!(
+                "{name}, seed {seed}: {}\n{}",
+                Link::new(trace.scenario.clone()),
+                explanation.summary()
+            ));
+        }
+    }
+    assert!(failures.is_empty(), "{} failures:\n{}", failures.len(), failures.join("\n"));
+}
+
+fn runs() -> u32 {
+    let wanted = std::env::var("CAUSE_RUNS").ok().and_then(|it| it.parse().ok());
+    wanted.unwrap_or_else(|| LIBRARY.len().try_into().expect("the library is small"))
+}
