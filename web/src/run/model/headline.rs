@@ -51,7 +51,7 @@ pub(crate) fn participants(run: &Run) -> String {
 /// Describes the first fault of a run that has no title from its author.
 fn first_fault(run: &Run) -> Option<&str> {
     let beat = run.beats.iter().find(|it| run.fault_of(it).is_some())?;
-    beat.caption.split(['.', ':']).next().filter(|_| run.scenario().notes.title.is_empty())
+    run.scenario().notes.title.is_empty().then(|| beat.heading())
 }
 
 /// Replaces the short names of processes and of a saga's commands with those that the picture shows.

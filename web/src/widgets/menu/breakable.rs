@@ -87,7 +87,9 @@ impl<'a> Breakable<'a> {
             let it = self.message(*id);
             let (from, to) = (setup.display_name(it.from), setup.display_name(it.to));
             let label = format!("{} from {from} to {to}", setup.message_label(&it.name));
+            let note = if it.copy > 0 { Some("A copy") } else { it.again.then_some("Sent again") };
             Entry::act(fault.of(it.named()).kind().info().id, label, self.action(*id, fault, play))
+                .with_note(note.map(String::from))
         };
         let group = |title, ids: &[MessageId]| Group::new(title, ids.iter().map(entry).collect());
         let (later, earlier) = (self.later.len(), self.earlier.len());

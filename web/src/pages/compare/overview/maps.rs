@@ -99,6 +99,6 @@ fn messages(run: &Run) -> Html {
         acks => format!("{acks} are final replies"),
     };
     let other = paxos_commit::messages_if_a_participant_starts(run)
-        .map(|count| format!("; {count} if a database starts the commit"));
+        .map(|count| html! { <><br />{ format!("{count} if a database starts") }</> });
     html! { <p>{ format!("{all} messages ") }<small>{ acks }{ other }</small></p> }
 }
