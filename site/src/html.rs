@@ -105,28 +105,7 @@ pub(crate) fn page(
 ) -> String {
     let front = &page.front;
     let is_task = page.kind == Kind::Task;
-    let mut main = if is_task {
-        course::rail(body)
-    } else {
-        format!(
-            r#"<nav class="crumbs" aria-label="You are here"><a href="{TO_LEARN}index.html">Learn</a> › <a href="index.html">{}</a></nav>"#,
-            page.kind.heading(),
-        )
-    };
-    let _ = writeln!(main, "<h1>{}</h1>", escaped(&heading(page)));
-    let summary = format!("<p class=\"summary\">{}</p>", escaped(&front.summary));
-    // An interview question's summary gives the answer away, so it is hidden along with the answer.
-    let asks = page.kind == Kind::Interview;
-    main += if asks { ANSWER_BEGINS } else { "" };
-    // Tasks and card pages open with their content.
-    if !is_task {
-        main += &summary;
-    }
-    if layout::is_sheet(page) {
-        main += r#"<div class="sheet-button" data-live="print"></div>"#;
-    } else if !is_task && !layout::has_cards(page) {
-        main += &contents(body);
-    }
+    let mut main = opening(page, body);
     let mut exercises = 0;
     let mut places = BTreeMap::<&str, usize>::new();
     for (index, piece) in body.pieces.iter().enumerate() {
@@ -152,13 +131,41 @@ pub(crate) fn page(
             }
         }
     }
-    main += if asks { "</div></details>" } else { "" };
+    main += if page.kind == Kind::Interview { "</div></details>" } else { "" };
     let mut main = layout::arrange(page, &main);
     main += &course::next_step(page, references.pages);
     main += &foot(page, references);
     let data = (page.kind == Kind::Stage).then(|| format!("{}.json", page.slug));
     let (title, summary) = (&front.title, &front.summary);
     Frame { title, summary, to_learn: TO_LEARN, head_tags, data }.around(&main)
+}
+
+/// Renders everything above the text: the navigation, the title and the summary.
+fn opening(page: &Page, body: &Body) -> String {
+    let (front, is_task) = (&page.front, page.kind == Kind::Task);
+    let mut main = if is_task {
+        course::rail(body)
+    } else {
+        format!(
+            r#"<nav class="crumbs" aria-label="You are here"><a href="{TO_LEARN}index.html">Learn</a> › <a href="index.html">{}</a></nav>"#,
+            page.kind.heading(),
+        )
+    };
+    let _ = writeln!(main, "<h1>{}</h1>", escaped(&heading(page)));
+    let summary = format!("<p class=\"summary\">{}</p>", escaped(&front.summary));
+    // An interview question's summary gives the answer away, so it is hidden along with the answer.
+    let asks = page.kind == Kind::Interview;
+    main += if asks { ANSWER_BEGINS } else { "" };
+    // Tasks and card pages open with their content.
+    if !is_task {
+        main += &summary;
+    }
+    if layout::is_sheet(page) {
+        main += r#"<div class="sheet-button" data-live="print"></div>"#;
+    } else if !is_task && !layout::has_cards(page) {
+        main += &contents(body);
+    }
+    main
 }
 
 fn has_heading(piece: &Piece) -> bool {

@@ -217,6 +217,7 @@ fn a_choice_is_right_or_wrong_for_the_reason_that_is_given() {
                [[choices]]\nsay = \"a\"\nset = \"protocol: 2pc-cooperative\"\nbecause = \"not blocked\"\nwhy = \"c\"\n\
                [[choices]]\nsay = \"b\"\nset = \"protocol: 3pc\"\nwhy = \"c\"\n```\n";
     assert_eq!(complaints(fix), [""; 0]);
+    assert!(complaints(&fix.replace("\"c\"", "\"\""))[0].contains("`a` needs a `why`"));
     let unreasoned = complaints(&fix.replace("because = \"not blocked\"\n", ""));
     assert!(unreasoned[0].contains("`a` does not reach the goal"), "{unreasoned:?}");
     let misjudged =

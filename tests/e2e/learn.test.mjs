@@ -127,7 +127,7 @@ suite('Learn', (test) => {
 
   for (const [task, runs] of Object.entries(BREAKS)) {
     test(`the runs of ${task} are broken by keyboard alone`, async ({ page, open }) => {
-      await open(`learn/tasks/${task}.html`);
+      await open(`learn/tasks/${task}.html#break-1`);
       await live(page);
       const ids = (await exercises(page)).filter((id) => id.startsWith('break'));
       assert.equal(ids.length, runs.length);

@@ -8,8 +8,9 @@ use super::{
     player::{END, Player},
 };
 use crate::{
-    hooks::use_focus_rescued::use_focus_rescued, platform::media::reduced_motion,
-    widgets::rich_text::rich,
+    hooks::use_focus_rescued::use_focus_rescued,
+    platform::{focus, media::reduced_motion},
+    widgets::{conclusion::Offer, rich_text::rich},
 };
 
 /// The properties of a [`LiveFigure`].
@@ -45,11 +46,13 @@ pub(super) fn LiveFigure(props: &LiveFigureProps) -> Html {
         };
     }
     let starts_at_end = props.is_player && !props.is_opening && beside.is_none();
+    // On a page with a Fix it exercise, a figure must not name the fix.
+    let offer = if focus::stops(".block.fix").is_empty() { Offer::Fix } else { Offer::Nothing };
     let one =
         |reference: &str, at: Option<u32>, caption: Option<&String>| match run::read(reference) {
             Ok(scenario) => html! {
                 <figure>
-                    <Player {scenario} {at} play={at.is_none()} />
+                    <Player {scenario} {at} play={at.is_none()} conclusion={Some(offer.clone())} />
                     if let Some(caption) = caption {
                         <figcaption>{ rich(caption) }</figcaption>
                     }

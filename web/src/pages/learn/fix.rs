@@ -67,7 +67,7 @@ fn broken_run(fix: &Fix) -> Result<Html, JudgeError> {
         <div class="broken-run">
             <p>{ "This run misses the goal. Your choice is replayed with the same faults." }</p>
             { goal_card(&judged) }
-            <Player {scenario} at={Some(END)} concludes=false />
+            <Player {scenario} at={Some(END)} conclusion={None} />
         </div>
     })
 }

@@ -20,7 +20,7 @@ use crate::{
         store::{Action, Dispatch, State},
     },
     widgets::{
-        conclusion::Conclusion,
+        conclusion::{Conclusion, Offer},
         controls::{
             icon::{Icon, IconButton},
             live_line::live_line,
@@ -68,9 +68,9 @@ pub(super) struct PlayerProps {
     /// Whether to show a link that opens the run in Play.
     #[prop_or(true)]
     pub(super) opens: bool,
-    /// Whether to show the conclusion at the end of the run. It names the fix, which an exercise may ask for.
-    #[prop_or(true)]
-    pub(super) concludes: bool,
+    /// What the conclusion offers. `None` hides it, because even its cause can give away the answer of an exercise.
+    #[prop_or(Some(Offer::Nothing))]
+    pub(super) conclusion: Option<Offer>,
     /// The ids of the allowed fault kinds and of vote changes. `None` allows everything.
     #[prop_or_default]
     pub(super) may: Option<Vec<String>>,
@@ -164,8 +164,8 @@ pub(super) fn Player(props: &PlayerProps) -> Html {
                 { fault_row(&state, props.may.as_deref(), &dispatch) }
             }
             { controls(&state, &props.scenario, props.opens, &dispatch) }
-            if props.concludes && state.shows_outcome() {
-                <Conclusion run={run.clone()} folded=true dispatch={dispatch.clone()} />
+            if let Some(offer) = props.conclusion.clone().filter(|_| state.shows_outcome()) {
+                <Conclusion run={run.clone()} folded=true {offer} dispatch={dispatch.clone()} />
             }
             if state.details().diagram || state.past_of.is_some() {
                 <div class="diagram-zone">{ diagram(&state, &dispatch) }</div>
