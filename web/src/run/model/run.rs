@@ -55,18 +55,22 @@ impl Eq for Run {}
 impl Run {
     /// Simulates a scenario to its end.
     pub fn of(scenario: &Scenario) -> Self {
-        let run = Self::named(scenario, entry_of(scenario));
+        let run = Self::named(scenario, entry_of(scenario), Beat::all);
         Self { picture: picture::arranger(&run.trace), ..run }
     }
 
     /// Returns the first run, without linking in other protocols or the library.
     pub fn first() -> Self {
-        Self::named(&first_run(), Some(&FIRST))
+        Self::named(&first_run(), Some(&FIRST), Beat::of_correct_commit)
     }
 
-    fn named(scenario: &Scenario, entry: Option<&'static Entry>) -> Self {
+    fn named(
+        scenario: &Scenario,
+        entry: Option<&'static Entry>,
+        beats: fn(&Trace) -> Vec<Beat>,
+    ) -> Self {
         let trace = simulate(scenario).with_shop_names();
-        let beats = Beat::all(&trace);
+        let beats = beats(&trace);
         Self {
             timeline: Timeline::of_beats(&trace, &beats),
             beats,
