@@ -97,6 +97,20 @@ suite('the outcome', (test) => {
     await cardsShow(page, 'Aborted');
   });
 
+  test('draws the bus of a choreography below its services, where it can be crashed', async ({ page, open }) => {
+    await open('#/play/m21-no-outbox@3');
+    const [bus, payment] = [process(page, 'bus'), process(page, 's2')];
+    await bus.getByText('Only records the ending').waitFor();
+    assert.ok((await bus.boundingBox()).y > (await payment.boundingBox()).y);
+    assert.equal(await stage(page).getByText('never sent').count(), 0);
+    await page.keyboard.press('End');
+    await stage(page).getByText('CardCharged: never sent').waitFor();
+    assert.deepEqual(await cardFlaws(page), []);
+    await assertAccessible(page);
+    await choose(page, bus, 'Crash here');
+    await bus.getByText('Crashed').waitFor();
+  }, STILL);
+
   test('offers to heal a partition', async ({ page, open }) => {
     await open('#/play/2pc-commit@22');
     await choose(page, button(page, 'Partition'), 'Isolate Checkout');

@@ -84,10 +84,10 @@ fn is_over(at: &AtCursor) -> bool {
     at.cursor == at.run.end() && at.run.trace.end != End::StepLimit
 }
 
-/// Returns whether a message between two processes takes the place of their link's label. In the last picture none does.
+/// Returns whether the network view shows a message between two processes.
 fn is_busy(at: &AtCursor, a: ProcessId, b: ProcessId) -> bool {
     let mut shown = at.messages().iter().map(|(id, _)| &at.run.trace.messages[id.index()]);
-    !is_over(at) && shown.any(|it| [(a, b), (b, a)].contains(&(it.from, it.to)))
+    shown.any(|it| [(a, b), (b, a)].contains(&(it.from, it.to)))
 }
 
 /// Adds a panel that the labels of messages must not cover.

@@ -106,7 +106,9 @@ impl<'a> Chain<'a> {
             }
             _ => service.state(),
         };
-        let mut body = service.data(None);
+        let has_forgotten = self.forgotten().is_some_and(|it| it.source == id);
+        let mark = |row: Part| if has_forgotten { row.with("has-forgotten") } else { row };
+        let mut body: Vec<_> = service.data(None).into_iter().map(mark).collect();
         if service.detail <= Detail::Compact {
             // A small card has room for the latest event only.
             let most = if service.detail == Detail::Full { 2 } else { 1 };
@@ -119,12 +121,7 @@ impl<'a> Chain<'a> {
             body.push(list("Published", self.published(id)));
             body.extend(self.story.has_outbox.then(|| self.outbox(id, service.detail)));
         }
-        let has_forgotten = self.forgotten().is_some_and(|it| it.source == id);
-        let card = service.card(state, body);
-        Card {
-            class: if has_forgotten { "saga-service has-forgotten" } else { card.class },
-            ..card
-        }
+        service.card(state, body)
     }
 
     fn heard(&self, id: ProcessId) -> Vec<Part> {

@@ -10,7 +10,7 @@ use super::{
     Detail, STYLE, add_panel,
     chain::{self, Chain},
     grid::{GUTTER, Grid},
-    is_busy,
+    is_busy, is_over,
     service::Service,
     tenths,
 };
@@ -188,7 +188,7 @@ impl Choreography {
             };
             return Route::straight(Point { x, y }, Point { x: to_x, y });
         }
-        let inwards = (b.x - a.x).signum() * a.size.width / 4;
+        let inwards = (b.x - a.x).signum() * a.size.width / 6;
         let edge = |card: Rect, x| Point {
             x: card.center().x + x,
             y: if is_forward { card.y } else { card.bottom() },
@@ -219,17 +219,21 @@ impl Choreography {
         let head = route.head(if self.detail == Detail::Tiny { 7 } else { tenths(font, 7) });
         drawing.paths.push((class.0, route.path()));
         drawing.paths.push((class.1, head));
-        let is_shown =
-            event.delivery != Delivery::Forgotten && is_busy(at, event.source, event.target);
+        let is_shown = event.delivery != Delivery::Forgotten
+            && !is_over(at)
+            && is_busy(at, event.source, event.target);
         if self.detail == Detail::Tiny || is_shown {
             return;
         }
         let (middle, height) = (route.until(50).to, tenths(font, LABEL));
         let width = text_width(&event.label, tenths(font, 8).max(10));
+        let is_narrow = self.layout.card(event.source).size.width < tenths(font, 90);
         let (center, size) = match () {
             () if event.target == self.bus && !self.is_spaced => return,
+            // Over narrow cards the labels would overlap, so only that of an event that is stuck remains.
+            () if is_narrow && event.delivery == Delivery::Delivered => return,
             () if event.target == self.bus => {
-                (Point { x: middle.x + width / 2 + 6, ..middle }, Size { width, height })
+                (Point { x: middle.x + width / 2 + 10, ..middle }, Size { width, height })
             }
             () if self.is_spaced => {
                 (middle, Size { width: (route.to.x - route.from.x).abs(), height: height + font })

@@ -9,7 +9,7 @@ use coordinator_core::{
 use super::{
     Detail, STYLE, add_panel,
     grid::{GUTTER, Grid},
-    is_busy,
+    is_busy, is_over,
     plan::{self, Plan},
     service::Service,
     tenths,
@@ -70,8 +70,11 @@ fn in_a_row(
     font: i32,
 ) -> Option<Orchestration> {
     let em = |it| tenths(font, it);
-    let (least, most, between, gaps) =
-        if detail == Detail::Full { (135, 180, 14, (52, 76)) } else { (60, 140, 4, (36, 90)) };
+    let (least, most, between, gaps) = if detail == Detail::Full {
+        (135, 140 + 40 * needs.leaders, 14, (52, 76))
+    } else {
+        (60, 140, 4, (36, 90))
+    };
     let pitch = ((room.width - em(between)) / needs.services).min(em(most + 30));
     let width = (pitch - em(between)).min(em(most));
     let is_narrow = width < em(90);
@@ -167,7 +170,7 @@ impl Orchestration {
         Route::straight(from, Point { x: to.x + side * lower.size.width / 5, ..to })
     }
 
-    /// Adds the retries and the faults on the link to a service, unless a message is shown there.
+    /// Adds the retries and the faults on the link to a service, if no message needs the room.
     fn label_link(
         &self,
         at: &AtCursor,
@@ -180,14 +183,16 @@ impl Orchestration {
         let (small, most) = (tenths(font, 8).max(11), card.size.width);
         let mut lines = plan.traffic(service);
         lines.retain(|it| text_width(&it.text, small) + 8 <= most);
-        lines.truncate(bounded(((gap - 14) / (small + 4)).max(0)));
+        // The last picture keeps the label above a message, because it explains the ending.
+        let message = if is_busy(at, plan.leader(), service) { 2 * font + 4 } else { 0 };
+        lines.truncate(bounded(((gap - 14 - message) / (small + 4)).max(0)));
         let widest = lines.iter().map(|it| text_width(&it.text, small)).max();
-        let Some(width) = widest.filter(|_| !is_busy(at, plan.leader(), service)) else {
-            return;
-        };
+        let Some(width) = widest.filter(|_| message == 0 || is_over(at)) else { return };
         let size =
-            Size { width: width + 16, height: bounded::<i32>(lines.len()) * (small + 4) + 6 };
-        let place = Rect::around(self.descent(plan.leader(), service).until(50).to, size);
+            Size { width: width + 22, height: bounded::<i32>(lines.len()) * (small + 4) + 6 };
+        let middle = self.descent(plan.leader(), service).until(50).to;
+        let place = Rect::around(Point { y: middle.y - message / 2, ..middle }, size);
+
         add_panel(drawing, Part::group("saga-traffic", lines).at(place));
     }
 }

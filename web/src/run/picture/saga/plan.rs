@@ -9,9 +9,12 @@ use coordinator_core::{
 };
 
 use super::{Detail, is_over, service, times};
-use crate::run::{
-    model::{at_cursor::AtCursor, labels},
-    picture::{Card, Part, Tone},
+use crate::{
+    routes::lab::is_workflow,
+    run::{
+        model::{at_cursor::AtCursor, labels, stake},
+        picture::{Card, Part, Tone},
+    },
 };
 
 /// The least width of a step, in tenths of the font size.
@@ -23,6 +26,9 @@ const WIDE_STEP: i32 = 125;
 
 /// The width from which a step has room to name a compensation that has not been requested.
 const FAIR_STEP: i32 = 72;
+
+/// The width from which a program's orchestrator also shows its log.
+const LOGGED: i32 = 340;
 
 /// The space on an orchestrator's card.
 #[derive(Clone, Copy)]
@@ -69,13 +75,14 @@ impl<'a> Plan<'a> {
             (hidden > 0).then(|| Part::text("saga-more", format!("{hidden} {side}")))
         };
         let steps = (first..first + shown).map(|nth| self.step(nth, width, is_list));
-        let steps = more(first, "before")
+        let steps = more(first, "earlier")
             .into_iter()
             .chain(steps)
-            .chain(more(count - first - shown, "after"));
+            .chain(more(count - first - shown, "later"));
         let mut body =
             vec![Part::group(if is_list { "saga-plan is-list" } else { "saga-plan" }, steps)];
-        if room.detail == Detail::Full
+        if room.detail != Detail::Tiny
+            && room.width >= LOGGED
             && self.at.run.scenario().program.as_ref().is_some_and(|it| it.workflow().is_none())
         {
             body.push(service::log(self.at, self.leader()).with("saga-log"));
@@ -114,7 +121,9 @@ impl<'a> Plan<'a> {
             (class, remark) = ("is-missing", "never sent".into());
         }
         let undo = self.compensation(nth, is_wide);
-        if backward.reply == Some(Reply::Done) {
+        if backward.reply == Some(Reply::Done)
+            && self.saga.state != SagaState::Ended(Decision::Commit)
+        {
             class = "is-undone";
         }
         let name = forward.label.as_deref().unwrap_or_default();
@@ -147,7 +156,7 @@ impl<'a> Plan<'a> {
             Some(Reply::Busy) => (class, "", count("locked")),
             Some(_) => (class, "", count("failed")),
             None if !self.is_built_in => (class, "", count("requested")),
-            None if is_awaited && attempts == 1 && !is_over(self.at) => (class, "", "sent".into()),
+            None if is_awaited && !is_over(self.at) => (class, "", times("sent", attempts)),
             None => (class, "", count("no reply")),
         }
     }
@@ -165,6 +174,12 @@ impl<'a> Plan<'a> {
             && (self.is_built_in || forward.reply == Some(Reply::Done))
             && self.at.consequences().iter().any(|it| it.process == row.service);
         let sent = times(name, backward.attempts);
+        // Other compensations have only a number until they are sent.
+        let is_named = if self.is_built_in {
+            stake::is_shop(&self.at.run)
+        } else {
+            is_workflow(self.at.run.scenario())
+        };
         match (backward.attempts, backward.reply) {
             (0, _) if row.kind == Kind::Pivot => line(
                 if is_left { "is-missing" } else { "" },
@@ -176,7 +191,16 @@ impl<'a> Plan<'a> {
             (0, _) if forward.reply == Some(Reply::Refused) => {
                 line("", either("nothing to undo".into(), String::new()))
             }
+            (0, _) if !is_named => line("", String::new()),
             (0, _) => line("", either(format!("to undo: {name}"), format!("undo: {name}"))),
+            (_, Some(Reply::Done))
+                if self.is_built_in && self.saga.state == SagaState::Ended(Decision::Commit) =>
+            {
+                line("is-missing", "already undone".into())
+            }
+            (_, Some(Reply::Done)) if !is_named => {
+                line("is-done", times("undone", backward.attempts))
+            }
             (_, Some(Reply::Done)) => line(
                 "is-done",
                 either(format!("undone by {sent}"), times("undone", backward.attempts)),

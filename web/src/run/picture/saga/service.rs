@@ -31,7 +31,7 @@ pub(super) struct Service<'a> {
     id: ProcessId,
     pub(super) detail: Detail,
     /// Whether the card is too narrow for a phrase.
-    is_tiny: bool,
+    is_narrow: bool,
     effect: Option<&'static Effect>,
 }
 
@@ -85,9 +85,8 @@ impl<'a> Service<'a> {
         detail: Detail,
         layout: &StageLayout,
     ) -> Self {
-        let is_tiny =
-            detail == Detail::Tiny && layout.card(id).size.width < tenths(layout.font, 70);
-        Self { at, id, detail, is_tiny, effect: stake::effect(&at.run, id) }
+        let is_narrow = layout.card(id).size.width < tenths(layout.font, 70);
+        Self { at, id, detail, is_narrow, effect: stake::effect(&at.run, id) }
     }
 
     /// Returns the greatest number of rows of data that a service of the run has.
@@ -116,6 +115,18 @@ impl<'a> Service<'a> {
         let stock = stock.filter(|it| it.service == self.id);
         let mut body = stock.map(|it| self.stock(it)).unwrap_or_default();
         body.extend(self.data(stock));
+        // A brief card has two rows. If the count is right, a customer who was turned away matters more.
+        let is_right =
+            |it: &&Stock| it.counts.last().is_some_and(|now| i64::from(*now) == it.expected);
+        let turned_away = stock
+            .filter(is_right)
+            .and_then(|it| it.sold_out.first())
+            .map(|it| 2 + usize::from(*it));
+        if let Some(place) =
+            turned_away.filter(|it| self.detail == Detail::Brief && *it < body.len())
+        {
+            body.swap(1, place);
+        }
         match keys {
             _ if self.detail > Detail::Compact => body.truncate(2),
             Some(keys) => body.push(row("Saved keys", self.key_chips(keys)).with("is-tall")),
@@ -128,7 +139,7 @@ impl<'a> Service<'a> {
         };
         let state = self.state().map(|(tone, state)| match tone {
             Tone::Committed
-                if is_over(self.at) && self.steps().any(is_unfinished) && !self.is_tiny =>
+                if is_over(self.at) && self.steps().any(is_unfinished) && !self.is_narrow =>
             {
                 (Tone::InDoubt, format!("{state}, order unfinished"))
             }
@@ -142,14 +153,19 @@ impl<'a> Service<'a> {
         if self.detail == Detail::Tiny {
             body.clear();
         }
-        Card { class: "saga-service", state, body }
+        Card {
+            class: if self.is_narrow { "saga-service is-narrow" } else { "saga-service" },
+            state,
+            body,
+        }
     }
 
     /// Returns the state in the shop's words, or `None` if the plain view says it better.
     pub(super) fn state(&self) -> Option<(Tone, String)> {
         let view = &self.at.snapshot.processes[self.id.index()];
         if self.harm().is_some() {
-            return self.is_tiny.then(|| (Tone::Wrong, "Wrong".into()));
+            return (self.is_narrow && self.detail == Detail::Tiny)
+                .then(|| (Tone::Wrong, "Wrong".into()));
         }
         // The author of a program knows its states by their own names.
         let is_own =
@@ -163,7 +179,7 @@ impl<'a> Service<'a> {
             () if any(|it| counts(it).1 > 0) => (Tone::Aborted, undone),
             () if any(|it| it.forward == Forward::Refused) => (Tone::Aborted, "refused"),
             () if any(|it| it.backward == Backward::Nothing) => {
-                (Tone::Aborted, if self.is_tiny { "skipped" } else { "nothing to undo" })
+                (Tone::Aborted, if self.is_narrow { "skipped" } else { "nothing to undo" })
             }
             () => (Tone::Idle, "idle"),
         };
@@ -188,7 +204,12 @@ impl<'a> Service<'a> {
         let line = |(saga, step): (u8, &Row)| {
             let is_sold_out = stock.is_some_and(|it| it.sold_out.contains(&saga));
             let value = if is_sold_out { "sold out".into() } else { self.value(step) };
-            let value = Part::text("saga-value", value).with(self.class(saga, step));
+            let value =
+                Part::text("saga-value", value).with(if is_sold_out && self.harm().is_some() {
+                    "is-wrong"
+                } else {
+                    self.class(saga, step)
+                });
             match self.effect {
                 _ if is_shared && self.detail == Detail::Full => {
                     row(&format!("Customer {}", saga + 1), [value])
@@ -247,14 +268,20 @@ impl<'a> Service<'a> {
         let kept = &before[before.len().saturating_sub(COUNTS - 1)..];
         let arrow = if is_full { " → " } else { "→" };
         let history: String = kept.iter().flat_map(|it| [it.to_string(), arrow.into()]).collect();
-        let count =
-            Part::text("saga-value", now.to_string()).with(if is_wrong { "is-wrong" } else { "" });
+        let count = Part::text("saga-value is-count", now.to_string()).with(if is_wrong {
+            "is-wrong"
+        } else {
+            ""
+        });
         let mut rows = vec![row(
             if is_full { "In stock" } else { "Stock" },
             [Part::text("saga-history", history.trim_end()), count],
         )];
         if self.at.sagas().len() > 1 {
-            rows.push(row("Should be", [Part::text("saga-value", stock.expected.to_string())]));
+            rows.push(row(
+                "Should be",
+                [Part::text("saga-value is-count", stock.expected.to_string())],
+            ));
         }
         rows
     }

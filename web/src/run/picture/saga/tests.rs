@@ -57,6 +57,7 @@ fn the_last_picture_shows_what_went_wrong() {
         ("m23-after-the-pivot", 0, "cannot be undone"),
         ("saga-dead-letter", 0, "Release ×3, left to an operator"),
         ("m30-log-not-resumed", 0, "Charge never sent"),
+        ("m29-undone-says-done", 0, "✓ Reserve at attempt 2 already undone"),
         ("x16-log-in-memory", 0, "forgot the order"),
         (
             "m21-no-outbox",
