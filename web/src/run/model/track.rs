@@ -17,9 +17,7 @@ const MAX_STEPS: u32 = 12;
 
 /// The room for a character of a title and for the gap after a title, on the narrowest bar that has an outline.
 const CHARACTER: u32 = 90;
-const GAP: u32 = 130;
-/// The room that the title of the current beat keeps at the end of the bar.
-const CURRENT: u32 = 1_300;
+const GAP: u32 = 80;
 
 /// The beats between two cursors, laid out from 0 to [`LENGTH`].
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -68,18 +66,21 @@ impl Track {
         beats: &'a [Beat],
         current: Option<u32>,
     ) -> Vec<(u32, &'a str)> {
-        let extent = |beat: &Beat, character: u32, least: u32| {
+        let extent = |beat: &Beat, character: u32| {
             let width = GAP + character * bounded::<u32>(beat.title.chars().count() as u64);
-            let left =
-                self.position(beat.first_step - 1).min(LENGTH.saturating_sub(width.max(least)));
+            let left = self.position(beat.first_step - 1).min(LENGTH.saturating_sub(width));
             left..left + width
         };
         let is_apart = |a: &Range<u32>, b: &Range<u32>| a.end <= b.start || b.end <= a.start;
         let mut chosen: Vec<(Range<u32>, &str)> = Vec::new();
-        // Where there is no room for both, the violation wins, and then the earlier beat.
+        // Where there is no room for both, the violation wins, then a fault, and then the earlier beat.
         let violation = beats.iter().filter(|it| it.kind() == BeatKind::Violation);
-        for beat in violation.chain(beats).filter(|it| it.is_milestone()) {
-            let own = extent(beat, CHARACTER, 0);
+        let faults = beats.iter().filter(|it| matches!(it.kind(), BeatKind::Fault(_)));
+        for beat in violation
+            .chain(faults)
+            .chain(beats.iter().filter(|it| it.kind() == BeatKind::Round && it.is_milestone()))
+        {
+            let own = extent(beat, CHARACTER);
             let is_shown = self.position(beat.first_step - 1) < self.position(beat.last_step);
             let is_repeat = chosen.last().is_some_and(|it| it.1 == beat.title);
             if is_shown && !is_repeat && chosen.iter().all(|it| is_apart(&it.0, &own)) {
@@ -87,9 +88,9 @@ impl Track {
             }
         }
         if let Some(beat) = beats.iter().find(|it| Some(it.first_step) == current) {
-            // The current title is larger and bold, and may be anywhere between these two places.
-            let (first, last) = (extent(beat, 0, CURRENT), extent(beat, CHARACTER + 20, 0));
-            chosen.retain(|it| is_apart(&it.0, &(first.start.min(last.start)..last.end)));
+            // The current title is larger, and bold.
+            let own = extent(beat, CHARACTER + 35);
+            chosen.retain(|it| is_apart(&it.0, &own));
         }
         chosen.into_iter().map(|(extent, title)| (extent.start, title)).collect()
     }

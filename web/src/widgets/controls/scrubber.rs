@@ -91,7 +91,7 @@ fn Scrubber(ScrubberProps { run, cursor, range, dispatch }: &ScrubberProps) -> H
             <div class="beats-done" style={format!("width:{}", percent(track.position(*cursor)))} />
             <Beats run={run.clone()} track={track.clone()} current={beat.map(|it| it.first_step)} />
             if let Some(Beat { first_step, title, .. }) = beat {
-                <b class="beats-now" aria-hidden="true" style={format!("--at:{}", percent(track.position(first_step - 1)))}>{ title }</b>
+                <b class="beats-now" aria-hidden="true" style={format!("--at:{};--length:{}", percent(track.position(first_step - 1)), title.chars().count())}>{ title }</b>
             }
         </div>
     }
