@@ -31,8 +31,10 @@ pub(super) fn arrange(run: &Run, Room { size, whole }: Room) -> Option<Box<dyn P
     let mut layout = StageLayout::new(setup, Size { height, ..size });
     layout.size.height += reserved;
     let suits = layout.is_in_rows() && layout.density <= Density::Compact;
-    (suits && (!whole || layout.size.height <= size.height))
-        .then(|| Box::new(ThreePhase { layout }) as _)
+    if !suits || (whole && layout.size.height > size.height) {
+        return None;
+    }
+    Some(Box::new(ThreePhase { layout }))
 }
 
 impl Picture for ThreePhase {
@@ -88,9 +90,8 @@ impl ThreePhase {
             PreCommit::Accepted(from) if is_roomy && !setup.leaders().contains(from) => {
                 ("is-had", format!("PRE-COMMIT from {}", setup.display_name(from)))
             }
-            PreCommit::Accepted(_) => ("is-had", "Had PRE-COMMIT".into()),
             PreCommit::Began if is_roomy => ("is-had", "Began PRE-COMMIT".into()),
-            PreCommit::Began => ("is-had", "Had PRE-COMMIT".into()),
+            PreCommit::Accepted(_) | PreCommit::Began => ("is-had", "Had PRE-COMMIT".into()),
             PreCommit::PreAborted => ("is-opposite", "Had PRE-ABORT".into()),
             PreCommit::Received if is_over && is_roomy => {
                 ("is-missing", "Did not accept PRE-COMMIT".into())

@@ -94,7 +94,7 @@ impl Scale {
         let is_wide = room.width >= 640;
         let (widths, participant) = match density {
             Density::Full | Density::Compact => ((font * 7, font * 12), font * 11 / 2),
-            Density::Dense => ((50, 96), 44),
+            Density::Dense => ((66, 96), 44),
             Density::Micro => ((38, 46), 30),
         };
         Self {
@@ -170,7 +170,8 @@ impl Layout {
         let free = room.width - 2 * side - heading - promises;
         // A few columns leave the table wide enough for both leaders.
         let pitch = (free / count).min((widths.1 + gutter).max(font * 30 / count));
-        if if is_summed { free < font * 11 } else { pitch < widths.0 + gutter } {
+        let is_narrow = if is_summed { free < font * 11 } else { pitch < widths.0 + gutter };
+        if is_narrow {
             return None;
         }
         let votes = if is_summed { free } else { pitch * count };

@@ -32,7 +32,7 @@ pub(super) fn leader(at: &AtCursor, leader: &Leader) -> (Tone, String) {
             (tone(decision), format!("Leader, decided to {}", decision.name()))
         }
         Activity::Decided(decision) => {
-            (tone(decision), format!("Decided to {} in ballot {ballot}", decision.name()))
+            (tone(decision), format!("Ballot {ballot}: decided to {}", decision.name()))
         }
         Activity::Refused => (Tone::Aborted, "Got a NO, decided to abort".into()),
         Activity::Told(decision) if ballot == 0 => {

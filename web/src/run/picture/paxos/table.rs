@@ -6,11 +6,16 @@ use coordinator_core::{
 };
 
 use super::layout::{Column, Layout, rect};
-use crate::run::{diagram::Rect, model::at_cursor::AtCursor, picture::Part};
+use crate::run::{
+    diagram::{Rect, nodes::Density},
+    model::at_cursor::AtCursor,
+    picture::Part,
+};
 
 const BALLOT: &str =
     "A ballot is a numbered attempt to choose the votes. Ballot 0 is the participants’ own.";
-const CHOSEN: &str = "A value is chosen once a majority has stored it in one ballot. The transaction commits only if every chosen value is YES.";
+const CHOSEN: &str = "A value is chosen once a majority has stored it in one ballot. \
+    The transaction commits only if every chosen value is YES.";
 const PROMISE: &str = "An acceptor that has promised a ballot ignores all older ballots.";
 /// The width of a cell that has room for a value and its ballot on one line.
 const WIDE_CELL: i32 = 96;
@@ -39,7 +44,8 @@ impl Table<'_> {
         let band = rect(0, 0, layout.table.size.width, card.size.height);
         let mut parts = vec![Part::text("vote-band", "").at(band)];
         for column in &layout.columns {
-            let is_brief = layout.scale.is_low() && column.width < WIDE_CELL;
+            let is_brief = layout.scale.is_low()
+                && (column.width < WIDE_CELL || column.participants.len() > 1);
             let cell = self.cell(*column, |participant| self.held(acceptor, participant, is_brief));
             parts.push(cell.hint(BALLOT).at(within(layout.cell(card, *column))));
         }
@@ -114,10 +120,15 @@ impl Table<'_> {
                 None => groups.push((entry, ProcessSet::one(id))),
             }
         }
+        let setup = &self.at.run.trace.setup;
         let part = |(Entry { class, value, remark }, ids): (Entry, ProcessSet)| {
             let value = match ids.len() {
                 _ if column.participants.len() == 1 => value,
-                1 => format!("{}: {value}", self.at.run.trace.setup.display_names(ids)),
+                // The smallest cards have only their short names.
+                1 if self.layout.stage.density == Density::Micro => {
+                    format!("{}: {value}", setup.names(ids))
+                }
+                1 => format!("{}: {value}", setup.display_names(ids)),
                 count => format!("{value} ×{count}"),
             };
             let remark = (!remark.is_empty()).then(|| Part::text("vote-remark", remark));

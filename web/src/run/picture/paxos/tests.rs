@@ -63,7 +63,7 @@ fn the_table_shows_what_each_acceptor_holds_and_what_is_chosen() {
         ending("paxos-commit-two-leaders"),
         [
             "Ballot 1 rejected",
-            "Decided to abort in ballot 2",
+            "Ballot 2: decided to abort",
             "Cut off from Standby YES ballot 1 YES ballot 1 YES ballot 1 ballot 1",
             "Up YES ballot 2 Abort ballot 2 YES ballot 2 ballot 2",
             "Up YES ballot 2 Abort ballot 2 YES ballot 2 ballot 2",
