@@ -76,6 +76,8 @@ fn a_run_without_a_mistake_gets_the_nearest_variant_that_survives() {
     assert_eq!(variant(&simulate(&library("2pc-coordinator-crash"))), Some("Paxos Commit"));
     let one_knows = run("protocol: 2pc\nparticipants: 3\njust after C's 4th message: crash C");
     assert_eq!(variant(&one_knows), Some("cooperative 2PC"));
+    // Paxos Commit would finish, but only because its acceptors are on neither side of the partition.
+    assert_eq!(variant(&simulate(&library("3pc-split-brain"))), Some("quorum 3PC"));
     assert_eq!(Advice::of(&simulate(&library("2pc-commit"))), Advice::default());
 }
 

@@ -150,7 +150,9 @@ impl Broken<'_> {
         };
         // Another variant may put a participant on another machine, where a crash no longer reaches it.
         let has_same_crashes = crashed_workers(&replay.trace) == crashed_workers(self.trace);
-        (is_better && replay.has_all_faults && has_same_crashes).then_some(replay)
+        // A partition is not the same if the variant has more processes, and those can still reach both sides.
+        let has_same_cuts = total_cuts(&replay.trace) >= total_cuts(self.trace);
+        (is_better && replay.has_all_faults && has_same_crashes && has_same_cuts).then_some(replay)
     }
 
     fn fix(&self, [wrong, right]: [&str; 2], replay: &Variation, change: Change) -> Fix {
@@ -234,6 +236,13 @@ fn guarantee(property: &str) -> Option<&'static str> {
         "S4" => "no step takes effect after its compensation",
         _ => return None,
     })
+}
+
+/// Counts the cuts that have every process on one of their sides.
+fn total_cuts(trace: &Trace) -> usize {
+    let all = trace.setup.ids().collect();
+    let is_total = |it: &&Event| matches!(it, Event::Cut { from, to } if from.union(*to) == all);
+    trace.events.iter().filter(is_total).count()
 }
 
 /// Returns whether each participant crashes.
