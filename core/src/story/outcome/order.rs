@@ -191,13 +191,19 @@ pub(in crate::story) enum Harm {
     FalselySoldOut(u8),
 }
 
+fn customer(trace: &Trace, saga: u8) -> String {
+    let is_alone = trace.setup.leaders().len() == 1;
+    if is_alone { "The customer".into() } else { format!("Customer {}", saga + 1) }
+}
+
+/// Returns the name of a database's data, and the past participle of its change or its compensation.
+fn words(place: usize, undoes: bool) -> (&'static str, &'static str) {
+    (GOODS[place].name, GOODS[place].verbs[usize::from(undoes)])
+}
+
 impl Harm {
     pub(in crate::story) fn sentence(self, trace: &Trace, saga: u8) -> String {
-        let is_alone = trace.setup.leaders().len() == 1;
-        let customer =
-            if is_alone { "The customer".into() } else { format!("Customer {}", saga + 1) };
-        let words =
-            |place: usize, undoes| (GOODS[place].name, GOODS[place].verbs[usize::from(undoes)]);
+        let customer = customer(trace, saga);
         match self {
             Self::Overpaid(count) => {
                 format!("{customer} paid ${} for a ${PRICE} order.", count * PRICE)
