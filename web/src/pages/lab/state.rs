@@ -4,7 +4,6 @@ use std::rc::Rc;
 
 use coordinator_core::{
     analysis::narrate,
-    analysis::verdict::{AtomicCommitReason, Property, Reason, Verdict},
     explore::{Goal, SearchSettings},
     fault::Budget,
     lab::TEMPLATES,
@@ -22,10 +21,11 @@ use crate::{
         lab::{self, Opened},
     },
     run::{
-        model::{markers::MarkerKind, run::Run},
+        model::run::Run,
         store::{Action as RunAction, State as RunState},
     },
 };
+pub(super) use shown_at::shown_at;
 
 /// The state of the Lab.
 #[derive(Clone, Debug, PartialEq)]
@@ -286,19 +286,6 @@ impl State {
     }
 }
 
-/// Returns the cursor of the first violation, or else the end of the run.
-///
-/// The outcome of a commit protocol names the processes on each side of a disagreement. Their cards must show it too,
-/// so the cursor then follows the last decision.
-pub(super) fn shown_at(run: &Run) -> u32 {
-    let disagrees = |it: &Property| {
-        matches!(it.reason, Reason::AtomicCommit(AtomicCommitReason::Diverged { .. }))
-    };
-    let has_sides = Verdict::at(&run.trace, run.end()).properties.iter().any(disagrees);
-    let decision = run.markers.iter().rfind(|it| matches!(it.kind, MarkerKind::Decided(..)));
-    decision.filter(|_| has_sides).map_or(0, |it| it.step + 1).max(run.conclusion())
-}
-
 /// Returns the settings of the first check of a kind of protocol.
 pub(super) fn first_settings(family: ProtocolFamily) -> SearchSettings {
     let budget = Budget { crashes: 1, recoveries: 1, all_votes: true, ..Budget::NONE };
@@ -399,6 +386,7 @@ impl Reducible for State {
 
 mod beside;
 mod planted_bug;
+mod shown_at;
 mod stages;
 #[cfg(test)]
 mod tests;

@@ -244,7 +244,8 @@ fn the_model_answer_goes_with_its_stage() {
 #[test]
 fn a_disagreement_is_shown_once_the_processes_that_the_outcome_names_have_decided() {
     let run = Run::of(&Link::parse("3pc-split-brain").unwrap().scenario);
-    let decisions = |cursor| Verdict::at(&run.trace, cursor).decisions;
+    let decisions =
+        |cursor| coordinator_core::analysis::verdict::Verdict::at(&run.trace, cursor).decisions;
     assert_ne!(decisions(run.conclusion()), decisions(run.end()));
     assert_eq!(decisions(shown_at(&run)), decisions(run.end()));
 }

@@ -1,0 +1,18 @@
+//! The step at which the Lab opens or pauses a run.
+
+use coordinator_core::analysis::verdict::{AtomicCommitReason, Property, Reason, Verdict};
+
+use crate::run::model::{markers::MarkerKind, run::Run};
+
+/// Returns the cursor of the first violation, or else the end of the run.
+///
+/// The outcome of a commit protocol names the processes on each side of a disagreement. Their cards must show it too,
+/// so the cursor then follows the last decision.
+pub(in super::super) fn shown_at(run: &Run) -> u32 {
+    let disagrees = |it: &Property| {
+        matches!(it.reason, Reason::AtomicCommit(AtomicCommitReason::Diverged { .. }))
+    };
+    let has_sides = Verdict::at(&run.trace, run.end()).properties.iter().any(disagrees);
+    let decision = run.markers.iter().rfind(|it| matches!(it.kind, MarkerKind::Decided(..)));
+    decision.filter(|_| has_sides).map_or(0, |it| it.step + 1).max(run.conclusion())
+}
