@@ -73,14 +73,14 @@ pub(super) fn acceptor(
             None => "Crashed".into(),
         };
         (Tone::Down, words(long, "Crashed"))
-    } else if let Some(ballot) = acceptor.broken_promise {
-        (Tone::Wrong, words(format!("Broke its promise to ballot {ballot}"), "Broke promise"))
+    } else if acceptor.broken_promise.is_some() {
+        (Tone::Wrong, words("Broke its promise".into(), "Broke promise"))
     } else if acceptor.lost_log {
         (Tone::Wrong, "Lost its log".into())
     } else if acceptor.lost_unsaved {
-        (Tone::Wrong, words("Lost votes it had confirmed".into(), "Lost votes"))
+        (Tone::Wrong, words("Lost confirmed votes".into(), "Lost votes"))
     } else if unreached == setup.leaders() {
-        (Tone::InDoubt, words("Cut off from both leaders".into(), "Cut off"))
+        (Tone::InDoubt, words("Cut off from leaders".into(), "Cut off"))
     } else if !unreached.is_empty() {
         (
             Tone::InDoubt,

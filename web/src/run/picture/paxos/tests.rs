@@ -75,12 +75,8 @@ fn the_table_shows_what_each_acceptor_holds_and_what_is_chosen() {
 #[test]
 fn each_mistake_is_visible_in_the_table() {
     for (id, row, chosen) in [
-        ("m10-ignores-mbal", "Broke its promise to ballot 2", "YES and Abort in ballots 1 and 2"),
-        (
-            "m11-answer-before-force",
-            "Lost votes it had confirmed",
-            "YES and Abort in ballots 0 and 2",
-        ),
+        ("m10-ignores-mbal", "Broke its promise", "YES and Abort in ballots 1 and 2"),
+        ("m11-answer-before-force", "Lost confirmed votes", "YES and Abort in ballots 0 and 2"),
         ("paxos-commit-log-lost", "Lost its log", "YES and Abort in ballots 0 and 2"),
         ("m12-free-choice-prepared", "Up", "YES never voted"),
     ] {
