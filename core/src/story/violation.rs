@@ -57,7 +57,7 @@ fn harm(trace: &Trace, verdict: &Verdict, reason: &Reason) -> Option<(Harm, u8)>
             ended(place.saga).and_then(|_| half_done(place.saga))
         }
         Saga::Reversed { saga, .. } => {
-            order(saga).and(ended(saga)).map(|it| (Harm::Reversed(it), saga))
+            order(saga).and_then(|_| ended(saga)).map(|it| (Harm::Reversed(it), saga))
         }
         Saga::Late(place) => order(place.saga).map(|_| (Harm::Late(place.step), place.saga)),
         Saga::Interference { dirty_read, .. } => {

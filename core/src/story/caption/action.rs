@@ -125,7 +125,7 @@ impl Meaning {
             _ => {
                 let answer = Answer::of_reply(name).filter(|_| is_reply).map(Self::Answer);
                 answer
-                    .or(Keyword::of(name).map(Self::Keyword))
+                    .or_else(|| Keyword::of(name).map(Self::Keyword))
                     .unwrap_or(Self::Other(message.phase))
             }
         }
