@@ -5,6 +5,7 @@ use std::rc::Rc;
 use coordinator_core::{
     fault::Nature,
     num::bounded,
+    report::SearchReport,
     scenario::{Link, Scenario},
 };
 use coordinator_worker::messages::Checked;
@@ -53,7 +54,7 @@ pub(super) fn witness(
     html! {
         <div class="found-run">
             <div class="found-words">
-                { cause_and_actions(link, another, dispatch) }
+                { cause_and_actions(link, Some(found), another, dispatch) }
                 if let Some(why) = explanation(checked) {
                     <p class="about">{ why }</p>
                 }
@@ -72,18 +73,19 @@ pub(super) fn witness(
 
 /// Renders only the outcome and the cause of a run, with buttons to play and share it.
 pub(super) fn example(link: &str, dispatch: &Dispatch) -> Html {
-    html! { <div class="found-words">{ cause_and_actions(link, None, dispatch) }</div> }
+    html! { <div class="found-words">{ cause_and_actions(link, None, None, dispatch) }</div> }
 }
 
 /// Renders the cause of a run and its buttons. `another` searches for a different run.
 fn cause_and_actions(
     link: &str,
+    report: Option<&SearchReport>,
     another: Option<Callback<MouseEvent>>,
     dispatch: &Dispatch,
 ) -> Html {
     html! {
         <>
-            <FoundCause link={AttrValue::from(link.to_owned())} dispatch={dispatch.clone()} />
+            <FoundCause link={AttrValue::from(link.to_owned())} report={report.cloned()} dispatch={dispatch.clone()} />
             <div class="actions">
                 <button type="button" class="primary" onclick={open_in_play(link, dispatch)}>
                     { "Open in Play" }
@@ -105,11 +107,23 @@ struct FoundEventsProps {
     dispatch: Dispatch,
 }
 
+#[derive(Clone, PartialEq, Properties)]
+struct FoundCauseProps {
+    link: AttrValue,
+    /// The search that found the run, whose goal may name the violation to explain.
+    report: Option<SearchReport>,
+    dispatch: Dispatch,
+}
+
 /// Explains how a run ends. Each statement opens the run at its step.
 #[component]
-fn FoundCause(props: &FoundEventsProps) -> Html {
-    let found = use_memo(props.link.clone(), |link| {
-        Link::parse_without_program(link).ok().map(|link| Rc::new(Run::of(&link.scenario)))
+fn FoundCause(props: &FoundCauseProps) -> Html {
+    let found = use_memo((props.link.clone(), props.report.clone()), |(link, report)| {
+        let run = Run::of(&Link::parse_without_program(link).ok()?.scenario);
+        if let Some(report) = report {
+            run.explain(&report.asked_properties(run.scenario()));
+        }
+        Some(Rc::new(run))
     });
     let Some(run) = (*found).clone() else { return html! {} };
     let (scenario, dispatch) = (run.scenario().clone(), props.dispatch.clone());

@@ -279,6 +279,7 @@ impl State {
         }
         let cursor = link.cursor;
         self.act(RunAction::Open { link: Box::new(link), play: false });
+        self.run.run.explain(&self.settings.goal.properties(self.run.run.scenario()));
         let cursor = cursor.unwrap_or_else(|| shown_at(&self.run.run));
         // Passing the end first shows the conclusion, even if the goal is reached earlier.
         self.act(RunAction::End);

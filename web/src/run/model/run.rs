@@ -89,6 +89,14 @@ impl Run {
         &self.trace.scenario
     }
 
+    /// Makes the explanation that of one of these properties, if the run violates any. A search calls this on the run
+    /// that it has found, before anything has read the explanation.
+    pub(crate) fn explain(&self, properties: &[&str]) {
+        if !properties.is_empty() {
+            self.explanation.get_or_init(|| Explanation::about(&self.trace, properties));
+        }
+    }
+
     /// Returns the outcome and its cause, which are computed on first use.
     pub(crate) fn explanation(&self) -> &Explanation {
         self.explanation.get_or_init(|| Explanation::of(&self.trace))

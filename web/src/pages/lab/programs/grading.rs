@@ -47,6 +47,11 @@ impl TaskReport {
         self.checks.iter().find(is_failure)
     }
 
+    /// Returns the property whose violation the failing run should be explained by.
+    pub(super) fn asked_property(&self) -> Option<&str> {
+        self.failure()?.asked_property()
+    }
+
     /// Returns the solution's failing run or, if it has passed, the last run that a check found.
     pub(super) fn run(&self) -> Option<&String> {
         match self.failure() {

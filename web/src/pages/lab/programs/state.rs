@@ -291,9 +291,12 @@ impl State {
             Finished::Edit(link) => self.complete_edit(wanted.as_deref(), &link),
             Finished::Check(value) => {
                 self.set_family(value.family);
-                let link = value.checked.report.link.clone();
+                let report = value.checked.report.clone();
                 self.checked = Some(Of { source: source.clone(), value });
-                link.map_or(Ok(()), |link| self.show_found(source.clone(), &link))
+                let Some(link) = &report.link else { return Ok(()) };
+                self.show_found(source.clone(), link, |run| {
+                    run.explain(&report.asked_properties(run.scenario()));
+                })
             }
             Finished::Task(value) => self.judge(&Of { source: source.clone(), value }),
         });
@@ -318,7 +321,9 @@ impl State {
             document.save();
         }
         self.judged = Some(judged.clone());
-        judged.value.run().map_or(Ok(()), |link| self.show_found(judged.source.clone(), link))
+        let Some(link) = judged.value.run() else { return Ok(()) };
+        let asked = judged.value.asked_property();
+        self.show_found(judged.source.clone(), link, |run| run.explain(asked.as_slice()))
     }
 
     fn start(&mut self, work: Work) {

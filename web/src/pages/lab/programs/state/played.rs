@@ -123,9 +123,16 @@ impl State {
     }
 
     /// Opens a run that a check has found. One that goes wrong opens with its conclusion, and any other plays.
-    pub(super) fn show_found(&mut self, source: Rc<str>, link: &str) -> Result<(), Error> {
+    /// `explain` selects the violation that the check asked for.
+    pub(super) fn show_found(
+        &mut self,
+        source: Rc<str>,
+        link: &str,
+        explain: impl FnOnce(&Run),
+    ) -> Result<(), Error> {
         self.play(source, link)?;
         if let Some(played) = self.played.as_mut().filter(|it| it.state.run.goes_wrong()) {
+            explain(&played.state.run);
             played.apply(RunAction::Seek(shown_at(&played.state.run)));
         }
         Ok(())
