@@ -11,7 +11,7 @@ use coordinator_core::{
     scenario::{Draft, LIBRARY, Link, Notes, Scenario, Trigger},
     simulate::{repairs, simulate},
     story::{Cause, Ending, Explanation},
-    trace::{Fate, Trace},
+    trace::{Fate, MessageView, Trace},
 };
 
 /// A seeded linear congruential generator.
@@ -36,7 +36,9 @@ fn random_run(seed: u32) -> Trace {
     let mut draft = without_faults(&LIBRARY[seed as usize % LIBRARY.len()].scenario());
     let mut trace = simulate(&draft.clone().build().unwrap());
     for _ in 0..2 + dice.below(2) {
-        let message = trace.messages[dice.below(trace.messages.len().min(24))].named();
+        // An early crash can leave a run without messages.
+        let place = dice.below(trace.messages.len().clamp(1, 24));
+        let Some(message) = trace.messages.get(place).map(MessageView::named) else { break };
         let (process, nth) = (message.from, u16::try_from(1 + dice.below(3)).unwrap());
         let tick = u32::try_from(dice.below(150)).unwrap();
         let moments =
