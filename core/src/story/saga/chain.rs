@@ -176,6 +176,7 @@ fn rank_if_wrong(trace: &Trace, fact: &Fact<'_>, reason: SagaReason) -> Option<u
             u8::from(*guard == Guard::Tombstone)
         }
         (Fact::Unsuccessful { .. }, SagaReason::Interference { .. }) => 2,
+        (Fact::Effects(_), SagaReason::Interference { .. }) => 5,
         (_, SagaReason::Interference { .. }) => return None,
         (Fact::Retried { name, .. } | Fact::Resumed { name, .. }, _) if is_repeat(name) => 2,
         (Fact::Effects(_), SagaReason::Repeated { .. } | SagaReason::OutOfOrder { .. }) => 2,

@@ -122,6 +122,10 @@ pub(in crate::story) enum Stock {
         is_locked: bool,
         pending: Option<u8>,
     },
+    /// It read the stock, and its service crashed before it acted on that.
+    Read {
+        pending: u8,
+    },
     MustWait,
     SoldOut {
         pending: Option<u8>,
@@ -354,6 +358,9 @@ impl Stock {
                 "read the stock for {whose}{}, and reserved an item, leaving {left}",
                 unfinished(pending)
             ),
+            Self::Read { pending } => {
+                format!("read the stock for {whose}{}", unfinished(Some(pending)))
+            }
             Self::MustWait => format!("made {whose} wait for that lock"),
             Self::SoldOut { pending } => format!(
                 "read a stock of 0 for {whose}{}, and refused that order as sold out",

@@ -268,6 +268,11 @@ impl<'a> History<'a> {
                 };
                 Some(Fact::NothingToUndo { who, step, guard })
             }
+            // A crash has cut the reaction short, so it reports no stock.
+            Note::Read { transaction, .. } if self.stock(reaction).is_none() => {
+                let pending = self.pending(reaction, transaction)?;
+                Some(Fact::Stock(who, transaction, Stock::Read { pending }))
+            }
             Note::Ended { transaction, decision } => {
                 self.ended.push(transaction);
                 let event =
