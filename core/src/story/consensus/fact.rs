@@ -73,21 +73,7 @@ impl Fact {
                 let their = agree(who, "its vote", "their votes");
                 format!("{} voted YES, and sent {their} to the acceptors", subject(setup, who))
             }
-            Self::Held { who, has_voted: false, .. } => {
-                format!(
-                    "{} had not voted, so the acceptors held no vote from {}",
-                    subject(setup, who),
-                    agree(who, "it", "them")
-                )
-            }
-            Self::Held { who, has_voted: true, holders } => {
-                let holders = if holders.is_empty() {
-                    "no acceptor".into()
-                } else {
-                    format!("only {}", names(holders))
-                };
-                format!("The YES of {} had reached {holders}", names(who))
-            }
+            Self::Held { who, has_voted, holders } => held(trace, who, has_voted, holders),
             Self::Proposed { leader, takes_over, ballot, asked, found } => {
                 let start =
                     if takes_over { "took over with" } else { "had no result yet, and began" };
@@ -98,11 +84,7 @@ impl Fact {
                 )
             }
             Self::Chosen { by, ballot, against, is_saved, learner, decision } => {
-                let (value, whose) = match (decision, ballot) {
-                    (Decision::Commit, _) => ("YES", setup.workers()),
-                    (Decision::Abort, 0) => ("NO", against),
-                    (Decision::Abort, _) => ("Abort", against),
-                };
+                let (value, whose) = deciding_value(trace, decision, ballot, against);
                 let (by, whose, learner) = (subject(setup, by), names(whose), name(learner));
                 let (verb, so) = if is_saved {
                     ("stored", format!("{value} was chosen, and "))
@@ -133,6 +115,34 @@ impl Fact {
             ),
         }
     }
+}
+
+/// Returns the value that fixes a decision, and the participants for which it was chosen.
+fn deciding_value(
+    trace: &Trace,
+    decision: Decision,
+    ballot: u8,
+    against: ProcessSet,
+) -> (&'static str, ProcessSet) {
+    match (decision, ballot) {
+        (Decision::Commit, _) => ("YES", trace.setup.workers()),
+        (Decision::Abort, 0) => ("NO", against),
+        (Decision::Abort, _) => ("Abort", against),
+    }
+}
+
+fn held(trace: &Trace, who: ProcessSet, has_voted: bool, holders: ProcessSet) -> String {
+    let setup = &trace.setup;
+    if !has_voted {
+        let (them, who) = (agree(who, "it", "them"), subject(setup, who));
+        return format!("{who} had not voted, so the acceptors held no vote from {them}");
+    }
+    let holders = if holders.is_empty() {
+        "no acceptor".into()
+    } else {
+        format!("only {}", group(setup, holders))
+    };
+    format!("The YES of {} had reached {holders}", group(setup, who))
 }
 
 impl Found {

@@ -190,6 +190,21 @@ impl Fact<'_> {
                 subject(setup, who),
                 agree(who, "its", "their"),
             ),
+            Self::Stock(who, saga, stock) => format!("{} {}", name(who), stock.words(trace, saga)),
+            Self::Ended { decision, event } => ended(trace, decision, event),
+            Self::Restarted { .. }
+            | Self::Resumed { .. }
+            | Self::Forgot { .. }
+            | Self::NeverAsked { .. }
+            | Self::StaysDown { .. } => self.after_crash(trace),
+        }
+    }
+
+    /// Returns the words for a fact about what followed a crash.
+    fn after_crash(&self, trace: &Trace) -> String {
+        let (setup, has_events) = (&trace.setup, is_choreographed(trace));
+        let (name, label) = (|id| setup.display_name(id), |name| message(trace, name));
+        match *self {
             Self::Restarted { who, retry: None } => format!("{} restarted", name(who)),
             Self::Restarted { who, retry: Some(it) } => {
                 format!("{} restarted, and the next {} reached it", name(who), label(it))
@@ -223,8 +238,7 @@ impl Fact<'_> {
             Self::StaysDown { who, missed: None } => {
                 format!("{} stayed down, and nobody took over its part of the saga", name(who))
             }
-            Self::Stock(who, saga, stock) => format!("{} {}", name(who), stock.words(trace, saga)),
-            Self::Ended { decision, event } => ended(trace, decision, event),
+            _ => self.words(trace),
         }
     }
 }

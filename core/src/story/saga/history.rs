@@ -252,21 +252,7 @@ impl<'a> History<'a> {
                 })
             }
             Note::Settled { saga, step } => {
-                let is_tombstone = |it: &Event| matches!(it, Event::Wrote { name, .. } if matches!(trace.setup.saga_record(name), Some((SagaRecord::Tombstone, _))));
-                let (job, has_tombstone) =
-                    (Job { saga, step, undoes: false }, reaction.has(is_tombstone));
-                if !has_tombstone && self.effects.contains(&job) {
-                    return Some(Fact::FalseReplies(ProcessSet::one(who)));
-                }
-                self.settled.push((job, has_tombstone));
-                let is_running =
-                    self.processes[who.index()].is_working && reaction.message(trace).is_some();
-                let guard = match (is_running, has_tombstone) {
-                    (true, _) => Guard::TooLate,
-                    (false, true) => Guard::Tombstone,
-                    (false, false) => Guard::Nothing,
-                };
-                Some(Fact::NothingToUndo { who, step, guard })
+                Some(self.settle(reaction, Job { saga, step, undoes: false }))
             }
             // A crash has cut the reaction short, so it reports no stock.
             Note::Read { transaction, .. } if self.stock(reaction).is_none() => {
@@ -281,6 +267,25 @@ impl<'a> History<'a> {
             }
             _ => None,
         }
+    }
+
+    /// Describes a compensation that a service confirms without any work.
+    fn settle(&mut self, reaction: &Reaction<'_>, job: Job) -> Fact<'a> {
+        let (trace, who) = (self.trace, reaction.process);
+        let is_tombstone = |it: &Event| matches!(it, Event::Wrote { name, .. } if matches!(trace.setup.saga_record(name), Some((SagaRecord::Tombstone, _))));
+        let has_tombstone = reaction.has(is_tombstone);
+        if !has_tombstone && self.effects.contains(&job) {
+            return Fact::FalseReplies(ProcessSet::one(who));
+        }
+        self.settled.push((job, has_tombstone));
+        let is_running =
+            self.processes[who.index()].is_working && reaction.message(trace).is_some();
+        let guard = match (is_running, has_tombstone) {
+            (true, _) => Guard::TooLate,
+            (false, true) => Guard::Tombstone,
+            (false, false) => Guard::Nothing,
+        };
+        Fact::NothingToUndo { who, step: job.step, guard }
     }
 
     fn effect(&mut self, reaction: &Reaction<'_>, job: Job) -> Fact<'a> {
