@@ -48,7 +48,7 @@ fn the_aliases_of_a_mistake_find_its_run_in_the_library() {
 
     let index = TextIndex::new(LIBRARY.iter().map(Entry::parts));
     let (pages, _) = page::read_all(&project().join("docs"));
-    for page in pages.iter().filter(|page| page.kind == page::Kind::Mistake) {
+    for page in pages.iter().filter(|page| page.kind == Kind::Mistake) {
         for alias in page.front.aliases.iter().filter(|alias| entry(alias).is_none()) {
             let mut found = index.find(alias).texts.into_iter().take(5);
             assert!(

@@ -52,7 +52,7 @@ impl Setup {
 
     pub(crate) fn story_role(&self, id: ProcessId) -> Option<StoryRole> {
         let own = self.config.story.iter().find(|role| role.process == self.name(id));
-        self.is_shop().then(|| self.shop_role(id)).flatten().or(own.copied())
+        self.is_shop().then(|| self.shop_role(id)).flatten().or_else(|| own.copied())
     }
 }
 

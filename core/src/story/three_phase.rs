@@ -1,4 +1,4 @@
-//! Explains three-phase commit by who knew of PRE-COMMIT when somebody had to decide without the coordinator.
+//! Explains three-phase commit by who knew of PRE-COMMIT when a participant had to decide without the coordinator.
 
 use alloc::{format, string::String, vec::Vec};
 

@@ -108,7 +108,8 @@ fn target(link: &str) -> Target {
         return Target::Run(run.into());
     }
     let is_task_page = page.trim_end_matches(".html").ends_with("/task");
-    let Some(codes) = fragment.strip_prefix("/task/").or(is_task_page.then_some(fragment)) else {
+    let Some(codes) = fragment.strip_prefix("/task/").or_else(|| is_task_page.then_some(fragment))
+    else {
         return Target::Other;
     };
     match codes.split_once('~') {

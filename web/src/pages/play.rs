@@ -145,7 +145,7 @@ fn Headline(HeadlineProps { run }: &HeadlineProps) -> Html {
             <h2>{ title }</h2>
             <p>{ about }</p>
             if is_folded {
-                <button type="button" class="plain narrow-only" aria-label="Show the whole description"
+                <button type="button" class="plain narrow-only" aria-label="More of the description"
                     onclick={move |_| unfolded.set(Some(digest))}>{ "More" }</button>
             }
         </div>

@@ -60,9 +60,9 @@ struct Input<'a> {
     tab_stop: Selection,
 }
 
+#[cfg(test)]
 impl<'a> Input<'a> {
     /// Returns the input of a view without a selection or a picture.
-    #[cfg(test)]
     const fn plain(at: &'a AtCursor, layout: &'a StageLayout) -> Self {
         Self { at, layout, picture: None, selection: Selection::None, tab_stop: Selection::None }
     }

@@ -50,7 +50,7 @@ impl Stock {
                         stock.counts.extend(count(status));
                     }
                     Event::WorkEnded { outcome, .. } => {
-                        has_declined = outcome == WorkOutcome::Refused
+                        has_declined = outcome == WorkOutcome::Refused;
                     }
                     Event::Noted { note: Note::Applied { saga, .. }, .. } => holders.push(saga),
                     Event::Noted { note: Note::Compensated { saga, .. }, .. } => {

@@ -83,7 +83,7 @@ impl PaxosMessage {
             Self::Store(votes) => votes.with_ballot(&format!("store {}", votes.word())),
             Self::BeginAndStore => "BEGIN-COMMIT + store YES".into(),
             Self::Stored(votes) => votes.with_ballot("stored"),
-            Self::Rejected(ballot) => format!("rejected for ballot {ballot}"),
+            Self::Rejected(ballot) => format!("rejected: promised ballot {ballot}"),
         }
     }
 }

@@ -20,10 +20,7 @@ use crate::{
         Screen,
         lab::{self, Opened},
     },
-    run::{
-        model::run::Run,
-        store::{Action as RunAction, State as RunState},
-    },
+    run::store::{Action as RunAction, State as RunState},
 };
 pub(super) use shown_at::shown_at;
 

@@ -219,7 +219,7 @@ mod tests {
     /// Returns the setups of the library, and those of its protocols with other numbers of participants.
     fn setups() -> Vec<Setup> {
         let mut setups: Vec<Setup> = Vec::new();
-        for scenario in LIBRARY.iter().map(|entry| entry.scenario()) {
+        for scenario in LIBRARY.iter().map(coordinator_core::scenario::Entry::scenario) {
             let resized = [1, 2, 5, 8].map(|count| Draft::new(scenario.protocol, count).build());
             for setup in resized.iter().flatten().chain([&scenario]).map(|it| it.setup()) {
                 if setups.iter().all(|it| it.processes != setup.processes) {

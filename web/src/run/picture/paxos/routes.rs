@@ -44,7 +44,7 @@ const fn side(layout: &Layout, leader: Rect) -> i32 {
 const fn trunk(layout: &Layout, leader: Rect, lane: i32) -> [Point; 3] {
     let (table, side, step) = (layout.table, side(layout, leader), layout.scale.lane);
     let x = leader.center().x + side * (3 - 2 * lane) * step;
-    let y = (leader.bottom() + table.y) / 2 + (2 * lane - 3) * step / 2;
+    let y = i32::midpoint(leader.bottom(), table.y) + (2 * lane - 3) * step / 2;
     let edge = if side < 0 { table.x } else { table.right() };
     let beside = edge + side * (layout.scale.side - step * (lane + 1) + 1);
     [at(x, leader.bottom()), at(x, y), at(beside, y)]

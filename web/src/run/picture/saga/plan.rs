@@ -130,7 +130,7 @@ impl<'a> Plan<'a> {
         let mut lines = vec![Part::text("saga-step-name", format!("{mark}{name}")).hint(name)];
         // A step in a list has one line, for the latest news.
         let has_news = backward.attempts > 0 || undo.class.contains("is-missing");
-        if !remark.is_empty() && !(is_list && has_news) {
+        if !(remark.is_empty() || is_list && has_news) {
             lines.push(Part::text("saga-step-note", remark));
         }
         lines.extend((has_news || (width >= FAIR_STEP && !undo.text.is_empty())).then_some(undo));
