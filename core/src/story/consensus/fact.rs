@@ -96,13 +96,7 @@ impl Fact {
                     decision.name()
                 )
             }
-            Self::Rejected { by, leader, proposal: Votes { ballot, are_yes } } => {
-                let (by, leader, value) =
-                    (subject(setup, by), name(leader), if are_yes { "YES" } else { "Abort" });
-                format!(
-                    "{by} had promised to reject older ballots, so {leader} could not get {value} chosen in ballot {ballot}"
-                )
-            }
+            Self::Rejected { by, leader, proposal } => rejected(trace, by, leader, proposal),
             Self::BrokePromise { who, promised, accepted, from } => format!(
                 "{} had promised to reject ballots older than {promised}, but stored ballot {accepted} from {} instead of rejecting it",
                 name(who),
@@ -143,6 +137,14 @@ fn held(trace: &Trace, who: ProcessSet, has_voted: bool, holders: ProcessSet) ->
         format!("only {}", group(setup, holders))
     };
     format!("The YES of {} had reached {holders}", group(setup, who))
+}
+
+fn rejected(trace: &Trace, by: ProcessSet, leader: ProcessId, proposal: Votes) -> String {
+    let (by, leader) = (subject(&trace.setup, by), trace.setup.display_name(leader));
+    let (value, ballot) = (if proposal.are_yes { "YES" } else { "Abort" }, proposal.ballot);
+    format!(
+        "{by} had promised to reject older ballots, so {leader} could not get {value} chosen in ballot {ballot}"
+    )
 }
 
 impl Found {

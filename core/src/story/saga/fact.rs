@@ -144,10 +144,14 @@ impl Fact<'_> {
         match *self {
             Self::Effects(ref all) => effects(trace, all),
             Self::Unsuccessful { who, saga, deed, times, event } => {
-                let times = if times > 1 { format!(" in {times} attempts") } else { String::new() };
                 let event =
-                    event.map(|it| format!(", and published {}", label(it))).unwrap_or_default();
-                format!("{} {}{}{times}{event}", name(who), deed.words(trace), of(trace, saga))
+                    event.map_or_else(String::new, |it| format!(", and published {}", label(it)));
+                format!(
+                    "{} {}{}{event}",
+                    name(who),
+                    deed.words(trace),
+                    of(trace, saga) + &attempts(times)
+                )
             }
             Self::Retried { who, name: it, had_reply, times } => {
                 retried(trace, who, it, had_reply, times)
@@ -178,11 +182,8 @@ impl Fact<'_> {
                 job.done(trace)
             ),
             Self::Repeated(who, job) => {
-                let proof = if has_events {
-                    "no record of the first time"
-                } else {
-                    "no key for the repeated request"
-                };
+                let proof =
+                    if has_events { "no record of it" } else { "no key for the repeated request" };
                 format!("{} found {proof}, and {} again", name(who), job.done(trace))
             }
             Self::FalseReplies(who) => format!(
@@ -260,6 +261,10 @@ fn of(trace: &Trace, saga: u8) -> String {
     } else {
         String::new()
     }
+}
+
+fn attempts(times: usize) -> String {
+    if times > 1 { format!(" in {times} attempts") } else { String::new() }
 }
 
 fn effects(trace: &Trace, all: &[(ProcessId, Job)]) -> String {
