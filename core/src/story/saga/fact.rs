@@ -146,12 +146,8 @@ impl Fact<'_> {
             Self::Unsuccessful { who, saga, deed, times, event } => {
                 let event =
                     event.map_or_else(String::new, |it| format!(", and published {}", label(it)));
-                format!(
-                    "{} {}{}{event}",
-                    name(who),
-                    deed.words(trace),
-                    of(trace, saga) + &attempts(times)
-                )
+                let (deed, saga, times) = (deed.words(trace), of(trace, saga), attempts(times));
+                format!("{} {deed}{saga}{times}{event}", name(who))
             }
             Self::Retried { who, name: it, had_reply, times } => {
                 retried(trace, who, it, had_reply, times)
