@@ -66,7 +66,9 @@ impl<'a> Input<'a> {
     const fn plain(at: &'a AtCursor, layout: &'a StageLayout) -> Self {
         Self { at, layout, picture: None, selection: Selection::None, tab_stop: Selection::None }
     }
+}
 
+impl Input<'_> {
     /// Returns the route of the link and the messages between two processes.
     fn route(&self, from: ProcessId, to: ProcessId) -> Route {
         self.picture.map_or_else(|| Route::between(self.layout, from, to), |it| it.route(from, to))
