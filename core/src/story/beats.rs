@@ -72,7 +72,7 @@ impl Beat {
     /// [`Beat::all`], but it links less code into the first load of the page.
     #[doc(hidden)]
     pub fn of_correct_commit(trace: &Trace) -> Vec<Self> {
-        Self::told(trace, None, &remains::of_commit(trace, &Verdict::at(trace, trace.len())))
+        Self::told(trace, None, &remains::of_commit(trace, ProcessSet::EMPTY))
     }
 
     fn told(trace: &Trace, breach: Option<&Breach>, remains: &str) -> Vec<Self> {

@@ -23,10 +23,21 @@ pub(in crate::story) fn sentence(trace: &Trace, verdict: &Verdict) -> String {
         _ if trace.end == End::StepLimit => {
             "The run is cut off here, so its result is unknown.".into()
         }
-        ProtocolFamily::AtomicCommit => of_commit(trace, verdict),
+        ProtocolFamily::AtomicCommit => of_commit(trace, lost_work(verdict)),
         ProtocolFamily::Saga => of_sagas(trace),
         ProtocolFamily::Transactions => of_store(trace, verdict),
     }
+}
+
+/// Returns the participants that committed after they had lost their changes.
+fn lost_work(verdict: &Verdict) -> ProcessSet {
+    let processes = verdict.properties.iter().filter_map(|it| match it.reason {
+        Reason::AtomicCommit(AtomicCommitReason::CommittedLostWork { process, .. }) => {
+            Some(process)
+        }
+        _ => None,
+    });
+    processes.collect()
 }
 
 /// The fate of each participant's changes. A read-only participant has none.
@@ -38,7 +49,7 @@ struct Changes {
 }
 
 impl Changes {
-    fn of(trace: &Trace, verdict: &Verdict) -> Self {
+    fn of(trace: &Trace, lost_work: ProcessSet) -> Self {
         let (mut changes, last) = (Self::default(), trace.snapshot(trace.len()));
         for (id, vote) in trace.setup.workers().into_iter().zip(&trace.scenario.votes) {
             let known = trace.events.iter().rev().find_map(|event| match event {
@@ -49,9 +60,6 @@ impl Changes {
                 }
                 _ => None,
             });
-            let has_lost_work = verdict.properties.iter().any(|it| {
-                matches!(it.reason, Reason::AtomicCommit(AtomicCommitReason::CommittedLostWork { process, .. }) if process == id)
-            });
             let view = &last.processes[id.index()];
             // A crash discards a change unless the process has prepared.
             let is_pending = view.status.outcome_status == OutcomeStatus::InDoubt
@@ -59,7 +67,7 @@ impl Changes {
             let set = match (vote, known) {
                 (WorkOutcome::ReadOnly, _) => continue,
                 (WorkOutcome::Done, Some(OutcomeStatus::Decided(Decision::Commit)))
-                    if !has_lost_work =>
+                    if !lost_work.contains(id) =>
                 {
                     &mut changes.kept
                 }
@@ -75,8 +83,9 @@ impl Changes {
 }
 
 /// Returns the last sentence of a run of a commit protocol.
-pub(in crate::story) fn of_commit(trace: &Trace, verdict: &Verdict) -> String {
-    let (setup, Changes { kept, discarded, pending }) = (&trace.setup, Changes::of(trace, verdict));
+pub(in crate::story) fn of_commit(trace: &Trace, lost_work: ProcessSet) -> String {
+    let (setup, Changes { kept, discarded, pending }) =
+        (&trace.setup, Changes::of(trace, lost_work));
     if kept.union(discarded).union(pending).is_empty() {
         return "No data changes, because every participant only reads.".into();
     }

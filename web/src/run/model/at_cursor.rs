@@ -7,7 +7,7 @@ use std::{
 
 use coordinator_core::{
     analysis::{
-        consequences::{self, Consequence},
+        consequences::Consequence,
         costs::MeasuredCosts,
         narrate,
         saga_progress::{self, SagaProgress},
@@ -116,13 +116,15 @@ impl AtCursor {
     /// Returns the verdict if a property has been violated, without computing it otherwise.
     pub fn failed_verdict(&self) -> Option<&Verdict> {
         let first = self.run.markers.iter().find(|marker| marker.kind == MarkerKind::Violated)?;
-        (self.cursor > first.step).then(|| self.verdict())
+        let judge = self.run.judge.filter(|_| self.cursor > first.step)?;
+        Some(self.verdict.get_or_init(|| (judge.verdict)(&self.run.trace, self.cursor)))
     }
 
     /// Returns the effects of the violations so far, such as a double charge.
     pub fn consequences(&self) -> &[Consequence] {
-        let Some(verdict) = self.failed_verdict() else { return &[] };
-        self.consequences.get_or_init(|| consequences::at(&self.run.trace, self.cursor, verdict))
+        let Some((verdict, judge)) = self.failed_verdict().zip(self.run.judge) else { return &[] };
+        self.consequences
+            .get_or_init(|| (judge.consequences)(&self.run.trace, self.cursor, verdict))
     }
 
     /// Returns the progress of each saga, if the run has any.

@@ -80,6 +80,11 @@ impl MarkerKind {
 
 /// Returns the key events in order. A note before the first step needs no marker.
 pub fn markers(trace: &Trace) -> Vec<Marker> {
+    with_violation(trace, first_violation(trace))
+}
+
+/// Returns the key events of a run whose first violation, if any, is in the given step.
+pub(super) fn with_violation(trace: &Trace, violation: Option<u32>) -> Vec<Marker> {
     let mut decided = ProcessSet::EMPTY;
     let mut found: Vec<Marker> = Vec::new();
     for step in 0..trace.len() {
@@ -94,7 +99,7 @@ pub fn markers(trace: &Trace) -> Vec<Marker> {
     }
     let noted = trace.notes().into_iter().filter_map(|(cursor, _)| cursor.checked_sub(1));
     let noted = noted.map(|step| Marker { step, kind: MarkerKind::Noted });
-    let violated = first_violation(trace).map(|step| Marker { step, kind: MarkerKind::Violated });
+    let violated = violation.map(|step| Marker { step, kind: MarkerKind::Violated });
     found.extend(violated.into_iter().chain(noted));
     found.sort_by_key(|marker| marker.step);
     found

@@ -3,7 +3,11 @@
 use std::cell::OnceCell;
 
 use coordinator_core::{
-    analysis::narrate,
+    analysis::{
+        consequences::{self, Consequence},
+        narrate,
+        verdict::Verdict,
+    },
     event::Event,
     fault::Nature,
     num::bounded,
@@ -16,7 +20,7 @@ use coordinator_core::{
 
 use super::{
     labels,
-    markers::{Marker, MarkerKind, markers},
+    markers::{Marker, MarkerKind, markers, with_violation},
     timeline::Timeline,
 };
 use crate::run::picture::{self, Arranger};
@@ -40,7 +44,16 @@ pub struct Run {
     pub entry: Option<&'static Entry>,
     /// Arranges the picture of the run's protocol, if it has one of its own.
     pub(crate) picture: Option<Arranger>,
+    /// Only the first run has none, because it violates nothing.
+    pub(super) judge: Option<Judge>,
     explanation: OnceCell<Explanation>,
+}
+
+/// The functions that evaluate a run's properties. They are pointers so that the first load need not link them.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Judge {
+    pub(super) verdict: fn(&Trace, u32) -> Verdict,
+    pub(super) consequences: fn(&Trace, u32, &Verdict) -> Vec<Consequence>,
 }
 
 /// Equal scenarios have equal runs.
@@ -55,28 +68,33 @@ impl Eq for Run {}
 impl Run {
     /// Simulates a scenario to its end.
     pub fn of(scenario: &Scenario) -> Self {
-        let run = Self::named(scenario, entry_of(scenario), Beat::all);
-        Self { picture: picture::arranger(&run.trace), ..run }
-    }
-
-    /// Returns the first run, without linking in other protocols or the library.
-    pub fn first() -> Self {
-        Self::named(&first_run(), Some(&FIRST), Beat::of_correct_commit)
-    }
-
-    fn named(
-        scenario: &Scenario,
-        entry: Option<&'static Entry>,
-        beats: fn(&Trace) -> Vec<Beat>,
-    ) -> Self {
         let trace = simulate(scenario).with_shop_names();
-        let beats = beats(&trace);
+        let (beats, markers) = (Beat::all(&trace), markers(&trace));
+        let judge = Judge { verdict: Verdict::at, consequences: consequences::at };
+        let (picture, judge) = (picture::arranger(&trace), Some(judge));
+        Self { picture, judge, ..Self::plain(trace, entry_of(scenario), beats, markers) }
+    }
+
+    /// Returns the first run, without linking in other protocols, the library or the evaluation of properties.
+    pub fn first() -> Self {
+        let trace = simulate(&first_run()).with_shop_names();
+        let (beats, markers) = (Beat::of_correct_commit(&trace), with_violation(&trace, None));
+        Self::plain(trace, Some(&FIRST), beats, markers)
+    }
+
+    fn plain(
+        trace: Trace,
+        entry: Option<&'static Entry>,
+        beats: Vec<Beat>,
+        markers: Vec<Marker>,
+    ) -> Self {
         Self {
             timeline: Timeline::of_beats(&trace, &beats),
             beats,
             picture: None,
+            judge: None,
             explanation: OnceCell::new(),
-            markers: markers(&trace),
+            markers,
             digest: trace.digest(),
             notes: trace.notes().into_iter().map(|(cursor, text)| (cursor, text.into())).collect(),
             entry,
@@ -240,5 +258,17 @@ impl Run {
         let found = events.iter().filter(|event| counts(event)).count();
         // A trigger's count is a `u16`, so it cannot name any later event.
         u16::try_from(found).unwrap_or(u16::MAX)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_first_run_is_the_same_however_it_is_made() {
+        let (first, whole) = (Run::first(), Run::of(&first_run()));
+        assert_eq!((&first.beats, &first.markers), (&whole.beats, &whole.markers));
+        assert!(!whole.goes_wrong() && whole.picture.is_none());
     }
 }

@@ -243,7 +243,7 @@ fn the_model_answer_goes_with_its_stage() {
 
 #[test]
 fn a_disagreement_is_shown_once_the_processes_that_the_outcome_names_have_decided() {
-    let run = Run::of(&Link::parse("3pc-split-brain").unwrap().scenario);
+    let run = crate::run::model::run::Run::of(&Link::parse("3pc-split-brain").unwrap().scenario);
     let decisions =
         |cursor| coordinator_core::analysis::verdict::Verdict::at(&run.trace, cursor).decisions;
     assert_ne!(decisions(run.conclusion()), decisions(run.end()));
