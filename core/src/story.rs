@@ -51,6 +51,8 @@ pub use cause::Cause;
 pub use crash_map::{CrashMap, CrashMapError, Moment, MovedCrash};
 pub use fix::Fix;
 pub use outcome::Ending;
+#[doc(hidden)]
+pub use outcome::order::has_usual_steps;
 pub use safeguard::Safeguard;
 pub use source_mark::{SourceMark, SourceMarkKind};
 
@@ -63,7 +65,7 @@ pub struct Explanation {
     pub result: Ending,
     /// The outcome, in one sentence.
     pub outcome: String,
-    /// At most five statements that lead to the outcome.
+    /// At most six statements that lead to the outcome.
     pub cause: Vec<Cause>,
     /// The beats, which cover every step in order.
     pub beats: Vec<Beat>,

@@ -6,7 +6,7 @@ use coordinator_core::{
     protocol::{FactValue, ProcessId, WorkOutcome},
     scenario::{Draft, LIBRARY, Scenario, Trigger},
     simulate::{Variables, simulate},
-    story::{Explanation, SourceMarkKind},
+    story::{AdvisedExplanation, Explanation, SourceMarkKind},
     trace::Trace,
 };
 use coordinator_tests::library;
@@ -115,7 +115,7 @@ fn the_variables_of_a_lab_program_include_empty_sets() {
 }
 
 fn cause_of(trace: &Trace) -> String {
-    Explanation::of(trace).cause.iter().map(|it| format!("{}\n", it.sentence)).collect()
+    Explanation::of(trace).cause.into_iter().map(|it| it.sentence + "\n").collect()
 }
 
 /// Returns the cause of a scenario whose lines are separated by ` / `.
@@ -155,6 +155,113 @@ fn a_cause_names_what_mattered_and_nothing_else() {
         let cause = cause_of_text(&text);
         assert!(cause.contains(wanted) && !cause.contains(unwanted), "{text}\n{cause}");
     }
+}
+
+/// Explains a scenario whose lines are separated by ` / `, with the shop's names and its advice.
+fn in_shop(text: &str) -> String {
+    let scenario = Scenario::from_text(&text.replace(" / ", "\n")).expect("the run is valid");
+    AdvisedExplanation::of(&simulate(&scenario).with_shop_names()).to_string()
+}
+
+const SAGA: &str = "protocol: saga-orchestrated";
+const REFUSED: &str = "protocol: saga-orchestrated / votes: yes, yes, no";
+
+/// Returns the faults that delay a request to a service, and lose its retries.
+fn overtaken(service: &str) -> String {
+    let message = |nth| format!("the {nth} message from O to {service}");
+    let [first, second, third] = ["1st", "2nd", "3rd"].map(message);
+    format!(
+        "once {first} is in flight: delay {first} by 900 ticks / \
+         once {second} is in flight: drop {second} / once {third} is in flight: drop {third}"
+    )
+}
+
+#[test]
+fn an_explanation_is_true_of_the_run_itself() {
+    let cases = [
+        (
+            format!("{REFUSED} / just after s2's 2nd log write: crash s2"),
+            "further retries of Refund were lost",
+            "never acted",
+        ),
+        (
+            "protocol: saga-choreographed / just after s2's 1st log write: crash s2".into(),
+            "further retries of ItemReserved",
+            "never acted",
+        ),
+        (
+            format!("{SAGA} / just after s2's 1st log write: crash s2"),
+            "never acted on Refund",
+            "What saved it",
+        ),
+        // With forced writes, Checkout would still be waiting for Payment at this tick.
+        (
+            format!("{SAGA} / mistake: x16 / at tick 60: crash O / at tick 130: recover O"),
+            "did not send Ship to Shipping again",
+            "not send Charge",
+        ),
+        (
+            format!(
+                "{REFUSED} / mistake: m30 / just after O's 4th message: crash O / at tick 124: recover O / at tick 110: cut the network between s2 and O"
+            ),
+            "did not send Refund to Payment again",
+            "A partition separated",
+        ),
+        (
+            "protocol: 2pc / votes: no, yes".into(),
+            "received NO from Inventory and YES from Payment",
+            "received YES",
+        ),
+        (
+            format!(
+                "{SAGA} / mistake: m16 / just after s2's 1st log write: crash s2 / at tick 900: recover s2"
+            ),
+            "no compensation is skipped",
+            "reverse order",
+        ),
+        (
+            format!("{SAGA} / mistake: m17 / {}", overtaken("s2")),
+            "Payment charges $30. But that step",
+            "Too late: But",
+        ),
+        (
+            format!("{SAGA} / mistake: m18 / {}", overtaken("s3")),
+            "48  Shipping shipped the parcel.",
+            "Inventory reserved",
+        ),
+        (
+            "protocol: paxos-commit / votes: yes, yes / at tick 5: crash p2".into(),
+            "store at least one Abort",
+            "in place of a YES",
+        ),
+        (
+            "protocol: checkout-no-lock / participants: 3".into(),
+            "could still be undone",
+            "Shipping shipped",
+        ),
+        (
+            "protocol: kv-timeout / script: T1: w(x) w(y); T2: w(y) w(x) / participants: 2 / \
+             once the 2nd message from T1 to s1 is in flight: drop the 2nd message from T1 to s1"
+                .into(),
+            "had to wait for the lock",
+            "voted NO",
+        ),
+    ];
+    for (text, wanted, unwanted) in cases {
+        let told = in_shop(&text);
+        assert!(told.contains(wanted) && !told.contains(unwanted), "{text}\n{told}");
+    }
+}
+
+#[test]
+fn a_late_fault_follows_what_happened_before_it() {
+    let told = in_shop(&format!(
+        "{REFUSED} / just after O's 1st log write: crash O / at tick 34: recover O / \
+         just after s3's 1st log write: crash s3 / at tick 200: recover s3"
+    ));
+    let events = ["Checkout crashed", "Checkout restarted", "Shipping refused", "Shipping crashed"];
+    let places = events.map(|it| told.find(it));
+    assert!(places[0].is_some() && places.is_sorted(), "{told}");
 }
 
 #[test]
@@ -218,6 +325,21 @@ fn the_cause_of_a_program_has_the_deciding_step() {
     ];
     for (trace, wanted) in cases {
         assert!(cause_of(&trace).contains(wanted), "{}", cause_of(&trace));
+    }
+}
+
+#[test]
+fn a_program_with_other_steps_than_the_shop_charges_no_card() {
+    let told = |step: u8| {
+        let service = WORK.replace("step(0)", &format!("step({step})"));
+        let start =
+            "on start { send DO to last(services); send DO to last(services) }\nignore DONE";
+        let trace = lab_saga(start, &service, &[WorkOutcome::Done; 2]).with_shop_names();
+        Explanation::of(&trace).to_string()
+    };
+    assert!(told(1).contains("$30"), "{}", told(1));
+    for other in [0, 2, 7].map(told) {
+        assert!(["$", "card", "item", "parcel"].iter().all(|it| !other.contains(it)), "{other}");
     }
 }
 

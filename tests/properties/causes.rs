@@ -34,13 +34,13 @@ fn without_faults(scenario: &Scenario) -> Draft {
 fn random_run(seed: u32) -> Trace {
     let dice = &mut Dice(u64::from(seed) << 20);
     let mut draft = without_faults(&LIBRARY[seed as usize % LIBRARY.len()].scenario());
-    let mut trace = simulate(&draft.clone().build().unwrap());
+    let mut trace = simulate(&draft.clone().build().expect("a library run is valid"));
     for _ in 0..2 + dice.below(2) {
         // An early crash can leave a run without messages.
         let place = dice.below(trace.messages.len().clamp(1, 24));
         let Some(message) = trace.messages.get(place).map(MessageView::named) else { break };
-        let (process, nth) = (message.from, u16::try_from(1 + dice.below(3)).unwrap());
-        let tick = u32::try_from(dice.below(150)).unwrap();
+        let (process, nth) = (message.from, u16::try_from(1 + dice.below(3)).expect("it is small"));
+        let tick = u32::try_from(dice.below(150)).expect("it is small");
         let moments =
             [Trigger::Sent(message), Trigger::AfterWrite { process, nth }, Trigger::Tick(tick)];
         let (moment, later) = (moments[dice.below(3)].clone(), Trigger::Tick(tick + 200));
@@ -80,8 +80,8 @@ fn losses_matter(trace: &Trace, cause: &[Cause]) -> bool {
             // The replay equals the run up to the loss, so the message has the same number in both.
             let mut draft = trace.scenario.draft();
             draft.interventions.remove(place);
-            let replay = simulate(&draft.build().unwrap());
-            let (id, step) = (replay.message(message).unwrap(), it.step - 1);
+            let replay = simulate(&draft.build().expect("it only lacks a fault"));
+            let (id, step) = (replay.message(message).expect("it was sent"), it.step - 1);
             let fate = replay.messages[id.index()].fate;
             // Only the faults that came before the loss are certain to be the same in the replay.
             let then = trace.snapshot(step + 1);
@@ -192,8 +192,9 @@ fn is_well_formed(trace: &Trace, cause: &[Cause]) -> bool {
     let is_repeated = |(index, it): (usize, &Cause)| {
         cause[..index].iter().any(|other| other.sentence == it.sentence)
     };
-    (1..=5).contains(&cause.len())
+    (1..=6).contains(&cause.len())
         && cause.iter().all(|it| (1..=trace.len()).contains(&it.step) && !is_noise(it))
+        && cause.iter().filter(|it| !it.is_counterfactual()).is_sorted_by_key(|it| it.step)
         && !cause.iter().enumerate().any(is_repeated)
 }
 

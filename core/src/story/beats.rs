@@ -109,9 +109,9 @@ impl Beat {
         Self {
             first_step: steps.start + 1,
             last_step: steps.end,
-            title: breach.map_or_else(|| title.text(&trace.setup), |it| it.title.clone()),
+            title: breach.map_or_else(|| title.text(trace), |it| it.title.clone()),
             caption: if is_last {
-                within_limit(&[&fitted(remains).text(), verdict, remains])
+                closing_caption(fitted(remains), verdict, remains)
             } else {
                 own.clone()
             },
@@ -156,6 +156,17 @@ impl Beat {
 
 fn word_count(text: &str) -> usize {
     text.split_whitespace().count()
+}
+
+/// Returns the caption of the last beat. If it is too long, the action is shortened, and then the verdict is left out,
+/// because that refers to the action.
+fn closing_caption(mut action: Caption<'_>, verdict: &str, remains: &str) -> String {
+    let room = MAX_WORDS.saturating_sub(word_count(remains));
+    if action.words() + word_count(verdict) > room {
+        action.shorten();
+    }
+    let is_displaced = action.words() <= room && action.words() + word_count(verdict) > room;
+    within_limit(&[&action.text(), if is_displaced { "" } else { verdict }, remains])
 }
 
 /// Joins the last of some sentences that fit into a caption. One that is too long by itself is cut off.

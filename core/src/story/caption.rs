@@ -100,6 +100,22 @@ impl<'a> Caption<'a> {
         caption
     }
 
+    /// Reduces each sentence to its most important action.
+    pub(super) fn shorten(&mut self) {
+        let has_steps = self.trace.scenario.info().family.info().has_steps;
+        for sentence in &mut self.sentences {
+            match sentence {
+                Sentence::Acts(Clause { actions, .. }) => {
+                    let main =
+                        actions.iter().copied().min_by_key(|it| Title::of(*it, true, has_steps));
+                    actions.retain(|it| Some(*it) == main);
+                }
+                Sentence::Restart { decision, .. } => *decision = None,
+                _ => {}
+            }
+        }
+    }
+
     pub(super) fn words(&self) -> usize {
         self.text().split_whitespace().count()
     }

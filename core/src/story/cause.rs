@@ -27,6 +27,7 @@ use super::{
 };
 use crate::{analysis::verdict::Verdict, fault::Fault, simulate::SourceLines, trace::Trace};
 
+/// The number of places for statements. Two faults may share one, and are listed apart if something happened between them.
 const MAX_STATEMENTS: usize = 5;
 /// The maximum number of statements about faults.
 const MAX_FAULTS: usize = 3;
@@ -121,9 +122,9 @@ pub(super) fn of(trace: &Trace, verdict: &Verdict, beats: &[Beat]) -> Account {
     let all: Vec<u32> = (0..trace.len()).filter(|step| fault(trace, *step).is_some()).collect();
     let harmful: Vec<u32> = all.iter().copied().filter(|it| !is_repair(trace, *it)).collect();
     let mut replayer = Replayer::of(trace);
-    let Replays { necessary: mut faults, futile, calm } =
+    let Replays { necessary: mut faults, futile, calm, never_finishes } =
         Replays::of(trace, verdict, &all, &mut replayer);
-    let fixed = is_wrong.then(|| Variation::without_mistakes(trace)).flatten();
+    let fixed = (is_wrong || never_finishes).then(|| Variation::without_mistakes(trace)).flatten();
     let mut suspects = run.suspects(calm.as_ref());
     let deviation =
         fixed.as_ref().and_then(|it| Deviation::of(run, &it.trace, &suspects, &harmful));
@@ -155,6 +156,9 @@ pub(super) fn of(trace: &Trace, verdict: &Verdict, beats: &[Beat]) -> Account {
         let room = if is_tolerated { selection.add_conflicts() } else { MAX_FAULTS };
         if room > 0 {
             selection.add_faults(&faults, &lines, room);
+        } else {
+            // The recovery from a fault means nothing to a reader who has not heard of the fault.
+            faults.clear();
         }
         selection.add_reactions(&suspects, &faults, comparison);
     }

@@ -14,7 +14,7 @@ use crate::{
     analysis::verdict::{Ruling, Verdict, has_part},
     event::Event,
     fault::{Fault, Nature},
-    protocol::{Decision, ProcessId, ProcessSet},
+    protocol::{Decision, Note, ProcessId, ProcessSet},
     trace::{Fate, Trace},
 };
 
@@ -28,6 +28,8 @@ pub(super) struct Replays {
     pub(super) futile: Vec<u32>,
     /// The run without faults. A recording may cut it off.
     pub(super) calm: Option<Trace>,
+    /// Whether the run never finishes with only its necessary faults. A fault that is never repaired hides that from the verdict.
+    pub(super) never_finishes: bool,
 }
 
 impl Replays {
@@ -58,20 +60,23 @@ impl Replays {
             (is_repair(trace, *it), !idle.contains(it), !futile.contains(it), Reverse(*it))
         });
         let (mut removed, mut necessary) = (Vec::new(), Vec::new());
+        let mut never_finishes = false;
         for step in order {
             let without = [&removed[..], &[step]].concat();
             let run = is_known.then(|| replayer.without(&without)).flatten();
-            if run.is_none_or(|it| !wanted.recurs_in(&it)) {
+            let is_stuck = run.as_ref().is_some_and(|it| wanted.is_stuck_in(trace, it));
+            if !is_stuck && run.is_none_or(|it| !wanted.recurs_in(&it)) {
                 // A futile loss can still shift the order of events, which is no reason to blame it.
                 let is_loss = matches!(fault(trace, step), Some(Fault::Drop(_)));
                 necessary.extend((!is_loss || !futile.contains(&step)).then_some(step));
             } else if !is_repair(trace, step) {
                 // Repairs stay in the replays. Otherwise a fault that was repaired could stand in for the real cause.
                 removed.push(step);
+                never_finishes = is_stuck;
             }
         }
         necessary.sort_unstable();
-        Self { necessary, futile, calm }
+        Self { necessary, futile, calm, never_finishes }
     }
 }
 
@@ -118,6 +123,29 @@ impl Outcome {
             |id| verdict.property(id).is_some_and(|it| it.ruling == Ruling::Violated),
         )
     }
+
+    /// Returns whether this is the outcome of an undecided saga, and a replay stops for good after the same work.
+    fn is_stuck_in(&self, trace: &Trace, replay: &Trace) -> bool {
+        if self.ending != Ending::Undecided || !trace.scenario.info().family.info().has_steps {
+            return false;
+        }
+        let verdict = Verdict::at(replay, replay.len());
+        let is_up = |it: &Trace| it.snapshot(it.len()).processes.into_iter().map(|it| it.up);
+        outcome::violation(&verdict).is_some_and(|it| it.reason.termination().is_some())
+            && outcome::decisions(replay, &verdict) == self.decisions
+            && effects(trace).eq(effects(replay))
+            && is_up(trace).eq(is_up(replay))
+    }
+}
+
+/// Returns the steps and compensations that take effect, in order.
+fn effects(trace: &Trace) -> impl Iterator<Item = Note> {
+    trace.events.iter().filter_map(|event| match *event {
+        Event::Noted { note: note @ (Note::Applied { .. } | Note::Compensated { .. }), .. } => {
+            Some(note)
+        }
+        _ => None,
+    })
 }
 
 pub(super) fn is_repair(trace: &Trace, step: u32) -> bool {

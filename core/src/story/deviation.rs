@@ -14,10 +14,10 @@ use super::{
 use crate::{
     event::{Event, Planned},
     protocol::{
-        Decision, OutcomeStatus, Phase, ProcessId, ProcessSet, Purpose, Work,
+        Decision, OutcomeStatus, Phase, ProcessId, ProcessSet, Purpose, Role, Work,
         vocabulary::commit::Keyword,
     },
-    trace::{Fate, Trace},
+    trace::{Fate, MessageView, Trace},
 };
 
 /// A reaction that the right rules handle differently.
@@ -118,13 +118,20 @@ impl<'a> Deviation<'a> {
         });
         let is_replaced = extra().any(|it| !matches!(it, Event::Wrote { .. }));
         let duty = match duty {
+            Some(Event::Sent { name, .. }) if is_outdated(trace, reaction, name) => None,
             Some(Event::Sent { name, again, .. }) => {
                 let receiver = |it: &Event| match it {
                     Event::Sent { name: same, to, .. } if same == name => Some(*to),
                     _ => None,
                 };
-                let to = missing.filter_map(receiver).collect();
-                Some(Duty::Send { name, to, is_retry: *again && !reaction.is_restart() })
+                let to: ProcessSet = missing.filter_map(receiver).collect();
+                let earlier = sent_before(trace, reaction).filter(|it| it.name == *name);
+                let is_repeat = to.without(earlier.map(|it| it.to).collect()).is_empty();
+                Some(Duty::Send {
+                    name,
+                    to,
+                    is_retry: is_repeat && (*again || reaction.is_restart()),
+                })
             }
             Some(Event::WorkBegan { work, .. }) => Some(Duty::Work(*work)),
             Some(Event::Wrote { name, .. }) => Some(Duty::Log(name)),
@@ -159,6 +166,28 @@ impl<'a> Deviation<'a> {
         })?;
         Some(Self { reaction, omitted: Some(Omitted { duty: Duty::Lock, is_replaced: false }) })
     }
+}
+
+/// Returns the messages, other than receipts, that a process had sent before a reaction.
+fn sent_before<'a>(
+    trace: &'a Trace,
+    reaction: &Reaction<'_>,
+) -> impl Iterator<Item = &'a MessageView> {
+    let (id, step) = (reaction.process, reaction.step);
+    trace
+        .messages
+        .iter()
+        .filter(move |it| it.from == id && it.sent_in < step && it.phase != Phase::Receipt)
+}
+
+/// Returns whether a process of a saga had moved past a message before it restarted. The replay then crashed it at an
+/// earlier point, and what it sends there is not due in this run.
+fn is_outdated(trace: &Trace, reaction: &Reaction<'_>, name: &str) -> bool {
+    let mut since = sent_before(trace, reaction).skip_while(|it| it.name != name);
+    reaction.is_restart()
+        && saga::is_built_in(trace)
+        && trace.setup.with_role(Role::Orchestrator).contains(reaction.process)
+        && since.any(|it| it.name != name)
 }
 
 /// Returns a process whose last message to the one that reacts was neither its vote nor an acknowledgement.

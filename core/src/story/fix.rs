@@ -11,12 +11,13 @@ use super::{
     mistake::{self, Mistake},
     outcome,
     variation::{Faults, Variation},
-    words::group,
+    violation,
+    words::{fault_noun, group},
 };
 use crate::{
-    analysis::verdict::{Ruling, Verdict},
+    analysis::verdict::{Property, Reason, Ruling, SagaReason, Verdict},
     event::Event,
-    fault::{Fault, Nature},
+    fault::Nature,
     protocol::Decision,
     scenario::{Draft, Link, Scenario},
     simulate::simulate_to_end,
@@ -178,13 +179,7 @@ impl Broken<'_> {
             self.faults.iter().map(|(_, it)| it).filter(|it| it.nature() != Nature::Repair);
         Some(match (faults.next()?, faults.next()) {
             (_, Some(_)) => "faults",
-            (Fault::Crash(_), _) => "crash",
-            (Fault::Cut { .. }, _) => "partition",
-            (Fault::Drop(_), _) => "lost message",
-            (Fault::Duplicate(_), _) => "duplicate",
-            (Fault::Delay { .. }, _) => "delay",
-            (Fault::Fire { .. }, _) => "early timeout",
-            _ => "fault",
+            (only, None) => fault_noun(only),
         })
     }
 
@@ -213,7 +208,7 @@ impl Broken<'_> {
         };
         let restored = outcome::violation(&self.verdict)
             .filter(|it| verdict.property(it.id).is_some_and(|it| it.ruling == Ruling::Holds));
-        match restored.and_then(|it| guarantee(it.id)) {
+        match restored.and_then(|it| guarantee(self.trace, it)) {
             Some(guarantee) => format!("{end}, and {guarantee}"),
             None if self.ending == Ending::Blocked => format!("{end}, and nobody is left blocked"),
             None => end,
@@ -221,9 +216,14 @@ impl Broken<'_> {
     }
 }
 
-/// States a property that holds, unless the outcome already implies it.
-fn guarantee(property: &str) -> Option<&'static str> {
-    Some(match property {
+/// States that a property holds which `broken` violates, unless the outcome already implies it.
+fn guarantee(broken: &Trace, property: &Property) -> Option<&'static str> {
+    if let Reason::Saga(SagaReason::OutOfOrder { place, later }) = property.reason
+        && !violation::is_undone(broken, place.saga, later)
+    {
+        return Some("no compensation is skipped");
+    }
+    Some(match property.id {
         "AC1" => "nobody disagrees",
         "AC2" | "S6" => "the outcome never changes",
         "ISO" | "DIRTY" => "nobody else uses its unfinished changes",

@@ -70,7 +70,7 @@ impl Safeguard {
     }
 
     /// Returns whether a run can have safeguards: it follows a built-in protocol without a mistake, has an intervention, and
-    /// neither goes wrong nor blocks. Unlike [`Self::all`], this replays nothing.
+    /// reaches an outcome without going wrong or blocking. Unlike [`Self::all`], this replays nothing.
     pub fn may_apply(trace: &Trace) -> bool {
         let run = &trace.scenario;
         trace.setup.is_built_in()
@@ -79,7 +79,7 @@ impl Safeguard {
             && trace.steps.iter().any(|it| it.intervention.is_some())
             && !matches!(
                 Ending::of_run(trace),
-                Ending::Violated | Ending::Blocked | Ending::Unknown
+                Ending::Violated | Ending::Blocked | Ending::Undecided | Ending::Unknown
             )
     }
 

@@ -10,7 +10,12 @@ pub(super) use chain::chain;
 pub(super) use fact::Fact;
 use fact::Job;
 
-use super::{caption::takes_effect, outcome, reaction::Reaction, suspects::Run};
+use super::{
+    caption::takes_effect,
+    outcome::{self, order::shop_action},
+    reaction::Reaction,
+    suspects::Run,
+};
 use crate::{
     analysis::verdict::{Reason, SagaReason},
     event::Event,
@@ -40,7 +45,7 @@ fn service(trace: &Trace, step: u8) -> Option<ProcessId> {
 /// Returns the noun phrase for a step or its compensation, such as `Charge` or `step 2`.
 pub(super) fn call(trace: &Trace, step: u8, undoes: bool) -> String {
     let setup = &trace.setup;
-    match (setup.shop_action(step, undoes), undoes) {
+    match (shop_action(trace, step, undoes), undoes) {
         (Some(_), false) => Call::Step(step).label(setup),
         (Some(_), true) => Call::Compensation(step).label(setup),
         (None, false) => setup.step_label("step", step),
@@ -60,7 +65,7 @@ fn is_success(trace: &Trace, name: &str) -> bool {
 fn action(trace: &Trace, step: u8, undoes: bool) -> (&'static str, &'static str, String) {
     let setup = &trace.setup;
     let shop = || {
-        let (verb, object) = setup.shop_action(step, undoes)?;
+        let (verb, object) = shop_action(trace, step, undoes)?;
         let (done, undone) = setup.story_role(service(trace, step)?)?.verbs;
         Some((verb, if undoes { undone } else { done }, object.into()))
     };
@@ -119,7 +124,7 @@ impl Deed {
         let (Work::Step(step) | Work::Compensate(step)) = work else { return None };
         let undoes = work != Work::Step(step);
         let is_void = outcome == WorkOutcome::Done
-            && trace.setup.shop_action(step, undoes).is_some()
+            && shop_action(trace, step, undoes).is_some()
             && !takes_effect(trace, &[reaction.step], work);
         Some(Self { step, undoes, outcome, is_void })
     }

@@ -17,10 +17,11 @@ use super::{
     intervention::Disturbance,
     recovery::Recovery,
     saga, three_phase,
-    words::{agree, list, subject},
+    words::{agree, fault_noun, list, subject},
 };
 use crate::{
     analysis::narrate,
+    fault::Fault,
     protocol::{ProcessId, ProcessSet, vocabulary::saga::SagaMessage},
     trace::Trace,
 };
@@ -50,7 +51,8 @@ pub(super) enum Statement<'a> {
     Crashed(Crashed<'a>),
     CrashedTogether(ProcessSet),
     Disturbed(Disturbance<'a>),
-    MoreFaults,
+    /// Some faults that have no statement, each with the index of its step, and whether there are even more.
+    MoreFaults(Vec<(u32, Fault)>, bool),
     Conflict(Conflict),
     Saga(saga::Fact<'a>),
     Consensus(consensus::Fact),
@@ -111,7 +113,14 @@ impl Statement<'_> {
             Self::Crashed(crash) => crash.words(trace),
             Self::CrashedTogether(who) => format!("{} crashed", subject(setup, *who)),
             Self::Disturbed(disturbance) => disturbance.words(trace),
-            Self::MoreFaults => "The run has other faults too".into(),
+            Self::MoreFaults(named, has_more) => {
+                let place = |(step, it): &(u32, Fault)| {
+                    format!("the {} at step {}", fault_noun(*it), step + 1)
+                };
+                let others = has_more.then(|| "further faults".into());
+                let all: Vec<_> = named.iter().map(place).chain(others).collect();
+                format!("This list leaves out {}", list(&all))
+            }
             Self::Conflict(conflict) => conflict.words(trace),
             Self::Saga(fact) => fact.words(trace),
             Self::Consensus(fact) => fact.words(trace),

@@ -46,9 +46,13 @@ pub(super) struct Variation {
 
 impl Variation {
     /// Replays a run without its mistakes. Returns `None` if it has none, or is too long.
+    ///
+    /// The right rules may be slower, so a crash at a given time is tied to the event before it where that is possible.
     pub(super) fn without_mistakes(trace: &Trace) -> Option<Self> {
         mistake::enabled(&trace.scenario).next()?;
-        Faults::of(trace)?.under(&mistake::without_any(&trace.scenario))
+        let (faults, choices) = (Faults::of(trace)?, mistake::without_any(&trace.scenario));
+        let aligned = faults.with_anchored_crashes().and_then(|it| it.under(&choices));
+        aligned.filter(|it| it.has_all_faults).or_else(|| faults.under(&choices))
     }
 }
 
@@ -67,6 +71,18 @@ impl<'a> Faults<'a> {
         let draft = Draft { interventions, notes: Notes::default(), ..trace.scenario.draft() };
         let steps = taken.into_iter().map(|(_, step)| step).collect();
         Some(Self { trace, scenario: anchored(&draft.build().ok()?), steps })
+    }
+
+    /// Returns the same faults with each crash at a given time tied to an event, or `None` if there is no such crash.
+    fn with_anchored_crashes(&self) -> Option<Self> {
+        let mut draft = self.scenario.draft();
+        for (it, step) in draft.interventions.iter_mut().zip(&self.steps) {
+            if matches!((&it.trigger, it.fault), (Trigger::Tick(_), Fault::Crash(_))) {
+                it.trigger = Trigger::Step(*step);
+            }
+        }
+        let scenario = draft.build().ok().filter(|it| *it != self.scenario)?;
+        Some(Self { trace: self.trace, scenario: anchored(&scenario), steps: self.steps.clone() })
     }
 
     /// Returns the faults and repairs, each with its step in the original run.

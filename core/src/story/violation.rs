@@ -77,7 +77,7 @@ fn harm(trace: &Trace, verdict: &Verdict, reason: &Reason) -> Option<(Harm, u8)>
     }
 }
 
-fn is_undone(trace: &Trace, saga: u8, step: u8) -> bool {
+pub(super) fn is_undone(trace: &Trace, saga: u8, step: u8) -> bool {
     Count::of(trace, trace.len(), saga, step).undone > 0
 }
 

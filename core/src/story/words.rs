@@ -7,7 +7,10 @@ use alloc::{
     vec::Vec,
 };
 
-use crate::protocol::{ProcessSet, Role, Setup};
+use crate::{
+    fault::Fault,
+    protocol::{ProcessSet, Role, Setup},
+};
 
 /// The largest group whose members are named.
 const MAX_NAMES: u32 = 3;
@@ -88,5 +91,18 @@ pub(super) fn list(items: &[impl AsRef<str>]) -> String {
 pub(super) fn push_new<T: PartialEq>(items: &mut Vec<T>, item: T) {
     if !items.contains(&item) {
         items.push(item);
+    }
+}
+
+/// Returns the noun for a fault, without an article.
+pub(super) const fn fault_noun(fault: Fault) -> &'static str {
+    match fault {
+        Fault::Crash(_) => "crash",
+        Fault::Cut { .. } => "partition",
+        Fault::Drop(_) => "lost message",
+        Fault::Duplicate(_) => "duplicate",
+        Fault::Delay { .. } => "delay",
+        Fault::Fire { .. } => "early timeout",
+        _ => "fault",
     }
 }

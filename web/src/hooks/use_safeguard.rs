@@ -6,6 +6,7 @@ use std::{cell::RefCell, rc::Rc};
 
 use coordinator_core::{
     scenario::Scenario,
+    simulate::simulate,
     story::{self, Fix},
 };
 use coordinator_worker::safeguard::{self, Safeguard};
@@ -59,7 +60,12 @@ impl Searches {
 
 /// Makes a fix the safeguard of the run that it leads to, even if a search would prefer another or find none.
 pub(crate) fn remember(fix: &Fix) {
-    let fixed = fix.safeguard().map(|it| (fix.scenario().clone(), it.clone().into()));
+    // A run without an outcome was not saved.
+    let has_outcome = story::Ending::of_run(&simulate(fix.scenario())) != story::Ending::Undecided;
+    let fixed = fix
+        .safeguard()
+        .filter(|_| has_outcome)
+        .map(|it| (fix.scenario().clone(), it.clone().into()));
     SEARCHES.with_borrow_mut(|it| it.fixed = fixed);
 }
 
@@ -103,7 +109,7 @@ fn await_answer(run: &Scenario, update: UseForceUpdateHandle) {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{scenario::entry, simulate::simulate};
+    use coordinator_core::scenario::entry;
 
     use super::*;
 

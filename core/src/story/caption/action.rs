@@ -12,6 +12,7 @@ use crate::{
             saga::{Answer, Call, SagaMessage, SagaRecord},
         },
     },
+    story::outcome::order::shop_action,
     trace::{Fate, MessageView, Trace},
 };
 
@@ -226,7 +227,7 @@ fn work_end(
         return (!is_done).then_some(Action::Work(work, outcome));
     };
     let saved = settling_step(trace, steps.start, work, is_done);
-    let is_shop_step = trace.setup.shop_action(step, false).is_some();
+    let is_shop_step = shop_action(trace, step, false).is_some();
     match (trace.setup.is_built_in(), saved) {
         (true, Some(at)) if at < steps.end => None,
         (true, _) if is_done => Some(Action::Unsaved { work, is_saved_later: saved.is_some() }),

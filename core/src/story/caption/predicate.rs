@@ -21,7 +21,10 @@ use crate::{
         },
     },
     scenario::phrases::awaited,
-    story::words::{agree, group},
+    story::{
+        outcome::order::shop_action,
+        words::{agree, group},
+    },
     trace::Trace,
 };
 
@@ -69,7 +72,7 @@ impl Subject<'_> {
             Action::Unsaved { work, is_saved_later } => {
                 let (one, many) =
                     if is_saved_later { ("starts", "start") } else { ("tries", "try") };
-                let (verb, object) = work_words(setup, work);
+                let (verb, object) = work_words(self.trace, work);
                 format!("{} to {verb} {object}", agree(self.who, one, many))
             }
             Action::Change { saga, step, change } => self.change(saga, step, change),
@@ -125,7 +128,7 @@ impl Subject<'_> {
 
     fn work(&self, work: Work, outcome: WorkOutcome) -> String {
         let (setup, s) = (&self.trace.setup, self.s());
-        let (verb, object) = work_words(setup, work);
+        let (verb, object) = work_words(self.trace, work);
         match (work, outcome) {
             (Work::Prepare, WorkOutcome::Failed) if setup.program.is_some() => {
                 format!("fail{s} to prepare")
@@ -145,7 +148,7 @@ impl Subject<'_> {
             (_, true) => format!(" for customer {}", saga + 1),
             (_, false) => format!(" for saga {}", saga + 1),
         };
-        let (undo, _) = work_words(setup, Work::Compensate(step));
+        let (undo, _) = work_words(self.trace, Work::Compensate(step));
         match change {
             Change::Effect { undoes, is_repeat } => {
                 let work = if undoes { Work::Compensate(step) } else { Work::Step(step) };
@@ -202,7 +205,7 @@ impl Subject<'_> {
             PaxosMessage::BeginAndStore => vote(true),
             PaxosMessage::Store(Votes { ballot: 0, are_yes }) => vote(are_yes),
             PaxosMessage::Store(Votes { ballot, are_yes }) => {
-                let values = if are_yes { "every vote as YES" } else { "Abort in place of a YES" };
+                let values = if are_yes { "every vote as YES" } else { "at least one Abort" };
                 format!("ask{s} {} to store {values} in ballot {ballot}", whom("acceptors"))
             }
             PaxosMessage::Query(ballot) => {
@@ -259,15 +262,17 @@ impl Subject<'_> {
 }
 
 /// Returns the verb and the object of local work.
-fn work_words(setup: &Setup, work: Work) -> (&'static str, String) {
+fn work_words(trace: &Trace, work: Work) -> (&'static str, String) {
     let (step, undoes) = match work {
         Work::Prepare => return ("prepare", String::new()),
         Work::Step(step) => (step, false),
         Work::Compensate(step) => (step, true),
     };
-    match setup.shop_action(step, undoes) {
+    match shop_action(trace, step, undoes) {
         Some((verb, object)) => (verb, object.into()),
-        None => (if undoes { "compensate" } else { "execute" }, setup.step_label("step", step)),
+        None => {
+            (if undoes { "compensate" } else { "execute" }, trace.setup.step_label("step", step))
+        }
     }
 }
 

@@ -6,13 +6,15 @@ use super::action::{Action, Basis, Change, Meaning};
 use crate::{
     fault::FaultKind,
     protocol::{
-        Decision, Phase, Setup, Work, WorkOutcome,
+        Decision, Phase, Work, WorkOutcome,
         vocabulary::{
             commit::Keyword,
             paxos::{PaxosMessage, Votes},
             saga::{Answer, Call, SagaMessage},
         },
     },
+    story::outcome::order::shop_action,
+    trace::Trace,
 };
 
 /// The main thing that happens in a beat. The most important comes first.
@@ -153,9 +155,10 @@ impl Title {
         self <= Self::Ballot(u8::MAX)
     }
 
-    pub(in crate::story) fn text(self, setup: &Setup) -> String {
+    pub(in crate::story) fn text(self, trace: &Trace) -> String {
+        let setup = &trace.setup;
         String::from(match self {
-            Self::Step { step, undoes } => return step_title(setup, step, undoes),
+            Self::Step { step, undoes } => return step_title(trace, step, undoes),
             Self::Ballot(ballot) => return format!("Ballot {ballot}"),
             Self::Fault(kind) => fault_title(kind),
             Self::Phase(Phase::Forward) if setup.workflow().is_some() => "Request",
@@ -209,8 +212,9 @@ impl Title {
     }
 }
 
-fn step_title(setup: &Setup, step: u8, undoes: bool) -> String {
-    match (setup.shop_action(step, undoes), undoes) {
+fn step_title(trace: &Trace, step: u8, undoes: bool) -> String {
+    let setup = &trace.setup;
+    match (shop_action(trace, step, undoes), undoes) {
         (Some(_), false) => Call::Step(step).label(setup),
         (Some(_), true) => Call::Compensation(step).label(setup),
         (None, false) => setup.step_label("Step", step),

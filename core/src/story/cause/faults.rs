@@ -21,13 +21,15 @@ const MAX_SHARED: usize = 2;
 /// The statements about some faults, and the crashes among them with their steps.
 pub(super) struct Faults<'a> {
     pub(super) statements: Vec<(Subject, Placed<'a>)>,
+    /// A later fault that shares the place of the last statement.
+    pub(super) sharing: Option<(Subject, Placed<'a>)>,
     pub(super) crashes: Vec<(u32, Crash<'a>)>,
 }
 
 impl<'a> Faults<'a> {
     /// Describes the faults of these steps in at most `room` statements, or in one if there is no room.
     pub(super) fn of(run: Run<'a>, steps: &[u32], lines: &SourceLines, room: usize) -> Self {
-        let mut faults = Self { statements: vec![], crashes: vec![] };
+        let mut faults = Self { statements: vec![], sharing: None, crashes: vec![] };
         for step in steps.iter().take(MAX_EXAMINED) {
             faults.add(run, *step, lines);
         }
@@ -43,24 +45,48 @@ impl<'a> Faults<'a> {
                 Some(Fault::Crash(_) | Fault::Cut { .. }) => 0,
                 _ => 1,
             });
-            let mut last: Vec<_> = all.drain(all.len().min(room - 1)..).map(|it| it.1).collect();
-            let crash = |it: &Placed<'_>| faults.crashes.iter().find(|(step, _)| *step == it.step);
-            if last.len() > MAX_SHARED
-                && let Some(crashes) = last.iter().map(crash).collect::<Option<Vec<_>>>()
-                && last.iter().all(|it| matches!(it.statement, Statement::Crashed(_)))
-            {
-                let who = crashes.iter().flat_map(|(_, it)| it.victims()).collect();
-                last = vec![Placed::new(Statement::CrashedTogether(who), last[0].step, None)];
-            }
-            let has_more = has_more || last.len() > MAX_SHARED;
-            last.truncate(MAX_SHARED);
-            last.sort_by_key(|it| it.step);
-            let (step, line) = last.first().map_or((steps[0], None), |it| (it.step, it.line));
-            let counted = has_more.then_some(Statement::MoreFaults);
-            let shared = last.into_iter().map(|it| it.statement).chain(counted).collect();
-            all.push((Subject::Other, Placed::new(Statement::Several(shared), step, line)));
+            let rest = all.split_off(all.len().min(room - 1));
+            faults.share(run, rest, has_more);
         }
         faults
+    }
+
+    /// Gives the faults for which no room is left one place together. `has_more` says that some were not examined.
+    fn share(
+        &mut self,
+        Run { trace, .. }: Run<'a>,
+        mut rest: Vec<(Subject, Placed<'a>)>,
+        has_more: bool,
+    ) {
+        let crash = |(_, it): &(Subject, Placed<'_>)| {
+            let is_at_once = trace.at(it.step + 1) == trace.at(rest[0].1.step + 1);
+            let found = self.crashes.iter().find(|(step, _)| *step == it.step);
+            found.filter(|_| is_at_once && matches!(it.statement, Statement::Crashed(_)))
+        };
+        if rest.len() > MAX_SHARED
+            && let Some(crashes) = rest.iter().map(crash).collect::<Option<Vec<_>>>()
+        {
+            let who = crashes.iter().flat_map(|(_, it)| it.victims()).collect();
+            let together = Placed::new(Statement::CrashedTogether(who), rest[0].1.step, None);
+            rest = vec![(Subject::Other, together)];
+        }
+        let mut left_out = rest.split_off(rest.len().min(MAX_SHARED));
+        left_out.sort_by_key(|(_, it)| it.step);
+        rest.sort_by_key(|(_, it)| it.step);
+        let has_more = has_more || left_out.len() > MAX_SHARED;
+        if let Some((subject, last)) = rest.last_mut().filter(|_| has_more || !left_out.is_empty())
+        {
+            let named = left_out
+                .iter()
+                .take(MAX_SHARED)
+                .filter_map(|(_, it)| Some((it.step, fault(trace, it.step)?)));
+            let more = Statement::MoreFaults(named.collect(), has_more);
+            (*subject, last.statement) =
+                (Subject::Other, Statement::Several(vec![last.statement.clone(), more]));
+        }
+        let mut rest = rest.into_iter();
+        self.statements.extend(rest.next());
+        self.sharing = rest.next();
     }
 
     fn add(&mut self, Run { trace, reactions, .. }: Run<'a>, step: u32, lines: &SourceLines) {

@@ -41,6 +41,8 @@ pub(super) struct Selection<'a> {
     chosen: Vec<(Subject, Placed<'a>)>,
     /// The statements that follow the chronological ones.
     closing: Vec<Placed<'a>>,
+    /// A fault that has no place of its own, and the step of the fault whose place it shares.
+    sharing: Option<((Subject, Placed<'a>), u32)>,
     crashes: Vec<(u32, Crash<'a>)>,
 }
 
@@ -58,6 +60,7 @@ impl<'a> Selection<'a> {
             deviation,
             chosen: vec![],
             closing: wait.into_iter().collect(),
+            sharing: None,
             crashes: vec![],
         }
     }
@@ -75,7 +78,8 @@ impl<'a> Selection<'a> {
     }
 
     pub(super) fn add_faults(&mut self, steps: &[u32], lines: &SourceLines, room: usize) {
-        let Faults { statements, crashes } = Faults::of(self.run, steps, lines, room);
+        let Faults { statements, sharing, crashes } = Faults::of(self.run, steps, lines, room);
+        self.sharing = sharing.zip(statements.last().map(|(_, it)| it.step));
         self.chosen.extend(statements);
         self.crashes = crashes;
     }
@@ -113,7 +117,9 @@ impl<'a> Selection<'a> {
         let faults: Vec<u32> = faults.iter().copied().filter(|it| !is_told(it)).collect();
         self.add_faults(&faults, lines, self.room().saturating_sub(reserved).min(MAX_FAULTS));
         self.closing.extend(early.filter(|_| self.has_room()));
-        essential.into_iter().for_each(|it| self.add_link(it));
+        for link in essential {
+            self.add_link(link);
+        }
         self.add_unblocking();
         for index in inputs.iter().take(MAX_SUSPECTS) {
             if !saga::is_built_in(trace) || reactions[*index].is_timeout() {
@@ -132,7 +138,7 @@ impl<'a> Selection<'a> {
         match link {
             Link::Reaction(index) => self.add(index, true),
             Link::Fact(index, step, statement) => {
-                self.push(index, Placed::new(statement, step, None))
+                self.push(index, Placed::new(statement, step, None));
             }
             Link::State(step, statement) if self.has_room() => {
                 self.chosen.push((Subject::Other, Placed::new(statement, step, None)));
@@ -162,8 +168,8 @@ impl<'a> Selection<'a> {
         self.chosen.retain(|(it, _)| *it != repair);
         let is_partition =
             |it: &Statement<'_>| matches!(it, Statement::Disturbed(Disturbance::Partition { .. }));
-        let is_named =
-            self.chosen.iter().any(|(_, it)| it.statement.parts().iter().any(is_partition));
+        let mut told = self.chosen.iter().chain(self.sharing.iter().map(|(it, _)| it));
+        let is_named = told.any(|(_, it)| it.statement.parts().iter().any(is_partition));
         // A healed network means nothing to a reader who has not heard of the partition.
         if self.has_room() && (restart.is_some() || is_named) {
             let statement = Statement::Unblocked { who, ticks, restart };
@@ -180,8 +186,10 @@ impl<'a> Selection<'a> {
         let Suspects { decisive, restarts, near, far, .. } = suspects;
         let is_wrong = self.is_wrong();
         let (early, late) = if is_wrong { (None, comparison) } else { (comparison, None) };
-        decisive.iter().take(1).for_each(|it| self.add(*it, true));
-        self.deviation.into_iter().for_each(|it| self.add(it.reaction, true));
+        self.add_all(&decisive[..decisive.len().min(1)], true);
+        if let Some(deviation) = self.deviation {
+            self.add(deviation.reaction, true);
+        }
         if let Some(last) = decisive.first().filter(|_| is_wrong) {
             self.add_all(&self.run.reversal(*last), true);
         }
@@ -190,7 +198,9 @@ impl<'a> Selection<'a> {
         let is_fine = !is_wrong && self.run.waiting().is_empty();
         let recovery = is_fine.then(|| recovery::of(self.run, faults)).flatten();
         let has_recovered = recovery.is_some();
-        recovery.into_iter().for_each(|it| self.add_link(it));
+        if let Some(link) = recovery {
+            self.add_link(link);
+        }
         self.add_all(restarts, true);
         let interrupted: Vec<_> =
             self.crashes.iter().filter_map(|(_, it)| it.interrupted()).collect();
@@ -204,11 +214,9 @@ impl<'a> Selection<'a> {
             self.add_all(far, false);
             return self.chosen.truncate(count.max(ENOUGH));
         }
-        decisive
-            .iter()
-            .chain(near)
-            .filter(|it| !interrupted.contains(it))
-            .for_each(|it| self.split(*it));
+        for index in decisive.iter().chain(near).filter(|it| !interrupted.contains(it)) {
+            self.split(*index);
+        }
         self.closing.extend(late.filter(|_| self.has_room()));
         for index in far.iter().take(MAX_SUSPECTS) {
             if self.chosen.len() < 2 || (is_wrong && self.run.reactions[*index].handler.is_some()) {
@@ -333,8 +341,24 @@ impl<'a> Selection<'a> {
         earlier.filter(|it| it.name == message.name).chain([message]).map(|it| it.from).collect()
     }
 
+    /// Joins the fault without a place to the one before it, unless another statement belongs between them.
+    fn place_sharing(&mut self) {
+        let Some(((subject, late), step)) = self.sharing.take() else { return };
+        let between = self.chosen.iter().filter(|(_, it)| (step..=late.step).contains(&it.step));
+        let is_next = between.count() == 1;
+        match self.chosen.iter_mut().find(|(_, it)| is_next && it.step == step) {
+            Some((subject, early)) => {
+                let both = [early.statement.clone(), late.statement];
+                let parts = both.iter().flat_map(Statement::parts).cloned().collect();
+                (*subject, early.statement) = (Subject::Other, Statement::Several(parts));
+            }
+            None => self.chosen.push((subject, late)),
+        }
+    }
+
     pub(super) fn finish(mut self, suspects: &Suspects) -> Account {
         let trace = self.run.trace;
+        self.place_sharing();
         for (step, crash) in &self.crashes {
             let position = |wanted| self.chosen.iter().position(|(subject, _)| *subject == wanted);
             let placed = crash.interrupted().and_then(|it| position(Subject::Reaction(it)));

@@ -6,7 +6,7 @@ use super::Outcome;
 use crate::{
     analysis::verdict::Verdict,
     scenario::Fault,
-    story::{Ending, beats::fault, outcome},
+    story::{Ending, beats::fault, outcome, words::fault_noun},
     trace::Trace,
 };
 
@@ -85,13 +85,7 @@ impl<'a> Comparison<'a> {
 
     pub(in crate::story) fn words(&self) -> String {
         let faults = match self.removed {
-            Removed::One(Fault::Crash(_)) => "crash",
-            Removed::One(Fault::Cut { .. }) => "partition",
-            Removed::One(Fault::Drop(_)) => "lost message",
-            Removed::One(Fault::Duplicate(_)) => "duplicate",
-            Removed::One(Fault::Delay { .. }) => "delay",
-            Removed::One(Fault::Fire { .. }) => "early timeout",
-            Removed::One(_) => "fault",
+            Removed::One(fault) => fault_noun(fault),
             Removed::Timeouts => "early timeouts",
             Removed::Several => "faults",
         };

@@ -4,7 +4,7 @@ use alloc::{format, string::String, vec::Vec};
 
 use crate::{
     event::Event,
-    protocol::{Decision, FactValue, Note, Status},
+    protocol::{Decision, FactValue, Note, Status, Work},
     story::words::list,
     trace::Trace,
 };
@@ -67,10 +67,32 @@ pub(in crate::story) fn times(count: u32) -> String {
     }
 }
 
-/// Returns whether the participants of a run are the shop's databases, in their usual order.
+/// Returns the verb and the object of a step or its compensation, if the run has the steps of the shop.
+pub(in crate::story) fn shop_action(
+    trace: &Trace,
+    step: u8,
+    undoes: bool,
+) -> Option<(&'static str, &'static str)> {
+    trace.setup.shop_action(step, undoes).filter(|_| has_usual_steps(trace))
+}
+
+/// Returns whether each step is the work of the service with its number. A program may number its steps otherwise.
+pub fn has_usual_steps(trace: &Trace) -> bool {
+    let is_usual = |event: &Event| match *event {
+        Event::WorkBegan { process, work: Work::Step(step) | Work::Compensate(step) }
+        | Event::Noted {
+            process,
+            note: Note::Applied { step, .. } | Note::Compensated { step, .. },
+        } => trace.setup.workers().into_iter().nth(step.into()) == Some(process),
+        _ => true,
+    };
+    trace.setup.is_built_in() || trace.events.iter().all(is_usual)
+}
+
+/// Returns whether the participants of a run are the shop's databases, in their usual order and with their usual steps.
 pub(in crate::story) fn is_order(trace: &Trace) -> bool {
     let mut steps = (0..).zip(trace.setup.workers());
-    steps.all(|(step, _)| trace.setup.shop_action(step, false).is_some())
+    steps.all(|(step, _)| trace.setup.shop_action(step, false).is_some()) && has_usual_steps(trace)
 }
 
 /// The changes that one order made to each database.

@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use super::{
-    fact::{Fact, Guard, Job, Stock},
+    fact::{Fact, Guard, Job, Missed, Stock},
     history::{Entry, History},
     is_choreographed, service,
 };
@@ -22,7 +22,7 @@ use crate::{
         statement::Statement,
         suspects::Run,
     },
-    trace::{Fate, Trace},
+    trace::{Fate, MessageView, Trace},
 };
 
 /// The worst rank of a fact that is essential.
@@ -109,7 +109,8 @@ fn concerns(fact: &Fact<'_>, reason: SagaReason) -> bool {
     })
 }
 
-/// Gives the steps of each saga one fact, and its compensations another.
+/// Gives the steps of each saga one fact, and its compensations another. A fact is placed at its last effect, so a step
+/// that takes effect after a compensation does not take the earlier steps with it.
 fn merge_effects(entries: Vec<Entry<'_>>) -> Vec<Entry<'_>> {
     let mut merged: Vec<Entry<'_>> = Vec::new();
     let kind = |fact: &Fact<'_>| match fact {
@@ -117,10 +118,20 @@ fn merge_effects(entries: Vec<Entry<'_>>) -> Vec<Entry<'_>> {
         _ => None,
     };
     for mut entry in entries {
-        let earlier = merged
+        let own_kind = kind(&entry.fact);
+        let earlier =
+            merged.iter().rposition(|it| own_kind.is_some() && kind(&it.fact) == own_kind);
+        let undone: Vec<Job> = merged[earlier.unwrap_or(merged.len())..]
             .iter()
-            .position(|it| kind(&it.fact).is_some_and(|it| Some(it) == kind(&entry.fact)));
-        if let Some(earlier) = earlier
+            .flat_map(|it| jobs(&it.fact))
+            .filter(|it| it.undoes && own_kind == Some((it.saga, false)))
+            .collect();
+        if let Some(earlier) = earlier.filter(|_| !undone.is_empty()) {
+            // Steps that were all undone say nothing that their compensations do not.
+            if jobs(&merged[earlier].fact).all(|it| undone.contains(&Job { undoes: true, ..it })) {
+                merged.remove(earlier);
+            }
+        } else if let Some(earlier) = earlier
             && let (Fact::Effects(before), Fact::Effects(own)) =
                 (merged.remove(earlier).fact, &mut entry.fact)
         {
@@ -129,6 +140,11 @@ fn merge_effects(entries: Vec<Entry<'_>>) -> Vec<Entry<'_>> {
         merged.push(entry);
     }
     merged
+}
+
+fn jobs(fact: &Fact<'_>) -> impl Iterator<Item = Job> {
+    let all = if let Fact::Effects(all) = fact { &all[..] } else { &[] };
+    all.iter().map(|(_, job)| *job)
 }
 
 /// Ranks a fact of a run that violates nothing: first what decided the outcome, then how the saga recovered.
@@ -175,18 +191,17 @@ fn rank_if_wrong(trace: &Trace, fact: &Fact<'_>, reason: SagaReason) -> Option<u
         {
             u8::from(*guard == Guard::Tombstone)
         }
-        (Fact::Unsuccessful { .. }, SagaReason::Interference { .. }) => 2,
-        (Fact::Effects(_), SagaReason::Interference { .. }) => 5,
+        (Fact::Unsuccessful { .. }, SagaReason::Interference { .. })
+        | (Fact::Effects(_), SagaReason::Repeated { .. } | SagaReason::OutOfOrder { .. }) => 2,
         (_, SagaReason::Interference { .. }) => return None,
         (Fact::Retried { name, .. } | Fact::Resumed { name, .. }, _) if is_repeat(name) => 2,
-        (Fact::Effects(_), SagaReason::Repeated { .. } | SagaReason::OutOfOrder { .. }) => 2,
         (
             Fact::Unsuccessful { .. } | Fact::GaveUp { .. },
             SagaReason::Repeated { .. } | SagaReason::Reversed { .. },
         )
         | (Fact::NothingToUndo { .. }, SagaReason::OutOfOrder { .. }) => 5,
-        (Fact::Resumed { .. }, SagaReason::Reversed { .. }) => 3,
-        (
+        (Fact::Resumed { .. }, SagaReason::Reversed { .. })
+        | (
             Fact::GaveUp { .. }
             | Fact::StaysDown { .. }
             | Fact::Repeated(..)
@@ -211,26 +226,26 @@ fn add_deviation<'a>(
     let it = &run.reactions[index];
     let unsent =
         deviation.omitted.filter(|_| it.is_restart()).and_then(|omitted| match omitted.duty {
-            Duty::Send { name, .. } => Some(name),
+            Duty::Send { name, is_retry, .. } => Some((name, is_retry)),
             _ => None,
         });
     let gave_up = ranked.iter_mut().find(|(_, link)| matches!(link, Link::Fact(at, _, fact) if *at == index && fact.takes_omission()));
     match (gave_up, unsent) {
         (Some((rank, _)), _) => *rank = 1,
-        (None, Some(name)) if is_choreographed(trace) => {
+        (None, Some((name, is_retry))) if is_choreographed(trace) => {
             ranked.push((
                 1,
                 Entry {
                     reaction: index,
                     step: it.step,
-                    fact: Fact::Forgot { who: it.process, name },
+                    fact: Fact::Forgot { who: it.process, name, is_retry },
                 }
                 .into(),
             ));
         }
         (None, _) => ranked.push((1, Link::Reaction(index))),
     }
-    let never_asked = unsent.and_then(|name| {
+    let never_asked = unsent.and_then(|(name, _)| {
         let (saga, step, undoes) = match trace.setup.saga_message(name)? {
             SagaMessage::Command(Call::Step(step)) => (it.process.0, step, false),
             SagaMessage::Command(Call::Compensation(step)) => (it.process.0, step, true),
@@ -255,22 +270,32 @@ fn stays_down(Run { trace, verdict, reactions }: Run<'_>) -> Option<Entry<'_>> {
     let is_held = verdict.property("RELEASE").is_some_and(|it| it.ruling != Ruling::Holds);
     let is_open = |id: ProcessId| verdict.decisions[id.index()].is_none();
     let (last, leaders) = (trace.snapshot(trace.len()), trace.setup.leaders());
-    let missed = |who| {
-        let lost =
-            trace.messages.iter().rev().find(|it| {
-                it.to == who && it.phase != Phase::Receipt && it.fate != Fate::InFlight
-            })?;
-        matches!(lost.fate, Fate::Lost(..)).then_some(&*lost.name)
+    let last_lost = |who| {
+        let mut own = trace.messages.iter().filter(|it| it.to == who && it.phase != Phase::Receipt);
+        own.rfind(|it| it.fate != Fate::InFlight).filter(|it| matches!(it.fate, Fate::Lost(..)))
     };
     let mut down = trace.setup.ids().filter(|id| !last.processes[id.index()].up);
     let who = down.find(|id| {
-        let is_needed = if leaders.contains(*id) { is_open(*id) } else { missed(*id).is_some() };
+        let is_needed = if leaders.contains(*id) { is_open(*id) } else { last_lost(*id).is_some() };
         is_needed && (is_held || leaders.into_iter().any(is_open))
     })?;
     let reaction = reactions.iter().position(|it| it.process == who)?;
     Some(Entry {
         reaction,
         step: trace.len() - 1,
-        fact: Fact::StaysDown { who, missed: missed(who) },
+        fact: Fact::StaysDown { who, missed: last_lost(who).and_then(|it| missed(trace, it)) },
     })
+}
+
+/// Returns what the receiver of a lost message missed. That is nothing if it had the same message and nobody retried it.
+fn missed<'a>(trace: &Trace, lost: &'a MessageView) -> Option<Missed<'a>> {
+    let has_arrived = trace
+        .messages
+        .iter()
+        .any(|it| it.to == lost.to && it.name == lost.name && matches!(it.fate, Fate::Received(_)));
+    if has_arrived {
+        lost.again.then_some(Missed::Retry(&lost.name))
+    } else {
+        Some(Missed::Message(&lost.name))
+    }
 }

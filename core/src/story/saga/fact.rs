@@ -76,6 +76,7 @@ pub(in crate::story) enum Fact<'a> {
     Forgot {
         who: ProcessId,
         name: &'a str,
+        is_retry: bool,
     },
     /// A service never did its work, because this message never came.
     NeverAsked {
@@ -85,13 +86,22 @@ pub(in crate::story) enum Fact<'a> {
     },
     StaysDown {
         who: ProcessId,
-        missed: Option<&'a str>,
+        missed: Option<Missed<'a>>,
     },
     Stock(ProcessId, u8, Stock),
     Ended {
         decision: Decision,
         event: Option<&'a str>,
     },
+}
+
+/// A message that was lost on its way to a process that stays down.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(in crate::story) enum Missed<'a> {
+    /// No copy of it ever arrived.
+    Message(&'a str),
+    /// An earlier copy had arrived.
+    Retry(&'a str),
 }
 
 /// What a process did after it gave up waiting.
@@ -218,10 +228,11 @@ impl Fact<'_> {
                 name(who),
                 label(it)
             ),
-            Self::Forgot { who, name: it } => format!(
-                "{} restarted, but nothing in its log told it to publish {}",
+            Self::Forgot { who, name: it, is_retry } => format!(
+                "{} restarted, but nothing in its log told it to publish {}{}",
                 name(who),
-                label(it)
+                label(it),
+                if is_retry { " again" } else { "" }
             ),
             Self::NeverAsked { who, name: it, job } if !has_events => {
                 format!("{} never got {}, so it never {}", name(who), label(it), job.done(trace))
@@ -229,7 +240,10 @@ impl Fact<'_> {
             Self::NeverAsked { who, name: it, job } => {
                 format!("{} acts only on {}, so it never {}", name(who), label(it), job.done(trace))
             }
-            Self::StaysDown { who, missed: Some(it) } => {
+            Self::StaysDown { who, missed: Some(Missed::Retry(it)) } => {
+                format!("{} stayed down, so further retries of {} were lost", name(who), label(it))
+            }
+            Self::StaysDown { who, missed: Some(Missed::Message(it)) } => {
                 format!("{} stayed down, so it never acted on {}", name(who), label(it))
             }
             Self::StaysDown { who, missed: None } => {

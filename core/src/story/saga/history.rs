@@ -94,7 +94,9 @@ impl<'a> History<'a> {
             }
             _ => None,
         };
-        fact.into_iter().for_each(|it| self.add(reaction.main_step(), it));
+        if let Some(fact) = fact {
+            self.add(reaction.main_step(), fact);
+        }
         for &(step, event) in &reaction.events {
             let fact = match *event {
                 Event::Noted { note, .. } => self.note(reaction, note, sent.map(|it| it.0)),
@@ -107,7 +109,9 @@ impl<'a> History<'a> {
                 }
                 _ => None,
             };
-            fact.into_iter().for_each(|it| self.add(step, it));
+            if let Some(fact) = fact {
+                self.add(step, fact);
+            }
         }
         let memory = &mut self.processes[who.index()];
         if let Some((message, (name, had_reply))) =

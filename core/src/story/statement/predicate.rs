@@ -32,11 +32,26 @@ pub(in crate::story) struct Predicate<'a> {
 /// An input. A `state` is given only for a program, whose reader needs it to find the branch that ran.
 #[derive(Clone, PartialEq, Eq)]
 pub(in crate::story) enum Input<'a> {
-    Received { name: &'a str, from: ProcessSet, state: Option<&'a str>, knew: Option<Knew<'a>> },
-    TimedOut { timer: u8, state: Option<&'a str>, knew: Option<Knew<'a>> },
+    /// `refusal` is an earlier NO and its senders, if that is why the process aborts on this vote.
+    Received {
+        name: &'a str,
+        from: ProcessSet,
+        refusal: Option<(&'a str, ProcessSet)>,
+        state: Option<&'a str>,
+        knew: Option<Knew<'a>>,
+    },
+    TimedOut {
+        timer: u8,
+        state: Option<&'a str>,
+        knew: Option<Knew<'a>>,
+    },
     Worked(Deed),
     CouldNotPrepare,
-    Restarted { state: Option<&'a str>, last_record: Option<&'a str>, has_more: bool },
+    Restarted {
+        state: Option<&'a str>,
+        last_record: Option<&'a str>,
+        has_more: bool,
+    },
 }
 
 /// Whether a process had seen PRE-COMMIT, under the name that its protocol gives that message.
@@ -120,7 +135,13 @@ pub(in crate::story) fn input<'a>(
     Some(match *reaction.input {
         Event::Received { .. } => {
             let name = &*reaction.message(trace)?.name;
-            Input::Received { name, from, state, knew: knew() }
+            Input::Received {
+                name,
+                from,
+                refusal: earlier_refusal(trace, reaction),
+                state,
+                knew: knew(),
+            }
         }
         Event::TimedOut { timer, .. } => Input::TimedOut { timer: timer.kind, state, knew: knew() },
         Event::WorkEnded {
@@ -141,6 +162,20 @@ pub(in crate::story) fn input<'a>(
         }
         _ => return None,
     })
+}
+
+/// Returns the NO votes that a process had received when another vote made it abort.
+fn earlier_refusal<'a>(trace: &'a Trace, reaction: &Reaction<'_>) -> Option<(&'a str, ProcessSet)> {
+    let is_no = |vote| matches!(vote, WorkOutcome::Refused | WorkOutcome::Failed);
+    let last = reaction.message(trace).filter(|_| reaction.decision == Some(Decision::Abort))?;
+    let mut refusals = trace.messages.iter().filter(|it| {
+        it.to == last.to
+            && it.vote.is_some_and(is_no)
+            && matches!(it.fate, Fate::Received(at) if at < reaction.step)
+    });
+    let first = refusals.next().filter(|_| last.vote.is_some_and(|it| !is_no(it)))?;
+    let senders = refusals.filter(|it| it.name == first.name).chain([first]).map(|it| it.from);
+    Some((&first.name, senders.collect()))
 }
 
 /// Returns whether a process that decides on its own has seen PRE-COMMIT, which its decision depends on.

@@ -11,6 +11,7 @@ use crate::{
     protocol::{Note, ProcessId, ProcessSet, Work},
     story::{
         consensus,
+        outcome::order::shop_action,
         words::{group, list},
     },
     trace::Trace,
@@ -41,7 +42,7 @@ impl Predicate<'_> {
             }
         };
         let them = match self.input {
-            Some(Input::Received { from, .. }) if from.len() > 1 => from,
+            Some(Input::Received { from, refusal: None, .. }) if from.len() > 1 => from,
             _ => ProcessSet::EMPTY,
         };
         let actions: Vec<_> = actions.iter().map(|it| it.words(trace, them)).collect();
@@ -64,14 +65,21 @@ impl Input<'_> {
             Some(Knew::Missed(name)) => format!(" without having received {name}"),
         };
         match *self {
-            Self::Received { name, from, state, knew } => {
+            Self::Received { name, from, refusal, state, knew } => {
                 let each = if from.len() > 1 && consensus::noun(trace, name).is_some() {
                     "each of "
                 } else {
                     ""
                 };
                 let (name, from) = (message(trace, name), group(setup, from));
-                format!("received {name} from {each}{from}{}{}", in_state(state), knowing(knew))
+                let earlier = refusal.map_or_else(String::new, |(no, from)| {
+                    format!("{} from {} and ", message(trace, no), group(setup, from))
+                });
+                format!(
+                    "received {earlier}{name} from {each}{from}{}{}",
+                    in_state(state),
+                    knowing(knew)
+                )
             }
             Self::TimedOut { timer, state, knew } => {
                 let awaited =
@@ -130,8 +138,14 @@ impl Action<'_> {
             }
             Self::Voted { name, is_retry } => format!("voted {name}{}", again(is_retry)),
             Self::Began(Work::Prepare) => "began to prepare".into(),
-            Self::Began(Work::Step(step)) => format!("began {}", label(step)),
-            Self::Began(Work::Compensate(step)) => format!("began to compensate {}", label(step)),
+            Self::Began(work @ (Work::Step(step) | Work::Compensate(step))) => {
+                let undoes = work != Work::Step(step);
+                match shop_action(trace, step, undoes) {
+                    Some((verb, object)) => format!("began to {verb} {object}"),
+                    None if undoes => format!("began to compensate {}", label(step)),
+                    None => format!("began {}", label(step)),
+                }
+            }
             Self::Noted(note) => noted(trace, note),
             Self::Entered(state) => format!("entered state {state}"),
             Self::DidNotVote => "prepared, but did not vote".into(),

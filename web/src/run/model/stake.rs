@@ -4,6 +4,7 @@ use coordinator_core::{
     analysis::saga_progress::{Backward, Forward, Row},
     event::Event,
     protocol::{Decision, FactValue, OutcomeStatus, ProcessId, ProtocolFamily, WorkOutcome},
+    story::has_usual_steps,
 };
 
 use super::{at_cursor::AtCursor, labels, run::Run};
@@ -116,8 +117,8 @@ pub(crate) fn effect(run: &Run, id: ProcessId) -> Option<&'static Effect> {
 }
 
 fn database(run: &Run, id: ProcessId) -> Option<&'static Database> {
-    let is_workflow = routes::lab::is_workflow(run.scenario());
-    SHOP.iter().find(|it| it.name == run.trace.setup.display_name(id) && !is_workflow)
+    let is_order = !routes::lab::is_workflow(run.scenario()) && has_usual_steps(&run.trace);
+    SHOP.iter().find(|it| it.name == run.trace.setup.display_name(id) && is_order)
 }
 
 /// Returns the decision that a process has, or last had before it finished or restarted.
