@@ -7,7 +7,7 @@ mod paste;
 #[cfg(test)]
 mod tests;
 
-use coordinator_core::{scenario::Scenario, simulate::simulate};
+use coordinator_core::{scenario::Scenario, simulate::simulate, trace::Trace};
 
 use crate::{
     blocks::Break,
@@ -19,7 +19,7 @@ use paste::Target;
 pub use paste::{MAX_SUBMISSIONS, Paste, Submission};
 
 /// The headings of the table of results.
-pub const COLUMNS: [&str; 5] = ["Line", "Name", "Result", "Faults", "Details"];
+pub const COLUMNS: &[&str] = &["Line", "Name", "Result", "Faults", "Details"];
 
 /// The task that a teacher set.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -86,7 +86,7 @@ impl Mark {
 pub struct Row {
     /// The one-based line of the pasted text.
     pub line: usize,
-    /// The text of the line without its links.
+    /// The text beside the link.
     pub name: String,
     /// The result.
     pub mark: Mark,
@@ -100,10 +100,10 @@ pub struct Row {
 
 impl Row {
     /// Returns the text of each of the [`COLUMNS`].
-    pub fn cells(&self) -> [String; 5] {
+    pub fn cells(&self) -> Vec<String> {
         let faults = self.faults.map(|count| count.to_string()).unwrap_or_default();
         let (name, details) = (self.name.clone(), self.details.clone());
-        [self.line.to_string(), name, self.mark.label().into(), faults, details]
+        vec![self.line.to_string(), name, self.mark.label().into(), faults, details]
     }
 }
 
@@ -156,7 +156,6 @@ impl Assignment {
             Err((mark, details)) => return row(mark, details),
         };
         let trace = simulate(&run).with_shop_names();
-        let is_kept = |it| run.interventions.contains(it);
         let (mark, details) = match self.task.judge(&trace) {
             Err(error) => (Mark::Failed, format!("The goal does not apply to this run: {error}.")),
             Ok(judged) if !judged.is_solved() => {
@@ -164,14 +163,28 @@ impl Assignment {
                 (Mark::Failed, format!("The goal is not reached: {}.", facts.join("; ")))
             }
             // The player drops the later faults when a student acts before them, so this may be an honest answer.
-            Ok(_) if !self.start.interventions.iter().all(is_kept) => (
+            Ok(_) if !self.keeps_starting_faults(&trace) => (
                 Mark::NeedsReview,
-                "The run reaches the goal, but leaves out a fault that the task starts with."
+                "The run reaches the goal, but leaves out or prevents a fault that the task starts with."
                     .into(),
             ),
             Ok(_) => (Mark::Passed, String::new()),
         };
         Row { faults: Some(Score::of(&trace).faults), run: Some(run), ..row(mark, details) }
+    }
+
+    /// Returns whether a run lists each starting intervention, and whether those that take effect in the starting run
+    /// still do.
+    fn keeps_starting_faults(&self, answer: &Trace) -> bool {
+        let start = simulate(&self.start);
+        self.start.interventions.iter().all(|wanted| {
+            let effects = |trace: &Trace| {
+                let listed = (0..).zip(trace.scenario.interventions.iter());
+                let has_happened = |place| trace.refused.iter().all(|it| it.intervention != place);
+                listed.filter(|(place, it)| *it == wanted && has_happened(*place)).count()
+            };
+            answer.scenario.interventions.contains(wanted) && effects(answer) >= effects(&start)
+        })
     }
 
     /// Returns the run to replay, or the mark and the reason for not replaying it.
@@ -228,7 +241,9 @@ impl Assignment {
 
 /// Formats the rows and their headings as tab-separated text, in which no cell is a formula.
 pub fn spreadsheet(rows: &[Row]) -> String {
-    let rows = rows.iter().map(|row| row.cells().map(|cell| inert(&cell)).join("\t"));
+    let rows = rows
+        .iter()
+        .map(|row| row.cells().iter().map(|cell| inert(cell)).collect::<Vec<_>>().join("\t"));
     let lines: Vec<String> = std::iter::once(COLUMNS.join("\t")).chain(rows).collect();
     lines.join("\n")
 }

@@ -49,41 +49,75 @@ impl Paste {
     pub fn read(text: &str) -> Self {
         let lines = text.split("\r\n").flat_map(|part| part.split(LINE_ENDS));
         let mut all = lines.zip(1..).flat_map(|(text, line)| {
-            let (name, targets) = read_line(text);
-            targets.into_iter().map(move |target| Submission { line, name: name.clone(), target })
+            read_line(text).into_iter().map(move |(name, target)| Submission { line, name, target })
         });
         let submissions = all.by_ref().take(MAX_SUBMISSIONS).collect();
         Self { submissions, stopped_at: all.next().map(|it| it.line) }
     }
 }
 
-/// Returns the text of a line without its links, and their targets.
-fn read_line(mut rest: &str) -> (String, Vec<Target>) {
-    let (mut words, mut targets) = (Vec::new(), Vec::new());
-    while let Some(start) = link_start(rest).filter(|_| targets.len() <= MAX_SUBMISSIONS) {
+/// Returns the name and the target of each submission on a line.
+fn read_line(mut rest: &str) -> Vec<(String, Target)> {
+    // Each link has the text between it and the previous one.
+    let (mut links, mut words) = (Vec::<(String, Target)>::new(), Vec::new());
+    let mut has_other = false;
+    while let Some(start) = link_start(rest).filter(|_| links.len() <= MAX_SUBMISSIONS) {
         let (before, link) = rest.split_at(start);
         let ends = |it: char| !it.is_ascii_graphic() || ",;|\"'<>()[]".contains(it);
         let (link, after) = link.split_at(link.find(ends).unwrap_or(link.len()));
         words.push(before.trim_end_matches(['<', '(', '[', '\'']));
         rest = after.trim_start_matches(['>', ')', ']', '\'', '.']);
-        // An e-mail may repeat a link after its text.
-        let target = target(link);
-        if !targets.contains(&target) {
-            targets.push(target);
+        match target(link) {
+            // A link to a profile or a signature beside an answer is not a second submission.
+            Target::Other => has_other = true,
+            target => {
+                let text = name(&std::mem::take(&mut words));
+                // An e-mail may repeat a link after its text.
+                if !text.is_empty() || links.last().is_none_or(|it| it.1 != target) {
+                    links.push((text, target));
+                }
+            }
         }
     }
     words.push(rest);
-    let is_separator = |it: char| it.is_whitespace() || SEPARATORS.contains(it);
-    let words = words.iter().flat_map(|it| it.trim_matches(is_separator).split_whitespace());
-    let name = words.collect::<Vec<_>>().join(" ");
-    let name: String = name.trim_end_matches(" -").chars().take(MAX_NAME).collect();
-    // A link to a profile or a signature beside an answer is not a second submission.
-    if targets.iter().any(|it| *it != Target::Other) {
-        targets.retain(|it| *it != Target::Other);
-    } else if targets.is_empty() && !name.is_empty() {
-        targets.push(Target::Nothing);
+    let last = name(&words);
+    match &mut links[..] {
+        [] if has_other => links.push((last, Target::Other)),
+        [] if last.is_empty() => {}
+        [] => links.push((last, Target::Nothing)),
+        [(text, _)] => *text = name(&[text, &last]),
+        several => name_each(several, last),
     }
-    (name, targets)
+    links
+}
+
+/// Names each of several links by the text before it or, if the line starts with a link, by the text after it. Links
+/// with no text between them share a name.
+fn name_each(links: &mut [(String, Target)], last: String) {
+    let mut current = last;
+    if links[0].0.is_empty() {
+        for (text, _) in links.iter_mut().rev() {
+            let before = std::mem::replace(text, current.clone());
+            if !before.is_empty() {
+                current = before;
+            }
+        }
+    } else {
+        for (text, _) in links {
+            if text.is_empty() {
+                text.clone_from(&current);
+            }
+            current.clone_from(text);
+        }
+    }
+}
+
+/// Joins pieces of text, without the separators around them.
+fn name(pieces: &[&str]) -> String {
+    let is_separator = |it: char| it.is_whitespace() || SEPARATORS.contains(it);
+    let words = pieces.iter().flat_map(|it| it.trim_matches(is_separator).split_whitespace());
+    let name = words.collect::<Vec<_>>().join(" ");
+    name.trim_end_matches(" -").chars().take(MAX_NAME).collect()
 }
 
 fn link_start(text: &str) -> Option<usize> {

@@ -41,6 +41,23 @@ fn names_are_read_from_spreadsheets_and_mail() {
 }
 
 #[test]
+fn several_links_on_a_line_have_their_own_names() {
+    let [good, bad] = [SOLUTION, "2pc-commit"].map(|run| answer(&task(), run));
+    for (line, names, second) in [
+        (format!("A <{good}>, B <{bad}>"), ["A", "B"], Mark::Failed),
+        (format!("A <{good}>, B <{good}>"), ["A", "B"], Mark::Passed),
+        (format!("A {good}<{good}> https://example.org/a; B {bad}."), ["A", "B"], Mark::Failed),
+        (format!("{good} A, {bad} B"), ["A", "B"], Mark::Failed),
+        (format!("A\t{good}\t{bad}"), ["A", "A"], Mark::Failed),
+        (format!("{good}\t{bad}\tA"), ["A", "A"], Mark::Failed),
+    ] {
+        let rows = grade(&task(), &line);
+        let rows: Vec<_> = rows.iter().map(|it| (&*it.name, it.mark)).collect();
+        assert_eq!(rows, [(names[0], Mark::Passed), (names[1], second)], "{line}");
+    }
+}
+
+#[test]
 fn every_line_with_text_has_a_row_whatever_its_ending() {
     let link = answer(&task(), SOLUTION);
     let only_task = link.split_once('~').unwrap().0;
@@ -93,6 +110,35 @@ fn only_an_answer_to_the_teachers_task_passes() {
 fn removing_the_starting_fault_does_not_pass() {
     let task = TaskLink { run: SOLUTION.into(), goal: "not blocked".into(), ..task() };
     assert_eq!(grade(&task, &answer(&task, "2pc-commit"))[0].mark, Mark::NeedsReview);
+}
+
+#[test]
+fn preventing_the_starting_fault_does_not_pass() {
+    let drop = "once the 1st message from C to p1 is in flight: drop the 1st message from C to p1";
+    // The second crash does not happen in the starting run either.
+    for (write, mark) in [("2nd", Mark::NeedsReview), ("9th", Mark::Passed)] {
+        let start =
+            format!("protocol: 2pc\nparticipants: 3\njust after p1's {write} log write: crash p1");
+        let run = Link::new(run::read(&start).unwrap()).code();
+        let goal = "up(p1) and decided(abort) by p2".into();
+        let task = TaskLink { run, goal, may: vec!["drop".into()], ..task() };
+        let row = grade(&task, &answer(&task, &format!("{start}\n{drop}"))).remove(0);
+        assert_eq!(row.mark, mark, "{row:?}");
+    }
+}
+
+#[test]
+fn an_answer_with_another_workflow_does_not_pass() {
+    let task = TaskLink { run: "workflow-parallel".into(), goal: "down(s3)".into(), ..task() };
+    let mut honest = run::read(&task.run).unwrap().draft();
+    let crash = run::read("protocol: saga-orchestrated\nparticipants: 3\nat tick 5: crash s3");
+    honest.interventions.extend(crash.unwrap().interventions.clone());
+    let honest = honest.build().unwrap();
+    let swapped = Scenario::from_json(&honest.to_json().replace("ShipOrder", "SendOrder")).unwrap();
+    let [honest, swapped] = [honest, swapped].map(|it| Link::new(it).code());
+    assert_eq!(grade(&task, &answer(&task, &honest))[0].mark, Mark::Passed);
+    let row = grade(&task, &answer(&task, &swapped)).remove(0);
+    assert!(row.mark == Mark::Failed && row.details.contains("change the protocol"), "{row:?}");
 }
 
 #[test]

@@ -124,7 +124,7 @@ fn Results(props: &ResultsProps) -> Html {
                     <CopyButton label="Copy the table" text={spreadsheet(&rows)} about="Paste it into a spreadsheet." />
                 </div>
                 <table tabindex="0">
-                    <thead><tr>for name in COLUMNS { <th scope="col">{ name }</th> }</tr></thead>
+                    <thead><tr>for name in COLUMNS { <th scope="col">{ *name }</th> }</tr></thead>
                     <tbody>{ for rows.iter().map(|it| row(it, &task)) }</tbody>
                 </table>
             }
@@ -134,7 +134,6 @@ fn Results(props: &ResultsProps) -> Html {
 
 /// Renders a row. Its link opens the run under the teacher's `task`, never the URL that was pasted.
 fn row(row: &Row, task: &str) -> Html {
-    let [line, name, result, faults, details] = row.cells();
     let class = match row.mark {
         Mark::Passed => "is-safe",
         Mark::Failed | Mark::OtherTask => "is-unsafe",
@@ -142,12 +141,12 @@ fn row(row: &Row, task: &str) -> Html {
     };
     html! {
         <tr>
-            <td>{ line }</td>
-            <td>{ name }</td>
-            <td><span class={classes!("to-cell", class)}>{ result }</span></td>
-            <td>{ faults }</td>
+            <td>{ row.line }</td>
+            <td>{ &row.name }</td>
+            <td><span class={classes!("to-cell", class)}>{ row.mark.label() }</span></td>
+            <td>{ row.faults.map(|count| count.to_string()) }</td>
             <td>
-                { details }{ " " }
+                { &row.details }{ " " }
                 if let Some(run) = &row.run {
                     <a href={routes::learn::with_answer(task, run)} target="_blank" rel="noopener">{ "Watch the run" }</a>
                 }
