@@ -221,6 +221,17 @@ suite('the crash map', (test) => {
     }
   }, STILL);
 
+  test('moves the crash again after an added one is undone', async ({ page, open }) => {
+    await open('#/play/m16-key-after-effect');
+    const choice = page.getByLabel('Process of the crash map');
+    await choice.selectOption('If Payment crashes');
+    await crashMap(page).press('Enter');
+    await eventually(async () => assert.doesNotMatch(await fragment(page), /m16-key-after-effect/));
+    await button(page, 'Undo').click();
+    await choice.selectOption('Move the crash');
+    await mapShows(page, ['Would complete', 'Runs twice', 'Would complete']);
+  }, STILL);
+
   test('removes a fault that the new crash prevents, and says so', async ({ page, open }) => {
     await open('#/play/2pc-coordinator-crash');
     await page.getByLabel('Process of the crash map').selectOption('If Checkout crashes');

@@ -28,6 +28,8 @@ pub(crate) enum Search {
 #[derive(Default)]
 struct Searches {
     worker: WorkerHandle,
+    /// Whether the worker is searching. It cannot be interrupted, so only the latest request waits for it.
+    is_busy: bool,
     /// The search for the run that was asked about last.
     latest: Option<(Scenario, Search)>,
     /// The fixed run that the user chose to watch last, and its fix.
@@ -48,8 +50,17 @@ impl Searches {
         self.latest.as_ref().filter(|(asked, _)| asked == run).map(|(_, search)| search.clone())
     }
 
+    /// Returns the run to search next, if there is one and the worker is free.
+    fn begin(&mut self) -> Option<Scenario> {
+        let (run, _) =
+            self.latest.as_ref().filter(|it| it.1 == Search::Pending && !self.is_busy)?;
+        self.is_busy = true;
+        Some(run.clone())
+    }
+
     /// Stores an answer, unless another run was asked about since. Returns the components that wait for it.
     fn end(&mut self, run: &Scenario, found: Option<Safeguard>) -> Vec<UseForceUpdateHandle> {
+        self.is_busy = false;
         let Some((_, search)) = self.latest.as_mut().filter(|(asked, _)| asked == run) else {
             return Vec::new();
         };
@@ -92,19 +103,25 @@ fn await_answer(run: &Scenario, update: UseForceUpdateHandle) {
         Some(Search::Ended(_)) => update.force_update(),
         Some(Search::Pending) => SEARCHES.with_borrow_mut(|it| it.waiting.push(update)),
         None => {
-            let worker = SEARCHES.with_borrow_mut(|it| {
+            SEARCHES.with_borrow_mut(|it| {
                 (it.latest, it.waiting) = (Some((run.clone(), Search::Pending)), vec![update]);
-                it.worker.clone()
             });
-            let asked = run.clone();
-            let answered = move |answer: Answer| {
-                let found = answer.ok().as_ref().and_then(safeguard::of_reply);
-                let waiting = SEARCHES.with_borrow_mut(|it| it.end(&asked, found));
-                waiting.iter().for_each(UseForceUpdateHandle::force_update);
-            };
-            worker.ask(&safeguard::request(run), answered.into());
+            search_latest();
         }
     }
+}
+
+fn search_latest() {
+    let Some(run) = SEARCHES.with_borrow_mut(Searches::begin) else { return };
+    let (worker, request) =
+        (SEARCHES.with_borrow(|it| it.worker.clone()), safeguard::request(&run));
+    let answered = move |answer: Answer| {
+        let found = answer.ok().as_ref().and_then(safeguard::of_reply);
+        let waiting = SEARCHES.with_borrow_mut(|it| it.end(&run, found));
+        waiting.iter().for_each(UseForceUpdateHandle::force_update);
+        search_latest();
+    };
+    worker.ask(&request, answered.into());
 }
 
 #[cfg(test)]
@@ -124,5 +141,21 @@ mod tests {
         assert_eq!((searches.about(&old), searches.about(&new)), (None, Some(Search::Pending)));
         searches.end(&new, None);
         assert_eq!(searches.about(&new), Some(Search::Ended(None)));
+    }
+
+    #[test]
+    fn only_the_latest_request_waits_for_a_busy_worker() {
+        let runs = ["saga-events-outbox", "saga-duplicate", "saga-refused"]
+            .map(|id| entry(id).expect("it is in the library").scenario());
+        let mut searches = Searches::default();
+        let begun = runs.clone().map(|run| {
+            searches.latest = Some((run, Search::Pending));
+            searches.begin()
+        });
+        assert_eq!(begun, [Some(runs[0].clone()), None, None]);
+        searches.end(&runs[0], None);
+        assert_eq!(searches.begin().as_ref(), Some(&runs[2]));
+        searches.end(&runs[2], None);
+        assert_eq!(searches.begin(), None);
     }
 }

@@ -106,10 +106,15 @@ pub(crate) fn CrashMapBar(props: &CrashMapProps) -> Html {
     let marked = marked.or_else(|| query.moved.as_ref().map(|it| it.crash.step()));
 
     let (shown, set_added, set_adding_to) = (run.clone(), added.setter(), adding_to.setter());
+    let set_chosen = chosen.setter();
     let on_choose = Callback::from(move |choice| {
         set_adding_to.set((choice != Choice::Move).then(|| shown.clone()));
-        if let Choice::Add(id, restart) = choice {
-            set_added.set(Some((shown.trace.setup.name(id).into(), restart)));
+        match choice {
+            // The map that was kept may be one that adds a crash of the same process.
+            Choice::Move => set_chosen.set(None),
+            Choice::Add(id, restart) => {
+                set_added.set(Some((shown.trace.setup.name(id).into(), restart)));
+            }
         }
     });
     let on_play = play_moment(props, query.clone(), chosen.setter());
