@@ -7,7 +7,8 @@ use coordinator_workflow::{TaskId, TaskSet, Workflow};
 
 use super::verdict::{AtomicCommitReason, Monitor, Reason, SagaReason, Verdict};
 use crate::{
-    protocol::{Decision, ProcessId, Setup},
+    event::Event,
+    protocol::{Decision, Note, ProcessId, Setup},
     trace::Trace,
 };
 
@@ -120,7 +121,13 @@ fn of_saga(
             _ => return None,
         },
         SagaReason::Late(place) if place.step == step => format!("{done} after rollback"),
-        SagaReason::OutOfOrder { place, .. } if place.step == step => format!("{undone} too early"),
+        SagaReason::OutOfOrder { place, later } if is_ever_undone(trace, place.saga, later) => {
+            (place.step == step).then(|| format!("{undone} too early"))?
+        }
+        // The compensation of the later step was skipped, so the harm is at that step.
+        SagaReason::OutOfOrder { place, later } if later == step && counts(place.saga).0 > 0 => {
+            format!("{done}, {never} {undone}")
+        }
         SagaReason::Interference { lost_update: Some((.., at)), .. } if is_here(at) => {
             "lost update".into()
         }
@@ -129,6 +136,13 @@ fn of_saga(
         }
         _ => return None,
     })
+}
+
+/// Returns whether a step is undone at any point of the run.
+fn is_ever_undone(trace: &Trace, saga: u8, step: u8) -> bool {
+    let undoes = [Note::Compensated { saga, step }, Note::Unmarked { saga, step }];
+    let mut events = trace.events_until(trace.len()).iter();
+    events.any(|it| matches!(it, Event::Noted { note, .. } if undoes.contains(note)))
 }
 
 #[cfg(test)]

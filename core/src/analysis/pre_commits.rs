@@ -15,7 +15,7 @@ use alloc::{vec, vec::Vec};
 
 use crate::{
     event::Event,
-    protocol::{OutcomeStatus, ProcessId},
+    protocol::{OutcomeStatus, ProcessId, vocabulary::commit::three_phase},
     trace::Trace,
 };
 
@@ -39,7 +39,8 @@ pub enum PreCommit {
 
 /// Returns whether a run is of a built-in three-phase commit.
 pub fn applies(trace: &Trace) -> bool {
-    trace.setup.is_built_in() && matches!(trace.scenario.info().id, "3pc" | "3pc-quorum")
+    trace.setup.is_built_in()
+        && matches!(trace.scenario.info().id, three_phase::ID | three_phase::QUORUM_ID)
 }
 
 /// Returns the progress of every process after `cursor` steps, or nothing unless the run is of three-phase commit.
@@ -55,7 +56,7 @@ pub fn at(trace: &Trace, cursor: u32) -> Vec<PreCommit> {
         match event {
             Event::Received { message, .. } => {
                 let message = &trace.messages[message.index()];
-                *sender = (message.name == "PRE-COMMIT").then_some(message.from);
+                *sender = (message.name == three_phase::PRE_COMMIT).then_some(message.from);
                 if sender.is_some() && *progress == PreCommit::Missing {
                     *progress = PreCommit::Received;
                 }
@@ -63,11 +64,14 @@ pub fn at(trace: &Trace, cursor: u32) -> Vec<PreCommit> {
             Event::TimedOut { .. } => *sender = None,
             Event::Changed { status, .. } => {
                 *progress = match (&*status.state, *progress) {
-                    ("PA", _) => PreCommit::PreAborted,
+                    (three_phase::QUORUM_PRE_ABORTED, _) => PreCommit::PreAborted,
                     (_, known @ (PreCommit::Accepted(_) | PreCommit::Began)) => known,
-                    ("PRECOMMIT" | "PRECOMMITTED" | "PC", _) => {
-                        sender.map_or(PreCommit::Began, PreCommit::Accepted)
-                    }
+                    (
+                        three_phase::COORDINATOR_PRE_COMMITTED
+                        | three_phase::PRE_COMMITTED
+                        | three_phase::QUORUM_PRE_COMMITTED,
+                        _,
+                    ) => sender.map_or(PreCommit::Began, PreCommit::Accepted),
                     (_, PreCommit::NotPrepared)
                         if status.outcome_status == OutcomeStatus::InDoubt =>
                     {

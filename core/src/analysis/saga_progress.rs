@@ -19,7 +19,7 @@ pub use stock::Stock;
 use super::workflow_progress::called;
 use crate::{
     event::Event,
-    protocol::{Decision, Note, Phase, ProcessId, ProtocolFamily, Work},
+    protocol::{Decision, Note, Phase, ProcessId, ProtocolFamily, Work, vocabulary::saga::ids},
     scenario::Scenario,
     trace::Trace,
 };
@@ -86,7 +86,8 @@ impl Kind {
 
     /// Returns the kind of a step, counted from 0. Protocols that distinguish kinds set them with two options.
     fn of(scenario: &Scenario, step: u8) -> Self {
-        let (pivot, retriable) = (option(scenario, "pivot"), option(scenario, "retriable-from"));
+        let (pivot, retriable) =
+            (option(scenario, ids::PIVOT), option(scenario, ids::RETRIABLE_FROM));
         match step + 1 {
             step if step == pivot => Self::Pivot,
             step if retriable != 0 && step >= retriable => Self::Retriable,

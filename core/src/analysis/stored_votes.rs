@@ -20,7 +20,8 @@ use crate::{
     num::bounded,
     protocol::{
         Decision, FactValue, OutcomeStatus, ProcessId, ProcessSet, Purpose, Role, Setup, Status,
-        WorkOutcome, vocabulary::paxos::PaxosMessage,
+        WorkOutcome,
+        vocabulary::paxos::{PaxosMessage, facts, leading},
     },
     trace::Trace,
 };
@@ -274,15 +275,20 @@ impl Acceptor {
             }
             Event::Wrote { .. } => self.records += 1,
             Event::Changed { status, .. } if status.state != Status::RECOVERING => {
-                let stored = Values::read(status, "bal", "accepted prepared", "accepted aborted");
-                let promised = number(status, "mbal");
+                let stored = Values::read(
+                    status,
+                    facts::ACCEPTED_BALLOT,
+                    facts::ACCEPTED_YES,
+                    facts::ACCEPTED_NO,
+                );
+                let promised = number(status, facts::PROMISED);
                 if promised < self.promised {
                     self.broken_promise = Some(self.promised);
                 }
                 (self.stored, self.promised) = (stored, promised);
                 // A NO vote is accepted at once, so only YES votes wait.
                 self.received =
-                    Values { yes: processes(status, "2a received"), ..Values::default() };
+                    Values { yes: processes(status, facts::RECEIVED), ..Values::default() };
                 (self.unsaved, self.offered) = Default::default();
                 self.saved.push((self.records, self.promised, stored));
             }
@@ -314,18 +320,19 @@ impl Acceptor {
 
 impl Leader {
     fn change(&mut self, status: &Status) {
-        self.proposal = Values::read(status, "ballot", "proposes prepared", "proposes aborted");
+        self.proposal =
+            Values::read(status, facts::BALLOT, facts::PROPOSES_YES, facts::PROPOSES_NO);
         self.activity = match (status.outcome_status, &*status.state) {
             (OutcomeStatus::Decided(decision), _) => match self.informant {
                 Some(Role::Acceptor) => Activity::Decided(decision),
                 Some(Role::Participant) => Activity::Refused,
                 _ => Activity::Told(decision),
             },
-            (OutcomeStatus::NotInvolved, "VOTING") => Activity::Asked,
-            (_, "INITIAL" | "VOTING") => Activity::Collecting,
-            (_, "PHASE 1") => Activity::Reading,
-            (_, "PHASE 2") => Activity::Proposing,
-            (_, "SUPERSEDED") => Activity::Overtaken,
+            (OutcomeStatus::NotInvolved, leading::VOTING) => Activity::Asked,
+            (_, leading::INITIAL | leading::VOTING) => Activity::Collecting,
+            (_, leading::PHASE_1) => Activity::Reading,
+            (_, leading::PHASE_2) => Activity::Proposing,
+            (_, leading::SUPERSEDED) => Activity::Overtaken,
             _ => Activity::Spare,
         };
         if self.activity == Activity::Reading {

@@ -159,7 +159,7 @@ macro_rules! choices {
 /// only append.
 macro_rules! mistakes {
     ($($mistake:ident {
-        id: $id:literal,
+        id: $id:expr,
         choice: $choice:literal,
         name: $name:literal,
         about: $about:literal,

@@ -165,7 +165,7 @@ impl ProtocolInfo {
 
 /// Makes the list of [`ProtocolInfo::states`].
 macro_rules! states {
-    ($($state:literal),* $(,)?) => {
+    ($($state:expr),* $(,)?) => {
         alloc::borrow::Cow::Borrowed(&[$(alloc::borrow::Cow::Borrowed($state)),*])
     };
 }

@@ -59,6 +59,7 @@ pub use site::Site;
 use crate::protocol::{
     Context, Decision, MessageInfo, Outbox, Phase, Process, ProcessId, ProcessSet, Protocol,
     ProtocolInfo, Purpose, RecordInfo, Role, WorkOutcome, roles, timers,
+    vocabulary::commit::three_phase,
 };
 
 /// Three-phase commit with quorums.
@@ -227,7 +228,7 @@ impl MessageInfo for Message {
             Self::VoteRequest => "VOTE-REQ",
             Self::Yes => "YES",
             Self::No => "NO",
-            Self::Prepare(Lean::Commit, _) => "PRE-COMMIT",
+            Self::Prepare(Lean::Commit, _) => three_phase::PRE_COMMIT,
             Self::Prepare(Lean::Abort, _) => "PRE-ABORT",
             Self::Ack(..) => "ACK",
             Self::Commit => "COMMIT",

@@ -52,6 +52,7 @@ use participant::Participant;
 use crate::protocol::{
     Context, Decision, MessageInfo, Outbox, Phase, Process, ProcessId, ProcessSet, Protocol,
     ProtocolInfo, Purpose, RecordInfo, Role, Timer, WorkOutcome, roles, timers,
+    vocabulary::commit::three_phase,
 };
 
 /// Three-phase commit.
@@ -199,7 +200,7 @@ impl MessageInfo for Message {
             Self::VoteRequest => "VOTE-REQ",
             Self::Yes => "YES",
             Self::No => "NO",
-            Self::PreCommit(_) => "PRE-COMMIT",
+            Self::PreCommit(_) => three_phase::PRE_COMMIT,
             Self::Ack(_) => "ACK",
             Self::Commit => "COMMIT",
             Self::Abort => "ABORT",

@@ -7,14 +7,11 @@ use crate::{
     event::{Event, Planned},
     protocol::{
         ProcessId, ProcessSet, Role, Setup,
-        vocabulary::saga::{Answer, Call, SagaMessage, SagaRecord},
+        vocabulary::saga::{Answer, Call, SagaMessage, SagaRecord, ids},
     },
     snapshot::Snapshot,
     trace::{Fate, Trace},
 };
-
-/// The mistake of having no outbox.
-const NO_OUTBOX: &str = "M21";
 
 /// The events of a choreography at one point in a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,12 +35,14 @@ pub struct SagaEvent {
     pub label: String,
     /// The service that publishes the event.
     pub source: ProcessId,
-    /// The subscriber that continues the chain.
+    /// The subscriber that continues the chain. Of several, it is one for which the event is forgotten, if any.
     pub target: ProcessId,
     /// Whether the event reports that a step is done, rather than a part of a rollback.
     pub is_forward: bool,
     /// The number of times that the source has sent the event to its target.
     pub sends: u32,
+    /// Whether the source has sent the event to any subscriber.
+    pub is_published: bool,
     /// The subscribers that have received the event.
     pub heard_by: ProcessSet,
     /// The number of times that the target has received the event.
@@ -83,24 +82,42 @@ impl Choreography {
             cursor,
             snapshot,
             bus,
-            has_outbox: !makes(&trace.scenario, NO_OUTBOX),
-            is_through_bus: option(&trace.scenario, "delivery") != 0,
-            is_fanned_out: option(&trace.scenario, "failure") != 0,
+            has_outbox: !makes(&trace.scenario, ids::NO_OUTBOX),
+            is_through_bus: option(&trace.scenario, ids::DELIVERY) != 0,
+            is_fanned_out: option(&trace.scenario, ids::FAILURE) != 0,
         };
-        let mut ids: Vec<Id> = Vec::new();
+        let mut known: Vec<Id> = Vec::new();
         for id in trace.events_until(cursor).iter().filter_map(|it| reader.announced(it)) {
-            if !ids.contains(&id) {
-                ids.push(id);
+            if !known.contains(&id) {
+                known.push(id);
             }
         }
-        let events: Vec<_> = ids.iter().map(|id| reader.event(*id)).collect();
-        let goes_on = events.iter().all(|it| it.is_forward);
+        let mut events: Vec<_> = known.iter().map(|id| reader.event(*id)).collect();
+        excuse_replaced(&mut events);
+        // A cancellation starts no rollback if its step has already been executed.
+        let goes_on =
+            known.iter().all(|id| matches!(id, (Call::Step(_), Answer::Done | Answer::Cancelled)));
         let ahead = (0..setup.participants)
             .map(|step| (Call::Step(step), Answer::Done))
-            .filter(|id| goes_on && !ids.contains(id));
+            .filter(|id| goes_on && !known.contains(id));
         let Reader { has_outbox, is_through_bus, .. } = reader;
         let ahead = ahead.map(|id| label(setup, id)).collect();
         Some(Self { has_outbox, is_through_bus, events, ahead })
+    }
+}
+
+/// Marks a forgotten event as merely lost if its cancellation gets through, because the target then does not need it.
+fn excuse_replaced(events: &mut [SagaEvent]) {
+    let mut rest = events;
+    while let [event, later @ ..] = rest {
+        let replaces = |it: &SagaEvent| {
+            (it.source, it.target) == (event.source, event.target)
+                && matches!(it.delivery, Delivery::Sent | Delivery::Delivered)
+        };
+        if event.delivery == Delivery::Forgotten && later.iter().any(replaces) {
+            event.delivery = Delivery::Lost;
+        }
+        rest = later;
     }
 }
 
@@ -160,11 +177,25 @@ impl Reader<'_> {
 
     fn event(&self, id: Id) -> SagaEvent {
         let (source, target) = self.ends(id);
+        let nearest = self.event_for(id, source, target);
+        let is_for_all = self.is_fanned_out && matches!(id, (Call::Step(_), Answer::Failed));
+        if !is_for_all || self.has_outbox || nearest.delivery == Delivery::Forgotten {
+            return nearest;
+        }
+        let others = self.trace.setup.ids().filter(|it| it.index() < target.index());
+        let mut others = others.map(|other| self.event_for(id, source, other));
+        others.find(|it| it.delivery == Delivery::Forgotten).unwrap_or(nearest)
+    }
+
+    /// Returns an event as one of its subscribers sees it.
+    fn event_for(&self, id: Id, source: ProcessId, target: ProcessId) -> SagaEvent {
         let first_hop = if self.is_through_bus { self.bus } else { target };
         let (mut sends, mut arrivals, mut heard_by, mut is_flying) =
             (0, 0, ProcessSet::EMPTY, false);
+        let mut is_published = false;
         let sent = self.trace.messages.iter().take_while(|it| it.sent_in < self.cursor);
         for message in sent.filter(|it| self.carried(&it.name) == Some(id)) {
+            is_published = true;
             sends += u32::from((message.from, message.to, message.copy) == (source, first_hop, 0));
             match message.fate {
                 Fate::Received(step) if step < self.cursor => {
@@ -191,6 +222,7 @@ impl Reader<'_> {
             target,
             is_forward,
             sends,
+            is_published,
             heard_by,
             arrivals,
             is_in_outbox,

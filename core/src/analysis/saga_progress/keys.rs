@@ -5,16 +5,14 @@ use alloc::{string::String, vec::Vec};
 use super::makes;
 use crate::{
     event::{Event, Planned},
+    fault::Fault,
     protocol::{
         Note, ProcessId,
-        vocabulary::saga::{Call, SagaRecord},
+        vocabulary::saga::{Call, SagaRecord, ids},
     },
     snapshot::Snapshot,
     trace::Trace,
 };
-
-/// The mistake of keeping no keys.
-const NO_KEYS: &str = "M14";
 
 /// The key of a request at a service.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -52,24 +50,27 @@ pub enum KeyState {
 pub fn keys(trace: &Trace, cursor: u32, snapshot: &Snapshot, id: ProcessId) -> Option<Vec<Key>> {
     let setup = &trace.setup;
     let view = snapshot.processes.get(id.index()).filter(|_| setup.is_built_in())?;
-    let mut keys: Vec<(Call, KeyState)> = Vec::new();
+    // Two customers' requests have the same name, so a request is identified by its saga too.
+    let mut keys: Vec<((u8, Call), KeyState)> = Vec::new();
     // The requests whose effect is in the log twice without a key.
     let mut repeated = Vec::new();
-    let has_keys = !makes(&trace.scenario, NO_KEYS);
-    for (record, call) in view.log.iter().filter_map(|it| setup.saga_record(&it.name)) {
-        let unsaved = keys.iter().position(|it| *it == (call, KeyState::Unsaved));
+    let has_keys = !makes(&trace.scenario, ids::NO_KEYS);
+    let sagas = sagas_of_log(trace, cursor, id);
+    for (entry, saga) in view.log.iter().zip(&sagas) {
+        let Some((record, call)) = setup.saga_record(&entry.name) else { continue };
+        let request = (*saga, call);
+        let unsaved = keys.iter().position(|it| *it == (request, KeyState::Unsaved));
         match (record, unsaved) {
             _ if call == Call::Unlock => {}
-            (SagaRecord::Tombstone, _) => keys.push((call, KeyState::Tombstone)),
-            // Two customers' requests have the same name, so each has a key of its own.
-            (SagaRecord::Effect, Some(_)) if setup.leaders().len() == 1 => repeated.push(call),
-            (SagaRecord::Effect, _) => keys.push((call, KeyState::Unsaved)),
+            (SagaRecord::Tombstone, _) => keys.push((request, KeyState::Tombstone)),
+            (SagaRecord::Effect, Some(_)) => repeated.push(request),
+            (SagaRecord::Effect, None) => keys.push((request, KeyState::Unsaved)),
             (SagaRecord::Key, Some(place)) => {
-                let is_late = repeated.contains(&call);
+                let is_late = repeated.contains(&request);
                 keys[place].1 = if is_late { KeyState::SavedLate } else { KeyState::Saved };
             }
-            (_, None) if !has_keys => keys.push((call, KeyState::Unsaved)),
-            (_, None) => keys.push((call, KeyState::Saved)),
+            (_, None) if !has_keys => keys.push((request, KeyState::Unsaved)),
+            (_, None) => keys.push((request, KeyState::Saved)),
             (_, Some(_)) => {}
         }
     }
@@ -77,13 +78,43 @@ pub fn keys(trace: &Trace, cursor: u32, snapshot: &Snapshot, id: ProcessId) -> O
         Planned::Write { name, .. } => setup.saga_record(name),
         _ => None,
     });
-    if let Some((SagaRecord::Key, call)) = planned.next()
-        && let Some(key) = keys.iter_mut().rfind(|it| **it == (call, KeyState::Unsaved))
+    if let (Some((SagaRecord::Key, call)), Some(saga)) = (planned.next(), sagas.last())
+        && let Some(key) = keys.iter_mut().find(|it| **it == ((*saga, call), KeyState::Unsaved))
     {
         key.1 = KeyState::Saving;
     }
-    keys.extend(unrecorded(trace, cursor, id));
-    Some(keys.into_iter().map(|(call, state)| Key { label: call.label(setup), state }).collect())
+    let keys = keys.into_iter().map(|((_, call), state)| (call, state));
+    let keys = keys.chain(unrecorded(trace, cursor, id));
+    Some(keys.map(|(call, state)| Key { label: call.label(setup), state }).collect())
+}
+
+/// Returns the saga of each effect, refusal and key in a service's log, by position. A record's name does not say, but
+/// a note follows each effect and refusal, and a key follows its effect.
+fn sagas_of_log(trace: &Trace, cursor: u32, id: ProcessId) -> Vec<u8> {
+    let mut sagas = Vec::new();
+    for event in trace.events_until(cursor).iter().filter(|it| it.process() == Some(id)) {
+        match *event {
+            Event::Wrote { .. } => sagas.push(sagas.last().copied().unwrap_or(0)),
+            Event::Noted {
+                note:
+                    Note::Applied { saga, .. }
+                    | Note::Compensated { saga, .. }
+                    | Note::Refused { saga, .. },
+                ..
+            } => {
+                if let Some(last) = sagas.last_mut() {
+                    *last = saga;
+                }
+            }
+            // A service forces every record, so a crash loses none.
+            Event::Fault { fault: Fault::LoseLog(_), .. } => sagas.clear(),
+            Event::Fault { fault: Fault::SetBackLog { records, .. }, .. } => {
+                sagas.truncate(records.into());
+            }
+            _ => {}
+        }
+    }
+    sagas
 }
 
 /// Returns the compensations that a service confirmed without undoing or writing anything.

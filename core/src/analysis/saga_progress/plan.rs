@@ -8,7 +8,7 @@ use crate::{
     event::{Event, MessageId},
     protocol::{
         Phase,
-        vocabulary::saga::{Answer, Call, SagaMessage},
+        vocabulary::saga::{Answer, COMPENSATING, Call, EXECUTING, SagaMessage},
     },
     trace::Trace,
 };
@@ -21,6 +21,8 @@ pub struct PlanStep {
     pub forward: Request,
     /// The request to compensate the step.
     pub backward: Request,
+    /// Whether a built-in saga must roll back and this step may have taken effect.
+    pub needs_compensation: bool,
 }
 
 /// A command of an orchestrator, with all of its attempts.
@@ -60,19 +62,26 @@ impl SagaProgress {
     pub fn plan(&self, trace: &Trace, cursor: u32) -> Vec<PlanStep> {
         let steps = (0..).zip(&self.rows).map(|(step, row)| PlanStep::new(trace, step, row));
         let (mut plan, mut latest): (Vec<_>, Vec<Slot>) = (steps.collect(), Vec::new());
+        let (mut is_waiting, mut rolls_back) = (false, false);
         for event in trace.events_until(cursor) {
             match event {
+                // An orchestrator ignores replies once it has ended, parked or forgotten its saga.
+                Event::Changed { process, status, .. } if *process == self.leader => {
+                    is_waiting = matches!(&*status.state, EXECUTING | COMPENSATING);
+                    rolls_back |= status.state == COMPENSATING;
+                }
                 Event::Sent { from, name, .. } if *from == self.leader => {
                     latest = self.slots(trace, event);
                     for slot in &latest {
                         plan[slot.0].side(slot.1).send(trace, name);
                     }
                 }
-                Event::Received { message, process } if *process == self.leader => {
+                Event::Received { message, process } if *process == self.leader && is_waiting => {
                     if let Some((slot, reply)) = reply(trace, *message)
                         && latest.contains(&slot)
                     {
                         plan[slot.0].side(slot.1).hear(reply);
+                        rolls_back |= reply == Reply::Refused;
                     }
                 }
                 _ => {}
@@ -81,7 +90,12 @@ impl SagaProgress {
         for slot in latest {
             plan[slot.0].side(slot.1).is_latest = true;
         }
-        if !trace.setup.is_built_in() {
+        if trace.setup.is_built_in() {
+            for PlanStep { forward, needs_compensation, .. } in &mut plan {
+                *needs_compensation =
+                    rolls_back && forward.attempts > 0 && forward.reply != Some(Reply::Refused);
+            }
+        } else {
             plan.iter_mut().zip(&self.rows).for_each(|(step, row)| step.observe(row));
         }
         plan
@@ -144,7 +158,7 @@ impl PlanStep {
             None => [Some(setup.step_label("Step", step)), Some(setup.step_label("Undo", step))],
         };
         let [forward, backward] = labels.map(|label| Request { label, ..Request::default() });
-        Self { forward, backward }
+        Self { forward, backward, needs_compensation: false }
     }
 
     const fn side(&mut self, undoes: bool) -> &mut Request {

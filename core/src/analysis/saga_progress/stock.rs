@@ -5,12 +5,12 @@ use alloc::vec::Vec;
 use super::{SagaProgress, SagaState, option};
 use crate::{
     event::Event,
-    protocol::{Decision, FactValue, Note, ProcessId, Status, WorkOutcome},
+    protocol::{
+        Decision, FactValue, Note, ProcessId, Status, WorkOutcome,
+        vocabulary::saga::{STOCK_FACT, ids},
+    },
     trace::Trace,
 };
-
-/// The name of the fact in which Inventory reports its stock.
-const FACT: &str = "stock";
 
 /// The stock of a checkout at one point in a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -20,7 +20,8 @@ pub struct Stock {
     pub service: ProcessId,
     /// Every count so far. The first is the initial stock, and the last is the current one.
     pub counts: Vec<u32>,
-    /// The initial stock, less one for each order that holds a reservation and has not been rolled back.
+    /// The initial stock, less one for each order that holds a reservation and has not been rolled back. It is
+    /// negative if the stock is oversold.
     pub expected: i64,
     /// The sagas that were refused because nothing was in stock.
     pub sold_out: Vec<u8>,
@@ -31,8 +32,8 @@ impl Stock {
     pub fn at(trace: &Trace, cursor: u32, sagas: &[SagaProgress]) -> Option<Self> {
         let service =
             trace.setup.workers().into_iter().next().filter(|_| trace.setup.is_built_in())?;
-        let is_checkout = option(&trace.scenario, "business") != 0;
-        let initial = is_checkout.then(|| u32::from(option(&trace.scenario, "stock")))?;
+        let is_checkout = option(&trace.scenario, ids::BUSINESS) != 0;
+        let initial = is_checkout.then(|| u32::from(option(&trace.scenario, ids::STOCK)))?;
         let mut stock = Self {
             service,
             counts: Vec::from([initial]),
@@ -79,7 +80,7 @@ impl Stock {
 
 fn count(status: &Status) -> Option<u32> {
     status.facts.iter().find_map(|fact| match fact.value {
-        FactValue::Number(count) if fact.name == FACT => Some(count),
+        FactValue::Number(count) if fact.name == STOCK_FACT => Some(count),
         _ => None,
     })
 }

@@ -1,5 +1,16 @@
 //! The vocabulary that the commit protocols and the store share.
 
+/// The ids of the three-phase protocols, and the message and states of their middle phase.
+pub(crate) mod three_phase {
+    pub(crate) const ID: &str = "3pc";
+    pub(crate) const QUORUM_ID: &str = "3pc-quorum";
+    pub(crate) const PRE_COMMIT: &str = "PRE-COMMIT";
+    pub(crate) const COORDINATOR_PRE_COMMITTED: &str = "PRECOMMIT";
+    pub(crate) const PRE_COMMITTED: &str = "PRECOMMITTED";
+    pub(crate) const QUORUM_PRE_COMMITTED: &str = "PC";
+    pub(crate) const QUORUM_PRE_ABORTED: &str = "PA";
+}
+
 /// A name that means the same in every protocol that uses it, including users' programs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Keyword {
@@ -29,7 +40,7 @@ impl Keyword {
     pub(crate) fn of(name: &str) -> Option<Self> {
         Some(match name.split_once(' ').map_or((name, false), |(word, _)| (word, true)) {
             ("YES" | "NO" | "READ", false) => Self::Vote,
-            ("PRE-COMMIT" | "pre-commit", _) => Self::PreCommit,
+            (three_phase::PRE_COMMIT | "pre-commit", _) => Self::PreCommit,
             ("PRE-ABORT" | "pre-abort", _) => Self::PreAbort,
             ("ACK", _) => Self::Ack,
             ("INQUIRY", _) => Self::Inquiry,

@@ -4,6 +4,27 @@ use alloc::{format, string::String};
 
 use crate::protocol::{Role, Setup};
 
+/// The names of the facts that acceptors and leaders report.
+pub(crate) mod facts {
+    pub(crate) const PROMISED: &str = "mbal";
+    pub(crate) const ACCEPTED_BALLOT: &str = "bal";
+    pub(crate) const ACCEPTED_YES: &str = "accepted prepared";
+    pub(crate) const ACCEPTED_NO: &str = "accepted aborted";
+    pub(crate) const RECEIVED: &str = "2a received";
+    pub(crate) const BALLOT: &str = "ballot";
+    pub(crate) const PROPOSES_YES: &str = "proposes prepared";
+    pub(crate) const PROPOSES_NO: &str = "proposes aborted";
+}
+
+/// The states of a leader that has not decided.
+pub(crate) mod leading {
+    pub(crate) const INITIAL: &str = "INITIAL";
+    pub(crate) const VOTING: &str = "VOTING";
+    pub(crate) const PHASE_1: &str = "PHASE 1";
+    pub(crate) const PHASE_2: &str = "PHASE 2";
+    pub(crate) const SUPERSEDED: &str = "SUPERSEDED";
+}
+
 /// The values of one ballot, for one participant or for several.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Votes {

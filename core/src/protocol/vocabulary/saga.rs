@@ -11,6 +11,25 @@ pub(crate) const CHECKOUT_NAMES: [(&str, &str); 3] = [
     ("CreateShipment", "CancelShipment"),
 ];
 
+/// The ids of the options and mistakes that change the meaning of a run.
+pub(crate) mod ids {
+    pub(crate) const BUSINESS: &str = "business";
+    pub(crate) const PIVOT: &str = "pivot";
+    pub(crate) const RETRIABLE_FROM: &str = "retriable-from";
+    pub(crate) const STOCK: &str = "stock";
+    pub(crate) const DELIVERY: &str = "delivery";
+    pub(crate) const FAILURE: &str = "failure";
+    pub(crate) const NO_KEYS: &str = "M14";
+    pub(crate) const NO_OUTBOX: &str = "M21";
+}
+
+/// The fact in which Inventory reports its stock.
+pub(crate) const STOCK_FACT: &str = "stock";
+/// The state of an orchestrator that waits for the reply to a step.
+pub(crate) const EXECUTING: &str = "EXECUTING";
+/// The state of an orchestrator that waits for the reply to a compensation.
+pub(crate) const COMPENSATING: &str = "COMPENSATING";
+
 /// The shop's words for one step.
 struct Words {
     /// The commands for the step and its compensation.

@@ -7,6 +7,7 @@ use super::{
 };
 use crate::protocol::{
     Fact, FactValue, Input, OutcomeStatus, ProcessId, ProcessSet, RoleMachine, Status,
+    vocabulary::paxos::facts,
 };
 
 /// The volatile state of an acceptor.
@@ -58,14 +59,14 @@ impl RoleMachine<PaxosCommit> for Acceptor {
 
     fn status(&self, _cx: Cx<'_>) -> Status {
         let Accepted { ballot, values } = self.accepted;
-        let mut facts = vec![Fact::new("mbal", FactValue::Number(self.mbal.into()))];
+        let mut facts = vec![Fact::new(facts::PROMISED, FactValue::Number(self.mbal.into()))];
         if !values.is_empty() {
-            facts.push(Fact::new("bal", FactValue::Number(ballot.into())));
+            facts.push(Fact::new(facts::ACCEPTED_BALLOT, FactValue::Number(ballot.into())));
         }
         for (name, processes) in [
-            ("accepted prepared", values.prepared),
-            ("accepted aborted", values.aborted),
-            ("2a received", self.waiting.prepared.union(self.waiting.aborted)),
+            (facts::ACCEPTED_YES, values.prepared),
+            (facts::ACCEPTED_NO, values.aborted),
+            (facts::RECEIVED, self.waiting.prepared.union(self.waiting.aborted)),
         ] {
             if !processes.is_empty() {
                 facts.push(Fact::new(name, FactValue::Processes(processes)));

@@ -7,6 +7,7 @@ use super::{
 };
 use crate::protocol::{
     Configuration, ProtocolFamily, ProtocolInfo, Variant, WorkOutcomeInfo, states,
+    vocabulary::paxos::leading,
 };
 
 pub(super) const INFO: ProtocolInfo = ProtocolInfo {
@@ -34,16 +35,16 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     small_search: &[("rounds", 1)],
     timers: Wait::TABLE,
     states: states![
-        "INITIAL",
+        leading::INITIAL,
         "WORKING",
         "PREPARING",
         "PREPARED",
-        "VOTING",
+        leading::VOTING,
         "ACCEPTING",
         "STANDBY",
-        "PHASE 1",
-        "PHASE 2",
-        "SUPERSEDED",
+        leading::PHASE_1,
+        leading::PHASE_2,
+        leading::SUPERSEDED,
         "COMMIT",
         "ABORT",
         "COMMITTED",

@@ -12,6 +12,7 @@ use super::{
 use crate::protocol::{
     Decision, Fact, FactValue, Initiator, Input, OutcomeStatus, ProcessId, ProcessSet, Role,
     RoleMachine, Status,
+    vocabulary::paxos::{facts, leading},
 };
 
 /// The volatile state of a leader.
@@ -82,15 +83,15 @@ impl RoleMachine<PaxosCommit> for Leader {
     fn status(&self, cx: Cx<'_>) -> Status {
         let (state, outcome_status) = match self.state {
             Leading::Standby => ("STANDBY", OutcomeStatus::NotInvolved),
-            Leading::Initial => ("INITIAL", OutcomeStatus::Undecided),
+            Leading::Initial => (leading::INITIAL, OutcomeStatus::Undecided),
             // The acceptors report directly to the participants, so the leader does not learn the outcome.
             Leading::Voting if cx.config.tells_participants() => {
-                ("VOTING", OutcomeStatus::NotInvolved)
+                (leading::VOTING, OutcomeStatus::NotInvolved)
             }
-            Leading::Voting => ("VOTING", OutcomeStatus::Undecided),
-            Leading::Phase1 => ("PHASE 1", OutcomeStatus::Undecided),
-            Leading::Phase2(_) => ("PHASE 2", OutcomeStatus::Undecided),
-            Leading::Superseded => ("SUPERSEDED", OutcomeStatus::NotInvolved),
+            Leading::Voting => (leading::VOTING, OutcomeStatus::Undecided),
+            Leading::Phase1 => (leading::PHASE_1, OutcomeStatus::Undecided),
+            Leading::Phase2(_) => (leading::PHASE_2, OutcomeStatus::Undecided),
+            Leading::Superseded => (leading::SUPERSEDED, OutcomeStatus::NotInvolved),
             Leading::Decided(Decision::Commit) => {
                 ("COMMIT", OutcomeStatus::Decided(Decision::Commit))
             }
@@ -241,7 +242,7 @@ impl Leader {
     fn facts(&self, cx: Cx<'_>) -> Vec<Fact> {
         let mut facts = vec![];
         if self.ballot > 0 {
-            facts.push(Fact::new("ballot", FactValue::Number(self.ballot.into())));
+            facts.push(Fact::new(facts::BALLOT, FactValue::Number(self.ballot.into())));
         }
         let proposal = match self.state {
             Leading::Phase2(values) => values,
@@ -254,8 +255,8 @@ impl Leader {
         }
         for (name, processes) in [
             ("answers", self.answers.from()),
-            ("proposes prepared", proposal.prepared),
-            ("proposes aborted", proposal.aborted),
+            (facts::PROPOSES_YES, proposal.prepared),
+            (facts::PROPOSES_NO, proposal.aborted),
         ] {
             if !processes.is_empty() {
                 facts.push(Fact::new(name, FactValue::Processes(processes)));

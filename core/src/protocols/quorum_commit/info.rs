@@ -5,10 +5,12 @@ use super::{
     costs::costs,
     options::{Config, Rules},
 };
-use crate::protocol::{ProtocolFamily, ProtocolInfo, Variant, WorkOutcomeInfo, states};
+use crate::protocol::{
+    ProtocolFamily, ProtocolInfo, Variant, WorkOutcomeInfo, states, vocabulary::commit::three_phase,
+};
 
 pub(super) const INFO: ProtocolInfo = ProtocolInfo {
-    id: "3pc-quorum",
+    id: three_phase::QUORUM_ID,
     name: "Quorum-based three-phase commit",
     about: "A variant of three-phase commit in which a decision needs a majority of all processes, including those that appear to be down.",
     source: "Skeen, 6th Berkeley Workshop, 1982; Keidar, Dolev, JCSS 57(3), 1998",
@@ -27,7 +29,16 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     ],
     small_search: &[("elections", 1)],
     timers: Wait::TABLE,
-    states: states!["INITIAL", "PREPARING", "WAIT", "W", "PC", "PA", "COMMITTED", "ABORTED"],
+    states: states![
+        "INITIAL",
+        "PREPARING",
+        "WAIT",
+        "W",
+        three_phase::QUORUM_PRE_COMMITTED,
+        three_phase::QUORUM_PRE_ABORTED,
+        "COMMITTED",
+        "ABORTED"
+    ],
     mistakes: &[],
     outcomes: &WorkOutcomeInfo::VOTES,
     script: None,

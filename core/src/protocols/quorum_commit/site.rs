@@ -9,7 +9,7 @@ use super::{
 };
 use crate::protocol::{
     Decision, Fact, FactValue, Input, OutcomeStatus, ProcessId, ProcessSet, Role, RoleMachine,
-    Status, Timer, Work, WorkOutcome,
+    Status, Timer, Work, WorkOutcome, vocabulary::commit::three_phase,
 };
 
 /// The volatile state of a site.
@@ -93,8 +93,12 @@ impl RoleMachine<QuorumCommit> for Site {
         let (state, outcome_status) = match self.state {
             State::Initial => ("INITIAL", OutcomeStatus::Undecided),
             State::Preparing => ("PREPARING", OutcomeStatus::Undecided),
-            State::Voted(Stand { lean: Some(Lean::Commit), .. }) => ("PC", OutcomeStatus::InDoubt),
-            State::Voted(Stand { lean: Some(Lean::Abort), .. }) => ("PA", OutcomeStatus::InDoubt),
+            State::Voted(Stand { lean: Some(Lean::Commit), .. }) => {
+                (three_phase::QUORUM_PRE_COMMITTED, OutcomeStatus::InDoubt)
+            }
+            State::Voted(Stand { lean: Some(Lean::Abort), .. }) => {
+                (three_phase::QUORUM_PRE_ABORTED, OutcomeStatus::InDoubt)
+            }
             State::Voted(_) if coordinates => ("WAIT", OutcomeStatus::Undecided),
             State::Voted(_) => ("W", OutcomeStatus::InDoubt),
             State::Decided(Decision::Commit) => {

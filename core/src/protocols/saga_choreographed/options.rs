@@ -1,13 +1,13 @@
 //! The options of choreographed sagas, and their known implementation mistakes.
 
-use crate::protocol::{OptionInfo, OptionKind, choices, mistakes, options};
+use crate::protocol::{OptionInfo, OptionKind, choices, mistakes, options, vocabulary::saga::ids};
 
 options! {
     /// The options of choreographed sagas.
     pub struct Config {
         /// The route that events take.
         delivery: Delivery = OptionInfo {
-            id: "delivery",
+            id: ids::DELIVERY,
             name: "Event routing",
             about: "Events go either directly to the next service or through a bus. With a bus, each event takes \
                 one message to publish and one to deliver.",
@@ -38,7 +38,7 @@ options! {
         mistake: Option<Mistake> = Mistake::OPTION;
         /// The recipients of a failure event.
         failure: Failure = OptionInfo {
-            id: "failure",
+            id: ids::FAILURE,
             name: "Report a failure to",
             about: "If a failure is reported only to the previous service, the steps are undone one by one, in \
                 reverse order. If it is reported to all earlier services, they undo their steps in any order.",
@@ -70,7 +70,7 @@ choices! {
 
 mistakes! {
     NoOutbox {
-        id: "M21",
+        id: ids::NO_OUTBOX,
         choice: "m21",
         name: "No outbox (M21)",
         about: "A service publishes its event separately from its local transaction, so a crash between the two loses the event.",

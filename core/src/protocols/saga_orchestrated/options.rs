@@ -1,6 +1,6 @@
 //! The options of orchestrated sagas, and their known implementation mistakes.
 
-use crate::protocol::{OptionInfo, OptionKind, choices, mistakes, options};
+use crate::protocol::{OptionInfo, OptionKind, choices, mistakes, options, vocabulary::saga::ids};
 
 /// The number of steps in a checkout.
 const CHECKOUT_STEPS: u8 = 3;
@@ -10,7 +10,7 @@ options! {
     pub struct Config {
         /// The business domain of the services.
         business: Business = OptionInfo {
-            id: "business",
+            id: ids::BUSINESS,
             name: "Steps",
             about: "Whether the saga runs generic numbered steps or a checkout with Inventory, Payment and Shipping services.",
             kind: Business::CHOICES,
@@ -46,7 +46,7 @@ options! {
         };
         /// The step after which the saga can no longer roll back.
         pivot: u8 = OptionInfo {
-            id: "pivot",
+            id: ids::PIVOT,
             name: "Pivot",
             about: "The step that cannot be undone. Once that step succeeds, the saga can no longer roll back. Use 0 for no pivot.",
             kind: OptionKind::Number { least: 0, greatest: 64 },
@@ -54,7 +54,7 @@ options! {
         };
         /// The first retriable step. This step and all later ones are retried until they succeed.
         retriable_from: u8 = OptionInfo {
-            id: "retriable-from",
+            id: ids::RETRIABLE_FROM,
             name: "Retriable from",
             about: "The first step that is retried until it succeeds. All later steps are retried in the same way. Use 0 for \
                     no retriable steps.",
@@ -63,7 +63,7 @@ options! {
         };
         /// The initial stock in a checkout.
         stock: u8 = OptionInfo {
-            id: "stock",
+            id: ids::STOCK,
             name: "Items in stock",
             about: "The number of items in stock when the checkout starts.",
             kind: OptionKind::Number { least: 0, greatest: 9 },
@@ -94,7 +94,7 @@ choices! {
 
 mistakes! {
     NoKeys {
-        id: "M14",
+        id: ids::NO_KEYS,
         choice: "m14",
         name: "Commands have no idempotency key (M14)",
         about: "Steps and compensations are not idempotent: a repeated command takes effect again.",

@@ -8,6 +8,7 @@ use super::{
 };
 use crate::protocol::{
     Decision, Fact, FactValue, Input, Note, OutcomeStatus, ProcessSet, RoleMachine, Status, Timer,
+    vocabulary::saga::{COMPENSATING, EXECUTING},
 };
 
 /// The volatile state of an orchestrator.
@@ -72,8 +73,8 @@ impl RoleMachine<SagaOrchestrated> for Orchestrator {
     fn status(&self, _cx: Cx<'_>) -> Status {
         let (state, outcome_status, step) = match self.at {
             At::Idle => ("PENDING", OutcomeStatus::Undecided, None),
-            At::Step(step) => ("EXECUTING", OutcomeStatus::Undecided, Some(step)),
-            At::Undo { step, .. } => ("COMPENSATING", OutcomeStatus::Undecided, Some(step)),
+            At::Step(step) => (EXECUTING, OutcomeStatus::Undecided, Some(step)),
+            At::Undo { step, .. } => (COMPENSATING, OutcomeStatus::Undecided, Some(step)),
             At::Completed { .. } => ("COMPLETED", OutcomeStatus::Decided(Decision::Commit), None),
             At::Compensated => ("ABORTED", OutcomeStatus::Decided(Decision::Abort), None),
             At::Parked(step) => ("DEAD LETTER", OutcomeStatus::Undecided, Some(step)),

@@ -9,7 +9,7 @@
 use alloc::{vec, vec::Vec};
 
 use super::{Call, Cx, Direction, options::Business};
-use crate::protocol::{Fact, FactValue};
+use crate::protocol::{Fact, FactValue, vocabulary::saga::STOCK_FACT};
 
 /// The price of an item.
 const PRICE: u8 = 30;
@@ -138,7 +138,7 @@ impl Shop {
         match self {
             Self::Plain => vec![],
             Self::Inventory { stock, pending, .. } => {
-                let mut facts = vec![number("stock", *stock)];
+                let mut facts = vec![number(STOCK_FACT, *stock)];
                 if pending.is_some() && cx.config.has_lock() {
                     facts.push(Fact::new("item", FactValue::Word("PENDING".into())));
                 }

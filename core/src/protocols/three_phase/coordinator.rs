@@ -9,7 +9,7 @@ use super::{
 };
 use crate::protocol::{
     Decision, Fact, FactValue, Initiator, Input, OutcomeStatus, ProcessId, ProcessSet, Role,
-    RoleMachine, Status,
+    RoleMachine, Status, vocabulary::commit::three_phase,
 };
 
 /// The volatile state of the coordinator.
@@ -92,7 +92,7 @@ impl RoleMachine<ThreePhase> for Coordinator {
             State::Unknown => ("UNKNOWN", OutcomeStatus::NotInvolved),
             State::Initial => ("INITIAL", OutcomeStatus::Undecided),
             State::Wait => ("WAIT", OutcomeStatus::Undecided),
-            State::PreCommit => ("PRECOMMIT", OutcomeStatus::Undecided),
+            State::PreCommit => (three_phase::COORDINATOR_PRE_COMMITTED, OutcomeStatus::Undecided),
             State::Decided(Decision::Commit) => {
                 ("COMMIT", OutcomeStatus::Decided(Decision::Commit))
             }

@@ -7,10 +7,11 @@ use super::{
 };
 use crate::protocol::{
     Configuration, ProtocolFamily, ProtocolInfo, Variant, WorkOutcomeInfo, states,
+    vocabulary::commit::three_phase,
 };
 
 pub(super) const INFO: ProtocolInfo = ProtocolInfo {
-    id: "3pc",
+    id: three_phase::ID,
     name: "Three-phase commit",
     about: "Before committing, the coordinator tells every participant that all votes were YES. If the coordinator then crashes, \
         the survivors can decide without it.",
@@ -61,8 +62,8 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
         "PREPARING",
         "WAIT",
         "READY",
-        "PRECOMMIT",
-        "PRECOMMITTED",
+        three_phase::COORDINATOR_PRE_COMMITTED,
+        three_phase::PRE_COMMITTED,
         "COMMIT",
         "ABORT",
         "COMMITTED",

@@ -11,7 +11,7 @@ use super::{
 };
 use crate::protocol::{
     Decision, Fact, FactValue, Initiator, Input, OutcomeStatus, ProcessId, ProcessSet, RoleMachine,
-    Status, Timer, Work, WorkOutcome,
+    Status, Timer, Work, WorkOutcome, vocabulary::commit::three_phase,
 };
 
 /// The volatile state of a participant.
@@ -87,7 +87,7 @@ impl RoleMachine<ThreePhase> for Participant {
             State::Initial => ("INITIAL", OutcomeStatus::Undecided),
             State::Preparing => ("PREPARING", OutcomeStatus::Undecided),
             State::Ready => ("READY", OutcomeStatus::InDoubt),
-            State::PreCommitted => ("PRECOMMITTED", OutcomeStatus::InDoubt),
+            State::PreCommitted => (three_phase::PRE_COMMITTED, OutcomeStatus::InDoubt),
             State::Decided(Decision::Commit) => {
                 ("COMMITTED", OutcomeStatus::Decided(Decision::Commit))
             }

@@ -31,6 +31,7 @@ pub(super) fn remark(event: &SagaEvent) -> Option<((&'static str, &'static str),
         _ => return None,
     };
     let words = match (event.delivery, event.sends, event.arrivals) {
+        (Delivery::Forgotten, 0, _) if event.is_published => "sent to others".into(),
         (Delivery::Forgotten, 0, _) => "never sent".into(),
         (Delivery::Forgotten, ..) => "lost for good".into(),
         (Delivery::Lost, sends, _) => times("lost", sends),
@@ -51,9 +52,9 @@ impl<'a> Chain<'a> {
         self.story.events.iter().rfind(|it| (it.source, it.target) == (from, to))
     }
 
-    /// Returns the event at which the chain is broken for good.
-    fn forgotten(&self) -> Option<&SagaEvent> {
-        self.story.events.last().filter(|it| it.delivery == Delivery::Forgotten)
+    /// Returns the events at which the chain is broken for good.
+    fn forgotten(&self) -> impl Iterator<Item = &SagaEvent> {
+        self.story.events.iter().filter(|it| it.delivery == Delivery::Forgotten)
     }
 
     /// Returns the name of what starts the saga, once the first service has begun.
@@ -97,16 +98,16 @@ impl<'a> Chain<'a> {
     pub(super) fn service(&self, id: ProcessId, service: &Service<'_>) -> Card {
         let (is_up, is_tiny) =
             (self.at.snapshot.processes[id.index()].up, service.detail == Detail::Tiny);
-        let state = match self.forgotten().filter(|_| is_up) {
-            Some(it) if it.source == id => {
+        let has_forgotten = self.forgotten().any(|it| it.source == id);
+        let state = match () {
+            () if is_up && has_forgotten => {
                 Some((Tone::Wrong, if is_tiny { "Forgot" } else { "Forgot its event" }.into()))
             }
-            Some(it) if it.target == id => {
+            () if is_up && self.forgotten().any(|it| it.target == id) => {
                 Some((Tone::InDoubt, if is_tiny { "Waits" } else { "Waits forever" }.into()))
             }
-            _ => service.state(),
+            () => service.state(),
         };
-        let has_forgotten = self.forgotten().is_some_and(|it| it.source == id);
         let mark = |row: Part| if has_forgotten { row.with("has-forgotten") } else { row };
         let mut body: Vec<_> = service.data(None).into_iter().map(mark).collect();
         if service.detail <= Detail::Compact {
@@ -138,7 +139,7 @@ impl<'a> Chain<'a> {
 
     fn published(&self, id: ProcessId) -> Vec<Part> {
         let chip = |event: &SagaEvent| match event.delivery {
-            _ if event.sends > 0 => Some(Part::text("saga-chip", &event.label)),
+            _ if event.is_published => Some(Part::text("saga-chip", &event.label)),
             Delivery::Forgotten => Some(Part::text(
                 "saga-chip is-missing",
                 if event.is_forward { "nothing" } else { "not the last" },
@@ -163,21 +164,26 @@ impl<'a> Chain<'a> {
     /// Returns the list of the events so far, and of those that a completed order would have.
     pub(super) fn list(&self) -> Part {
         let chip = |class: &str, text: String| Part::text("saga-event", text).with(class);
-        let past = self.story.events.iter().map(
-            |SagaEvent { label, delivery, sends, is_forward, is_in_outbox, .. }| match delivery {
-                Delivery::Forgotten if *sends == 0 => {
+        let past = self.story.events.iter().map(|event| {
+            let label = &event.label;
+            match event.delivery {
+                Delivery::Forgotten if event.sends == 0 && event.is_published => {
+                    let target = self.at.run.trace.setup.display_name(event.target);
+                    chip("is-missing", format!("{label}: not sent to {target}"))
+                }
+                Delivery::Forgotten if event.sends == 0 => {
                     chip("is-missing", format!("{label}: never sent"))
                 }
                 Delivery::Forgotten => chip("is-missing", format!("{label}: lost")),
                 Delivery::Lost => chip("is-unknown", format!("{label}: lost")),
-                Delivery::Unsent if *is_in_outbox => {
+                Delivery::Unsent if event.is_in_outbox => {
                     chip("is-unknown", format!("{label}: in the outbox"))
                 }
                 Delivery::Unsent => chip("is-idle", label.clone()),
-                _ => chip(if *is_forward { "is-done" } else { "is-undone" }, label.clone()),
-            },
-        );
-        let never = if self.forgotten().is_some() { ": never happens" } else { "" };
+                _ => chip(if event.is_forward { "is-done" } else { "is-undone" }, label.clone()),
+            }
+        });
+        let never = if self.forgotten().next().is_some() { ": never happens" } else { "" };
         let ahead = self.story.ahead.iter().map(|label| chip("is-idle", format!("{label}{never}")));
         let events =
             self.start().map(|it| chip("is-done", it.into())).into_iter().chain(past).chain(ahead);

@@ -173,6 +173,7 @@ impl<'a> Plan<'a> {
             && forward.reply != Some(Reply::Refused)
             && (self.is_built_in || forward.reply == Some(Reply::Done))
             && self.at.consequences().iter().any(|it| it.process == row.service);
+        let is_left = is_left || (self.is_stalled && self.steps[nth].needs_compensation);
         let sent = times(name, backward.attempts);
         // Other compensations have only a number until they are sent.
         let is_named = if self.is_built_in {
@@ -213,6 +214,10 @@ impl<'a> Plan<'a> {
                 && (!backward.is_latest || self.saga.state != SagaState::Open) =>
             {
                 line("is-missing", either(format!("gave up on {sent}"), "gave up".into()))
+            }
+            (_, reply) if self.is_stalled => {
+                let result = if reply.is_some() { "failed" } else { "no reply" };
+                line("is-unknown", either(format!("{sent}: {result}"), format!("undo: {result}")))
             }
             _ => line(
                 "is-asked",

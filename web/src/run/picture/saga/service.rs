@@ -278,10 +278,9 @@ impl<'a> Service<'a> {
             [Part::text("saga-history", history.trim_end()), count],
         )];
         if self.at.sagas().len() > 1 {
-            rows.push(row(
-                "Should be",
-                [Part::text("saga-value is-count", stock.expected.to_string())],
-            ));
+            let label = if stock.expected < 0 { "Oversold by" } else { "Should be" };
+            let count = stock.expected.unsigned_abs().to_string();
+            rows.push(row(label, [Part::text("saga-value is-count", count)]));
         }
         rows
     }

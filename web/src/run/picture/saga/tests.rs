@@ -75,6 +75,96 @@ fn the_last_picture_shows_what_went_wrong() {
     }
 }
 
+/// Returns the words of the last picture of a run whose lines are separated by semicolons.
+fn ending(protocol: &str, lines: &str) -> String {
+    let text = format!("protocol: {protocol}\nparticipants: 3\n{}", lines.replace("; ", "\n"));
+    let run = Rc::new(Run::of(&Scenario::from_text(&text).expect("the run is valid")));
+    words(&drawn(&run, run.end()))
+}
+
+#[track_caller]
+fn assert_says(found: &str, present: &[&str], absent: &str) {
+    assert!(present.iter().all(|it| found.contains(it)) && !found.contains(absent), "{found}");
+}
+
+#[test]
+fn a_fanned_out_event_is_missing_only_for_those_who_did_not_get_it() {
+    let of = |faults: &str| {
+        let start = "mistake: m21; failure: fan-out; votes: yes, yes, no";
+        ending("saga-choreographed", &format!("{start}; {faults}; at tick 150: recover s3"))
+    };
+    let expected = ["Published ShippingFailed", "not sent to Payment", "Waits forever"];
+    assert_says(&of("just after s3's 3rd message: crash s3"), &expected, "never sent");
+    let found =
+        of("once the 1st message from s3 to s1 is in flight: drop the 1st message from s3 to s1; \
+                    just after s3's 4th message: crash s3");
+    assert_says(&found, &["ShippingFailed: lost", "Waits forever"], "never sent");
+}
+
+#[test]
+fn a_cancellation_hides_only_the_forgotten_event_that_it_replaces() {
+    let of =
+        |faults: &str| ending("saga-choreographed", &format!("mistake: m21; stuck: 1; {faults}"));
+    let found = of("just after s2's 1st log write: crash s2; at tick 150: recover s2");
+    let expected = ["Forgot its event", "Waits forever", "ParcelShipped: never happens"];
+    assert_says(&found, &expected, "compensated");
+    let found =
+        of("once the 1st message from s1 to s2 is in flight: drop the 1st message from s1 to s2; \
+                    at tick 400: crash s1; at tick 410: recover s1");
+    assert_says(&found, &["compensated", "ItemReserved: lost"], "Forgot");
+}
+
+#[test]
+fn each_customer_has_keys_of_its_own() {
+    let crash = "sagas: 2; just after s2's 1st log write: crash s2; at tick 90: recover s2";
+    let found = ending("saga-orchestrated", &format!("mistake: m16; {crash}"));
+    assert_says(&found, &["saved too late"], "none for");
+}
+
+#[test]
+fn a_reply_that_the_orchestrator_ignores_is_not_ticked() {
+    let late = "once the 1st message from s1 to O is in flight: delay the 1st message from s1 to O by 300 ticks";
+    for lines in [
+        format!("mistake: m18; retries: 0; {late}"),
+        format!("mistake: x16; {late}; at tick 30: crash O; at tick 35: recover O"),
+    ] {
+        let found = ending("saga-orchestrated", &lines);
+        assert_says(&found, &["Reserve no reply"], "✓");
+    }
+}
+
+#[test]
+fn an_orchestrator_that_never_resumes_is_not_undoing() {
+    for (moment, expected) in
+        [("message", "Release: no reply"), ("log write", "Release never sent")]
+    {
+        let crash = format!("just after O's 3rd {moment}: crash O; at tick 150: recover O");
+        let found =
+            ending("saga-orchestrated", &format!("mistake: m30; votes: yes, no, yes; {crash}"));
+        assert_says(&found, &["never resumes", expected], "undoing");
+    }
+}
+
+#[test]
+fn the_expected_stock_is_never_negative() {
+    let faults = "at tick 40: crash s1; at tick 40: s1 loses its log; at tick 41: recover s1";
+    let found = ending("checkout", &format!("sagas: 2; stock: 1; {faults}"));
+    assert_says(&found, &["Oversold by 1"], "Should be");
+}
+
+#[test]
+fn a_skipped_compensation_harms_its_own_service() {
+    let harms = |id| {
+        let run = run(id);
+        let at = AtCursor::new(&run, run.end());
+        at.consequences().iter().map(|it| it.label(&run.trace.setup)).collect::<Vec<_>>()
+    };
+    for id in ["m18-unknown-not-undone", "m20-gives-up"] {
+        assert_eq!(harms(id), ["Payment: charged, never refunded"], "{id}");
+    }
+    assert_eq!(harms("m19-forward-order"), ["Inventory: released too early"]);
+}
+
 #[test]
 fn an_event_is_missing_only_once_its_service_has_restarted_without_it() {
     let run = run("m21-no-outbox");
