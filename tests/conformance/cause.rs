@@ -176,6 +176,14 @@ fn overtaken(service: &str) -> String {
     )
 }
 
+/// Checks that the explanation of each scenario has the first phrase, and lacks the second.
+fn assert_told(cases: &[(String, &str, &str)]) {
+    for (text, wanted, unwanted) in cases {
+        let told = in_shop(&text);
+        assert!(told.contains(wanted) && !told.contains(unwanted), "{text}\n{told}");
+    }
+}
+
 #[test]
 fn an_explanation_is_true_of_the_run_itself() {
     let cases = [
@@ -207,6 +215,13 @@ fn an_explanation_is_true_of_the_run_itself() {
             "did not send Refund to Payment again",
             "A partition separated",
         ),
+    ];
+    assert_told(&cases);
+}
+
+#[test]
+fn an_explanation_has_what_mattered_and_does_not_mislead() {
+    let cases = [
         (
             "protocol: 2pc / votes: no, yes".into(),
             "received NO from Inventory and YES from Payment",
@@ -247,10 +262,7 @@ fn an_explanation_is_true_of_the_run_itself() {
             "voted NO",
         ),
     ];
-    for (text, wanted, unwanted) in cases {
-        let told = in_shop(&text);
-        assert!(told.contains(wanted) && !told.contains(unwanted), "{text}\n{told}");
-    }
+    assert_told(&cases);
 }
 
 #[test]

@@ -118,20 +118,12 @@ impl<'a> Deviation<'a> {
         });
         let is_replaced = extra().any(|it| !matches!(it, Event::Wrote { .. }));
         let duty = match duty {
-            Some(Event::Sent { name, .. }) if is_outdated(trace, reaction, name) => None,
             Some(Event::Sent { name, again, .. }) => {
                 let receiver = |it: &Event| match it {
                     Event::Sent { name: same, to, .. } if same == name => Some(*to),
                     _ => None,
                 };
-                let to: ProcessSet = missing.filter_map(receiver).collect();
-                let earlier = sent_before(trace, reaction).filter(|it| it.name == *name);
-                let is_repeat = to.without(earlier.map(|it| it.to).collect()).is_empty();
-                Some(Duty::Send {
-                    name,
-                    to,
-                    is_retry: is_repeat && (*again || reaction.is_restart()),
-                })
+                sending(trace, reaction, (name, *again), missing.filter_map(receiver).collect())
             }
             Some(Event::WorkBegan { work, .. }) => Some(Duty::Work(*work)),
             Some(Event::Wrote { name, .. }) => Some(Duty::Log(name)),
@@ -166,6 +158,19 @@ impl<'a> Deviation<'a> {
         })?;
         Some(Self { reaction, omitted: Some(Omitted { duty: Duty::Lock, is_replaced: false }) })
     }
+}
+
+/// Returns the duty to send a message that the replay sends, for the first time or `again`, if it is due in this run too.
+fn sending<'a>(
+    trace: &Trace,
+    reaction: &Reaction<'_>,
+    (name, again): (&'a str, bool),
+    to: ProcessSet,
+) -> Option<Duty<'a>> {
+    let earlier = sent_before(trace, reaction).filter(|it| it.name == name);
+    let is_repeat = to.without(earlier.map(|it| it.to).collect()).is_empty();
+    let is_retry = is_repeat && (again || reaction.is_restart());
+    (!is_outdated(trace, reaction, name)).then_some(Duty::Send { name, to, is_retry })
 }
 
 /// Returns the messages, other than receipts, that a process had sent before a reaction.

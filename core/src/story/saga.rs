@@ -3,6 +3,7 @@
 mod chain;
 mod fact;
 mod history;
+mod stock;
 
 use alloc::{format, string::String, vec::Vec};
 

@@ -81,8 +81,8 @@ pub(super) fn chain<'a>(
     let is_told = essential.iter().any(|it| matches!(it, Link::Fact(..)));
     let mut optional = Vec::new();
     if is_told { &mut optional } else { &mut essential }.push(informed);
-    let votes = suspects.decisive.first().filter(|_| deciding.is_empty());
-    essential.extend(votes.map(|it| Link::Reaction(*it)));
+    let last_vote = suspects.decisive.first().filter(|_| deciding.is_empty());
+    essential.extend(last_vote.map(|it| Link::Reaction(*it)));
     let is_fine = verdict.violated().is_none() && unblocked(trace).is_none();
     essential.extend(recovery::learned(run).filter(|_| is_fine));
     Some(Chain { essential, optional })

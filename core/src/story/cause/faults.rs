@@ -59,11 +59,17 @@ impl<'a> Faults<'a> {
         has_more: bool,
     ) {
         let crash = |(_, it): &(Subject, Placed<'_>)| {
-            let is_at_once = trace.at(it.step + 1) == trace.at(rest[0].1.step + 1);
             let found = self.crashes.iter().find(|(step, _)| *step == it.step);
-            found.filter(|_| is_at_once && matches!(it.statement, Statement::Crashed(_)))
+            found.filter(|_| matches!(it.statement, Statement::Crashed(_)))
+        };
+        let steps = || rest.iter().map(|(_, it)| it.step);
+        let span = steps().min().unwrap_or(0)..steps().max().unwrap_or(0);
+        let is_turn = |it: &Event| {
+            matches!(it, Event::Recovered { .. } | Event::TimedOut { .. })
+                || it.new_decision().is_some()
         };
         if rest.len() > MAX_SHARED
+            && !span.flat_map(|step| trace.events_of(step)).any(is_turn)
             && let Some(crashes) = rest.iter().map(crash).collect::<Option<Vec<_>>>()
         {
             let who = crashes.iter().flat_map(|(_, it)| it.victims()).collect();

@@ -107,9 +107,9 @@ impl<'a> Selection<'a> {
         let Run { trace, reactions, .. } = self.run;
         // If nothing is wrong, the comparison is the point of the account. Otherwise the mistake is.
         let (early, late) = if self.is_wrong() { (None, comparison) } else { (comparison, None) };
-        let links = essential.len().min(ENOUGH + usize::from(self.is_wrong()));
+        let needed = essential.len().min(ENOUGH + usize::from(self.is_wrong()));
         let was_blocked = !self.is_wrong() && unblocked(trace).is_some();
-        let reserved = links + usize::from(early.is_some()) + usize::from(was_blocked);
+        let reserved = needed + usize::from(early.is_some()) + usize::from(was_blocked);
         // A saga's chain names the work that failed.
         let is_told = |step: &u32| {
             saga::is_built_in(trace) && matches!(fault(trace, *step), Some(Fault::Fail { .. }))

@@ -3,9 +3,10 @@
 use alloc::vec::Vec;
 
 use super::{
-    fact::{Fact, Guard, Job, Missed, Stock},
+    fact::{Fact, Guard, Job, Missed},
     history::{Entry, History},
     is_choreographed, service,
+    stock::Stock,
 };
 use crate::{
     analysis::verdict::{Place, Reason, Ruling, SagaReason},
@@ -287,7 +288,7 @@ fn stays_down(Run { trace, verdict, reactions }: Run<'_>) -> Option<Entry<'_>> {
     })
 }
 
-/// Returns what the receiver of a lost message missed. That is nothing if it had the same message and nobody retried it.
+/// Returns what the receiver of a lost message missed. That is nothing if the message had arrived before and is no retry.
 fn missed<'a>(trace: &Trace, lost: &'a MessageView) -> Option<Missed<'a>> {
     let has_arrived = trace
         .messages

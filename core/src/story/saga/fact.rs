@@ -2,7 +2,7 @@
 
 use alloc::{format, string::String, vec::Vec};
 
-use super::{Deed, MAX_STEPS, call, done, is_choreographed};
+use super::{Deed, MAX_STEPS, call, done, is_choreographed, stock::Stock};
 use crate::{
     protocol::{Decision, ProcessId, ProcessSet},
     story::{
@@ -123,30 +123,6 @@ pub(in crate::story) enum Guard {
     TooLate,
 }
 
-/// What one of several sagas does to the stock that they share.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(in crate::story) enum Stock {
-    /// `pending` is an unfinished saga whose reservation this one has seen.
-    Reserved {
-        left: u32,
-        is_locked: bool,
-        pending: Option<u8>,
-    },
-    /// It read the stock, and its service crashed before it acted on that.
-    Read {
-        pending: u8,
-    },
-    MustWait,
-    SoldOut {
-        pending: Option<u8>,
-    },
-    /// `erased` is a saga that has reserved an item in the meantime.
-    Restored {
-        to: u32,
-        erased: Option<u8>,
-    },
-}
-
 impl Fact<'_> {
     pub(in crate::story) fn words(&self, trace: &Trace) -> String {
         let (setup, has_events) = (&trace.setup, is_choreographed(trace));
@@ -260,7 +236,7 @@ impl Job {
     }
 }
 
-fn owner(trace: &Trace, saga: u8) -> String {
+pub(super) fn owner(trace: &Trace, saga: u8) -> String {
     format!("{} {}", if trace.setup.is_shop() { "customer" } else { "saga" }, u16::from(saga) + 1)
 }
 
@@ -358,50 +334,6 @@ fn ended(trace: &Trace, decision: Decision, event: Option<&str>) -> String {
         }
         (Decision::Abort, Some(it)) => {
             format!("Events drove the rollback, and {it} ended the saga")
-        }
-    }
-}
-
-impl Stock {
-    fn words(self, trace: &Trace, saga: u8) -> String {
-        let whose = owner(trace, saga);
-        let unfinished = |pending: Option<u8>| {
-            pending
-                .map(|it| {
-                    format!(" while the reservation of {} could still be undone", owner(trace, it))
-                })
-                .unwrap_or_default()
-        };
-        match self {
-            Self::Reserved { left, is_locked: true, .. } => {
-                format!(
-                    "reserved an item for {whose}, leaving {left} in stock, and locked the stock until that order ended"
-                )
-            }
-            Self::Reserved { left, pending: None, .. } => {
-                format!(
-                    "reserved an item for {whose}, leaving {left} in stock, but did not lock the stock"
-                )
-            }
-            Self::Reserved { left, pending, .. } => format!(
-                "read the stock for {whose}{}, and reserved an item, leaving {left}",
-                unfinished(pending)
-            ),
-            Self::Read { pending } => {
-                format!("read the stock for {whose}{}", unfinished(Some(pending)))
-            }
-            Self::MustWait => format!("made {whose} wait for that lock"),
-            Self::SoldOut { pending } => format!(
-                "read a stock of 0 for {whose}{}, and refused that order as sold out",
-                unfinished(pending)
-            ),
-            Self::Restored { to, erased: None } => {
-                format!("released the item of {whose}, which put the stock back to {to}")
-            }
-            Self::Restored { to, erased: Some(other) } => format!(
-                "released the item of {whose} by writing back the old stock of {to}, which erased the reservation of {}",
-                owner(trace, other)
-            ),
         }
     }
 }

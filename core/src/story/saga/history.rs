@@ -4,8 +4,9 @@ use alloc::{vec, vec::Vec};
 
 use super::{
     Deed,
-    fact::{Fact, Guard, Job, Next, Stock},
+    fact::{Fact, Guard, Job, Next},
     is_choreographed, is_success, service,
+    stock::Stock,
 };
 use crate::{
     event::Event,
