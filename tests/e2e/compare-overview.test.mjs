@@ -22,7 +22,7 @@ suite('the overview of Compare', (test) => {
       assert.deepEqual(await page.locator('.map-row').allTextContents(), [
         'Two-phase commit Blocks at 24 of 39 moments12 messages 3 are final replies',
         'Three-phase commit Blocks at none of 54 moments18 messages 3 are final replies',
-        'Paxos Commit Blocks at none of 43 moments13 messages no final replies',
+        'Paxos Commit Blocks at none of 43 moments13 messages no final replies12 if a database starts',
       ]);
     });
     await assertAccessible(page);

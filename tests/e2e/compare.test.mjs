@@ -82,7 +82,7 @@ suite('runs beside each other', (test) => {
   test('names its scenario, gives each outcome in a sentence, and offers other scenarios', async ({ page, open }) => {
     await open(CRASH);
     await page.getByRole('heading', { name: 'The coordinator crashes after the votes' }).waitFor();
-    for (const [nth, sentence] of [/cannot finish/, /is aborted/, /is committed/].entries()) {
+    for (const [nth, sentence] of [/cannot finish/, /is aborted/, /databases committed/].entries()) {
       await pane(page, nth).getByRole('group', { name: 'Outcome' }).locator('summary').getByText(sentence).waitFor();
     }
     await button(page, 'Play').waitFor();

@@ -53,7 +53,7 @@ suite('Learn', (test) => {
       await open('learn/tasks/two-phase-commit.html');
       await live(page);
       await page.getByRole('button', { name: /^▶ Play these runs/ }).click();
-      const players = page.getByRole('group', { name: 'Player', exact: true });
+      const players = page.locator('.block:not(.fix)').getByRole('group', { name: 'Player', exact: true });
       await eventually(async () => assert.equal(await players.count(), 3));
       await assertAccessible(page);
       assert.deepEqual(await cardFlaws(page), []);

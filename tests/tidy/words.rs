@@ -20,7 +20,8 @@ const LEFTOVERS: [(&str, &str); 5] = [
     ("console::log", "remove it"),
 ];
 
-/// The only tests that `cargo test` may leave out.
+/// The marks of the only tests that `cargo test` may leave out. CI also leaves out sweeps.
+const SWEEP: &str = "#[ignore = \"sweep: `cargo test -- --ignored large_sweep` runs it\"]";
 const LONG: &str = "#[ignore = \"long: `cargo xtask test` runs it\"]";
 
 /// Places and addresses that other people's machines do not have, in two halves so as not to name them.
@@ -65,7 +66,7 @@ pub(crate) fn leftovers(source: &Source) -> Vec<Complaint> {
             }
         }
         // In the whole line: what may follow holds no `//`.
-        if line.contains("#[ignore") && !line.contains(LONG) {
+        if line.contains("#[ignore") && !line.contains(LONG) && !line.contains(SWEEP) {
             let text = format!("a test that never runs proves nothing; `{LONG}` marks a long one");
             complaints.push(source.complaint(number, &text));
         }

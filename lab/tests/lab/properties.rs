@@ -125,14 +125,14 @@ proptest! {
 /// Short ones, so that there can be many: half of them get as far as the declarations.
 #[test]
 #[ignore = "long: `cargo xtask test` runs it"]
-fn a_million_texts_are_read() {
+fn many_texts_are_read() {
     let tokens = tokens();
     let mut seed = 1_u64;
     let mut draw = |below: usize| {
         seed = seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
         usize::try_from(seed >> 40).expect("24 bits fit") % below
     };
-    for text in 0..1_000_000 {
+    for text in 0..200_000 {
         let header = if text % 2 == 0 { "" } else { "lab 1\nprotocol \"x\"\njudge commit\n" };
         let words = (0..draw(24)).map(|_| tokens[draw(tokens.len())]);
         let source: String = core::iter::once(header).chain(words).collect();

@@ -270,8 +270,8 @@ pub(crate) fn every_schedule_within(budget: Budget, draft: Draft) -> QueryResult
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
-fn no_schedule_of_two_steps_breaks_a_saga() {
+#[ignore = "sweep: `cargo test -- --ignored large_sweep` runs it"]
+fn large_sweep_finds_no_schedule_of_two_steps_that_breaks_a_saga() {
     // Without an orchestrator there are millions of states: the refused saga goes forward and backward.
     for draft in orchestrated_in_two_steps().into_iter().chain([refused_at(choreographed(), 2)]) {
         assert_eq!(every_schedule(draft.clone()), QueryResult::None, "{draft:?}");

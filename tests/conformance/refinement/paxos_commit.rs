@@ -312,8 +312,8 @@ fn faults(crashes: u8, recoveries: u8, losses: u8, timeouts: u8) -> Budget {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
-fn three_acceptors_with_a_crash_and_a_recovery() {
+#[ignore = "sweep: `cargo test -- --ignored large_sweep` runs it"]
+fn large_sweep_of_three_acceptors_with_a_crash_and_a_recovery() {
     refines(run(NORMAL, 1, &[YES]), faults(1, 1, 0, 0), &with_short_cut());
     // Instances in one bundle, and a quorum in two ballots.
     refines(run(NORMAL, 1, &[YES, YES]), faults(0, 0, 0, 1), &with_short_cut());

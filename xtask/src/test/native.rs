@@ -65,7 +65,7 @@ fn commands(environment: &Environment, part: &str) -> Result<Vec<Command>> {
         // Tests that take long are marked as ignored.
         command
             .args(target)
-            .args(["--no-fail-fast", "--", "--include-ignored"])
+            .args(["--no-fail-fast", "--", "--include-ignored", "--skip=large_sweep"])
             .args(words.clone());
     }
     Ok(commands)

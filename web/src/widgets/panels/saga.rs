@@ -72,7 +72,7 @@ fn row(at: &AtCursor, row: &Row) -> Html {
     let cell = |name: &str, (class, state): (&'static str, String)| {
         html! {
             <>
-                <span class="saga-name">{ labels::message_with_name(&at.run.trace.setup, name) }</span>
+                <span class="saga-name">{ name.to_owned() }</span>
                 <span class={classes!("saga-state", class)}>{ state }</span>
             </>
         }
