@@ -2,7 +2,7 @@
 
 use coordinator_core::{
     analysis::pre_commits::{self, PreCommit},
-    protocol::{OutcomeStatus, ProcessId},
+    protocol::{OutcomeStatus, ProcessId, WorkOutcome},
 };
 
 use super::{Drawing, Part, Picture, Room};
@@ -85,6 +85,7 @@ impl ThreePhase {
         let (setup, view) = (&at.run.trace.setup, &at.snapshot.processes[id.index()]);
         let has_decided = matches!(view.status.outcome_status, OutcomeStatus::Decided(_));
         let is_over = has_decided || !view.up || at.blocked().contains(id);
+        let has_no_vote = at.run.scenario().votes.contains(&WorkOutcome::Refused);
         let is_roomy = self.layout.density == Density::Full;
         let (class, words) = match progress {
             PreCommit::Accepted(from) if is_roomy && !setup.leaders().contains(from) => {
@@ -96,6 +97,8 @@ impl ThreePhase {
             PreCommit::Received if is_over && is_roomy => {
                 ("is-missing", "Did not accept PRE-COMMIT".into())
             }
+            // Without a fault, only a NO vote keeps PRE-COMMIT away, and the vote is the reason to show.
+            PreCommit::Missing if at.run.scenario().is_undisturbed() && has_no_vote => return None,
             PreCommit::Missing | PreCommit::Received if is_over => {
                 ("is-missing", "No PRE-COMMIT".into())
             }
@@ -132,5 +135,6 @@ mod tests {
             ["PRE-COMMIT from Inventory", had]
         );
         assert_eq!(tags("3pc-split-brain", 5), [""; 4]);
+        assert_eq!(tags("3pc-quorum-abort", u32::MAX), [""; 4]);
     }
 }

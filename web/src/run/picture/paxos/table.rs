@@ -145,7 +145,7 @@ impl Table<'_> {
         };
         let ballot = || format!("{}{}", if is_brief { "b" } else { "ballot " }, vote.ballot);
         let (class, remark) = match custody {
-            Custody::Received => ("is-pending", "received".into()),
+            Custody::Received => ("is-pending", "not stored".into()),
             Custody::Unsaved => ("is-pending", "unsaved".into()),
             Custody::Lost => ("is-lost", "lost".into()),
             _ if self.is_invented(participant, vote) => ("is-wrong", ballot()),

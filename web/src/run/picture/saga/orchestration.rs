@@ -228,7 +228,9 @@ impl Picture for Orchestration {
             let service = Service::new(at, id, self.detail, &self.layout);
             drawing.cards.push((id, service.orchestrated(keys.as_deref(), stock.as_ref())));
         }
-        if let Some((place, states)) = self.legend.zip(states) {
+        // At the end of the run, the remark below the caption explains the term.
+        if let Some((place, states)) = self.legend.zip(states).filter(|_| at.cursor < at.run.end())
+        {
             let is_buried =
                 |it: &KeyState| matches!(it, KeyState::Tombstone | KeyState::NoTombstone);
             let text = if states.iter().any(is_buried) {

@@ -152,6 +152,7 @@ impl<'a> Plan<'a> {
             _ if attempts == 0 => ("is-idle", "", String::new()),
             Some(Reply::Done) if self.is_built_in => ("is-done", "✓ ", count("")),
             Some(Reply::Done) => ("is-done", "✓ ", count("applied")),
+            Some(Reply::Refused) if !is_wide => ("is-refused", "✕ ", "refused".into()),
             Some(Reply::Refused) => ("is-refused", "✕ ", count("refused")),
             Some(Reply::Busy) => (class, "", count("locked")),
             Some(_) => (class, "", count("failed")),
@@ -192,7 +193,9 @@ impl<'a> Plan<'a> {
             (0, _) if forward.reply == Some(Reply::Refused) => {
                 line("", either("nothing to undo".into(), String::new()))
             }
-            (0, _) if !is_named => line("", String::new()),
+            (0, _) if !is_named || (forward.attempts == 0 && is_over(self.at)) => {
+                line("", String::new())
+            }
             (0, _) => line("", either(format!("to undo: {name}"), format!("undo: {name}"))),
             (_, Some(Reply::Done))
                 if self.is_built_in && self.saga.state == SagaState::Ended(Decision::Commit) =>
@@ -202,10 +205,11 @@ impl<'a> Plan<'a> {
             (_, Some(Reply::Done)) if !is_named => {
                 line("is-done", times("undone", backward.attempts))
             }
-            (_, Some(Reply::Done)) => line(
-                "is-done",
-                either(format!("undone by {sent}"), times("undone", backward.attempts)),
-            ),
+            (_, Some(Reply::Done)) => {
+                // The orchestrator does not know whether a step without a reply had anything to undo.
+                let done = if forward.reply == Some(Reply::Done) { "undone" } else { "cancelled" };
+                line("is-done", either(format!("{done} by {name}"), done.into()))
+            }
             _ if self.saga.state == SagaState::Parked && backward.is_latest => line(
                 "is-unknown",
                 either(format!("{sent}, left to an operator"), "undo parked".into()),

@@ -52,6 +52,7 @@ fn the_last_picture_shows_what_went_wrong() {
         ("m15-no-direction", 2, "Saved keys Charge same for Refund"),
         ("m17-no-tombstone", 1, "no tombstone"),
         ("saga-late-step", 1, "not reserved | Saved keys tombstone"),
+        ("saga-service-down-too-long", 0, "no reply, 3 attempts cancelled by Refund Ship"),
         ("m18-unknown-not-undone", 0, "never sent"),
         ("m20-gives-up", 0, "gave up on Refund ×3"),
         ("m23-after-the-pivot", 0, "cannot be undone"),
