@@ -39,8 +39,9 @@ suite('the Play screen', (test) => {
 
   for (const [device, options] of Object.entries({ laptop: STILL, phone: PHONE })) {
     test(`on a ${device}, a fault button applies to the message that is chosen in the picture`, async ({ page, open }) => {
-      for (const [name, subtitle] of [['Drop', '1 fault'], ['Duplicate', '1 fault'], ['Delay', '1 delay']]) {
-        await open('#/play/2pc-commit@22');
+      for (const [name, subtitle] of [['Drop', '1 fault'], ['Duplicate', '2 faults'], ['Delay', '1 delay']]) {
+        // The first run has no Duplicate button.
+        await open(name === 'Duplicate' ? '#/play/2pc-coordinator-crash@22' : '#/play/2pc-commit@22');
         await button(page, name).click();
         await menuTakesKeys(page);
         // A click that misses leaves the menu open. Playwright would refuse to click a message that the menu covers.
@@ -87,7 +88,7 @@ suite('the Play screen', (test) => {
       await page.goto('about:blank');
       await open(`#/play/${run}`);
       await seek(page, await lastStep(page));
-      for (const part of [outcome(page).locator('.primary'), button(page, 'Duplicate')]) {
+      for (const part of [outcome(page).locator('.primary'), button(page, 'Drop')]) {
         const box = await part.boundingBox();
         assert.ok(box.y + box.height <= PHONE.viewport.height, `${part} is in view in ${run}`);
       }

@@ -141,7 +141,7 @@ suite('Learn', (test) => {
     await open('learn/tasks/two-phase-commit.html');
     await live(page);
     await page.getByRole('button', { name: /^▶ Play these runs/ }).click();
-    const players = page.getByRole('group', { name: 'Player', exact: true });
+    const players = page.locator('.block:not(.fix)').getByRole('group', { name: 'Player', exact: true });
     await eventually(async () => assert.equal(await players.count(), 3));
     const [first, second] = [players.nth(1), players.nth(2)];
     const slider = (player) => player.getByRole('slider', { name: 'Position in the run' });

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::protocol::Convention;
+use coordinator_core::{protocol::Convention, scenario::FIRST};
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -48,6 +48,7 @@ struct FaultsProps {
 fn Faults(FaultsProps { at, dispatch }: &FaultsProps) -> Html {
     let pressed = use_state_eq(|| None::<MessageFault>);
     let on_press = use_callback(pressed.setter(), |fault, pressed| pressed.set(fault));
+    let is_first = at.run.entry.is_some_and(|it| it.id == FIRST.id);
     let menu = |fault| {
         let seek = dispatch.clone();
         lazy(Lazy::MessageMenu(MessageMenuProps {
@@ -60,7 +61,7 @@ fn Faults(FaultsProps { at, dispatch }: &FaultsProps) -> Html {
     };
     html! {
         <>
-            <FaultButtons pressed={*pressed} on_press={on_press.clone()} dispatch={dispatch.clone()} />
+            <FaultButtons {is_first} pressed={*pressed} on_press={on_press.clone()} dispatch={dispatch.clone()} />
             if let Some(fault) = *pressed { { menu(fault) } }
         </>
     }
@@ -68,6 +69,8 @@ fn Faults(FaultsProps { at, dispatch }: &FaultsProps) -> Html {
 
 #[derive(PartialEq, Properties)]
 struct FaultButtonsProps {
+    /// Whether the run is the first one, whose screen stays simple by leaving *Duplicate* to a message's own menu.
+    is_first: bool,
     pressed: Option<MessageFault>,
     on_press: Callback<Option<MessageFault>>,
     dispatch: Dispatch,
@@ -98,10 +101,11 @@ fn FaultButtons(props: &FaultButtonsProps) -> Html {
         };
         button(it.name(), it.title(), is_open, onclick.into())
     };
+    let is_offered = |it: &MessageFault| !props.is_first || *it != MessageFault::Duplicate;
     html! {
         <div class="fault-buttons" role="group" aria-label="Inject a fault">
             { for [FaultButton::Crash, FaultButton::Partition].map(of_process) }
-            { for MessageFault::ALL.map(of_message) }
+            { for MessageFault::ALL.into_iter().filter(is_offered).map(of_message) }
         </div>
     }
 }
