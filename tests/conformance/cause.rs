@@ -179,7 +179,7 @@ fn overtaken(service: &str) -> String {
 /// Checks that the explanation of each scenario has the first phrase, and lacks the second.
 fn assert_told(cases: &[(String, &str, &str)]) {
     for (text, wanted, unwanted) in cases {
-        let told = in_shop(&text);
+        let told = in_shop(text);
         assert!(told.contains(wanted) && !told.contains(unwanted), "{text}\n{told}");
     }
 }

@@ -183,8 +183,8 @@ fn fix_section(
 fn rules(wrong: Html, right: Html) -> Html {
     html! {
         <div class="conclusion-rules">
-            <p><span class="visually-hidden">{ "Wrong: " }</span>{ wrong }</p>
-            <p><span class="visually-hidden">{ "Right: " }</span>{ right }</p>
+            <p><b>{ "Wrong: " }</b>{ wrong }</p>
+            <p><b>{ "Right: " }</b>{ right }</p>
         </div>
     }
 }

@@ -28,6 +28,7 @@ use crate::{
     run::{
         model::{
             labels,
+            next_actions::crash_target,
             run::Run,
             track::{LENGTH, Track, percent},
         },
@@ -85,8 +86,8 @@ pub(crate) fn CrashMapBar(props: &CrashMapProps) -> Html {
     });
     let setup = &run.trace.setup;
     let named = added.as_ref().and_then(|(name, restart)| Some((setup.named(name)?, *restart)));
-    let leader = setup.leaders().into_iter().next().unwrap_or(ProcessId(0));
-    let (process, restart) = named.unwrap_or((leader, false));
+    let target = crash_target(setup).unwrap_or(ProcessId(0));
+    let (process, restart) = named.unwrap_or((target, false));
     let moves = (*moving).as_ref().filter(|_| adding_to.as_ref() != Some(run));
     // While a moment plays, the map stays that of the original run, so that the user can try its other moments.
     let playing =

@@ -3,7 +3,7 @@
 use coordinator_core::{
     compare::{FaultFate, Side, Under, as_variant},
     fault::Nature,
-    protocol::{ProcessId, ProtocolFamily},
+    protocol::{ProcessId, ProtocolFamily, Role, Setup},
     scenario::{Fault, Scenario},
     simulate::{repairs, simulate},
     story::{Ending, Fix},
@@ -38,16 +38,23 @@ fn faults(run: &Run) -> impl Iterator<Item = Fault> {
     all.filter(|it| !matches!(it.nature(), Nature::Order | Nature::Repair))
 }
 
-/// Returns the leader of a run without faults, and the step at which to crash it: just before the first decision.
+/// Returns the process whose crash teaches the most: the leader, or the middle service of a choreography, which has none.
+pub(crate) fn crash_target(setup: &Setup) -> Option<ProcessId> {
+    let leaders = setup.leaders().without(setup.with_role(Role::Bus));
+    let middle = || setup.workers().into_iter().nth(setup.workers().len() as usize / 2);
+    leaders.into_iter().next().or_else(middle)
+}
+
+/// Returns the process to crash in a run without faults, and the step at which to crash it: just before the first decision.
 pub(crate) fn first_crash(run: &Run) -> Option<(ProcessId, u32)> {
     let decision = run.markers.iter().find(|it| matches!(it.kind, MarkerKind::Decided(..)))?;
-    let leader = run.trace.setup.leaders().into_iter().next()?;
+    let target = crash_target(&run.trace.setup)?;
     // The last decision of a saga is too late to leave anything half done.
     let is_saga = run.scenario().info().family == ProtocolFamily::Saga;
     faults(run)
         .next()
         .is_none()
-        .then_some((leader, if is_saga { run.end() / 2 } else { decision.step }))
+        .then_some((target, if is_saga { run.end() / 2 } else { decision.step }))
 }
 
 /// Returns the label of the action that plays a run's faults under the rules with this name.
@@ -122,6 +129,16 @@ mod tests {
 
     fn run(id: &str) -> Run {
         Run::of(&entry(id).expect("it is in the library").scenario())
+    }
+
+    #[test]
+    fn a_choreography_is_broken_at_a_service() {
+        let target = |id| {
+            let setup = run(id).trace.setup;
+            crash_target(&setup).map(|it| setup.name(it).to_owned())
+        };
+        assert_eq!(target("saga-events-completed").as_deref(), Some("s2"));
+        assert_eq!(target("2pc-commit").as_deref(), Some("C"));
     }
 
     #[test]

@@ -84,7 +84,7 @@ pub(crate) fn PaxosCosts(PaxosCostsProps { run, convention }: &PaxosCostsProps) 
     );
     html! {
         <p class="counters-note">
-            { gap }{ "As Gray and Lamport count, a commit takes " }
+            { gap }{ "As Gray and Lamport count, a fault-free commit takes " }
             <b>{ format!("{messages} and {writes}; 2PC takes {} and {}.", two_phase.messages, two_phase.forced_writes) }</b>
             if is_started_by_leader(run) {
                 { " They let a participant start it; here the leader does." }

@@ -162,26 +162,36 @@ impl<'a> Plan<'a> {
         }
     }
 
-    fn compensation(&self, nth: usize, is_wide: bool) -> Part {
-        let (PlanStep { forward, backward, .. }, row) = (&self.steps[nth], &self.saga.rows[nth]);
-        let line =
-            |class: &str, text: String| Part::text("saga-step-undo", &text).with(class).hint(text);
-        let either = |wide: String, narrow: String| if is_wide { wide } else { narrow };
-        let Some(name) = backward.label.as_deref() else { return line("", "no undo".into()) };
+    /// Returns whether the run ends without a compensation that a step needs.
+    fn is_left_in_effect(&self, nth: usize) -> bool {
+        let (forward, row) = (&self.steps[nth].forward, &self.saga.rows[nth]);
         let is_left = is_over(self.at)
             && self.saga.state == SagaState::Ended(Decision::Abort)
             && forward.attempts > 0
             && forward.reply != Some(Reply::Refused)
             && (self.is_built_in || forward.reply == Some(Reply::Done))
             && self.at.consequences().iter().any(|it| it.process == row.service);
-        let is_left = is_left || (self.is_stalled && self.steps[nth].needs_compensation);
-        let sent = times(name, backward.attempts);
-        // Other compensations have only a number until they are sent.
-        let is_named = if self.is_built_in {
+        is_left || (self.is_stalled && self.steps[nth].needs_compensation)
+    }
+
+    /// Returns whether compensations have names. Otherwise they have only a number until they are sent.
+    fn names_compensations(&self) -> bool {
+        if self.is_built_in {
             stake::is_shop(&self.at.run)
         } else {
             is_workflow(self.at.run.scenario())
-        };
+        }
+    }
+
+    fn compensation(&self, nth: usize, is_wide: bool) -> Part {
+        let (PlanStep { forward, backward, .. }, row) = (&self.steps[nth], &self.saga.rows[nth]);
+        let line =
+            |class: &str, text: String| Part::text("saga-step-undo", &text).with(class).hint(text);
+        let either = |wide: String, narrow: String| if is_wide { wide } else { narrow };
+        let Some(name) = backward.label.as_deref() else { return line("", "no undo".into()) };
+        let is_left = self.is_left_in_effect(nth);
+        let sent = times(name, backward.attempts);
+        let is_named = self.names_compensations();
         match (backward.attempts, backward.reply) {
             (0, _) if row.kind == Kind::Pivot => line(
                 if is_left { "is-missing" } else { "" },
