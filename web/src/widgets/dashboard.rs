@@ -80,7 +80,7 @@ struct FaultButtonsProps {
 #[component]
 fn FaultButtons(props: &FaultButtonsProps) -> Html {
     let button = |name: &'static str, title: &'static str, is_open: bool, onclick: Callback<_>| {
-        html! { <button type="button" aria-haspopup="menu" aria-expanded={is_open.then_some("true")} {title} {onclick}>{ name }</button> }
+        html! { <button key={name} type="button" aria-haspopup="menu" aria-expanded={is_open.then_some("true")} {title} {onclick}>{ name }</button> }
     };
     let of_process = |it: FaultButton| {
         let dispatch = props.dispatch.clone();
