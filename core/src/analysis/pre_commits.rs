@@ -1,4 +1,4 @@
-//! Who has had PRE-COMMIT in a run of three-phase commit. The termination rules depend on it, but a process's state
+//! Tracks which processes have had PRE-COMMIT in three-phase commit. The termination rules depend on it, but a process's state
 //! no longer shows it once the process has decided.
 //!
 //! ```

@@ -94,7 +94,7 @@ pub struct Acceptor {
 pub struct Leader {
     /// The process.
     pub id: ProcessId,
-    /// What it is doing or, if it is down, what it was doing.
+    /// The leader's activity, or its last one if it is down.
     pub activity: Activity,
     /// The last ballot that it started.
     pub ballot: Option<u8>,
@@ -103,7 +103,7 @@ pub struct Leader {
     informant: Option<Role>,
 }
 
-/// What a leader is doing.
+/// The activity of a leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Activity {

@@ -1,4 +1,4 @@
-//! What to learn from a run: its fix, or its safeguards.
+//! Reports the fix or the safeguards of a run.
 
 use alloc::{string::String, vec::Vec};
 use core::fmt;

@@ -45,7 +45,7 @@ pub struct Beat {
     closing: Option<[String; 2]>,
 }
 
-/// What a beat is about.
+/// The kind of a beat.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum BeatKind {

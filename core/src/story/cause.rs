@@ -66,7 +66,7 @@ pub(super) struct Account {
     pub(super) focus: Option<usize>,
 }
 
-/// What a family of protocols has to say about a run. Each list has the most telling link first.
+/// The statements that a protocol family offers about a run. Each list has the most telling link first.
 #[derive(Default)]
 pub(super) struct Chain<'a> {
     pub(super) essential: Vec<Link<'a>>,

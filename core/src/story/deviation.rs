@@ -25,7 +25,7 @@ use crate::{
 pub(super) struct Deviation<'a> {
     /// The index of the reaction.
     pub(super) reaction: usize,
-    /// What did not happen. There is nothing if the process only did too much.
+    /// The omitted effect. There is none if the process only did too much.
     pub(super) omitted: Option<Omitted<'a>>,
 }
 

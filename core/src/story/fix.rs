@@ -45,7 +45,7 @@ pub struct Fix {
     pub right: String,
     /// A link to the run with the right rule and the same faults.
     pub link: String,
-    /// What the replay shows, in one sentence.
+    /// The result of the replay, in one sentence.
     #[serde(skip)]
     pub sentence: String,
     #[serde(skip)]

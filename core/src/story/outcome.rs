@@ -121,7 +121,7 @@ pub(super) fn decisions(trace: &Trace, verdict: &Verdict) -> Vec<Option<Decision
     trace.setup.leaders().into_iter().map(|id| verdict.decisions[id.index()]).collect()
 }
 
-/// What the headline of a run states.
+/// The content of a run's headline.
 enum Outcome<'a> {
     Violated(&'a Property),
     Blocked {

@@ -28,7 +28,7 @@ pub struct Submission {
     pub(super) target: Target,
 }
 
-/// What a link leads to, with its link codes.
+/// The target of a link, with its link codes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Target {
     Answer {

@@ -17,7 +17,7 @@ use crate::{
     run::model::run::Run,
 };
 
-/// What is known about the safeguard of a run.
+/// The state of the search for a run's safeguard.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Search {
     Pending,

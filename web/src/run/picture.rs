@@ -63,7 +63,7 @@ pub(crate) trait Picture {
     }
 }
 
-/// What a picture shows at one cursor.
+/// The content of a picture at one cursor.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Drawing {
     /// The cards that differ from those of the plain view.
@@ -83,7 +83,7 @@ pub(crate) struct Card {
     pub(crate) class: &'static str,
     /// The colour and the state in words, if they differ from those of the plain view.
     pub(crate) state: Option<(Tone, String)>,
-    /// What replaces the data and the log below the name.
+    /// The parts that replace the data and the log below the name.
     pub(crate) body: Vec<Part>,
 }
 

@@ -49,11 +49,11 @@ pub struct SagaEvent {
     pub arrivals: u32,
     /// Whether the event is in its source's outbox.
     pub is_in_outbox: bool,
-    /// How far the event has got towards its target.
+    /// The state of the event's delivery to its target.
     pub delivery: Delivery,
 }
 
-/// How far an event has got.
+/// The delivery state of an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Delivery {

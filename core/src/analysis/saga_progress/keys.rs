@@ -20,11 +20,11 @@ use crate::{
 pub struct Key {
     /// The name of the request, for display.
     pub label: String,
-    /// What the service has stored.
+    /// The state of the request's key.
     pub state: KeyState,
 }
 
-/// What a service has stored about a request.
+/// The state of a request's idempotency key at its service.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum KeyState {

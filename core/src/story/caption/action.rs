@@ -72,7 +72,7 @@ pub(super) enum Action<'a> {
     },
 }
 
-/// What a service does about a step.
+/// A service's action on a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Change {
     Effect {
@@ -86,7 +86,7 @@ pub(super) enum Change {
     Nothing,
 }
 
-/// Where a decision comes from.
+/// The origin of a decision.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Basis {
     New,
@@ -98,7 +98,7 @@ pub(super) enum Basis {
     Restored,
 }
 
-/// What a message is for.
+/// The purpose of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Meaning {
     Saga(SagaMessage),

@@ -56,7 +56,7 @@ pub(in crate::story) enum Fact {
     },
 }
 
-/// What a leader learned from a majority of the acceptors.
+/// The votes that a leader found at a majority of the acceptors.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(in crate::story) enum Found {
     AllYes,

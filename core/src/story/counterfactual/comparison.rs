@@ -25,7 +25,7 @@ enum Removed {
     Several,
 }
 
-/// How the run without faults differs.
+/// The difference between a run and its replay without faults.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Difference {
     SameViolation,

@@ -1,4 +1,4 @@
-//! What a run leaves the shop's customer with, and the harm in that.
+//! Describes the final state of a customer's order, and any harm in it.
 
 use alloc::{format, string::String, vec::Vec};
 
@@ -181,7 +181,7 @@ impl Order {
     }
 }
 
-/// What went wrong for the customer or the shop. A number without a name counts charges, or is a place in [`GOODS`].
+/// The harm to the customer or the shop. A number without a name counts charges, or is a place in [`GOODS`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::story) enum Harm {
     Overpaid(u32),

@@ -104,7 +104,7 @@ pub(in crate::story) enum Missed<'a> {
     Retry(&'a str),
 }
 
-/// What a process did after it gave up waiting.
+/// The action of a process after a timeout.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(in crate::story) enum Next<'a> {
     /// It asked to undo the very step that it had waited for.
@@ -114,7 +114,7 @@ pub(in crate::story) enum Next<'a> {
     End,
 }
 
-/// What stops a step whose compensation has come first.
+/// The guard against a step that arrives after its compensation.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(in crate::story) enum Guard {
     Tombstone,

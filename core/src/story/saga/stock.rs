@@ -5,7 +5,7 @@ use alloc::{format, string::String};
 use super::fact::owner;
 use crate::trace::Trace;
 
-/// What one of several sagas does to the stock that they share.
+/// One saga's operation on the shared stock.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(in crate::story) enum Stock {
     /// `pending` is an unfinished saga whose reservation this one has seen.

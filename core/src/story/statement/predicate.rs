@@ -1,4 +1,4 @@
-//! What a process did in one reaction, as data.
+//! Represents the input and the effects of one reaction as data.
 
 use alloc::vec::Vec;
 

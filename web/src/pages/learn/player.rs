@@ -68,7 +68,7 @@ pub(super) struct PlayerProps {
     /// Whether to show a link that opens the run in Play.
     #[prop_or(true)]
     pub(super) opens: bool,
-    /// What the conclusion offers. `None` hides it, because even its cause can give away the answer of an exercise.
+    /// The actions that the conclusion offers. `None` hides it, because even its cause can give away the answer of an exercise.
     #[prop_or(Some(Offer::Nothing))]
     pub(super) conclusion: Option<Offer>,
     /// The ids of the allowed fault kinds and of vote changes. `None` allows everything.

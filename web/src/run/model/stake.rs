@@ -18,7 +18,7 @@ struct Database {
     step: Effect,
 }
 
-/// What a saga's step does to one of the shop's databases.
+/// The effect of a saga's step on one of the shop's databases.
 pub(crate) struct Effect {
     pub(crate) label: &'static str,
     /// The amount of one step.

@@ -40,7 +40,7 @@ pub(super) fn arranger(trace: &Trace) -> Option<Arranger> {
     is_star.then_some(orchestration::arrange)
 }
 
-/// How much the card of a service shows.
+/// The level of detail of a service's card.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Detail {
     /// A table of labels and values.

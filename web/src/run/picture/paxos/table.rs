@@ -27,7 +27,7 @@ pub(super) struct Table<'a> {
     pub(super) layout: &'a Layout,
 }
 
-/// What the table says about one participant in one row.
+/// The table's entry for one participant in one row.
 #[derive(PartialEq)]
 struct Entry {
     class: &'static str,

@@ -1,4 +1,4 @@
-//! What a choreography's picture says: what each service heard and published, and the list of the order's events.
+//! Builds the content of a choreography's picture: the events that each service heard and published, and the order's events.
 
 use coordinator_core::{
     analysis::saga_progress::{Choreography, Delivery, Forward, SagaEvent, SagaState},
