@@ -12,6 +12,7 @@ mod erased;
 mod family;
 mod info;
 mod labels;
+mod level;
 mod process;
 mod program;
 mod refusals;
@@ -40,6 +41,7 @@ pub use info::{
     Variant, WorkOutcomeInfo,
 };
 pub use labels::{MessageInfo, Phase, Purpose, RecordInfo};
+pub use level::Level;
 pub use process::{Names, Process, ProcessId, ProcessSet, Role, Setup};
 pub(crate) use program::{
     ANY_PROGRAM, BY_PROGRAM,
@@ -164,6 +166,12 @@ pub trait Protocol: Machine<Config: Configuration> {
     /// Returns the display names of the processes if the options select a business example, such as a checkout.
     fn story(_config: &Self::Config) -> &'static [StoryRole] {
         &[]
+    }
+
+    /// Returns the isolation level of a built-in store. It is ignored for a custom protocol.
+    #[doc(hidden)]
+    fn level(_config: &Self::Config) -> Option<Level> {
+        None
     }
 
     /// Returns the names of a saga step, counted from 0, and of its compensation.

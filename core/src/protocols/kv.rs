@@ -51,8 +51,9 @@ use shard::Shard;
 use crate::{
     num::bounded,
     protocol::{
-        Context, MessageInfo, Operation, Outbox, Phase, Process, ProcessId, ProcessSet, Protocol,
-        ProtocolInfo, Purpose, RecordInfo, Role, Setup, TimerInfo, TimerKind, WorkOutcome, roles,
+        Context, Level, MessageInfo, Operation, Outbox, Phase, Process, ProcessId, ProcessSet,
+        Protocol, ProtocolInfo, Purpose, RecordInfo, Role, Setup, TimerInfo, TimerKind,
+        WorkOutcome, roles,
     },
 };
 
@@ -205,6 +206,11 @@ impl Protocol for KeyValue {
             host: place,
         };
         (1..=participants).map(shard).collect()
+    }
+
+    fn level(config: &Config) -> Option<Level> {
+        let has_locks = !config.makes(options::Mistake::NoLocks);
+        Some(if has_locks { Level::Serialisable } else { Level::NoIsolation })
     }
 }
 
