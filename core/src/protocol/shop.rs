@@ -1,6 +1,6 @@
-//! The online shop that gives names to the processes of commit protocols and sagas.
+//! The online shop that gives names to the processes of commit protocols, sagas and stores.
 
-use super::{ProcessId, Setup, StoryRole};
+use super::{ProcessId, Role, Setup, StoryRole};
 
 /// The name of each database, and the past participles of its step and its compensation.
 const DATABASES: [(&str, (&str, &str)); 5] = [
@@ -37,6 +37,13 @@ const OTHERS: [(&str, &str); 14] = [
     ("a5", "Acceptor 5"),
 ];
 
+const CLIENTS: [&str; 4] = ["Client 1", "Client 2", "Client 3", "Client 4"];
+const CUSTOMERS: [&str; 4] = ["Customer 1", "Customer 2", "Customer 3", "Customer 4"];
+const SHARDS: [&str; 8] =
+    ["Shard 1", "Shard 2", "Shard 3", "Shard 4", "Shard 5", "Shard 6", "Shard 7", "Shard 8"];
+/// The indexes of `stock`, `balance` and `shipment`. Among three shards, each has its own, in the order of the databases.
+const CHECKOUT_KEYS: [u8; 3] = [3, 4, 5];
+
 impl Setup {
     /// Returns the part that a process has in the shop, whether or not the run shows it.
     ///
@@ -47,9 +54,10 @@ impl Setup {
         if self.workflow().is_some() {
             return process.role.leads().then_some(StoryRole::new("", "Orchestrator", ("", "")));
         }
-        if !self.script.transactions.is_empty()
-            || self.with_role(process.role).len() as usize > DATABASES.len()
-        {
+        if !self.script.transactions.is_empty() {
+            return self.store_name(short, process.role).map(|it| StoryRole::new("", it, ("", "")));
+        }
+        if self.with_role(process.role).len() as usize > DATABASES.len() {
             return None;
         }
         if process.role.works() {
@@ -61,13 +69,32 @@ impl Setup {
         Some(StoryRole::new("", name, ("", "")))
     }
 
+    /// Returns the display name of a store's client, shard or timestamp service.
+    fn store_name(&self, short: &str, role: Role) -> Option<&'static str> {
+        let place = |prefix| short.strip_prefix(prefix)?.parse::<usize>().ok()?.checked_sub(1);
+        let shards = self.workers().len() as usize;
+        let keys = self.script.transactions.iter().flatten().map(|it| it.object);
+        let is_checkout = shards == CHECKOUT_KEYS.len()
+            && keys.clone().all(|key| CHECKOUT_KEYS.contains(&key))
+            && CHECKOUT_KEYS.iter().all(|key| keys.clone().any(|it| it == *key));
+        match role {
+            Role::Client if is_checkout => CUSTOMERS.get(place('T')?).copied(),
+            Role::Client => CLIENTS.get(place('T')?).copied(),
+            _ if !role.works() => self.is_built_in().then_some("Timestamps"),
+            _ if is_checkout => Some(DATABASES.get(place('s')?)?.0),
+            _ if shards == 1 => place('s').map(|_| "Database"),
+            _ => SHARDS.get(place('s')?).copied().filter(|_| shards <= SHARDS.len()),
+        }
+    }
+
     /// Returns the verb and the object of a saga's step or its compensation, such as `("charge", "$30")`.
     pub(crate) fn shop_action(
         &self,
         step: u8,
         undoes: bool,
     ) -> Option<(&'static str, &'static str)> {
-        let service = self.workers().into_iter().nth(step.into()).filter(|_| self.is_shop())?;
+        let has_steps = self.is_shop() && self.script.transactions.is_empty();
+        let service = self.workers().into_iter().nth(step.into()).filter(|_| has_steps)?;
         let name = self.story_role(service)?.name;
         let (forward, backward, object) = ACTIONS[DATABASES.iter().position(|it| it.0 == name)?];
         Some((if undoes { backward } else { forward }, object))
