@@ -24,6 +24,7 @@ mod story;
 mod timer;
 pub(crate) mod vocabulary;
 pub mod wire;
+pub mod workload;
 
 use alloc::{borrow::Cow, format, string::String, vec::Vec};
 use core::{fmt::Debug, hash::Hash};
@@ -58,6 +59,7 @@ pub(crate) use story::reword;
 pub(crate) use timer::timers;
 pub use timer::{Timer, TimerKind};
 pub use wire::ProgramSource;
+pub use workload::{Workload, WorkloadError};
 
 #[doc(hidden)]
 pub use crate::compat::items::protocol::*;

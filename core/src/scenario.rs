@@ -68,7 +68,8 @@ pub struct Draft {
     pub votes: Vec<WorkOutcome>,
     /// The transactions. Empty for protocols without scripts.
     pub script: Script,
-    /// The program that runs, if [`Self::protocol`] [takes one](ProtocolId::takes_program).
+    /// The program that runs, if [`Self::protocol`] [takes one](ProtocolId::takes_program), or a built-in store's
+    /// [script with values](Self::with_workload). [`Self::user_program`] returns only the former.
     pub program: Option<Program>,
     /// The latencies, durations and timeouts.
     pub environment: Environment,
@@ -325,7 +326,7 @@ impl Draft {
             }
         }
         (info.check)(&self.options, bounded(found)).map_err(Invalid::Combination)?;
-        scripted::check(info, &self.script)?;
+        self.check_script()?;
         self.environment.check(bounded(found))?;
         if self.interventions.len() > MAX_INTERVENTIONS {
             return Err(Invalid::TooMany(self.interventions.len()));

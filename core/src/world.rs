@@ -139,7 +139,7 @@ impl<P: Machine> World<P> {
         let effect = running.queue.pop_front().ok_or(ActionError::Idle(id))?;
         match effect {
             Effect::Send { to, message, again } => {
-                let (name, phase, vote) = (message.name(), message.phase(), message.vote());
+                let (name, phase, vote) = (message.name_in(setup), message.phase(), message.vote());
                 let local = setup.share_host(id, to);
                 let message = self.network.send(id, to, message);
                 out.see(Event::Sent { message, from: id, to, name, phase, vote, again, local });

@@ -63,7 +63,7 @@ impl OptionValue for bool {
     }
 }
 
-/// The type-erased options of a run. All instances compare equal, because the setup's protocol and [`Options`] already
+/// The type-erased options of a run. Comparisons ignore them, because the setup's protocol and [`Options`] already
 /// determine them.
 #[derive(Clone)]
 pub struct Configured {
@@ -73,6 +73,8 @@ pub struct Configured {
     pub(super) level: Option<Level>,
     /// The metadata of the protocol, if it is a custom one.
     pub(super) custom: Option<&'static ProtocolInfo>,
+    /// The script with values, if the scenario has one.
+    pub(super) workload: Option<super::Program>,
     pub(super) record_label: fn(&Self, &str) -> Option<String>,
 }
 
@@ -85,6 +87,7 @@ impl Configured {
             is_shop: false,
             level: None,
             custom: None,
+            workload: None,
             record_label: |_, _| None,
         }
     }
@@ -118,8 +121,8 @@ impl fmt::Debug for Configured {
 }
 
 impl PartialEq for Configured {
-    fn eq(&self, _: &Self) -> bool {
-        true
+    fn eq(&self, other: &Self) -> bool {
+        self.workload == other.workload
     }
 }
 

@@ -250,6 +250,10 @@ impl Clone for AnyNode {
 }
 
 impl MessageInfo for AnyMessage {
+    fn name_in(&self, setup: &Setup) -> alloc::borrow::Cow<'static, str> {
+        self.0.name_in(setup)
+    }
+
     fn name(&self) -> alloc::borrow::Cow<'static, str> {
         self.0.name()
     }

@@ -2,12 +2,17 @@
 
 use alloc::borrow::Cow;
 
-use super::WorkOutcome;
+use super::{Setup, WorkOutcome};
 
 /// A message as an observer sees it.
 pub trait MessageInfo {
     /// Returns the label for diagrams, as used in the literature.
     fn name(&self) -> Cow<'static, str>;
+    /// Returns the label in one run, whose script may name its own keys. Traces use this label.
+    #[doc(hidden)]
+    fn name_in(&self, _setup: &Setup) -> Cow<'static, str> {
+        self.name()
+    }
     /// Returns the protocol phase of the message.
     fn phase(&self) -> Phase;
     /// Returns the vote that the message casts, if any.

@@ -86,7 +86,7 @@ pub struct Setup {
     pub participants: u8,
     /// The transactions. The nth process runs the nth transaction.
     pub script: Script,
-    /// The Lab program that the processes run, if any.
+    /// The user's code that the processes run, if any. It is never a script with values.
     pub program: Option<Program>,
     /// All processes, indexed by [`ProcessId`].
     pub processes: Vec<Process>,

@@ -1,7 +1,9 @@
 //! A user's protocol as stored in a scenario: a Lab program, a program in another language, or a saga workflow.
+//! A script with values is stored in the same way.
 
 mod external;
 pub(super) mod workflow;
+mod workload;
 
 use alloc::{
     borrow::Cow,
@@ -48,6 +50,8 @@ enum Kind {
     External(Box<External>),
     /// A [`workflow::Plan`]. Its type is hidden, so that code that only passes programs on does not link its destructor.
     Workflow(Box<dyn Any + Send + Sync>),
+    /// A [`workload::Stored`], hidden for the same reason.
+    Workload(Box<dyn Any + Send + Sync>),
 }
 
 /// The compression level for links. Sources are short, so the maximum is affordable.
@@ -155,10 +159,13 @@ impl Program {
         String::from_utf8(decompress_to_vec_with_limit(packed, Recording::MAX_LENGTH).ok()?).ok()
     }
 
-    /// Returns the text that files and links store: a Lab source, a recording, or the model of a workflow.
+    /// Returns the text that files and links store: a Lab source, a recording, the model of a workflow, or a script.
     pub fn text(&self) -> &str {
         if let Some(plan) = self.plan() {
             return &plan.text;
+        }
+        if let Some(workload) = self.stored_workload() {
+            return &workload.text;
         }
         self.external().map_or_else(|| self.checked().source(), |it| &it.text)
     }

@@ -146,7 +146,7 @@ impl ScriptInfo {
     fn transaction(&self, number: usize, line: &str) -> Result<Vec<Operation>, ScriptError> {
         let words = match line.split_once(':') {
             None => line,
-            Some((name, words)) if named(name.trim(), number) => words,
+            Some((name, words)) if transaction_number(name.trim()) == Some(number) => words,
             Some((name, _)) => {
                 return Err(ScriptError::Name { found: quoted(name.trim()), expected: number });
             }
@@ -245,11 +245,11 @@ impl ScriptInfo {
     }
 }
 
-fn named(name: &str, number: usize) -> bool {
-    let digits = name.strip_prefix(['T', 't']);
-    digits.is_some_and(|digits| digits.parse() == Ok(number))
+/// Returns the number in a name such as `T2`.
+pub(super) fn transaction_number(name: &str) -> Option<usize> {
+    name.strip_prefix(['T', 't'])?.parse().ok()
 }
 
-fn quoted(text: &str) -> String {
+pub(super) fn quoted(text: &str) -> String {
     text.chars().take(QUOTED).collect()
 }

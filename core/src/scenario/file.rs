@@ -182,7 +182,7 @@ impl Scenario {
             participants: None,
             votes: Some(self.votes.iter().copied().map(Vote).collect()),
             script: self.script_text(),
-            program: self.program.as_ref().map(|program| program.text().into()),
+            program: self.user_program().map(|program| program.text().into()),
             environment: self.environment,
             seed: self.seed,
             interventions: self
@@ -237,7 +237,7 @@ impl Scenario {
         };
         draft.read_program(file.program.as_deref(), Some(&LANGUAGE))?;
         if let Some(text) = file.script {
-            draft.script = scripted::parse(draft.info(), &text)?;
+            draft.read_script(&text).map_err(|error| scripted::invalid(&error))?;
         }
         // The processes can be named only once their number is known to be in range.
         let setup = draft.clone().build()?.setup();

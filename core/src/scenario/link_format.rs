@@ -41,7 +41,7 @@ pub(super) enum Field {
     Script(Vec<Vec<(u8, u8)>>),
     /// An intervention with the optional labels of the messages in its trigger and its fault.
     LabelledIntervention(Intervention<u8, u128, Unlabelled>, Option<Label>, Option<Label>),
-    /// The compressed source of a program (RFC 1951).
+    /// The compressed source of a program, or text of a script with values (RFC 1951).
     Program(Vec<u8>),
     Title(String),
     /// A note's trigger, the label of the trigger's message, and the note's text.
@@ -181,7 +181,8 @@ fn note_of(
 }
 
 fn script(draft: &Draft) -> Option<Field> {
-    let initial = draft.info().script?.initial();
+    // A script with values is written as the program, which determines the script.
+    let initial = draft.info().script.filter(|_| draft.workload_program().is_none())?.initial();
     let operations =
         |transaction: &Vec<Operation>| transaction.iter().map(|it| (it.verb, it.object)).collect();
     let transactions = &draft.script.transactions;
@@ -269,6 +270,10 @@ pub(super) fn decode(fields: Vec<Field>, language: Option<&Language>) -> Result<
             }
             Field::LabelledIntervention(plain, first, second) => {
                 draft.interventions.push(intervention_of(&plain, (first, second))?);
+            }
+            Field::Program(packed) if draft.takes_workload() => {
+                let text = Program::unpacked(&packed).ok_or(Wrong::Newer)?;
+                draft.read_script(&text).map_err(|_| Wrong::Newer)?;
             }
             Field::Program(packed) => {
                 let program = language.and_then(|it| (it.read)(&Program::unpacked(&packed)?).ok());

@@ -35,12 +35,17 @@ pub(super) fn protocol_of(id: &str, language: Option<&Language>) -> Option<Proto
 impl Draft {
     /// Returns the metadata of the protocol or Lab program.
     pub fn info(&self) -> &ProtocolInfo {
-        self.program.as_ref().map_or_else(|| self.protocol.info(), Program::info)
+        self.user_program().map_or_else(|| self.protocol.info(), Program::info)
+    }
+
+    /// Returns the user's code that the processes run. A script with values is not code.
+    pub fn user_program(&self) -> Option<&Program> {
+        self.program.as_ref().filter(|it| it.workload().is_none())
     }
 
     /// Returns whether the protocol is one of the registry, as [`Setup::is_built_in`] does.
     pub(crate) fn is_built_in(&self) -> bool {
-        self.program.is_none() && !self.protocol.is_custom()
+        self.user_program().is_none() && !self.protocol.is_custom()
     }
 
     /// Creates a failure-free run of a program in which every participant votes YES.
@@ -63,8 +68,12 @@ impl Draft {
         self.program = Some(program);
     }
 
-    pub(super) fn with_program(&self, setup: Setup) -> Setup {
+    pub(super) fn with_program(&self, mut setup: Setup) -> Setup {
         let Some(program) = &self.program else { return setup };
+        if program.workload().is_some() {
+            setup.set_workload(program.clone());
+            return setup;
+        }
         let processes =
             program.processes(setup.participants, bounded(setup.script.transactions.len()));
         Setup { processes, program: self.program.clone(), ..setup }
@@ -73,6 +82,12 @@ impl Draft {
     pub(super) fn check_program(&self) -> Result<(), Invalid> {
         let id = self.protocol.info().id;
         let wrong = match (self.protocol.takes_program(), &self.program) {
+            (_, Some(program)) if program.workload().is_some() => {
+                if self.takes_workload() {
+                    return Ok(());
+                }
+                format!("only the built-in stores take a script with values, and `{id}` is not one")
+            }
             (true, Some(program)) if program.info().id != id => {
                 format!("this `program` needs the protocol `{}`, not `{id}`", program.info().id)
             }

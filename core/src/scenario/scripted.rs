@@ -1,21 +1,100 @@
 //! The script of a draft, for protocols that use one.
 
-use super::Draft;
-use crate::protocol::{ProtocolInfo, Script, ScriptError};
+use alloc::{format, string::String};
+
+use super::{Draft, Invalid};
+use crate::protocol::{
+    Program, ProtocolInfo, Script, ScriptError, ScriptInfo, Workload, WorkloadError,
+};
 
 impl Draft {
-    /// Replaces the script with one in textbook notation, such as `T1: r(x) w(y); T2: r(y)`.
+    /// Replaces the script with one in textbook notation, such as `T1: r(x) w(y); T2: r(y)`. The built-in stores also
+    /// take a [`Workload`].
     ///
     /// # Errors
-    /// If the script is invalid for the protocol. The error names the word and its position.
-    pub fn scripted(self, text: &str) -> Result<Self, ScriptError> {
-        let script = parse(self.info(), text)?;
-        Ok(Self { script, ..self })
+    /// If the script is invalid for the protocol. The error names the problem and its position.
+    pub fn with_script(mut self, text: &str) -> Result<Self, WorkloadError> {
+        self.read_script(text)?;
+        Ok(self)
     }
 
-    /// Returns the script as text, or `None` if the protocol does not use scripts.
-    pub fn script_text(&self) -> Option<alloc::string::String> {
-        self.info().script.map(|info| info.text(&self.script))
+    /// Like [`Self::with_script`], which describes errors in scripts with values better.
+    ///
+    /// # Errors
+    /// If the script is invalid for the protocol. The error names the first word that a script without values cannot have.
+    pub fn scripted(mut self, text: &str) -> Result<Self, ScriptError> {
+        if self.read_script(text).is_err() {
+            self.script_info()?.parse(text)?;
+        }
+        Ok(self)
+    }
+
+    /// Replaces the script with a workload. One that has only default values is stored as a script alone.
+    ///
+    /// # Errors
+    /// If the protocol has no script, or is a user's store and the workload is more than a script.
+    pub fn with_workload(mut self, workload: Workload) -> Result<Self, WorkloadError> {
+        self.set_workload(workload)?;
+        Ok(self)
+    }
+
+    /// Returns the script as text, with its values and order, or `None` if the protocol does not use scripts.
+    pub fn script_text(&self) -> Option<String> {
+        match self.workload_program() {
+            Some(program) => Some(program.text().into()),
+            None => self.info().script.map(|info| info.text(&self.script)),
+        }
+    }
+
+    /// Returns [`Self::program`] if it is a script with values.
+    pub(super) fn workload_program(&self) -> Option<&Program> {
+        self.program.as_ref().filter(|it| it.workload().is_some())
+    }
+
+    /// Returns whether the protocol is a built-in store.
+    pub(super) fn takes_workload(&self) -> bool {
+        !self.protocol.takes_program() && self.protocol.info().script.is_some()
+    }
+
+    /// Parses and stores a script. After an error, the draft is unchanged.
+    pub(super) fn read_script(&mut self, text: &str) -> Result<(), WorkloadError> {
+        match self.script_info()?.parse(text) {
+            Ok(script) => self.set_script(script),
+            Err(_) if self.takes_workload() => self.set_workload(Workload::parse(text)?)?,
+            Err(error) => self.set_workload(Workload::parse(text).map_err(|_| error)?)?,
+        }
+        Ok(())
+    }
+
+    pub(super) fn set_workload(&mut self, workload: Workload) -> Result<(), WorkloadError> {
+        let (info, script) = (self.script_info()?, workload.script());
+        if workload.is_plain() && info.check(&script).is_ok() {
+            self.set_script(script);
+        } else if self.takes_workload() {
+            (self.script, self.program) = (script, Some(Program::of_workload(workload)));
+        } else {
+            return Err(WorkloadError::own_store(info.objects));
+        }
+        Ok(())
+    }
+
+    fn set_script(&mut self, script: Script) {
+        (self.script, self.program) = (script, self.user_program().cloned());
+    }
+
+    fn script_info(&self) -> Result<ScriptInfo, ScriptError> {
+        self.info().script.ok_or(ScriptError::Unscripted(self.info().name))
+    }
+
+    pub(super) fn check_script(&self) -> Result<(), Invalid> {
+        match self.program.as_ref().and_then(Program::workload_script) {
+            Some(script) if *script == self.script => Ok(()),
+            Some(_) => Err(Invalid::Program(
+                "`script` differs from the script with values in `program`: set both with `Draft::with_script`".into(),
+            )),
+            None if self.info().script.is_none() && self.script == Script::default() => Ok(()),
+            None => Ok(self.script_info()?.check(&self.script)?),
+        }
     }
 }
 
@@ -24,14 +103,8 @@ pub(super) fn initial(info: &ProtocolInfo) -> Script {
     info.script.map_or_else(Script::default, |info| info.initial())
 }
 
-pub(super) fn parse(info: &ProtocolInfo, text: &str) -> Result<Script, ScriptError> {
-    info.script.ok_or(ScriptError::Unscripted(info.name))?.parse(text)
-}
-
-pub(super) fn check(info: &ProtocolInfo, script: &Script) -> Result<(), ScriptError> {
-    match info.script {
-        Some(info) => info.check(script),
-        None if *script == Script::default() => Ok(()),
-        None => Err(ScriptError::Unscripted(info.name)),
-    }
+/// Converts the error of a script in a file.
+pub(super) fn invalid(error: &WorkloadError) -> Invalid {
+    let other = || Invalid::Program(format!("invalid script: {error}"));
+    error.as_script_error().cloned().map_or_else(other, Invalid::Script)
 }

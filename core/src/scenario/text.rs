@@ -181,7 +181,7 @@ impl Scenario {
         if self.seed != 1 {
             line("seed", &self.seed.to_string());
         }
-        if let Some(program) = &self.program {
+        if let Some(program) = self.user_program() {
             text.push_str(&program::put_in(program.text()));
         }
         let mut line = |left: &str, right: &str| {
@@ -236,9 +236,7 @@ fn choose(draft: &mut Draft, left: &str, right: &str) -> Option<Result<(), Strin
         "votes" => right.split(',').map(vote).collect::<Result<_, _>>().map(|votes| {
             draft.votes = votes;
         }),
-        "script" => super::scripted::parse(draft.info(), right)
-            .map(|script| draft.script = script)
-            .map_err(|error| error.to_string()),
+        "script" => draft.read_script(right).map_err(|error| error.to_string()),
         "latency" => right.parse().map(|latency| environment.latency = latency),
         "force-ticks" => number(right).map(|ticks| environment.force_ticks = ticks),
         "work-ticks" => number(right).map(|ticks| environment.work_ticks = ticks),

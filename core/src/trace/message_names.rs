@@ -11,7 +11,7 @@ impl Trace {
     /// a program, where it can distinguish two names.
     pub(super) fn has_label(&self, name: &str, label: Label) -> bool {
         let (label, kind) = (label.as_str(), name.split_once('(').map(|(kind, _)| kind));
-        match &self.scenario.program {
+        match self.scenario.user_program() {
             None => kind.into_iter().chain([name]).any(|it| it.eq_ignore_ascii_case(label)),
             Some(program) => name == label || (kind == Some(label) && program.is_type_label(label)),
         }

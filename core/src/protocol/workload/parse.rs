@@ -1,0 +1,239 @@
+//! The parser of scripts with values.
+
+use alloc::{string::String, vec::Vec};
+
+use super::{
+    Condition, Formula, Key, Operand, Statement, Sum, Term, Workload, WorkloadError, derived,
+    error::{Place, Problem},
+    tokens::Tokens,
+};
+use crate::{
+    num::bounded,
+    protocol::{
+        ScriptError,
+        script::{quoted, transaction_number},
+    },
+};
+
+const EXAMPLE: &str = "r(x)";
+
+enum Line<'a> {
+    Declarations(Tokens<'a>),
+    Order(Tokens<'a>),
+    /// The name before the colon, if there is one, and the operations.
+    Transaction(Option<&'a str>, Tokens<'a>),
+}
+
+fn lines(text: &str) -> impl Iterator<Item = Line<'_>> {
+    let lines = text.trim_start_matches('\u{feff}').split([';', '\n']).map(str::trim);
+    lines.filter(|line| !line.is_empty()).map(|line| {
+        // The first of these characters tells the kinds of lines apart.
+        match line.find([':', '=', '(']).map(|at| (line[..at].trim(), line.split_at(at + 1))) {
+            Some((_, (start, _))) if start.ends_with('=') => Line::Declarations(Tokens(line)),
+            Some((name, (start, rest))) if start.ends_with(':') => {
+                if name.eq_ignore_ascii_case("order") {
+                    Line::Order(Tokens(rest))
+                } else {
+                    Line::Transaction(Some(name), Tokens(rest))
+                }
+            }
+            _ => Line::Transaction(None, Tokens(line)),
+        }
+    })
+}
+
+pub(super) fn workload(text: &str) -> Result<Workload, WorkloadError> {
+    let mut parser = Parser::default();
+    for line in lines(text) {
+        if let Line::Declarations(tokens) = line {
+            parser.declarations(tokens)?;
+        }
+    }
+    // The first pass only finds the keys, because indexes and default formulas depend on all of them.
+    parser.body(text)?;
+    let usual = |key: &Key| derived::NAMES.iter().position(|it| *it == key.name);
+    if parser.keys.iter().all(|key| !key.is_declared && usual(key).is_some()) {
+        for key in &mut parser.keys {
+            key.index = usual(key).map_or(key.index, bounded);
+        }
+        parser.keys.sort_by_key(Key::index);
+    }
+    let (transactions, order) = parser.body(text)?;
+    Workload { keys: parser.keys, transactions, order: Vec::new() }.with_order(&order)
+}
+
+#[derive(Default)]
+struct Parser {
+    keys: Vec<Key>,
+}
+
+impl Parser {
+    fn declarations(&mut self, mut tokens: Tokens<'_>) -> Result<(), WorkloadError> {
+        while tokens.has_item() {
+            let place = Place::Declaration(quoted(tokens.peek()));
+            self.declaration(&mut tokens).map_err(|problem| problem.at(place))?;
+        }
+        Ok(())
+    }
+
+    fn declaration(&mut self, tokens: &mut Tokens<'_>) -> Result<(), Problem> {
+        let key = self.key(tokens.name("a key")?)?;
+        if key.is_declared {
+            return Err(Problem::Redeclared);
+        }
+        tokens.require("=", "`=` and an initial value")?;
+        let is_negative = tokens.skip_minus();
+        let is_money = tokens.skip("$");
+        let sign = if is_negative || tokens.skip_minus() { -1 } else { 1 };
+        (key.initial, key.is_money, key.is_declared) = (sign * tokens.number()?, is_money, true);
+        let mut next = *tokens;
+        if next.has_item() && !(next.name("a key").is_ok() && next.skip("=")) {
+            return Err(tokens.unexpected("a semicolon or a new line after the value"));
+        }
+        Ok(())
+    }
+
+    /// Returns the key with this name, and adds it if it is new.
+    fn key(&mut self, name: &str) -> Result<&mut Key, Problem> {
+        let name = name.to_ascii_lowercase();
+        let place = self.keys.iter().position(|key| key.name == name).unwrap_or(self.keys.len());
+        if place == Workload::MAX_KEYS {
+            return Err(Problem::Keys(name));
+        }
+        if place == self.keys.len() {
+            self.keys.push(derived::key(bounded(place), &name));
+        }
+        Ok(&mut self.keys[place])
+    }
+
+    /// Reads the transactions and the order.
+    fn body(&mut self, text: &str) -> Result<(Vec<Vec<Statement>>, Vec<u8>), WorkloadError> {
+        let (mut transactions, mut order) = (Vec::new(), None);
+        for line in lines(text) {
+            match line {
+                Line::Declarations(_) => {}
+                Line::Order(_) if order.is_some() => return Err(Problem::SecondOrder.in_order()),
+                Line::Order(tokens) => order = Some(turns(tokens).map_err(Problem::in_order)?),
+                Line::Transaction(name, tokens) => {
+                    transactions.push(self.transaction(transactions.len() + 1, name, tokens)?);
+                }
+            }
+        }
+        if transactions.is_empty() {
+            return Err(ScriptError::Empty { example: EXAMPLE.into() }.into());
+        }
+        Ok((transactions, order.unwrap_or_default()))
+    }
+
+    fn transaction(
+        &mut self,
+        number: usize,
+        name: Option<&str>,
+        mut tokens: Tokens<'_>,
+    ) -> Result<Vec<Statement>, WorkloadError> {
+        if number > Workload::MAX_TRANSACTIONS {
+            let most = Workload::MAX_TRANSACTIONS;
+            return Err(ScriptError::Transactions { most, found: number }.into());
+        }
+        if let Some(name) = name.filter(|name| transaction_number(name) != Some(number)) {
+            return Err(ScriptError::Name { found: quoted(name), expected: number }.into());
+        }
+        let mut statements = Vec::new();
+        while tokens.has_item() {
+            if statements.len() == Workload::MAX_STATEMENTS {
+                let most = Workload::MAX_STATEMENTS;
+                return Err(ScriptError::Operations { transaction: number, most }.into());
+            }
+            let place = Place::Operation(number, statements.len() + 1);
+            let statement = self.statement(&mut tokens, bounded(number - 1), &statements);
+            statements.push(statement.map_err(|problem| problem.at(place))?);
+        }
+        if statements.is_empty() {
+            return Err(ScriptError::Idle { transaction: number, example: EXAMPLE.into() }.into());
+        }
+        Ok(statements)
+    }
+
+    fn statement(
+        &mut self,
+        tokens: &mut Tokens<'_>,
+        transaction: u8,
+        earlier: &[Statement],
+    ) -> Result<Statement, Problem> {
+        let writes = tokens.skip("w");
+        if !writes {
+            tokens.require("r", "an operation such as `r(x)` or `w(x)`")?;
+        }
+        tokens.require("(", "a key in parentheses")?;
+        let key = self.key(tokens.name("a key")?)?.clone();
+        let (statement, expected) = if writes && tokens.skip("=") {
+            let formula = self.formula(tokens, &key, earlier)?;
+            let has_if = formula.condition.is_some();
+            (
+                Statement::Write(formula),
+                if has_if { "`+`, `-` or `)`" } else { "`+`, `-`, `if` or `)`" },
+            )
+        } else if writes {
+            let formula = derived::formula(&key, &self.keys, transaction, earlier);
+            (Statement::Write(formula), "`)`, or `=` and a value")
+        } else if tokens.skip("for") {
+            tokens.require("update", "`update` after `for`")?;
+            (Statement::ReadForUpdate(key.index), "`)`")
+        } else {
+            (Statement::Read(key.index), "`)` or `for update`")
+        };
+        tokens.require(")", expected)?;
+        Ok(statement)
+    }
+
+    fn formula(
+        &self,
+        tokens: &mut Tokens<'_>,
+        key: &Key,
+        earlier: &[Statement],
+    ) -> Result<Formula, Problem> {
+        let sum = self.sum(tokens, earlier)?;
+        let mut condition = None;
+        if tokens.skip("if") {
+            let (left, comparison) = (self.sum(tokens, earlier)?, tokens.comparison()?);
+            condition = Some(Condition { left, comparison, right: self.sum(tokens, earlier)? });
+            self.seen(key.name(), earlier).map_err(Problem::NothingToKeep)?;
+        }
+        Ok(Formula { key: key.index, sum, condition, is_derived: false })
+    }
+
+    fn sum(&self, tokens: &mut Tokens<'_>, earlier: &[Statement]) -> Result<Sum, Problem> {
+        let (mut terms, mut is_negative) = (Vec::new(), tokens.skip_minus());
+        while terms.len() < Workload::MAX_TERMS {
+            let operand = if tokens.skip("$") || tokens.is_at_digit() {
+                Operand::Number(tokens.number()?)
+            } else {
+                let name = tokens.name("a key or a number")?;
+                Operand::Key(self.seen(name, earlier).map_err(Problem::Unread)?)
+            };
+            terms.push(Term { is_negative, operand });
+            is_negative = tokens.skip_minus();
+            if !is_negative && !tokens.skip("+") {
+                return Ok(Sum(terms));
+            }
+        }
+        Err(Problem::Terms)
+    }
+
+    /// Returns the index of a key that an earlier statement has read or written, or else the name.
+    fn seen(&self, name: &str, earlier: &[Statement]) -> Result<u8, String> {
+        let key = self.keys.iter().find(|key| key.name.eq_ignore_ascii_case(name)).map(Key::index);
+        key.filter(|key| earlier.iter().any(|it| it.key() == *key)).ok_or_else(|| name.into())
+    }
+}
+
+fn turns(mut tokens: Tokens<'_>) -> Result<Vec<u8>, Problem> {
+    let mut order = Vec::new();
+    while tokens.has_item() {
+        let number = transaction_number(tokens.peek()).and_then(|it| it.checked_sub(1));
+        let turn = number.and_then(|it| u8::try_from(it).ok());
+        order.push(turn.ok_or_else(|| tokens.unexpected("a transaction such as `T1`"))?);
+        tokens.take();
+    }
+    Ok(order)
+}
