@@ -35,6 +35,7 @@ pub(crate) use config::{choices, mistakes, no_options, options};
 pub use cost::{Case, Convention, Costs, Described, Formula};
 pub(crate) use declarations::AttemptHorizons;
 pub use erased::{AnyMessage, AnyNode, AnyRecord, Code, Erased};
+pub(crate) use family::ANOMALIES;
 pub use family::{Ended, FamilyInfo, PropertyInfo, ProtocolFamily};
 pub(crate) use info::{CUSTOM, states};
 pub use info::{

@@ -65,7 +65,7 @@ fn atom_facts(atom: &Atom, trace: &Trace, end: &TraceCursor<'_>) -> Vec<String> 
         Atom::State(id, _) => outcomes(trace, [*id], true),
         Atom::Violated(_) => vec![violation(trace)],
         Atom::Holds(id) => {
-            let verdict = Verdict::at(trace, trace.len());
+            let verdict = Verdict::asking(trace, trace.len(), &[id]);
             verdict.property(id).iter().map(|it| it.why.trim_end_matches('.').to_owned()).collect()
         }
         Atom::Compare(left, _, right) => [left, right]

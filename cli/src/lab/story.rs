@@ -71,7 +71,9 @@ impl Story {
 /// Returns the number of steps after which a property is first violated.
 fn first_violation(trace: &Trace, id: &str) -> u32 {
     let is_violated = |cursor| {
-        Verdict::at(trace, cursor).property(id).is_some_and(|it| it.ruling == Ruling::Violated)
+        Verdict::asking(trace, cursor, &[id])
+            .property(id)
+            .is_some_and(|it| it.ruling == Ruling::Violated)
     };
     // A violated property stays violated, so bisection finds the step.
     let (mut before, mut at) = (0, trace.len());

@@ -31,7 +31,7 @@ pub use saga::{HalfDone, Place, SagaReason, StepCounts};
 pub(crate) use summary::{Conflicts, Summary};
 pub use termination::{Termination, Unfinished};
 pub(crate) use transactions::key;
-pub use transactions::{Conflict, TransactionReason};
+pub use transactions::{Anomaly, Conflict, Occurrence, TransactionReason};
 
 use serde::Serialize;
 
@@ -41,10 +41,17 @@ use crate::{
     trace::Trace,
 };
 
+/// The ids of the properties that any store can be [asked for](Verdict::asking), although it may not promise them.
+pub const ON_REQUEST: [&str; 5] = {
+    let [dirty, lost, read, write] = Anomaly::ALL;
+    [dirty.id(), lost.id(), read.id(), write.id(), "SER"]
+};
+
 /// The status of every property at one point in a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Verdict {
-    /// The family's properties, in the order of [`FamilyInfo::properties`](crate::protocol::FamilyInfo).
+    /// The family's properties, in the order of [`FamilyInfo::properties`](crate::protocol::FamilyInfo). A store
+    /// whose level is weaker by design has the anomalies that it prevents instead of `SER`.
     pub properties: Vec<Property>,
     /// The first decision of each process, in the order of the setup, even if it was reversed.
     pub decisions: Vec<Option<Decision>>,
@@ -169,9 +176,15 @@ pub fn has_part(trace: &Trace, snapshot: &Snapshot, id: ProcessId) -> bool {
 }
 
 impl Verdict {
-    /// Evaluates every property over the first `cursor` steps of a run.
+    /// Evaluates every property that the protocol promises over the first `cursor` steps of a run.
     pub fn at(trace: &Trace, cursor: u32) -> Self {
-        run::verdict(trace, cursor.min(trace.len()))
+        Self::asking(trace, cursor, &[])
+    }
+
+    /// Evaluates the promised properties, followed by the others with these ids. Any store can be asked for `SER` and for
+    /// each [`Anomaly`]. Other ids are ignored.
+    pub fn asking(trace: &Trace, cursor: u32, ids: &[&str]) -> Self {
+        run::verdict(trace, cursor.min(trace.len()), ids)
     }
 
     /// Returns the first property that is violated.

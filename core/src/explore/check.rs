@@ -8,7 +8,7 @@ use super::{
     witness::violations,
 };
 use crate::{
-    analysis::verdict::{Monitor, PropertyKind, PropertySet, Verdict},
+    analysis::verdict::{PropertyKind, PropertySet, Verdict},
     checker::Progress,
     fault::{Fault, FaultKind},
     protocol::{PropertyInfo, ProtocolFamily, Reached},
@@ -147,10 +147,10 @@ impl Check {
             (Vec::new(), Vec::new(), Vec::new());
         if has_table && target.is_about_properties() {
             let trace = simulate(&query.scenario);
-            let verdict = Verdict::at(&trace, trace.len());
+            let verdict = Verdict::asking(&trace, trace.len(), target.asked());
             violated_by_run.extend(violations(&target, &trace, &verdict).iter().map(|it| it.id));
             beyond_budget = excess(&trace, query.budget.with_counts());
-            for (info, kind) in Monitor::at(&trace, 0).properties() {
+            for (info, kind) in target.monitor(&query.scenario, &trace.setup).properties() {
                 let is_asked = target.covers(info.id)
                     && (target != Target::Safety || kind != PropertyKind::Liveness);
                 let finding = if is_asked { Finding::Open } else { Finding::NotAsked };

@@ -245,6 +245,16 @@ impl Target {
         matches!(self, Self::Violated | Self::Safety | Self::Properties(_))
     }
 
+    /// Returns the ids of the properties that the target names, which the protocol need not promise.
+    pub(crate) fn asked(&self) -> &[&'static str] {
+        if let Self::Properties(ids) = self { ids } else { &[] }
+    }
+
+    /// Returns the monitor with which a search for this target begins.
+    pub(super) fn monitor(&self, scenario: &Scenario, setup: &Setup) -> Monitor {
+        Monitor::new(scenario.info(), setup).asking(self.asked())
+    }
+
     /// Returns whether a violation of this property counts.
     pub(super) fn covers(&self, id: &str) -> bool {
         match self {
@@ -270,7 +280,7 @@ impl Target {
 
     /// Returns whether the target is a violation, and every run that shows it does so after finitely many steps.
     pub(super) fn is_about_safety_only(&self, scenario: &Scenario) -> bool {
-        let properties = Monitor::new(scenario.info(), &scenario.setup()).properties();
+        let properties = self.monitor(scenario, &scenario.setup()).properties();
         let mut asked = properties.iter().filter(|(info, _)| self.covers(info.id));
         *self == Self::Safety
             || matches!(self, Self::Properties(_)) && asked.all(|it| it.1 == PropertyKind::Safety)

@@ -5,7 +5,7 @@
 //! duplicates and crashes follow the rules of the world. These parts are shared, and have their own tests:
 //!
 //! - the types [`Query`], [`ScheduleStep`] and [`Envelope`], and the table of faults;
-//! - [`Target`] and [`Monitor`], which evaluate a state (tested against the verdicts on whole runs);
+//! - [`Target`] and [`Monitor`](crate::analysis::verdict::Monitor), which evaluate a state (tested against the verdicts on whole runs);
 //! - the conversion of steps to a [`Scenario`], which is simulated to confirm a witness.
 //!
 //! The model checks only safety, for one combination of votes, and supports only two-sided partitions. It omits the
@@ -27,7 +27,6 @@ use super::{
     replay,
 };
 use crate::{
-    analysis::verdict::Monitor,
     event::{Event, MessageId},
     fault::{FAULTS, Fault, FaultKind},
     num::bounded,
@@ -86,7 +85,7 @@ impl<P: Protocol> ReferenceModel<P> {
         let (mut world, mut events) = (World::new(&self.setup), Vec::new());
         let begun = world.apply(&self.setup, &Action::Begin, &mut events);
         begun.expect("every world begins once");
-        let mut monitor = Monitor::new(self.query.scenario.info(), &self.setup);
+        let mut monitor = self.target.monitor(&self.query.scenario, &self.setup);
         for event in &events {
             monitor.see(&self.setup, event);
         }

@@ -61,7 +61,7 @@ use super::{
     replay::Plan,
 };
 use crate::{
-    analysis::verdict::{Monitor, PropertySet},
+    analysis::verdict::PropertySet,
     fault::{Budget, Fault, FaultKind},
     protocol::{ProcessId, ProcessSet, Protocol, Reached, Setup, Work},
     protocols::Visit,
@@ -215,7 +215,7 @@ impl Schedules {
             timer_rule: query.timing.into(),
             machines: setup.ids().map(|id| setup.on_host_of(id)).collect(),
             cuts: cuts::possible(&setup, &query.budget),
-            covered: target.covered(&Monitor::new(query.scenario.info(), &setup)),
+            covered: target.covered(&target.monitor(&query.scenario, &setup)),
             copies: Copies::capped(1),
             left_out: Vec::new(),
             query: query.clone(),
@@ -230,7 +230,11 @@ impl Schedules {
     fn begin(&mut self) {
         let (nodes, events) = self.transitions.begin(&self.setup);
         self.initial[NETWORK] = self.networks.number(Box::default());
-        self.initial[REST] = self.environments.begin(&self.setup, &self.query, &events);
+        let start = EnvironmentState::new(
+            self.target.monitor(&self.query.scenario, &self.setup),
+            self.query.budget,
+        );
+        self.initial[REST] = self.environments.begin(&self.setup, start, &events);
         self.initial[FIRST..FIRST + nodes.len()].copy_from_slice(&nodes);
         let settled = self.settled(self.initial);
         let marked = self.with_overdue_timers(settled);

@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use crate::{
-    analysis::verdict::{Ruling, Verdict},
+    analysis::verdict::{Occurrence, Ruling, Verdict},
     event::Event,
     num::bounded,
     protocol::{Decision, ProcessSet},
@@ -15,7 +15,7 @@ use crate::{
 /// The outcome of a run that shrinking preserves.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Symptom {
-    /// The property with this id is violated.
+    /// The property with this id is violated. It may be an anomaly that the store's level allows.
     Violated(&'static str),
     /// A process is blocked at the end.
     Blocked,
@@ -30,16 +30,18 @@ impl Symptom {
         match verdict.violated() {
             Some(broken) => Self::Violated(broken.id),
             None if verdict.blocked != ProcessSet::EMPTY => Self::Blocked,
-            None => Self::Decided(verdict.decisions),
+            None => match Occurrence::allowed(trace, trace.len()).first() {
+                Some(found) => Self::Violated(found.anomaly.id()),
+                None => Self::Decided(verdict.decisions),
+            },
         }
     }
 
     fn shows(&self, trace: &Trace) -> bool {
-        let verdict = || Verdict::at(trace, trace.len());
         match self {
-            Self::Violated(id) => {
-                verdict().property(id).is_some_and(|it| it.ruling == Ruling::Violated)
-            }
+            Self::Violated(id) => Verdict::asking(trace, trace.len(), &[id])
+                .property(id)
+                .is_some_and(|it| it.ruling == Ruling::Violated),
             Self::Blocked => !trace.blocked_at(trace.len()).is_empty(),
             Self::Decided(_) => Self::of(trace) == *self,
         }

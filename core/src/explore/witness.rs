@@ -45,7 +45,7 @@ impl Witness {
     pub fn of(target: &Target, scenario: Scenario, steps: u32) -> Self {
         let scenario = recorded(scenario);
         let trace = simulate(&scenario);
-        let verdict = Verdict::at(&trace, trace.len());
+        let verdict = Verdict::asking(&trace, trace.len(), target.asked());
         let mut cursor = None;
         let (property, why, who) = match target {
             Target::Violated | Target::Safety | Target::Properties(_) | Target::Undecided => {
@@ -99,7 +99,7 @@ pub(super) fn violations<'a>(
     trace: &Trace,
     verdict: &'a Verdict,
 ) -> Vec<&'a Property> {
-    let monitor = Monitor::at(trace, trace.len());
+    let monitor = Monitor::asked_at(trace, trace.len(), target.asked());
     let for_good = monitor.violated(&trace.setup);
     let asked = target.covered(&monitor) & if *target == Target::Safety { for_good } else { !0 };
     let mut violated: Vec<_> = (0..).zip(&verdict.properties).collect();

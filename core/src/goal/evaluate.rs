@@ -136,6 +136,12 @@ impl<'a> TraceCursor<'a> {
         self.verdict.get_or_init(|| Verdict::at(self.trace, self.cursor))
     }
 
+    /// Returns the ruling on a property, whether or not the protocol promises it.
+    fn ruling(&self, id: &str) -> Option<Ruling> {
+        let ruling = |verdict: &Verdict| verdict.property(id).map(|it| it.ruling);
+        ruling(self.verdict()).or_else(|| ruling(&Verdict::asking(self.trace, self.cursor, &[id])))
+    }
+
     /// Returns the number of faults that took effect.
     pub fn faults(&self) -> u32 {
         let steps = &self.trace.steps[..self.cursor as usize];
@@ -221,13 +227,9 @@ impl Expression {
 impl Atom {
     fn holds(&self, at: &TraceCursor<'_>) -> bool {
         match self {
-            Self::Holds(id) => {
-                at.verdict().property(id).is_some_and(|it| it.ruling == Ruling::Holds)
-            }
+            Self::Holds(id) => at.ruling(id) == Some(Ruling::Holds),
             Self::Violated(None) => at.verdict().violated().is_some(),
-            Self::Violated(Some(id)) => {
-                at.verdict().property(id).is_some_and(|it| it.ruling == Ruling::Violated)
-            }
+            Self::Violated(Some(id)) => at.ruling(id) == Some(Ruling::Violated),
             Self::Compare(left, comparison, right) => {
                 let numbers = (left.value(at), right.value(at));
                 matches!(numbers, (Some(left), Some(right)) if comparison.holds(left, right))

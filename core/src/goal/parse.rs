@@ -7,7 +7,7 @@ use super::{
     scan::{CONDITIONS, Scanner, Token, unknown},
 };
 use crate::{
-    analysis::verdict::Monitor,
+    analysis::verdict::{Monitor, ON_REQUEST},
     nearest::nearest,
     protocol::{Decision, ProcessId, ProtocolInfo, Setup},
     scenario::Scenario,
@@ -351,7 +351,7 @@ impl<'a> Parser<'a> {
 
     /// Parses a property id in parentheses.
     fn property(&mut self) -> Result<&'static str, ParseError> {
-        let properties = Monitor::new(self.info, &self.setup).properties();
+        let properties = Monitor::new(self.info, &self.setup).asking(&ON_REQUEST).properties();
         self.one_of(&properties.iter().map(|(it, _)| it.id).collect::<Vec<_>>(), "a property")
     }
 

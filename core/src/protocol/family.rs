@@ -82,7 +82,8 @@ impl ProtocolFamily {
     /// unknown code is returned unchanged.
     pub fn property_label(self, id: &str) -> String {
         let families = [self].into_iter().chain(Self::ALL);
-        match families.flat_map(|it| it.info().properties).find(|it| it.id == id) {
+        match families.flat_map(|it| it.info().properties).chain(&ANOMALIES).find(|it| it.id == id)
+        {
             Some(PropertyInfo { name, .. }) if name.contains(' ') => format!("“{name}” ({id})"),
             Some(PropertyInfo { name, .. }) => format!("{name} ({id})"),
             None => id.into(),
@@ -144,6 +145,15 @@ const TRANSACTIONS: FamilyInfo = FamilyInfo {
     participants_decide: false,
     ..ATOMIC_COMMIT
 };
+
+/// The absence of each anomaly, which a store is judged by if its level promises it or a goal names it. Berenson et al.
+/// (1995); Adya (1999).
+pub(crate) const ANOMALIES: [PropertyInfo; 4] = [
+    property("DIRTY-READ", "no uncommitted read"),
+    property("LOST-UPDATE", "no lost update"),
+    property("READ-SKEW", "no read skew"),
+    property("WRITE-SKEW", "no write skew"),
+];
 
 /// Garcia-Molina, Salem (1987).
 const SAGA: FamilyInfo = FamilyInfo {

@@ -13,7 +13,10 @@ use super::{
     interventions, ordering,
 };
 use crate::{
-    analysis::{narrate::Counted, verdict::Verdict},
+    analysis::{
+        narrate::Counted,
+        verdict::{ON_REQUEST, Verdict},
+    },
     checker::{Progress, SearchOutcome},
     explore::{
         Condition, Goal, Query, QueryError, QueryLimit, QueryResult, Symptom, Target, Witness,
@@ -356,7 +359,7 @@ impl ShrinkReport {
     /// Reports the result of [`shrink`](crate::explore::shrink).
     pub fn new(before: &Scenario, least: &Scenario) -> Self {
         let trace = simulate(least);
-        let verdict = Verdict::at(&trace, trace.len());
+        let verdict = Verdict::asking(&trace, trace.len(), &ON_REQUEST);
         let (outcome, why) = match Symptom::of(&trace) {
             Symptom::Violated(id) => {
                 (format!("{id} is violated"), verdict.property(id).map(|it| it.why.clone()))

@@ -40,7 +40,7 @@ pub(super) fn minimise(report: &mut CheckReport, query: &Query) {
 pub(super) fn minimise_case(case: &mut CaseReport, query: &Query) {
     let least = case.link.as_ref().and_then(|link| {
         let trace = simulate(&Link::parse(link).ok()?.scenario);
-        let verdict = Verdict::at(&trace, trace.len());
+        let verdict = Verdict::asking(&trace, trace.len(), &query.goal.properties(&query.scenario));
         // The report identifies the violated property only by its explanation.
         match verdict.properties.iter().find(|it| Some(&it.why) == case.why.as_ref()) {
             Some(property) if query.goal != Goal::Blocked => violating(link, property.id, query),
@@ -56,7 +56,7 @@ pub(super) fn minimise_case(case: &mut CaseReport, query: &Query) {
 /// Minimises a run so that it still violates the property `id`, which need not be the first one that it violates.
 fn violating(link: &str, id: &str, query: &Query) -> Option<ShrinkReport> {
     let violation = |trace: &Trace| {
-        let verdict = Verdict::at(trace, trace.len());
+        let verdict = Verdict::asking(trace, trace.len(), &[id]);
         verdict.property(id).filter(|it| it.ruling == Ruling::Violated).map(|it| it.why.clone())
     };
     let found = Link::parse(link).ok()?.scenario;

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use coordinator_workflow::TaskSet;
 
 use super::{
-    ProgramReason, PropertyKind, PropertySet, Reason, Ruling, Summary, atomic_commit,
+    Occurrence, ProgramReason, PropertyKind, PropertySet, Reason, Ruling, Summary, atomic_commit,
     faults::Faults,
     program::RUNS,
     rule::{Future, Judgement, Rule},
@@ -51,6 +51,19 @@ impl Monitor {
         };
         let has_code = !setup.is_built_in() && !is_workflow;
         Self { memory, program: has_code.then_some(ProgramReason::Runs) }
+    }
+
+    /// Makes a new monitor also judge the properties with these ids, if they apply to its family. They follow the others.
+    pub(crate) fn asking(mut self, ids: &[&str]) -> Self {
+        if let Memory::Transactions(observed) = &mut self.memory {
+            observed.judged.ask(ids);
+        }
+        self
+    }
+
+    /// Returns the occurrences of the anomalies that are judged.
+    pub(super) fn occurrences(&self) -> &[Occurrence] {
+        if let Memory::Transactions(observed) = &self.memory { &observed.occurrences } else { &[] }
     }
 
     /// Updates the monitor with the next event. Step numbers are not recorded, so monitors from runs of different
@@ -103,12 +116,11 @@ impl Monitor {
         event
     }
 
-    /// Creates a monitor for runs in which something has already failed. It never reports a violation of
+    /// Prepares a new monitor for runs in which something has already failed. It never reports a violation of
     /// non-triviality, and judges every other safety property as usual.
-    pub(crate) fn after_failure(info: &ProtocolInfo, setup: &Setup) -> Self {
-        let mut monitor = Self::new(info, setup);
-        monitor.see(setup, &Event::Lost { message: MessageId(0), why: Loss::Dropped });
-        monitor
+    pub(crate) fn after_failure(mut self, setup: &Setup) -> Self {
+        self.see(setup, &Event::Lost { message: MessageId(0), why: Loss::Dropped });
+        self
     }
 
     /// Returns a copy that is to see only the events of one process, or `None` if the family's rules depend on the
@@ -169,18 +181,20 @@ impl Monitor {
 
     /// Returns the properties that are judged. RUNS comes first, because other violations may follow from it.
     pub(crate) fn properties(&self) -> Vec<(PropertyInfo, PropertyKind)> {
-        let (family, kinds): (_, &[_]) = match self.memory {
+        let runs = self.program.map(|_| (RUNS, PropertyKind::Safety)).into_iter();
+        let (family, kinds): (_, &[_]) = match &self.memory {
             Memory::AtomicCommit(_) => {
                 (ProtocolFamily::AtomicCommit, &atomic_commit::RULES.map(|rule| rule.0))
             }
-            Memory::Transactions(_) => {
-                (ProtocolFamily::Transactions, &transactions::RULES.map(|rule| rule.0))
+            Memory::Transactions(observed) => {
+                let rules = observed.judged.rules();
+                return runs.chain(rules.iter().map(|(info, rule)| (*info, rule.0))).collect();
             }
             Memory::Saga(_) => (ProtocolFamily::Saga, &saga::RULES.map(|rule| rule.0)),
             Memory::Workflow(_) => return workflow::PROPERTIES.into(),
         };
         let of_family = family.info().properties.iter().copied().zip(kinds.iter().copied());
-        self.program.map(|_| (RUNS, PropertyKind::Safety)).into_iter().chain(of_family).collect()
+        runs.chain(of_family).collect()
     }
 
     /// Applies every rule, in the order of [`Self::properties`].
@@ -188,7 +202,9 @@ impl Monitor {
         let mut all = Vec::from_iter(self.program.map(|it| Judgement::of(Reason::Program(it))));
         match &self.memory {
             Memory::AtomicCommit(it) => apply(&atomic_commit::RULES, it, setup, future, &mut all),
-            Memory::Transactions(it) => apply(&transactions::RULES, it, setup, future, &mut all),
+            Memory::Transactions(it) => {
+                all.extend(it.judged.rules().iter().map(|(_, (_, rule))| rule(it, setup, future)));
+            }
             Memory::Saga(it) => apply(&saga::RULES, it, setup, future, &mut all),
             Memory::Workflow(it) => all.extend(it.reasons(future).map(Judgement::from)),
         }

@@ -2,7 +2,7 @@
 
 use alloc::string::String;
 
-use super::{AtomicCommitReason, Bound, NonTriviality, Reason, Ruling};
+use super::{AtomicCommitReason, Bound, NonTriviality, Occurrence, Reason, Ruling};
 use crate::{
     protocol::{ProcessSet, Setup},
     trace::Trace,
@@ -19,8 +19,15 @@ pub(super) type Rule<O> = (PropertyKind, fn(&O, &Setup, Future) -> Judgement);
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Judgement {
     pub(super) reason: Reason,
-    /// The explanation of a property that has no variant in [`Reason`], and the processes that `{}` in it stands for.
-    statement: Option<(&'static str, ProcessSet)>,
+    statement: Option<Statement>,
+}
+
+/// The explanation of a property that has no variant in [`Reason`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Statement {
+    /// A sentence, and the processes that `{}` in it stands for.
+    Sentence(&'static str, ProcessSet),
+    Occurrence(Occurrence),
 }
 
 impl Judgement {
@@ -30,7 +37,6 @@ impl Judgement {
     }
 
     /// Creates the result for a later property. The reason types are frozen, so it gets a placeholder for a reason.
-    #[cfg_attr(not(test), allow(dead_code, reason = "every property so far has a released reason"))]
     pub(super) const fn stated(ruling: Ruling, sentence: &'static str, who: ProcessSet) -> Self {
         let placeholder = match ruling {
             Ruling::Holds => NonTriviality::Committed,
@@ -39,12 +45,20 @@ impl Judgement {
             Ruling::NotApplicable => NonTriviality::VotedNo(who),
         };
         let reason = Reason::AtomicCommit(AtomicCommitReason::NonTriviality(placeholder));
-        Self { reason, statement: Some((sentence, who)) }
+        Self { reason, statement: Some(Statement::Sentence(sentence, who)) }
+    }
+
+    /// Creates the result for an anomaly, with the nearest released reason.
+    pub(super) const fn occurred(reason: Reason, occurrence: Occurrence) -> Self {
+        Self { reason, statement: Some(Statement::Occurrence(occurrence)) }
     }
 
     pub(super) fn sentence(&self, trace: &Trace) -> String {
         match self.statement {
-            Some((sentence, who)) => sentence.replace("{}", &trace.setup.names(who)),
+            Some(Statement::Sentence(sentence, who)) => {
+                sentence.replace("{}", &trace.setup.names(who))
+            }
+            Some(Statement::Occurrence(occurrence)) => occurrence.sentence(trace),
             None => self.reason.sentence(trace),
         }
     }

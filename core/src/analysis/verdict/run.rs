@@ -12,9 +12,9 @@ use crate::{
     trace::Trace,
 };
 
-/// Judges the first `cursor` steps of a run.
-pub(super) fn verdict(trace: &Trace, cursor: u32) -> Verdict {
-    let monitor = Monitor::at(trace, cursor);
+/// Judges the first `cursor` steps of a run, by its default properties and those with these ids.
+pub(super) fn verdict(trace: &Trace, cursor: u32, ids: &[&str]) -> Verdict {
+    let monitor = Monitor::asked_at(trace, cursor, ids);
     let judgements = if cursor < trace.len() {
         monitor.judgements(&trace.setup, Future::Open)
     } else {
@@ -77,7 +77,12 @@ fn final_judgements(trace: &Trace, monitor: &Monitor) -> Vec<Judgement> {
 impl Monitor {
     /// Returns the monitor after the first `cursor` steps of a run.
     pub fn at(trace: &Trace, cursor: u32) -> Self {
-        let mut monitor = Self::new(trace.scenario.info(), &trace.setup);
+        Self::asked_at(trace, cursor, &[])
+    }
+
+    /// Returns the monitor after `cursor` steps that also judges the properties with these ids.
+    pub(crate) fn asked_at(trace: &Trace, cursor: u32, ids: &[&str]) -> Self {
+        let mut monitor = Self::new(trace.scenario.info(), &trace.setup).asking(ids);
         for step in 0..cursor.min(trace.len()) {
             monitor.see_step(trace, step);
         }

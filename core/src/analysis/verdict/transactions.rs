@@ -1,29 +1,33 @@
 //! The properties of concurrent transactions: agreement, conflict serialisability, no dirty reads, read-your-writes
-//! (Bernstein, Hadzilacos, Goodman, 1987, chapters 2 and 7) and termination.
+//! (Bernstein, Hadzilacos, Goodman, 1987, chapters 2 and 7), termination, and the absence of each anomaly.
 
+mod anomaly;
 mod conflicts;
+mod judged;
 mod observations;
 mod reason;
 mod versions;
 
+pub use anomaly::{Anomaly, Occurrence};
 pub use conflicts::Conflict;
+use judged::Judged;
 pub(super) use observations::Observations;
 pub use reason::TransactionReason;
 
 use super::{
     PropertyKind::{Liveness, Safety},
-    Reason, Termination,
+    Reason, Ruling, Termination,
     rule::{Judgement, Rule},
 };
 use crate::{
-    protocol::{Decision, ProtocolFamily},
+    protocol::{ANOMALIES, Decision, ProcessSet, ProtocolFamily},
     trace::Trace,
 };
 
-const COUNT: usize = ProtocolFamily::Transactions.info().properties.len();
+const COUNT: usize = ProtocolFamily::Transactions.info().properties.len() + ANOMALIES.len();
 
-/// The definition of each property of the family, in the family's order.
-pub(super) const RULES: [Rule<Observations>; COUNT] = [
+/// The definition of each property of the family, in the family's order, and then of each anomaly.
+const RULES: [Rule<Observations>; COUNT] = [
     (Safety, |observed, _, _| agreement(observed).into()),
     (Safety, |observed, _, _| serialisability(observed).into()),
     (Safety, |observed, _, _| no_dirty_read(observed).into()),
@@ -36,12 +40,34 @@ pub(super) const RULES: [Rule<Observations>; COUNT] = [
         ))
         .into()
     }),
+    (Safety, |observed, _, _| absence(observed, Anomaly::DirtyRead)),
+    (Safety, |observed, _, _| absence(observed, Anomaly::LostUpdate)),
+    (Safety, |observed, _, _| absence(observed, Anomaly::ReadSkew)),
+    (Safety, |observed, _, _| absence(observed, Anomaly::WriteSkew)),
 ];
 
 impl From<TransactionReason> for Judgement {
     fn from(reason: TransactionReason) -> Self {
         Self::of(Reason::Transactions(reason))
     }
+}
+
+fn absence(observed: &Observations, anomaly: Anomaly) -> Judgement {
+    let found = observed.occurrences.iter().filter(|it| it.anomaly == anomaly);
+    if let Some(first) = found.min_by_key(|it| it.step) {
+        return Judgement::occurred(Reason::Transactions(first.reason()), *first);
+    }
+    let sentence = match anomaly {
+        Anomaly::DirtyRead => "Every read returned a committed value or the reader's own.",
+        Anomaly::LostUpdate => {
+            "No committed transaction overwrote a write that its read had missed."
+        }
+        Anomaly::ReadSkew => "No committed transaction saw only some of the writes of another.",
+        Anomaly::WriteSkew => {
+            "No two committed transactions missed each other's writes to different keys."
+        }
+    };
+    Judgement::stated(Ruling::Holds, sentence, ProcessSet::EMPTY)
 }
 
 fn agreement(observed: &Observations) -> TransactionReason {

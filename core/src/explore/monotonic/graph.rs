@@ -14,7 +14,7 @@ use crate::{
     analysis::verdict::{Monitor, Summary},
     event::Event,
     explore::{
-        Query,
+        Query, Target,
         reduction::{Future, Tables, Transition},
         schedules::{Activity, Interner, Memo, Stimulus},
     },
@@ -125,10 +125,11 @@ pub(super) struct Builder {
 }
 
 impl Builder {
-    pub(super) fn new(query: &Query, claim: Claim, tables: Rc<Tables>) -> Self {
+    pub(super) fn new(query: &Query, target: &Target, claim: Claim, tables: Rc<Tables>) -> Self {
         let setup = query.scenario.setup();
         let mut monitors = Monitors { known: Interner::new(), memo: Memo::new() };
-        let (blank, mut global) = (Monitor::after_failure(query.scenario.info(), &setup), None);
+        let (blank, mut global) =
+            (target.monitor(&query.scenario, &setup).after_failure(&setup), None);
         let mut begun = |mut monitor: Monitor, only: Option<ProcessId>| {
             let seen = tables.beginning.iter().filter(|it| only.is_none() || it.process() == only);
             seen.for_each(|event| monitor.see(&setup, event));

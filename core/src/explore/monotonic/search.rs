@@ -13,7 +13,7 @@ use super::{
     way_out::WayOut,
 };
 use crate::{
-    analysis::verdict::{Conflicts, Monitor, PropertySet},
+    analysis::verdict::{Conflicts, PropertySet},
     checker::{Limit, Progress, SearchOutcome},
     explore::{Query, QueryLimit, QueryResult, Target, progress::NO_PROGRESS, reduction::Tables},
 };
@@ -68,7 +68,7 @@ impl MonotonicSearch {
             claim,
             target: target.clone(),
             replays: if confirms { MAX_REPLAYS } else { 0 },
-            builder: Some(Builder::new(query, claim, tables)),
+            builder: Some(Builder::new(query, target, claim, tables)),
             space: None,
             way_out: WayOut::new(),
             is_doubtful: false,
@@ -137,7 +137,7 @@ impl Space {
         let mut graph = builder.graph()?;
         let classes = minimise(&mut graph)?;
         let symmetry = Symmetry::of(&builder, &mut graph, &classes);
-        let monitor = Monitor::new(builder.query.scenario.info(), &builder.setup);
+        let monitor = target.monitor(&builder.query.scenario, &builder.setup);
         let model = Model::new(builder, graph, claim == Claim::Safety);
         let mut space = Self {
             cover: Cover::new(&model.graph, model.words, model.builder.global.is_some())?,

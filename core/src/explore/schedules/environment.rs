@@ -10,7 +10,6 @@ use super::{
 use crate::{
     analysis::verdict::{Monitor, PropertySet},
     event::{Event, Loss, MessageId},
-    explore::query::Query,
     fault::{Budget, FAULTS, FaultKind},
     protocol::{Decision, Names, ProcessId, ProcessSet, Setup},
 };
@@ -108,12 +107,16 @@ impl EnvironmentTable {
     }
 
     /// Returns the initial environment.
-    pub(super) fn begin(&mut self, setup: &Setup, query: &Query, events: &[Event]) -> u32 {
-        let mut monitor = Monitor::new(query.scenario.info(), setup);
+    pub(super) fn begin(
+        &mut self,
+        setup: &Setup,
+        mut start: EnvironmentState,
+        events: &[Event],
+    ) -> u32 {
         for event in events {
-            monitor.see(setup, event);
+            start.monitor.see(setup, event);
         }
-        self.number(setup, EnvironmentState::new(monitor, query.budget))
+        self.number(setup, start)
     }
 
     pub(super) fn at(&self, number: u32) -> &EnvironmentState {

@@ -4,13 +4,14 @@
 use alloc::{vec, vec::Vec};
 
 use super::{
+    Anomaly, Judged, Occurrence, anomaly,
     conflicts::{Access, Conflict, Operation},
     versions,
 };
 use crate::{
     analysis::verdict::{Unfinished, decisions::DecisionTimes, faults::Faults},
     event::Event,
-    protocol::{Decision, Note, OutcomeStatus, ProcessId, ProcessSet, Role, Setup},
+    protocol::{self, Decision, Note, OutcomeStatus, ProcessId, ProcessSet, Role, Setup},
 };
 
 /// The index of `w` among the verbs of a script.
@@ -34,8 +35,13 @@ pub(in super::super) struct Observations {
     /// The processes that hold locks or are in doubt.
     pub(super) unfinished: ProcessSet,
     pub(in super::super) faults: Faults,
-    /// Whether the store is a user's program, whose reads may return any version.
+    /// Whether the store's reads may return an old version.
     is_multiversion: bool,
+    /// The properties to evaluate.
+    pub(in super::super) judged: Judged,
+    /// The anomalies so far, sorted. Those that are not judged are left out, so that they do not add states to a search.
+    /// None is ever removed, even if a shard later forgets or repeats an operation.
+    pub(in super::super) occurrences: Vec<Occurrence>,
 }
 
 impl Observations {
@@ -46,7 +52,9 @@ impl Observations {
             dirty: None,
             unfinished: ProcessSet::EMPTY,
             faults: Faults::default(),
-            is_multiversion: setup.program.is_some(),
+            is_multiversion: versions::apply_to(setup),
+            judged: Judged::by_default(setup),
+            occurrences: vec![],
         }
     }
 
@@ -71,11 +79,11 @@ impl Observations {
         match note {
             Note::Read { transaction, key, of } => {
                 let access = Access::Read(of.map(ProcessId));
-                self.accessed(key, Operation { by: ProcessId(transaction), at, access });
+                self.accessed(key, Operation { by: ProcessId(transaction), at, access }, step);
             }
             Note::Wrote { transaction, key } => {
                 let access = Access::Write;
-                self.accessed(key, Operation { by: ProcessId(transaction), at, access });
+                self.accessed(key, Operation { by: ProcessId(transaction), at, access }, step);
             }
             // A committed transaction stays in the history, even if a shard forgets it.
             Note::Undid { transaction }
@@ -102,10 +110,36 @@ impl Observations {
         }
     }
 
-    fn accessed(&mut self, key: u8, operation: Operation) {
+    fn accessed(&mut self, key: u8, operation: Operation, step: u32) {
         match self.history.binary_search_by_key(&key, |(key, _)| *key) {
             Ok(place) => self.history[place].1.push(operation),
             Err(place) => self.history.insert(place, (key, vec![operation])),
+        }
+        let (reader, committed) = (operation.by, self.deciders(Decision::Commit));
+        if let Access::Read(Some(writer)) = operation.access
+            && writer != reader
+            && !committed.contains(writer)
+        {
+            let anomaly = Anomaly::DirtyRead;
+            self.occurred(Occurrence { anomaly, reader, writer, key, other_key: None, step });
+        }
+        if committed.contains(reader) {
+            self.find_anomalies(step);
+        }
+    }
+
+    fn find_anomalies(&mut self, step: u32) {
+        for found in anomaly::among_committed(&self.history, self.deciders(Decision::Commit), step)
+        {
+            self.occurred(found);
+        }
+    }
+
+    fn occurred(&mut self, new: Occurrence) {
+        let place =
+            self.occurrences.binary_search_by_key(&new, |it| Occurrence { step: new.step, ..*it });
+        if let (Err(place), true) = (place, self.judged.includes(new.anomaly.id())) {
+            self.occurrences.insert(place, new);
         }
     }
 
@@ -115,6 +149,7 @@ impl Observations {
         };
         if made.record(decision, first) && decision == Decision::Commit {
             self.committed(transaction, first.0);
+            self.find_anomalies(first.0);
         }
     }
 
@@ -187,12 +222,15 @@ impl Observations {
             let operations = self.history.iter().filter(|it| it.0 == key).flat_map(|it| &it.1);
             operations.filter(|it| it.by == by && (it.access == Access::Write) == is_write).count()
         };
+        let is_alike = |one: &protocol::Operation, other: &protocol::Operation| {
+            one.object == other.object && (one.verb == WRITE) == (other.verb == WRITE)
+        };
         let scripts = (0..).map(ProcessId).zip(&setup.script.transactions);
         let mut scripts = scripts.filter(|(id, _)| committed.contains(*id));
         let incomplete = scripts.find(|(id, script)| {
             script.iter().any(|it| {
                 count(*id, it.object, it.verb == WRITE)
-                    < script.iter().filter(|other| *other == it).count()
+                    < script.iter().filter(|other| is_alike(other, it)).count()
             })
         });
         let invented = self.history.iter().find_map(|(key, operations)| {

@@ -2,7 +2,7 @@
 
 use alloc::{format, string::String, vec::Vec};
 
-use super::{conflicts::Conflict, key};
+use super::{conflicts::Conflict, key, versions};
 use crate::{
     analysis::verdict::{Ruling, Termination},
     protocol::{Decision, ProcessId},
@@ -110,8 +110,8 @@ impl TransactionReason {
 
 /// Explains why one transaction precedes another.
 fn clause(trace: &Trace, conflict: Conflict) -> String {
-    // A program may return an old version after a newer one was written.
-    if trace.setup.program.is_some() && !conflict.wrote_before {
+    // The read may have returned an old version after the newer one was written.
+    if versions::apply_to(&trace.setup) && !conflict.wrote_before {
         let (reader, writer) =
             (trace.setup.name(conflict.before), trace.setup.name(conflict.after));
         return format!(

@@ -1,22 +1,40 @@
-//! The multiversion serialisation graph (BHG, section 5.2), for stores that users write.
+//! The multiversion serialisation graph (BHG, section 5.2), for stores that may return an old version.
 //!
-//! The built-in store writes in place, so the order of operations determines what each read returns. A program may
-//! buffer writes or return an old value, so its conflicts come from the version that each read reports. Versions are
+//! The locking store writes in place, so the order of operations determines what each read returns. A multiversion store
+//! or a user's program may return an old value, so its conflicts come from the version that each read reports. Versions are
 //! ordered by each transaction's last write. If the graph is acyclic for any order, the history is serialisable.
 
 use alloc::{vec, vec::Vec};
 
 use super::conflicts::{Access, Conflict, Operation};
-use crate::protocol::{ProcessId, ProcessSet};
+use crate::protocol::{Level, ProcessId, ProcessSet, Setup};
 
-/// Returns the conflicts between committed transactions on one key.
-pub(super) fn conflicts(key: u8, operations: &[Operation], committed: ProcessSet) -> Vec<Conflict> {
-    let operations = || operations.iter().filter(|it| committed.contains(it.by));
+/// Returns whether the reads of a run's store may return an old version.
+pub(super) fn apply_to(setup: &Setup) -> bool {
+    Level::of(setup).map_or(setup.program.is_some(), Level::is_multiversion)
+}
+
+/// Returns the writers of a key's committed versions, the oldest first.
+pub(super) fn order(operations: &[Operation], committed: ProcessSet) -> Vec<ProcessId> {
     let mut versions: Vec<ProcessId> = vec![];
-    for write in operations().filter(|it| it.access == Access::Write) {
+    for write in
+        operations.iter().filter(|it| committed.contains(it.by) && it.access == Access::Write)
+    {
         versions.retain(|writer| *writer != write.by);
         versions.push(write.by);
     }
+    versions
+}
+
+/// Returns the versions that follow the one that a read returned, or `None` if that one is not among them.
+pub(super) fn newer(versions: &[ProcessId], read: Option<ProcessId>) -> Option<&[ProcessId]> {
+    let Some(writer) = read else { return Some(versions) };
+    versions.iter().position(|it| *it == writer).map(|place| &versions[place + 1..])
+}
+
+/// Returns the conflicts between committed transactions on one key.
+pub(super) fn conflicts(key: u8, operations: &[Operation], committed: ProcessSet) -> Vec<Conflict> {
+    let versions = order(operations, committed);
     let edge = |before, after, (wrote_before, wrote_after)| Conflict {
         before,
         after,
@@ -26,17 +44,11 @@ pub(super) fn conflicts(key: u8, operations: &[Operation], committed: ProcessSet
     };
     let mut edges: Vec<_> =
         versions.windows(2).map(|it| edge(it[0], it[1], (true, true))).collect();
-    for read in operations() {
-        let newer = match read.access {
-            Access::Read(None) => &versions[..],
-            Access::Read(Some(writer)) if writer != read.by => {
-                // A value that is not committed is a dirty read, which is another property.
-                let Some(index) = versions.iter().position(|it| *it == writer) else { continue };
-                edges.push(edge(writer, read.by, (true, false)));
-                &versions[index + 1..]
-            }
-            Access::Read(Some(_)) | Access::Write => continue,
-        };
+    for read in operations.iter().filter(|it| committed.contains(it.by)) {
+        let Access::Read(of) = read.access else { continue };
+        // A value that is not committed is a dirty read, which is another property.
+        let Some(newer) = newer(&versions, of).filter(|_| of != Some(read.by)) else { continue };
+        edges.extend(of.map(|writer| edge(writer, read.by, (true, false))));
         let others = newer.iter().filter(|writer| **writer != read.by);
         edges.extend(others.map(|writer| edge(read.by, *writer, (false, true))));
     }
@@ -45,7 +57,7 @@ pub(super) fn conflicts(key: u8, operations: &[Operation], committed: ProcessSet
 
 #[cfg(test)]
 mod tests {
-    use super::{super::conflicts::order, *};
+    use super::{super::conflicts::order, conflicts, *};
 
     const ONE: ProcessId = ProcessId(0);
     const TWO: ProcessId = ProcessId(1);

@@ -1,0 +1,57 @@
+//! Selects the properties by which a store is judged.
+
+use alloc::vec::Vec;
+
+use super::{Anomaly, Observations, RULES};
+use crate::{
+    analysis::verdict::{PropertySet, rule::Rule},
+    protocol::{ANOMALIES, Level, PropertyInfo, ProtocolFamily, Setup},
+};
+
+/// The properties that a monitor of a store evaluates. Bit `n` of each set is rule `n` of [`RULES`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(in super::super) struct Judged {
+    promised: PropertySet,
+    /// The other properties that a goal names. They follow the promised ones, which therefore keep their places.
+    asked: PropertySet,
+}
+
+impl Judged {
+    /// Returns the properties that a store promises: those of the family, unless its level is weaker by design.
+    pub(super) fn by_default(setup: &Setup) -> Self {
+        let weak = Level::of(setup).filter(|it| it.is_multiversion());
+        let promised = select(|id| match (Anomaly::named(id), weak) {
+            (Some(anomaly), Some(level)) => anomaly.is_prevented_by(level, setup.participants),
+            (Some(_), None) => false,
+            (None, _) => weak.is_none() || id != "SER",
+        });
+        Self { promised, asked: 0 }
+    }
+
+    /// Adds the properties with these ids.
+    pub(in super::super) fn ask(&mut self, ids: &[&str]) {
+        self.asked |= select(|id| ids.contains(&id)) & !self.promised;
+    }
+
+    pub(super) fn includes(self, id: &str) -> bool {
+        select(|it| it == id) & (self.promised | self.asked) != 0
+    }
+
+    /// Returns each property with its definition.
+    pub(in super::super) fn rules(self) -> Vec<(PropertyInfo, Rule<Observations>)> {
+        let of = |set: PropertySet| {
+            let all = (0..).zip(properties().zip(RULES));
+            all.filter(move |(bit, _)| set >> bit & 1 == 1).map(|(_, rule)| rule)
+        };
+        of(self.promised).chain(of(self.asked)).collect()
+    }
+}
+
+/// Returns every property of a store, in the order of [`RULES`].
+fn properties() -> impl DoubleEndedIterator<Item = PropertyInfo> {
+    ProtocolFamily::Transactions.info().properties.iter().copied().chain(ANOMALIES)
+}
+
+fn select(is_so: impl Fn(&str) -> bool) -> PropertySet {
+    properties().rev().fold(0, |set, it| set << 1 | PropertySet::from(is_so(it.id)))
+}
