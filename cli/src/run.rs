@@ -124,7 +124,7 @@ impl Words<'_> {
             lines.push(format!("Watch for: {}", entry.watch_for));
         }
         let variant = info.variant_of(&scenario.options);
-        if let Some(program) = &scenario.program {
+        if let Some(program) = scenario.user_program() {
             lines.push(format!("Program: {}", program.checked().name()));
         }
         let participants = self.0.trace.setup.workers();

@@ -38,7 +38,7 @@ pub(crate) fn check(query: &Query, args: &Schedules) -> Result<Check, Problem> {
     }
     let (mut result, progress) = searched(&query)?;
     // The reference model merges identical messages and omits schedules that a Lab source can observe.
-    if result == QueryResult::None && query.scenario.program.is_some() {
+    if result == QueryResult::None && query.scenario.user_program().is_some() {
         result = QueryResult::Limit(QueryLimit::Engine);
     }
     Check::searched(&query, result, progress).map_err(Problem::new)

@@ -124,7 +124,7 @@ impl<P: Machine> World<P> {
         let mut outbox = Outbox::default();
         P::step(Context::new(setup, id), &mut running.state, input, &mut outbox);
         running.queue.extend(outbox.drain());
-        self.plan(id, out);
+        self.plan(setup, id, out);
         self.settle(setup, id, out);
     }
 
@@ -236,14 +236,15 @@ impl<P: Machine> World<P> {
     }
 
     /// Reports the effects that a process has queued in response to an input.
-    fn plan(&self, id: ProcessId, out: &mut dyn Observer) {
+    fn plan(&self, setup: &Setup, id: ProcessId, out: &mut dyn Observer) {
         let Some(running) = &self.nodes[id.index()].running else {
             return;
         };
         if !out.watches() || running.queue.is_empty() {
             return;
         }
-        let plan: Vec<Planned> = running.queue.iter().filter_map(planned::<P>).collect();
+        let plan: Vec<Planned> =
+            running.queue.iter().filter_map(|it| planned::<P>(setup, it)).collect();
         if !plan.is_empty() {
             out.see(Event::Planned { process: id, plan });
         }

@@ -210,12 +210,12 @@ pub(crate) fn against_the_rules(
         }
     };
     let allowed = |id: &str| may.is_none_or(|may| may.iter().any(|it| it == id));
-    if (run.protocol, &run.options, &run.program)
-        != (start.protocol, &start.options, &start.program)
+    if (run.protocol, &run.options, run.user_program())
+        != (start.protocol, &start.options, start.user_program())
     {
         refuse("This exercise does not let you change the protocol or its options.".into());
     }
-    if run.votes.len() != start.votes.len() || run.script != start.script {
+    if run.votes.len() != start.votes.len() || run.script_text() != start.script_text() {
         refuse(
             "This exercise does not let you change the participants or their transactions.".into(),
         );

@@ -67,7 +67,7 @@ pub mod lab {
         #[deprecated(note = "use the scenario of `run`")]
         pub fn searched(&self) -> Option<Scenario> {
             let run = self.run.run.scenario();
-            Draft::of_program(run.program.as_ref()?, bounded(run.votes.len())).build().ok()
+            Draft::of_program(run.user_program()?, bounded(run.votes.len())).build().ok()
         }
     }
 }

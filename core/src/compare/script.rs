@@ -215,7 +215,7 @@ mod tests {
     fn every_fault_of_the_library_is_told_under_every_variant_of_its_protocol() {
         for entry in LIBRARY {
             let run = entry.scenario();
-            for variant in run.info().variants.iter().filter(|_| run.program.is_none()) {
+            for variant in run.info().variants.iter().filter(|_| run.user_program().is_none()) {
                 let Some(under) = under(entry.id, variant.id) else { continue };
                 assert_eq!(
                     under.faults.len(),

@@ -72,7 +72,7 @@ struct Model {
 /// If the protocol, its mistake or its program cannot be exported, or the name is invalid.
 pub fn tla(scenario: &Scenario, name: Option<&str>) -> Result<Tla, NoModule> {
     let info = scenario.info();
-    let model = match &scenario.program {
+    let model = match scenario.user_program() {
         Some(program) => of_program(program, scenario)?,
         None => model_of(scenario).ok_or(NoModule::Protocol(info.name))?,
     };

@@ -107,7 +107,7 @@ fn task_errors(scenario: &Scenario) -> Option<String> {
 
 /// Returns the name of the variant, with the options that differ from it or that bound its retries.
 pub(super) fn protocol(scenario: &Scenario) -> String {
-    if let Some(program) = &scenario.program {
+    if let Some(program) = scenario.user_program() {
         return program.checked().name().into();
     }
     let info = scenario.info();
@@ -166,7 +166,7 @@ fn searched_votes(check: &Check) -> String {
 /// Describes the logs that a program did not restart from.
 fn logs(query: &Query) -> Option<String> {
     let may_restart = query.budget.halts() && query.budget.with_counts().recoveries > 0;
-    let program = query.scenario.program.as_ref().filter(|_| may_restart)?;
+    let program = query.scenario.user_program().filter(|_| may_restart)?;
     program.log_bound()
 }
 
@@ -280,7 +280,7 @@ fn timing(query: &Query) -> String {
 /// Returns the lines of a Lab program that no schedule ran, which is known only after a complete search.
 fn never_ran(check: &Check) -> Option<String> {
     let program =
-        check.query.scenario.program.as_ref().filter(|_| check.result == QueryResult::None)?;
+        check.query.scenario.user_program().filter(|_| check.result == QueryResult::None)?;
     let unreached = program.checked().unreached(check.reached());
     let mut lines: Vec<String> = unreached.iter().map(|span| span.at.line.to_string()).collect();
     lines.dedup();

@@ -46,7 +46,7 @@ pub struct WriteReport {
 impl WritesReport {
     /// Reports the results so far.
     pub fn new(query: &Query, search: &WriteSearch) -> Self {
-        let program = query.scenario.program.as_ref();
+        let program = query.scenario.user_program();
         let name = program.map_or("", |program| program.checked().name());
         let text = program.map_or("", |program| program.text());
         let states = search.states();

@@ -42,9 +42,9 @@ pub(crate) enum Named {
 }
 
 impl Draft {
-    /// Converts the draft to another protocol. The participant count, votes, initiator, environment and seed are kept
-    /// as far as that protocol supports them; other options are reset. Use [`edited`](crate::simulate::edited) to
-    /// convert interventions.
+    /// Converts the draft to another protocol. The participant count, votes, initiator, environment, seed and script
+    /// are kept as far as that protocol supports them; other options are reset. Use
+    /// [`edited`](crate::simulate::edited) to convert interventions.
     #[must_use]
     pub fn carried_to(&self, protocol: ProtocolId) -> Self {
         let info = protocol.info();
@@ -59,6 +59,9 @@ impl Draft {
             if info.outcomes.iter().any(|known| known.outcome == *before) {
                 *vote = *before;
             }
+        }
+        if self.takes_workload() && carried.takes_workload() {
+            (carried.script, carried.program) = (self.script.clone(), self.program.clone());
         }
         for id in SHARED_OPTIONS {
             self.carry_option(id, &mut carried);

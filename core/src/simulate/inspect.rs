@@ -96,7 +96,7 @@ impl SourceLines {
                     | Event::Recovered { process } => inputs.push(process),
                     Event::Crashed { process, .. } => {
                         let queue = world.node(process).running.iter().flat_map(|it| &it.queue);
-                        let plan = queue.filter(|it| planned::<Erased>(it).is_some());
+                        let plan = queue.filter(|it| planned::<Erased>(setup, it).is_some());
                         lines.pending.insert((step, process), plan.map(Effect::line).collect());
                     }
                     _ => {}

@@ -26,7 +26,8 @@ pub(super) fn trigger_instead(
 ) -> Option<Trigger> {
     let (from, to) = (&before.scenario, &after.scenario);
     let is_other = from.protocol != to.protocol;
-    let is_same = !is_other && from.options == to.options && from.program == to.program;
+    let is_same =
+        !is_other && from.options == to.options && from.user_program() == to.user_program();
     if is_same || matches!(there.trigger, Trigger::Tick(_)) {
         return None;
     }

@@ -28,13 +28,13 @@ fn snapshots_show_the_world_as_it_is() {
             }
             if simulation.trace.len() > steps {
                 steps = simulation.trace.len();
-                assert_same(&simulation.world, &trace.snapshot(steps));
+                assert_same(&trace.setup, &simulation.world, &trace.snapshot(steps));
             }
         }
     }
 }
 
-fn assert_same(world: &World<Erased>, snapshot: &Snapshot) {
+fn assert_same(setup: &Setup, world: &World<Erased>, snapshot: &Snapshot) {
     for (node, view) in world.nodes().iter().zip(&snapshot.processes) {
         assert_eq!(node.running.is_some(), view.up);
         assert_eq!(node.status, view.status);
@@ -46,12 +46,16 @@ fn assert_same(world: &World<Erased>, snapshot: &Snapshot) {
         let Some(running) = &node.running else { continue };
         assert_eq!(running.timers, view.timers);
         assert_eq!(running.work, view.work);
-        let plan: VecDeque<_> =
-            running.queue.iter().filter_map(crate::world::planned::<Erased>).collect();
+        let plan: VecDeque<_> = running
+            .queue
+            .iter()
+            .filter_map(|it| crate::world::planned::<Erased>(setup, it))
+            .collect();
         assert_eq!(plan, view.plan);
     }
     let flights = world.network().flights().iter();
-    let expected: Vec<_> = flights.map(|it| (it.id, it.from, it.to, it.message.name())).collect();
+    let expected: Vec<_> =
+        flights.map(|it| (it.id, it.from, it.to, it.message.name_in(setup))).collect();
     let seen = snapshot.flights.iter().map(|it| (it.id, it.from, it.to, it.name.clone()));
     assert_eq!(seen.collect::<Vec<_>>(), expected);
 }

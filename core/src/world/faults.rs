@@ -153,7 +153,7 @@ impl<P: Machine> World<P> {
                 node.status = status.clone();
                 out.see(Event::Recovered { process });
                 out.see(Event::Changed { process, status, was });
-                self.plan(process, out);
+                self.plan(setup, process, out);
                 self.settle(setup, process, out);
             }
         }

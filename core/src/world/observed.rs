@@ -4,7 +4,7 @@ use alloc::vec;
 
 use crate::{
     event::{Event, Planned},
-    protocol::{Effect, Machine, MessageInfo, OutcomeStatus, ProcessId, RecordInfo, Status},
+    protocol::{Effect, Machine, MessageInfo, OutcomeStatus, ProcessId, RecordInfo, Setup, Status},
 };
 
 /// Returns the status of a process whose state has not been observed yet.
@@ -22,9 +22,14 @@ pub(super) fn wrote<R: RecordInfo>(process: ProcessId, record: &R, forced: bool)
 }
 
 /// Returns the observable form of a queued effect, or `None` for timers and notes.
-pub(crate) fn planned<P: Machine>(effect: &Effect<P::Message, P::Record>) -> Option<Planned> {
+pub(crate) fn planned<P: Machine>(
+    setup: &Setup,
+    effect: &Effect<P::Message, P::Record>,
+) -> Option<Planned> {
     match effect {
-        Effect::Send { to, message, .. } => Some(Planned::Send { to: *to, name: message.name() }),
+        Effect::Send { to, message, .. } => {
+            Some(Planned::Send { to: *to, name: message.name_in(setup) })
+        }
         Effect::Force(record) => Some(Planned::Write { name: record.name(), forced: true }),
         Effect::Append(record) => Some(Planned::Write { name: record.name(), forced: false }),
         Effect::Perform(work) => Some(Planned::Work(*work)),

@@ -82,7 +82,7 @@ pub fn parse(fragment: &str) -> Opened {
             Opened::Saga(saga::Content::Run(link.into(), attachment))
         }
         Ok(link) if is_recording(&link.scenario) => Opened::Recording(Box::new(link)),
-        Ok(link) if link.scenario.program.is_some() => Opened::Run(Box::new(link)),
+        Ok(link) if link.scenario.user_program().is_some() => Opened::Run(Box::new(link)),
         Ok(link) => Opened::Unreadable(format!(
             "This link uses the built-in protocol {}. To view the run, open it in Play.",
             link.scenario.info().name

@@ -192,7 +192,7 @@ fn play_moment(
 /// prevents. Returns `None` if there are none, or if the run has a program, whose replies may not be recorded yet.
 fn without_prevented(scenario: &Scenario) -> Option<Scenario> {
     let trace = scenario
-        .program
+        .user_program()
         .is_none()
         .then(|| simulate(scenario))
         .filter(|it| !it.refused.is_empty())?;

@@ -55,7 +55,7 @@ impl Checking {
             notes = NoteReport::of_counterexample(query, &link.scenario);
         }
         let is_exhaustive = report.search.result == SearchResult::None;
-        let program = query.scenario.program.as_ref().filter(|_| is_exhaustive);
+        let program = query.scenario.user_program().filter(|_| is_exhaustive);
         let remarks = program.map_or_else(Vec::new, |it| programs::unreached(it, job.reached()));
         Some(Reply::Checked(Checked { notes, ..Checked::new(report, figures, remarks) }))
     }

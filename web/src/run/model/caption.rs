@@ -53,7 +53,7 @@ enum Term {
 impl Term {
     /// Returns the term that a built-in protocol's event depends on, if any.
     fn of(trace: &Trace, event: &Event) -> Option<Self> {
-        let setup = Some(&trace.setup).filter(|_| trace.scenario.program.is_none())?;
+        let setup = Some(&trace.setup).filter(|_| trace.scenario.user_program().is_none())?;
         let role = |id: ProcessId| setup.processes[id.index()].role;
         let has_bus = !setup.with_role(Role::Bus).is_empty();
         match *event {

@@ -78,7 +78,7 @@ pub(crate) fn label_of_fix(run: &Run, fix: &Fix) -> String {
 /// preferred. This is the comparison for a run that has neither a fix nor a safeguard.
 pub(crate) fn in_another_protocol(run: &Run) -> Option<(String, Scenario)> {
     let scenario = run.scenario();
-    faults(run).next().filter(|_| scenario.program.is_none())?;
+    faults(run).next().filter(|_| scenario.user_program().is_none())?;
     let variants: &[&str] = match scenario.info().family {
         ProtocolFamily::AtomicCommit => &["paxos-commit", "2pc", "3pc"],
         ProtocolFamily::Saga => &["saga-orchestrated", "saga-choreographed"],
@@ -166,7 +166,7 @@ mod tests {
     fn every_library_run_has_a_lesson_that_exists() {
         for entry in LIBRARY {
             let run = Run::of(&entry.scenario());
-            if run.scenario().program.is_none() {
+            if run.scenario().user_program().is_none() {
                 let url = lesson(&run).unwrap_or_else(|| panic!("{}", run.scenario().info().id));
                 let file = url.replace("learn/", "/../docs/").replace(".html", ".md");
                 assert!(

@@ -207,7 +207,7 @@ impl Stake {
         });
         let value = writes.collect::<Vec<_>>().join(", ");
         let value = if value.is_empty() { "nothing".into() } else { value };
-        at.run.scenario().program.is_none().then(|| Self {
+        at.run.scenario().user_program().is_none().then(|| Self {
             label: "Written".into(),
             value,
             is_changed: false,

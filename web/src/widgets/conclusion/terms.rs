@@ -84,7 +84,7 @@ impl Terms {
         // A program's own names may mean anything.
         let own = TERMS
             .iter()
-            .filter(|it| it.family == scenario.info().family && scenario.program.is_none());
+            .filter(|it| it.family == scenario.info().family && scenario.user_program().is_none());
         Self { left: own.collect::<Vec<_>>().into(), new_tab }
     }
 

@@ -8,7 +8,7 @@ use yew::prelude::*;
 use crate::run::model::at_cursor::AtCursor;
 
 fn acceptors(at: &AtCursor) -> ProcessSet {
-    let is_built_in = at.run.scenario().program.is_none();
+    let is_built_in = at.run.scenario().user_program().is_none();
     if is_built_in { at.run.trace.setup.with_role(Role::Acceptor) } else { ProcessSet::EMPTY }
 }
 

@@ -127,7 +127,7 @@ fn state(at: &AtCursor, id: ProcessId, roomy: bool) -> (Tone, String) {
     let (scenario, view) = (at.run.scenario(), &at.snapshot.processes[id.index()]);
     let leads = at.run.trace.setup.processes[id.index()].role.leads();
     // The author of a program knows its states by their own names.
-    let is_own = scenario.program.as_ref().is_some_and(|it| it.workflow().is_none());
+    let is_own = scenario.user_program().is_some_and(|it| it.workflow().is_none());
     let name = match &*view.status.state {
         name if is_own => name.into(),
         "INITIAL" => "idle".into(),

@@ -17,7 +17,7 @@ pub(super) fn all(scenario: &Scenario, question: Question) -> Vec<Scenario> {
     let full = draft.votes.len();
     // A workflow has the participants that its definition names.
     let (fewest, most) = match most_participants(scenario, question).min(full) {
-        _ if draft.program.is_some() => (full, full),
+        _ if draft.user_program().is_some() => (full, full),
         most => (most.min(2), most),
     };
     let with_size = |size| {
@@ -62,7 +62,7 @@ pub(super) fn is_concurrent(scenario: &Scenario) -> bool {
 
 /// Returns whether the saga comes from a definition or a program. The questions do not try every error of its steps.
 pub(super) fn is_users_saga(scenario: &Scenario) -> bool {
-    scenario.program.is_some() && scenario.info().family == ProtocolFamily::Saga
+    scenario.user_program().is_some() && scenario.info().family == ProtocolFamily::Saga
 }
 
 /// Returns whether the searches allow each leader only one ballot.
