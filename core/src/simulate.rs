@@ -8,10 +8,12 @@ mod blocked;
 mod inspect;
 mod interventions;
 mod local_work;
+mod order;
 mod other_rules;
 mod outlook;
 mod random;
 mod recording;
+mod reorder;
 mod repairs;
 mod scheduler;
 mod to_interventions;
@@ -26,6 +28,8 @@ pub use inspect::Variables;
 use interventions::Interventions;
 pub(crate) use random::Random;
 pub use recording::{is_recorded, recorded};
+pub(crate) use reorder::without_order;
+pub use reorder::{Turn, Turns, at_level, in_order, statement_order};
 pub use repairs::{Repair, repairs};
 use scheduler::{Due, Scheduler};
 pub use to_interventions::steer;
@@ -298,6 +302,9 @@ impl<'a> Simulation<'a> {
         self.let_leave(first);
         self.trace.close_step(&mut self.last_of, line);
         self.actions.push((step, action.clone()));
+        if let Some(order) = &mut self.clockwork.order {
+            order.observe(&self.trace, step);
+        }
         self.follow(first);
         self.lose_by_chance(messages);
         Ok(())

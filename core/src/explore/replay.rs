@@ -11,7 +11,7 @@ use crate::{
     fault::{Budget, Fault},
     protocol::{ProcessId, ProcessSet, Protocol, RefusalsLeft, Setup, Work, WorkOutcome},
     scenario::{Invalid, Scenario, WorkOutcomes},
-    simulate::steer,
+    simulate::{steer, without_order},
     world::{Action, World},
 };
 
@@ -72,7 +72,8 @@ pub(super) fn scenario<P: Protocol>(
         }
         replay.settle();
     }
-    steer(&query.scenario, &replay.actions)
+    // The search ignores the order of statements, so its runs do not depend on it either.
+    steer(&without_order(&query.scenario), &replay.actions)
 }
 
 struct Replay<'a, P: Protocol> {

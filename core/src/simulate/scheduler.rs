@@ -1,13 +1,16 @@
 //! The queue of future events, ordered by `(tick, sequence)`.
+//!
+//! A run with an [order of statements](super::order) is *quiet* when only timers and delayed messages remain. The next
+//! statement then begins, and restarts all timers. A timer fires only if the run is quiet and no statement can begin.
 
 use alloc::{collections::BinaryHeap, vec, vec::Vec};
 use core::{cmp::Reverse, mem};
 
-use super::{local_work::LocalWork, random::Random};
+use super::{local_work::LocalWork, order::Order, random::Random};
 use crate::{
     event::{Event, MessageId},
     num::bounded,
-    protocol::{Process, ProcessId, Setup, Timer, Work, WorkOutcome},
+    protocol::{Process, ProcessId, ProcessSet, Setup, Timer, Work, WorkOutcome},
     scenario::{Environment, Scenario, Slow},
     trace::Tick,
 };
@@ -54,12 +57,20 @@ impl Agenda {
         self.heap.peek().map(|Reverse(entry)| entry)
     }
 
-    pub(super) fn entries(&self) -> impl Iterator<Item = &Entry> {
+    pub(super) fn entries(&self) -> impl Iterator<Item = &Entry> + Clone {
         self.heap.iter().map(|Reverse(entry)| entry)
     }
 
     pub(super) fn pop(&mut self) -> Option<Entry> {
         self.heap.pop().map(|Reverse(entry)| entry)
+    }
+
+    fn remove(&mut self, entry: &Entry) {
+        if self.peek() == Some(entry) {
+            self.heap.pop();
+        } else {
+            self.heap.retain(|Reverse(other)| other != entry);
+        }
     }
 }
 
@@ -78,6 +89,8 @@ pub(super) struct Scheduler {
     processes: Vec<Clock>,
     pub(super) work: LocalWork,
     arrivals: Vec<Arrival>,
+    /// The statements that wait for their turn, if the run has an order.
+    pub(super) order: Option<Order>,
 }
 
 /// The scheduling state of a message.
@@ -130,24 +143,39 @@ impl Scheduler {
             processes: setup.processes.iter().map(clock).collect(),
             work: LocalWork::new(scenario, setup),
             arrivals: vec![],
+            order: Order::of(setup),
         }
     }
 
     /// Returns the next valid entry without removing it.
     pub(super) fn next(&mut self) -> Option<Entry> {
-        while let Some(entry) = self.agenda.peek().copied() {
-            if self.counts(&entry) {
-                return Some(entry);
-            }
+        while self.agenda.peek().is_some_and(|entry| !self.counts(entry)) {
             self.agenda.pop();
         }
-        None
+        let first = self.agenda.peek().copied();
+        let Some(order) = &self.order else { return first };
+        let events =
+            self.agenda.entries().filter(|it| self.counts(it) && !matches!(it.due, Due::Fire(..)));
+        let is_delayed =
+            |it: &Entry| matches!(it.due, Due::Arrive(_)) && it.version > 0 && it.at > self.now;
+        if !events.clone().all(is_delayed) {
+            return events.min().copied();
+        }
+        let turn = |client| {
+            let due = Due::Advance(client);
+            Entry { at: self.now, sequence: TURN, due, version: self.version(due) }
+        };
+        order.next().map(turn).or(first)
     }
 
     /// Removes the next entry and advances the clock to its time.
     pub(super) fn take(&mut self) -> Option<Due> {
         let entry = self.next()?;
-        self.agenda.pop();
+        if entry.sequence == TURN {
+            self.restart_timers();
+        } else {
+            self.agenda.remove(&entry);
+        }
         self.now = self.now.max(entry.at);
         if let Due::Advance(process) = entry.due {
             self.processes[process.index()].advancing = false;
@@ -155,10 +183,33 @@ impl Scheduler {
         Some(entry.due)
     }
 
+    /// Restarts every timer, so that the time for which clients are held does not count towards a timeout.
+    fn restart_timers(&mut self) {
+        for Reverse(mut entry) in mem::take(&mut self.agenda.heap) {
+            if let Due::Fire(_, timer) = entry.due {
+                entry.at = self.expiry(timer);
+            }
+            self.agenda.heap.push(Reverse(entry));
+        }
+    }
+
+    /// Returns the time at which a timer fires if it starts now.
+    fn expiry(&self, timer: Timer) -> Tick {
+        let timeouts = self.timeouts[usize::from(timer.kind)];
+        let ticks = u32::from(self.environment.timeout_ticks) * u32::from(timeouts);
+        self.later(ticks << timer.attempt.min(MAX_DOUBLINGS))
+    }
+
+    /// Returns the clients that wait for their turn.
+    fn held(&self) -> ProcessSet {
+        self.order.as_ref().map_or(ProcessSet::EMPTY, |order| order.ready)
+    }
+
     /// Returns whether only retry timers and stale entries remain.
     pub(super) fn only_retries(&self) -> bool {
         let retry = |entry: &Entry| matches!(entry.due, Due::Fire(_, timer) if timer.attempt > 0);
-        self.agenda.entries().all(|entry| retry(entry) || !self.counts(entry))
+        self.held().is_empty()
+            && self.agenda.entries().all(|entry| retry(entry) || !self.counts(entry))
     }
 
     /// Returns the longest time for which any timer runs, in ticks.
@@ -182,6 +233,9 @@ impl Scheduler {
 
     /// Schedules the next effect of a process, immediately or after the duration of a forced write.
     pub(super) fn advance(&mut self, process: ProcessId, forced: bool) {
+        if self.held().contains(process) {
+            return;
+        }
         let clock = &mut self.processes[process.index()];
         if mem::replace(&mut clock.advancing, true) {
             return;
@@ -226,10 +280,7 @@ impl Scheduler {
                 self.agenda.add(at, Due::Finish(*process, *work, outcome), epoch);
             }
             Event::Armed { process, timer } => {
-                let doublings = u32::from(timer.attempt.min(MAX_DOUBLINGS));
-                let timeouts = self.timeouts[usize::from(timer.kind)];
-                let ticks = u32::from(self.environment.timeout_ticks) * u32::from(timeouts);
-                let at = self.later(ticks << doublings);
+                let at = self.expiry(*timer);
                 let version = self.next_version(*process, timer.kind);
                 self.agenda.add(at, Due::Fire(*process, *timer), version);
             }
@@ -294,3 +345,5 @@ impl Scheduler {
 
 /// The maximum number of times that a timeout doubles.
 const MAX_DOUBLINGS: u8 = 3;
+/// The sequence number of a client's turn, which is not stored in the agenda because any step can give it to another.
+const TURN: u32 = u32::MAX;

@@ -1,0 +1,96 @@
+//! Holds each client of a store until its turn in the workload's order, like the isolation tester of `PostgreSQL`.
+//!
+//! A client is held just before it sends the first message of a statement. The turn goes to the first client in the
+//! order that is held, so a client that waits keeps its turns, and one that has aborted never takes them.
+
+use alloc::vec::Vec;
+use core::iter;
+
+use crate::{
+    event::{Event, MessageId, Planned},
+    protocol::{OutcomeStatus, ProcessId, ProcessSet, Script, Setup},
+    trace::Trace,
+};
+
+/// The statements of a run that have not begun. A transaction's commit counts as its last statement.
+#[derive(Clone, Debug)]
+pub(super) struct Order {
+    /// The transaction of each statement, in the order of their turns.
+    pub(super) turns: Vec<u8>,
+    /// The clients whose next effect begins a statement.
+    pub(super) ready: ProcessSet,
+    /// The clients that have decided or crashed.
+    ended: ProcessSet,
+}
+
+impl Order {
+    /// Returns the order that a run requests, if any.
+    pub(super) fn of(setup: &Setup) -> Option<Self> {
+        let workload = setup.workload()?;
+        (!workload.order().is_empty()).then(|| Self::new(&setup.script, workload.order()))
+    }
+
+    /// Completes an order with the statements that it omits: first those of T1, then those of T2, and so on.
+    pub(super) fn new(script: &Script, order: &[u8]) -> Self {
+        let mut turns = order.to_vec();
+        for (transaction, operations) in (0..).zip(&script.transactions) {
+            let listed = order.iter().filter(|it| **it == transaction).count();
+            turns
+                .extend(iter::repeat_n(transaction, (operations.len() + 1).saturating_sub(listed)));
+        }
+        Self { turns, ready: ProcessSet::EMPTY, ended: ProcessSet::EMPTY }
+    }
+
+    /// Returns the client that runs the next statement, once the system is quiet.
+    pub(super) fn next(&self) -> Option<ProcessId> {
+        self.turns.iter().map(|it| ProcessId(*it)).find(|client| self.ready.contains(*client))
+    }
+
+    /// Observes a step, and returns the first message of the statement that it begins, if any.
+    pub(super) fn observe(&mut self, trace: &Trace, step: u32) -> Option<MessageId> {
+        let (mut is_prompted, mut begun) = (false, None);
+        for event in trace.events_of(step) {
+            match event {
+                Event::Began => is_prompted = true,
+                // Only a shard's reply completes a statement. A timestamp is part of one.
+                Event::Received { message, .. } => {
+                    is_prompted =
+                        trace.setup.workers().contains(trace.messages[message.index()].from);
+                }
+                Event::Planned { process, plan }
+                    if is_prompted
+                        && matches!(plan[..], [Planned::Send { .. }, ..])
+                        && self.turns.contains(&process.0)
+                        && !self.ended.contains(*process) =>
+                {
+                    self.ready.insert(*process);
+                }
+                Event::Changed { process, status, .. }
+                    if matches!(status.outcome_status, OutcomeStatus::Decided(_)) =>
+                {
+                    self.end(*process);
+                }
+                Event::Crashed { process, .. } => self.end(*process),
+                Event::Sent { message, from, .. } if self.ready.contains(*from) => {
+                    self.take_turn(*from);
+                    begun = Some(*message);
+                }
+                _ => {}
+            }
+        }
+        begun
+    }
+
+    /// Removes a client's first turn.
+    pub(super) fn take_turn(&mut self, client: ProcessId) {
+        self.ready.remove(client);
+        if let Some(place) = self.turns.iter().position(|it| *it == client.0) {
+            self.turns.remove(place);
+        }
+    }
+
+    fn end(&mut self, client: ProcessId) {
+        self.ready.remove(client);
+        self.ended.insert(client);
+    }
+}
