@@ -78,6 +78,7 @@ protocols! {
     saga_orchestrated::SagaOrchestrated,
     saga_choreographed::SagaChoreographed,
     kv::KeyValue,
+    kv::Multiversion,
 }
 
 /// A handle to a registered or [custom](Self::custom) protocol. Handles are equal if they refer to the same code.

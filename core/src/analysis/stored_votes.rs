@@ -138,7 +138,7 @@ struct Values {
 impl StoredVotes {
     /// Returns whether a run is of the built-in Paxos Commit. The variables of a program have no known meaning.
     pub fn applies(setup: &Setup) -> bool {
-        setup.is_built_in() && !setup.with_role(Role::Acceptor).is_empty()
+        setup.is_built_in() && !setup.acceptors().is_empty()
     }
 
     /// Returns the state after `cursor` steps, or `None` unless the run is of the built-in Paxos Commit.

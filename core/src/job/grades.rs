@@ -66,7 +66,7 @@ impl Grade {
     pub fn first_crash(&self) -> Option<&'static str> {
         let scenario = &self.run.as_ref()?.scenario;
         scenario.interventions.iter().find_map(|it| match it.fault {
-            Fault::Crash(id) => Some(scenario.setup().processes[id.index()].role.name()),
+            Fault::Crash(id) => Some(scenario.setup().role_name(id)),
             _ => None,
         })
     }

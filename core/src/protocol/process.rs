@@ -108,6 +108,19 @@ impl Setup {
         self.ids().filter(|id| self.processes[id.index()].role.leads()).collect()
     }
 
+    /// Returns the acceptors of a consensus protocol. A store's timestamp service only borrows their role.
+    pub fn acceptors(&self) -> ProcessSet {
+        self.with_role(Role::Acceptor).without(self.timestamp_service().into_iter().collect())
+    }
+
+    /// Returns the name of a process's role, such as `participant` or `timestamp service`.
+    pub fn role_name(&self, id: ProcessId) -> &'static str {
+        if self.timestamp_service() == Some(id) {
+            return "timestamp service";
+        }
+        self.processes.get(id.index()).map_or("", |process| process.role.name())
+    }
+
     /// Returns the process with this name.
     pub fn named(&self, name: &str) -> Option<ProcessId> {
         self.ids().find(|id| self.processes[id.index()].name == name)
@@ -124,7 +137,7 @@ impl Setup {
             self.name(*id).eq_ignore_ascii_case(word)
                 || self.display_name(*id).eq_ignore_ascii_case(word)
                 || self.shop_role(*id).is_some_and(|it| it.name.eq_ignore_ascii_case(word))
-                || self.processes[id.index()].role.name() == word
+                || self.role_name(*id) == word
         });
         meant.next().filter(|_| meant.next().is_none())
     }

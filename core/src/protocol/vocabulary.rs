@@ -6,6 +6,7 @@
 pub(crate) mod commit;
 pub(crate) mod paxos;
 pub(crate) mod saga;
+pub(crate) mod store;
 
 use alloc::{borrow::Cow, format};
 

@@ -17,8 +17,10 @@
 //!                  waiting | active | preparing -> aborted
 //! ```
 //!
-//! **Rules.** A read takes a shared lock and a write an exclusive lock. A transaction's work at one shard is called a
-//! *branch*. A branch holds its locks until it commits or aborts, even while it is in READY. A shard writes in place
+//! **Rules.** A read takes a shared lock, and a write or a read `FOR UPDATE` an exclusive lock. A transaction's work
+//! at one shard is called a *branch*.
+//!
+//! A branch holds its locks until it commits or aborts, even while it is in READY. A shard writes in place
 //! and undoes aborted writes. After a restart it reacquires the write locks of every READY branch before accepting
 //! requests. A crash loses any work that was not prepared. To detect this, each reply carries the shard's incarnation
 //! number (`life`), and the shard rejects branches that began before its last restart. Read locks need not be
@@ -38,22 +40,27 @@ mod client;
 mod info;
 mod keys;
 mod locks;
+mod machine;
+mod multiversion;
 mod options;
 mod shard;
+mod snapshots;
 mod store;
+mod wire;
 
 use alloc::{borrow::Cow, format, vec::Vec};
 
 use client::Client;
+pub(super) use multiversion::Multiversion;
 pub use options::Config;
 use shard::Shard;
 
 use crate::{
     num::bounded,
     protocol::{
-        Context, Level, MessageInfo, Operation, Outbox, Phase, Process, ProcessId, ProcessSet,
+        Decision, Level, MessageInfo, Operation, Outbox, Phase, Process, ProcessId, ProcessSet,
         Protocol, ProtocolInfo, Purpose, RecordInfo, Role, Setup, TimerInfo, TimerKind,
-        WorkOutcome, roles,
+        WorkOutcome, vocabulary::store::StoreMessage,
     },
 };
 
@@ -184,34 +191,53 @@ impl TimerKind for Wait {
     }
 }
 
-roles! {
-    KeyValue {
-        /// The state of a client.
-        Client => Client,
-        /// The state of a shard.
-        Participant => Shard,
-    }
+/// The volatile state of a process.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Node {
+    /// The state of a client.
+    Client(Client),
+    /// The state of a shard.
+    Shard(Shard),
 }
 
-type Cx<'a> = Context<'a, KeyValue>;
-type Out = Outbox<KeyValue>;
+/// The running process, its setup and the rules of its level.
+#[derive(Clone, Copy)]
+struct Cx<'a> {
+    me: ProcessId,
+    setup: &'a Setup,
+    level: Level,
+    /// The deadlock policy, and any mistake in the handling of locks.
+    locking: Config,
+    /// Whether snapshot reads wrongly ignore prepared writers.
+    skips_read_wait: bool,
+}
+
+type Out = Outbox<Multiversion>;
 
 impl Protocol for KeyValue {
     const INFO: ProtocolInfo = info::INFO;
 
     fn processes(_config: &Config, participants: u8) -> Vec<Process> {
-        let shard = |place: u8| Process {
-            name: format!("s{place}").into(),
-            role: Role::Participant,
-            host: place,
-        };
-        (1..=participants).map(shard).collect()
+        shards(participants)
     }
 
     fn level(config: &Config) -> Option<Level> {
-        let has_locks = !config.makes(options::Mistake::NoLocks);
-        Some(if has_locks { Level::Serialisable } else { Level::NoIsolation })
+        Some(config.level())
     }
+}
+
+fn shards(count: u8) -> Vec<Process> {
+    let shard = |place: u8| Process {
+        name: format!("s{place}").into(),
+        role: Role::Participant,
+        host: place,
+    };
+    (1..=count).map(shard).collect()
+}
+
+/// Returns the operations of a client's transaction.
+fn operations(setup: &Setup, client: ProcessId) -> &[Operation] {
+    setup.script.transactions.get(client.index()).map_or(&[], Vec::as_slice)
 }
 
 /// Returns the shard that stores a key: with N shards, key n is on shard n mod N.
@@ -220,29 +246,31 @@ fn shard_of(setup: &Setup, key: u8) -> ProcessId {
     ProcessId(clients + key % setup.participants)
 }
 
+impl Message {
+    const fn meaning(&self) -> StoreMessage {
+        match *self {
+            Self::Request(request) => StoreMessage::Request(request.operation),
+            Self::Done { operation, .. } if operation.writes() => StoreMessage::Written,
+            Self::Done { operation, by, .. } => StoreMessage::Value { key: operation.object, by },
+            Self::Die => StoreMessage::Die,
+            Self::VoteRequest(_) => StoreMessage::VoteRequest,
+            Self::Yes => StoreMessage::Yes,
+            Self::No => StoreMessage::No,
+            Self::Commit => StoreMessage::Decision(Decision::Commit),
+            Self::Abort => StoreMessage::Decision(Decision::Abort),
+            Self::Ack => StoreMessage::Ack,
+            Self::Inquiry => StoreMessage::Inquiry,
+        }
+    }
+}
+
 impl MessageInfo for Message {
     fn name(&self) -> Cow<'static, str> {
-        match self {
-            Self::Request(Request { operation, .. }) => {
-                let verb = if operation.writes() { "WRITE" } else { "READ" };
-                format!("{verb} {}", operation.key().name).into()
-            }
-            Self::Done { operation, .. } if operation.writes() => "OK".into(),
-            Self::Done { operation, by: None, .. } => {
-                format!("VALUE {}", operation.key().name).into()
-            }
-            Self::Done { operation, by: Some(writer), .. } => {
-                format!("VALUE {} by T{}", operation.key().name, writer.0 + 1).into()
-            }
-            Self::Die => "DIE".into(),
-            Self::VoteRequest(_) => "VOTE-REQ".into(),
-            Self::Yes => "YES".into(),
-            Self::No => "NO".into(),
-            Self::Commit => "COMMIT".into(),
-            Self::Abort => "ABORT".into(),
-            Self::Ack => "ACK".into(),
-            Self::Inquiry => "INQUIRY".into(),
-        }
+        self.meaning().name(&keys::released_name).into()
+    }
+
+    fn name_in(&self, setup: &Setup) -> Cow<'static, str> {
+        self.meaning().name(&|key| setup.key_name(key)).into()
     }
 
     fn phase(&self) -> Phase {

@@ -51,8 +51,7 @@ pub fn name(trace: &Trace, target: Selection) -> String {
     match target {
         Selection::None => String::new(),
         Selection::Process(process) => {
-            let role = setup.processes.get(process.index()).map_or("", |it| it.role.name());
-            format!("Process {}, {role}", setup.display_name(process))
+            format!("Process {}, {}", setup.display_name(process), setup.role_name(process))
         }
         Selection::Message(message) => match trace.messages.get(message.index()) {
             Some(it) => {

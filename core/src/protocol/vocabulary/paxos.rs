@@ -2,7 +2,7 @@
 
 use alloc::{format, string::String};
 
-use crate::protocol::{Role, Setup};
+use crate::protocol::Setup;
 
 /// The names of the facts that acceptors and leaders report.
 pub(crate) mod facts {
@@ -70,7 +70,7 @@ impl Setup {
 /// Splits a name such as `1a(2)` into its kind and its arguments.
 fn split<'a>(setup: &Setup, name: &'a str) -> Option<(&'a str, &'a str)> {
     let parts = name.strip_suffix(')')?.split_once('(')?;
-    (setup.is_built_in() && !setup.with_role(Role::Acceptor).is_empty()).then_some(parts)
+    (setup.is_built_in() && !setup.acceptors().is_empty()).then_some(parts)
 }
 
 impl Votes {

@@ -1,13 +1,16 @@
 //! A client: runs one transaction, an operation at a time, and then coordinates its commit.
 
-use alloc::{vec, vec::Vec};
+use alloc::{format, vec, vec::Vec};
 
 use super::{
-    Cx, KeyValue, Message, Out, Record, Request, Wait, keys::KEYS, options::Deadlock, shard_of,
+    Cx, Message, Out, Record, Request, Wait, operations,
+    options::Deadlock,
+    shard_of,
+    wire::{Entry, Packet, Timestamp},
 };
 use crate::protocol::{
-    Decision, Fact, FactValue, Input, Operation, OutcomeStatus, ProcessId, ProcessSet, RoleMachine,
-    Status, Timer,
+    Decision, Fact, FactValue, Input, Operation, OutcomeStatus, ProcessId, ProcessSet, Status,
+    Timer, vocabulary::store::Point,
 };
 
 /// The volatile state of a client.
@@ -23,12 +26,16 @@ pub struct Client {
     yes: ProcessSet,
     /// The shards whose acknowledgement of the commit is missing.
     silent: ProcessSet,
+    start: Option<Timestamp>,
+    commit: Option<Timestamp>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum State {
     /// Knows of no transaction: has not begun, or lost it in a crash, which aborts it.
     Unknown,
+    /// Waits for a timestamp, before the first operation or after the last vote.
+    Stamping(Point),
     /// Asks for one operation after the other.
     Running,
     /// Has asked for votes, and waits for them.
@@ -38,40 +45,53 @@ enum State {
     End(Decision),
 }
 
-impl RoleMachine<KeyValue> for Client {
+impl Client {
     /// R* 3, restart: without a commit record the transaction is aborted, and no shard is told.
-    fn boot(_cx: Cx<'_>, log: &[Record], out: &mut Out) -> Self {
-        let mut this = Self {
-            state: State::Unknown,
+    pub(super) fn boot(log: &[Entry], out: &mut Out) -> Self {
+        let mut this = Self::new(State::Unknown);
+        for entry in log {
+            match *entry {
+                Entry::Plain(Record::Commit(shards), commit) => {
+                    this = Self { silent: shards, commit, ..Self::new(State::Commit) };
+                }
+                Entry::Plain(Record::End, _) => {
+                    this = Self { commit: this.commit, ..Self::new(State::End(Decision::Commit)) };
+                }
+                _ => {}
+            }
+        }
+        if this.state == State::Commit {
+            out.repeat(this.silent, &this.commit_message());
+            out.arm(Wait::Acks);
+        }
+        this
+    }
+
+    const fn new(state: State) -> Self {
+        Self {
+            state,
             done: 0,
             lives: vec![],
             saw: vec![],
             yes: ProcessSet::EMPTY,
             silent: ProcessSet::EMPTY,
-        };
-        match log.last() {
-            Some(Record::End) => this.state = State::End(Decision::Commit),
-            Some(Record::Commit(shards)) => {
-                this.state = State::Commit;
-                this.silent = *shards;
-                out.repeat(*shards, &Message::Commit);
-                out.arm(Wait::Acks);
-            }
-            _ => {}
+            start: None,
+            commit: None,
         }
-        this
     }
 
-    fn step(&mut self, cx: Cx<'_>, input: Input<Message, Wait>, out: &mut Out) {
+    pub(super) fn step(&mut self, cx: Cx<'_>, input: Input<Packet, Wait>, out: &mut Out) {
         match (self.state, input) {
-            (State::Unknown, Input::Start) => {
-                self.state = State::Running;
-                self.next(cx, out);
-            }
+            (State::Unknown, Input::Start) => match cx.setup.timestamp_service() {
+                Some(service) => self.stamp(service, Point::Start, out),
+                None => self.next(cx, out),
+            },
             (State::Running, Input::Timeout(timer)) => self.no_answer(cx, timer, out),
-            (State::Wait, Input::Timeout(_)) => self.abort(cx, ProcessSet::EMPTY, out),
+            (State::Wait | State::Stamping(_), Input::Timeout(_)) => {
+                self.abort(cx, ProcessSet::EMPTY, out);
+            }
             (State::Commit, Input::Timeout(timer)) => {
-                out.repeat(self.silent, &Message::Commit);
+                out.repeat(self.silent, &self.commit_message());
                 out.arm(timer.again());
             }
             (_, Input::Message { from, message }) => self.receive(cx, from, &message, out),
@@ -79,10 +99,18 @@ impl RoleMachine<KeyValue> for Client {
         }
     }
 
-    fn status(&self, cx: Cx<'_>) -> Status {
+    /// Discards what no later input depends on.
+    pub(super) fn forget_display(&mut self) {
+        self.saw.clear();
+        if matches!(self.state, State::Commit | State::End(_)) {
+            *self = Self { silent: self.silent, commit: self.commit, ..Self::new(self.state) };
+        }
+    }
+
+    pub(super) fn status(&self, cx: Cx<'_>) -> Status {
         let (state, outcome_status) = match self.state {
-            State::Running => ("RUNNING", OutcomeStatus::Undecided),
-            State::Wait => ("WAIT", OutcomeStatus::Undecided),
+            State::Stamping(Point::Start) | State::Running => ("RUNNING", OutcomeStatus::Undecided),
+            State::Wait | State::Stamping(Point::Commit) => ("WAIT", OutcomeStatus::Undecided),
             State::Commit => ("COMMIT", OutcomeStatus::Decided(Decision::Commit)),
             State::End(Decision::Commit) => ("COMMITTED", OutcomeStatus::Decided(Decision::Commit)),
             State::Unknown | State::End(Decision::Abort) => {
@@ -90,10 +118,12 @@ impl RoleMachine<KeyValue> for Client {
             }
         };
         let mut facts = vec![];
+        for (name, time) in [("start timestamp", self.start), ("commit timestamp", self.commit)] {
+            facts.extend(time.map(|time| Fact::new(name, FactValue::Number(time.into()))));
+        }
         for (key, by) in &self.saw {
-            if let Some(key) = KEYS.get(usize::from(*key)) {
-                facts.push(Fact::new(key.seen, super::store::written_by(*by)));
-            }
+            let name = format!("saw {}", cx.setup.key_name(*key)).into();
+            facts.push(Fact { name, value: super::store::written_by(*by) });
         }
         let missing = match self.state {
             State::Wait => self.asked(cx).without(self.yes),
@@ -108,18 +138,36 @@ impl RoleMachine<KeyValue> for Client {
     }
 
     /// Returns the processes whose replies a timer waits for.
-    fn awaits(&self, cx: Cx<'_>, timer: Wait) -> ProcessSet {
+    pub(super) fn awaits(&self, cx: Cx<'_>, timer: Wait) -> ProcessSet {
         match timer {
+            Wait::Answer if matches!(self.state, State::Stamping(_)) => {
+                cx.setup.timestamp_service().into_iter().collect()
+            }
             Wait::Answer => self.request(cx).map(|(shard, _)| shard).into_iter().collect(),
             Wait::Votes => self.asked(cx).without(self.yes),
             Wait::Acks => self.silent,
             Wait::Word(_) | Wait::Decision(_) => ProcessSet::EMPTY,
         }
     }
-}
 
-impl Client {
-    fn receive(&mut self, cx: Cx<'_>, from: ProcessId, message: &Message, out: &mut Out) {
+    fn receive(&mut self, cx: Cx<'_>, from: ProcessId, packet: &Packet, out: &mut Out) {
+        match (self.state, packet) {
+            (_, Packet::Plain(message, _)) => self.receive_plain(cx, from, message, out),
+            (State::Running, Packet::Conflict) => self.abort(cx, ProcessSet::one(from), out),
+            (State::Stamping(Point::Start), Packet::Timestamp(Point::Start, time)) => {
+                self.start = Some(*time);
+                self.next(cx, out);
+            }
+            (State::Stamping(Point::Commit), Packet::Timestamp(Point::Commit, time)) => {
+                self.commit = Some(*time);
+                out.disarm(Wait::Answer);
+                self.commit(cx, out);
+            }
+            _ => {}
+        }
+    }
+
+    fn receive_plain(&mut self, cx: Cx<'_>, from: ProcessId, message: &Message, out: &mut Out) {
         match (self.state, message) {
             (State::Running, Message::Done { place, operation, life, by })
                 if *place == self.done =>
@@ -132,15 +180,15 @@ impl Client {
             (State::Wait, Message::Yes) => {
                 self.yes.insert(from);
                 if self.asked(cx).without(self.yes).is_empty() {
-                    self.commit(cx, out);
+                    self.voted(cx, out);
                 }
             }
             (State::Commit, Message::Ack) => self.acknowledged(from, out),
             (State::Commit | State::End(Decision::Commit), Message::Inquiry) => {
-                out.send(from, Message::Commit);
+                out.send(from, self.commit_message());
             }
             (State::Unknown | State::End(Decision::Abort), Message::Inquiry) => {
-                out.send(from, Message::Abort);
+                out.send(from, Message::Abort.into());
             }
             _ => {}
         }
@@ -172,14 +220,15 @@ impl Client {
     /// Asks for the next operation; after the last, for votes (BHG 7.4).
     fn next(&mut self, cx: Cx<'_>, out: &mut Out) {
         if let Some((shard, request)) = self.request(cx) {
-            out.send(shard, Message::Request(request));
+            self.state = State::Running;
+            out.send(shard, request);
             out.arm(Wait::Answer);
             return;
         }
         out.disarm(Wait::Answer);
         self.state = State::Wait;
         for (shard, life) in &self.lives {
-            out.send(*shard, Message::VoteRequest(*life));
+            out.send(*shard, Message::VoteRequest(*life).into());
         }
         out.arm(Wait::Votes);
     }
@@ -187,30 +236,49 @@ impl Client {
     /// BHG 3.4: under the policy "timeout" this may be a deadlock. Under wait-die it can only be a failure, or a lock
     /// that is held for long.
     fn no_answer(&mut self, cx: Cx<'_>, timer: Timer<Wait>, out: &mut Out) {
-        if cx.config.deadlock == Deadlock::Timeout {
+        if cx.locking.deadlock == Deadlock::Timeout {
             return self.abort(cx, ProcessSet::EMPTY, out);
         }
         if let Some((shard, request)) = self.request(cx) {
-            out.repeat(ProcessSet::one(shard), &Message::Request(request));
+            out.repeat(ProcessSet::one(shard), &request);
             out.arm(timer.again());
         }
+    }
+
+    fn stamp(&mut self, service: ProcessId, point: Point, out: &mut Out) {
+        self.state = State::Stamping(point);
+        out.send(service, Packet::TimestampRequest(point));
+        out.arm(Wait::Answer);
+    }
+
+    /// PD 2.2: the commit timestamp is taken once every write is prepared. Without writes, there is nothing to date.
+    fn voted(&mut self, cx: Cx<'_>, out: &mut Out) {
+        out.disarm(Wait::Votes);
+        let writes = operations(cx.setup, cx.me).iter().any(|it| it.writes());
+        match cx.setup.timestamp_service() {
+            Some(service) if writes => self.stamp(service, Point::Commit, out),
+            _ => self.commit(cx, out),
+        }
+    }
+
+    const fn commit_message(&self) -> Packet {
+        Packet::Plain(Message::Commit, self.commit)
     }
 
     /// R* 3: the commit record is on disk before COMMIT leaves.
     fn commit(&mut self, cx: Cx<'_>, out: &mut Out) {
         let shards = self.asked(cx);
-        out.disarm(Wait::Votes);
-        out.force(Record::Commit(shards));
+        out.force(Entry::Plain(Record::Commit(shards), self.commit));
         self.state = State::Commit;
         self.silent = shards;
-        out.broadcast(shards, &Message::Commit);
+        out.broadcast(shards, &self.commit_message());
         out.arm(Wait::Acks);
     }
 
     fn acknowledged(&mut self, from: ProcessId, out: &mut Out) {
         if self.silent.remove(from) && self.silent.is_empty() {
             out.disarm(Wait::Acks);
-            out.append(Record::End);
+            out.append(Record::End.into());
             self.state = State::End(Decision::Commit);
         }
     }
@@ -219,7 +287,7 @@ impl Client {
     fn abort(&mut self, cx: Cx<'_>, undone: ProcessSet, out: &mut Out) {
         out.disarm(Wait::Answer);
         out.disarm(Wait::Votes);
-        out.broadcast(self.asked(cx).without(undone), &Message::Abort);
+        out.broadcast(self.asked(cx).without(undone), &Message::Abort.into());
         self.state = State::End(Decision::Abort);
     }
 
@@ -227,21 +295,20 @@ impl Client {
         self.lives.iter().find(|(known, _)| *known == shard).map(|(_, life)| *life)
     }
 
-    /// Returns the pending operation and its shard.
-    fn request(&self, cx: Cx<'_>) -> Option<(ProcessId, Request)> {
-        let operation = *operations(cx).get(usize::from(self.done))?;
+    /// Returns the shard and the request of the pending operation.
+    fn request(&self, cx: Cx<'_>) -> Option<(ProcessId, Packet)> {
+        let operation = *operations(cx.setup, cx.me).get(usize::from(self.done))?;
         let shard = shard_of(cx.setup, operation.object);
-        Some((shard, Request { place: self.done, operation, life: self.life(shard) }))
+        let request = Request { place: self.done, operation, life: self.life(shard) };
+        Some((shard, Packet::Plain(Message::Request(request), self.start)))
     }
 
     /// Returns every shard that was asked for an operation so far.
     fn asked(&self, cx: Cx<'_>) -> ProcessSet {
-        let operations = operations(cx).iter().take(usize::from(self.done) + 1);
+        if self.state == State::Stamping(Point::Start) {
+            return ProcessSet::EMPTY;
+        }
+        let operations = operations(cx.setup, cx.me).iter().take(usize::from(self.done) + 1);
         operations.map(|it| shard_of(cx.setup, it.object)).collect()
     }
-}
-
-/// Returns the operations of this client's transaction.
-fn operations(cx: Cx<'_>) -> &[Operation] {
-    cx.setup.script.transactions.get(cx.me.index()).map_or(&[], Vec::as_slice)
 }

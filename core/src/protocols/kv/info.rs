@@ -1,5 +1,7 @@
 //! Metadata of the key-value store: keys, options, variants, mistakes and assumptions.
 
+use alloc::borrow::Cow;
+
 use super::{
     TRANSACTIONS, Wait,
     keys::NAMES,
@@ -8,6 +10,9 @@ use super::{
 use crate::protocol::{
     Costs, ProtocolFamily, ProtocolInfo, ScriptInfo, Variant, WorkOutcomeInfo, states,
 };
+
+pub(super) const STATES: Cow<'static, [Cow<'static, str>]> =
+    states!["RUNNING", "ACTIVE", "WAIT", "READY", "COMMIT", "COMMITTED", "ABORTED"];
 
 pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     id: "kv",
@@ -42,7 +47,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     ],
     small_search: &[],
     timers: Wait::TABLE,
-    states: states!["RUNNING", "ACTIVE", "WAIT", "READY", "COMMIT", "COMMITTED", "ABORTED"],
+    states: STATES,
     mistakes: Mistake::CATALOGUE,
     outcomes: &WorkOutcomeInfo::VOTES,
     script: Some(ScriptInfo {

@@ -3,7 +3,7 @@
 
 use alloc::{vec, vec::Vec};
 
-use super::{Request, keys::KEYS};
+use super::{Request, keys::NAMES};
 use crate::protocol::{ProcessId, ProcessSet};
 
 /// The locks of a shard.
@@ -29,45 +29,46 @@ pub(super) struct Wish {
 }
 
 impl Wish {
-    fn key(self) -> usize {
-        usize::from(self.request.operation.object)
+    pub(super) const fn key(self) -> u8 {
+        self.request.operation.object
     }
 
-    fn writes(self) -> bool {
-        self.request.operation.writes()
+    pub(super) const fn is_exclusive(self) -> bool {
+        self.request.operation.is_exclusive()
     }
 
     /// Returns whether two requests conflict.
     fn conflicts(self, other: Self) -> bool {
         self.client != other.client
             && self.key() == other.key()
-            && (self.writes() || other.writes())
+            && (self.is_exclusive() || other.is_exclusive())
     }
 }
 
 impl Locks {
     pub(super) fn new() -> Self {
-        Self { held: vec![Held::default(); KEYS.len()], queue: vec![] }
+        Self { held: vec![Held::default(); NAMES.len()], queue: vec![] }
     }
 
     /// Returns the transactions that a request must wait for: conflicting holders and earlier requesters. An upgrade
-    /// bypasses the queue, because all queued requests already wait for its holder.
-    pub(super) fn in_the_way(&self, wish: Wish) -> ProcessSet {
-        let held = self.held[wish.key()];
+    /// bypasses the queue, because all queued requests already wait for its holder. Requests that wait without
+    /// needing a lock delay nobody.
+    pub(super) fn in_the_way(&self, wish: Wish, needs_lock: impl Fn(Wish) -> bool) -> ProcessSet {
+        let held = self.held[usize::from(wish.key())];
         let holders =
-            if wish.writes() { held.shared.union(held.exclusive) } else { held.exclusive };
+            if wish.is_exclusive() { held.shared.union(held.exclusive) } else { held.exclusive };
         let own = ProcessSet::one(wish.client);
         if held.shared.union(held.exclusive).contains(wish.client) {
             return holders.without(own);
         }
         let ahead = self.queue.iter().take_while(|other| other.client != wish.client);
-        let before = ahead.filter(|other| wish.conflicts(**other)).map(|other| other.client);
-        holders.union(before.collect()).without(own)
+        let before = ahead.filter(|other| needs_lock(**other) && wish.conflicts(**other));
+        holders.union(before.map(|other| other.client).collect()).without(own)
     }
 
     pub(super) fn take(&mut self, wish: Wish) {
-        let held = &mut self.held[wish.key()];
-        if wish.writes() {
+        let held = &mut self.held[usize::from(wish.key())];
+        if wish.is_exclusive() {
             held.exclusive.insert(wish.client);
         } else {
             held.shared.insert(wish.client);
@@ -87,19 +88,20 @@ impl Locks {
 
     /// Releases all locks of a transaction and cancels its requests.
     pub(super) fn release(&mut self, client: ProcessId) {
-        self.queue.retain(|wish| wish.client != client);
+        self.stop_waiting(client);
         for held in &mut self.held {
             held.shared.remove(client);
             held.exclusive.remove(client);
         }
     }
 
-    /// Dequeues the first request that no longer has to wait, and grants its lock.
-    pub(super) fn next(&mut self) -> Option<Wish> {
-        let place = self.queue.iter().position(|wish| self.in_the_way(*wish).is_empty())?;
-        let wish = self.queue.remove(place);
-        self.take(wish);
-        Some(wish)
+    /// Returns the first waiting request that satisfies a condition.
+    pub(super) fn first_waiting(&self, condition: impl Fn(Wish) -> bool) -> Option<Wish> {
+        self.queue.iter().copied().find(|wish| condition(*wish))
+    }
+
+    pub(super) fn stop_waiting(&mut self, client: ProcessId) {
+        self.queue.retain(|wish| wish.client != client);
     }
 
     /// Returns the transactions that hold a lock on a key.
@@ -110,7 +112,7 @@ impl Locks {
 
     /// Returns the transactions that wait for a lock on a key.
     pub(super) fn waiters(&self, key: u8) -> ProcessSet {
-        let of_key = self.queue.iter().filter(|wish| wish.key() == usize::from(key));
+        let of_key = self.queue.iter().filter(|wish| wish.key() == key);
         of_key.map(|wish| wish.client).collect()
     }
 

@@ -1,6 +1,6 @@
 //! The options of the key-value store, and its known implementation mistakes.
 
-use crate::protocol::{OptionInfo, choices, mistakes, options};
+use crate::protocol::{Level, OptionInfo, choices, mistakes, options};
 
 options! {
     /// The options of the key-value store.
@@ -52,5 +52,11 @@ mistakes! {
         about: "A shard releases its locks when it votes instead of holding them until the decision.",
         breaks: "DIRTY",
         scenario: "kv-early-release",
+    }
+}
+
+impl Config {
+    pub(super) fn level(self) -> Level {
+        if self.makes(Mistake::NoLocks) { Level::NoIsolation } else { Level::Serialisable }
     }
 }

@@ -1,17 +1,23 @@
 //! A shard, which stores keys, grants locks and votes. After voting YES, it waits indefinitely for the decision.
 
-use alloc::{vec, vec::Vec};
+mod statements;
+
+use alloc::{string::ToString, vec, vec::Vec};
 
 use super::{
-    Cx, KeyValue, Message, Out, Record, Request, Wait,
-    keys::KEYS,
+    Cx, Message, Out, Record, Wait,
+    keys::NAMES,
     locks::{Locks, Wish},
-    options::{Deadlock, Mistake},
+    operations,
+    options::Mistake,
+    shard_of,
+    snapshots::Snapshots,
     store::{Store, written_by},
+    wire::{Entry, Packet, Timestamp},
 };
 use crate::protocol::{
-    Context, Decision, Fact, FactValue, Input, Note, OutcomeStatus, ProcessId, ProcessSet,
-    RoleMachine, Status, Timer, Work, WorkOutcome,
+    Decision, Fact, FactValue, Input, Level, Note, OutcomeStatus, ProcessId, ProcessSet, Status,
+    Timer, Work, WorkOutcome, vocabulary::store::StoreFact,
 };
 
 /// The volatile state of a shard.
@@ -25,6 +31,7 @@ pub struct Shard {
     branches: Vec<Branch>,
     locks: Locks,
     store: Store,
+    snapshots: Snapshots,
     /// The transactions being prepared, in order.
     preparing: Vec<ProcessId>,
 }
@@ -33,10 +40,13 @@ pub struct Shard {
 enum Branch {
     /// Has done nothing here, as far as the shard knows.
     Absent,
-    /// Waits for a lock.
+    /// Waits for a lock, or for the outcome of a prepared writer.
     Waiting,
-    /// Has done operations up to this one.
-    Active(u8),
+    /// Has done the operations up to `place`, which read the version that `by` wrote.
+    Active {
+        place: u8,
+        by: Option<ProcessId>,
+    },
     /// Is being prepared.
     Preparing,
     /// Is logged, and may not be decided unilaterally.
@@ -44,32 +54,26 @@ enum Branch {
     Ended(Decision),
 }
 
-impl RoleMachine<KeyValue> for Shard {
+impl Shard {
     /// R* 2.2, restart: finds committed and in-doubt transactions in the log, and first reacquires the locks of the
     /// latter.
-    fn boot(cx: Cx<'_>, log: &[Record], out: &mut Out) -> Self {
+    pub(super) fn boot(cx: Cx<'_>, log: &[Entry], out: &mut Out) -> Self {
         let mut this = Self {
             life: 0,
             restarted: true,
             branches: vec![Branch::Absent; cx.setup.script.transactions.len()],
             locks: Locks::new(),
             store: Store::new(),
+            snapshots: Snapshots::new(cx.setup.script.transactions.len()),
             preparing: vec![],
         };
-        for record in log {
+        for entry in log {
+            let Entry::Plain(record, time) = entry else { continue };
             match record {
                 Record::Restarted => this.life = this.life.saturating_add(1),
-                Record::Prepared(client, keys) => {
-                    this.set(*client, Branch::Ready);
-                    for key in keys {
-                        this.store.write(*key, *client);
-                    }
-                    if !cx.config.makes(Mistake::LocksLost) {
-                        this.locks.take_again(*client, keys);
-                    }
-                }
-                Record::Committed(client) => this.close(*client, Decision::Commit),
-                Record::Aborted(client) => this.close(*client, Decision::Abort),
+                Record::Prepared(client, keys) => this.restore(cx, *client, keys, *time),
+                Record::Committed(client) => this.install(cx, *client, *time),
+                Record::Aborted(client) => this.undo(*client),
                 Record::Commit(_) | Record::End => {}
             }
         }
@@ -79,24 +83,47 @@ impl RoleMachine<KeyValue> for Shard {
         this
     }
 
-    fn step(&mut self, cx: Cx<'_>, input: Input<Message, Wait>, out: &mut Out) {
-        match input {
-            Input::Start => self.restarted = false,
-            Input::Finished { outcome, .. } => self.prepared(cx, outcome, out),
-            Input::Timeout(timer) => self.silence(timer, out),
-            Input::Message { from, message } => match message {
-                Message::Request(request) => {
-                    self.asked(cx, Wish { client: from, request }, out);
-                }
-                Message::VoteRequest(life) => self.vote_request(from, life, out),
-                Message::Commit => self.commit(from, out),
-                Message::Abort => self.abort(from, out),
-                _ => {}
-            },
+    /// Restores a prepared branch with its writes and its exclusive locks.
+    fn restore(&mut self, cx: Cx<'_>, client: ProcessId, keys: &[u8], start: Option<Timestamp>) {
+        self.set(client, Branch::Ready);
+        for key in keys {
+            self.store.write(*key, client);
+        }
+        if start.is_some() {
+            self.snapshots.start(client, start);
+        }
+        if cx.locking.makes(Mistake::LocksLost) {
+            return;
+        }
+        self.locks.take_again(client, keys);
+        // The frozen record lists only writes, but a prepared branch has run all of its reads `FOR UPDATE` too.
+        for operation in operations(cx.setup, client) {
+            let is_here = shard_of(cx.setup, operation.object) == cx.me;
+            if operation.is_for_update() && is_here && cx.level != Level::NoIsolation {
+                self.locks.take_again(client, &[operation.object]);
+            }
         }
     }
 
-    fn status(&self, cx: Cx<'_>) -> Status {
+    pub(super) fn step(&mut self, cx: Cx<'_>, input: Input<Packet, Wait>, out: &mut Out) {
+        match input {
+            Input::Start => self.restarted = false,
+            Input::Finished { outcome, .. } => self.prepared(cx, outcome, out),
+            Input::Timeout(timer) => self.silence(cx, timer, out),
+            Input::Message { from, message: Packet::Plain(message, time) } => match message {
+                Message::Request(request) => {
+                    self.asked(cx, Wish { client: from, request }, time, out);
+                }
+                Message::VoteRequest(life) => self.vote_request(cx, from, life, out),
+                Message::Commit => self.commit(cx, from, time, out),
+                Message::Abort => self.abort(cx, from, out),
+                _ => {}
+            },
+            Input::Message { .. } => {}
+        }
+    }
+
+    pub(super) fn status(&self, cx: Cx<'_>) -> Status {
         let in_doubt = self.those(Branch::Ready);
         let ended = |branch: &Branch| matches!(branch, Branch::Ended(_));
         let idle = |branch: &Branch| ended(branch) || *branch == Branch::Absent;
@@ -113,30 +140,31 @@ impl RoleMachine<KeyValue> for Shard {
         if !in_doubt.is_empty() {
             facts.push(Fact::new("in doubt about", FactValue::Processes(in_doubt)));
         }
-        for (number, key) in (0..).zip(&KEYS) {
-            if super::shard_of(cx.setup, number) != cx.me || !cx.uses(number) {
+        for (key, _) in (0..).zip(NAMES) {
+            if shard_of(cx.setup, key) != cx.me || !cx.uses(key) {
                 continue;
             }
-            facts.push(Fact::new(key.name, written_by(self.store.read(number))));
-            let (holders, waiters) = (self.locks.holders(number), self.locks.waiters(number));
-            for (name, who) in [(key.locked, holders), (key.awaited, waiters)] {
-                if !who.is_empty() {
-                    facts.push(Fact::new(name, FactValue::Processes(who)));
-                }
+            let name = cx.setup.key_name(key).to_string().into();
+            facts.push(Fact { name, value: written_by(self.store.latest(key, |_| true)) });
+            let (holders, waiters) = (self.locks.holders(key), self.locks.waiters(key));
+            if !holders.is_empty() {
+                facts.push(StoreFact::LockedBy(key, holders).shown(cx.setup));
+            }
+            if !waiters.is_empty() {
+                facts.push(StoreFact::AwaitedBy(key, waiters).shown(cx.setup));
             }
         }
+        facts.extend(self.snapshots.facts().map(|fact| fact.shown(cx.setup)));
         Status { state: state.into(), outcome_status, locks: self.locks.any(), facts }
     }
 
-    fn awaits(&self, _cx: Cx<'_>, timer: Wait) -> ProcessSet {
+    pub(super) const fn awaits(timer: Wait) -> ProcessSet {
         match timer {
             Wait::Word(client) | Wait::Decision(client) => ProcessSet::one(client),
             Wait::Answer | Wait::Votes | Wait::Acks => ProcessSet::EMPTY,
         }
     }
-}
 
-impl Shard {
     fn branch(&self, client: ProcessId) -> Branch {
         self.branches[client.index()]
     }
@@ -155,28 +183,6 @@ impl Shard {
         self.life.saturating_add(u8::from(self.restarted))
     }
 
-    fn asked(&mut self, cx: Cx<'_>, wish: Wish, out: &mut Out) {
-        let Wish { client, request } = wish;
-        let of_another_life = request.life.is_some_and(|life| life != self.life());
-        match self.branch(client) {
-            Branch::Preparing | Branch::Ready | Branch::Ended(Decision::Commit) => {}
-            Branch::Ended(Decision::Abort) => out.send(client, Message::No),
-            Branch::Absent if request.life.is_some() => self.refuse(client, out),
-            Branch::Waiting | Branch::Active(_) if of_another_life => self.refuse(client, out),
-            Branch::Waiting => out.arm(heard_again(client)),
-            // The answer was lost.
-            Branch::Active(done) if request.place <= done => {
-                out.arm(heard_again(client));
-                let answer = self.answer(request);
-                out.repeat(ProcessSet::one(client), &answer);
-            }
-            Branch::Absent | Branch::Active(_) => {
-                self.live_again(out);
-                self.lock(cx, wish, out);
-            }
-        }
-    }
-
     /// Logs a new incarnation before the first request after a restart. Unprepared work is forgotten, so new replies
     /// must be distinguishable from earlier ones.
     fn live_again(&mut self, out: &mut Out) {
@@ -185,66 +191,16 @@ impl Shard {
         }
         self.restarted = false;
         self.life = self.life.saturating_add(1);
-        out.force(Record::Restarted);
+        out.force(Record::Restarted.into());
         for client in self.those(Branch::Absent) {
             out.note(Note::Undid { transaction: client.0 });
         }
     }
 
-    /// BHG 3.5: an operation waits for its lock. Under wait-die (RSL78), it dies rather than wait for an older
-    /// transaction.
-    fn lock(&mut self, cx: Cx<'_>, wish: Wish, out: &mut Out) {
-        let client = wish.client;
-        if cx.config.makes(Mistake::NoLocks) {
-            return self.carry_out(wish, out);
-        }
-        let others = self.locks.in_the_way(wish);
-        if others.is_empty() {
-            self.locks.take(wish);
-            return self.carry_out(wish, out);
-        }
-        let younger = others.into_iter().all(|other| client < other);
-        if cx.config.deadlock == Deadlock::WaitDie && !younger {
-            return self.give_up(client, Message::Die, out);
-        }
-        self.set(client, Branch::Waiting);
-        let key = wish.request.operation.object;
-        out.note(Note::Waits { transaction: client.0, key });
-        self.locks.wait(wish);
-        out.arm(Wait::Word(client));
-    }
-
-    fn carry_out(&mut self, Wish { client, request }: Wish, out: &mut Out) {
-        let key = request.operation.object;
-        if request.operation.writes() {
-            self.store.write(key, client);
-            out.note(Note::Wrote { transaction: client.0, key });
-        } else {
-            let of = self.store.read(key).map(|writer| writer.0);
-            out.note(Note::Read { transaction: client.0, key, of });
-        }
-        self.set(client, Branch::Active(request.place));
-        let answer = self.answer(request);
-        out.send(client, answer);
-        out.arm(Wait::Word(client));
-    }
-
-    fn answer(&self, Request { place, operation, .. }: Request) -> Message {
-        let by = if operation.writes() { None } else { self.store.read(operation.object) };
-        Message::Done { place, operation, life: self.life(), by }
-    }
-
-    /// Carries out the operations that need not wait any more.
-    fn serve(&mut self, out: &mut Out) {
-        while let Some(wish) = self.locks.next() {
-            self.carry_out(wish, out);
-        }
-    }
-
     /// R* 2.1, phase 1: prepares, unless a crash has lost the transaction's part since.
-    fn vote_request(&mut self, client: ProcessId, life: u8, out: &mut Out) {
+    fn vote_request(&mut self, cx: Cx<'_>, client: ProcessId, life: u8, out: &mut Out) {
         match self.branch(client) {
-            Branch::Active(_) if life == self.life() => {
+            Branch::Active { .. } if life == self.life() => {
                 out.disarm(Wait::Word(client));
                 self.set(client, Branch::Preparing);
                 self.preparing.push(client);
@@ -252,12 +208,12 @@ impl Shard {
                     out.perform(Work::Prepare);
                 }
             }
-            Branch::Ready => out.repeat(ProcessSet::one(client), &Message::Yes),
+            Branch::Ready => out.repeat(ProcessSet::one(client), &Message::Yes.into()),
             Branch::Preparing | Branch::Ended(Decision::Commit) => {}
             Branch::Absent
             | Branch::Waiting
-            | Branch::Active(_)
-            | Branch::Ended(Decision::Abort) => self.refuse(client, out),
+            | Branch::Active { .. }
+            | Branch::Ended(Decision::Abort) => self.refuse(cx, client, out),
         }
     }
 
@@ -270,15 +226,17 @@ impl Shard {
         if self.branch(client) == Branch::Preparing {
             if outcome == WorkOutcome::Done {
                 self.set(client, Branch::Ready);
-                out.force(Record::Prepared(client, self.store.written(client)));
-                out.send(client, Message::Yes);
+                let start = self.snapshots.started(client).filter(|_| cx.level == Level::Snapshot);
+                let record = Record::Prepared(client, self.store.written(client));
+                out.force(Entry::Plain(record, start));
+                out.send(client, Message::Yes.into());
                 out.arm(Wait::Decision(client));
-                if cx.config.makes(Mistake::EarlyRelease) {
+                if cx.locking.makes(Mistake::EarlyRelease) {
                     self.locks.release(client);
-                    self.serve(out);
+                    self.serve(cx, out);
                 }
             } else {
-                self.refuse(client, out);
+                self.refuse(cx, client, out);
             }
         }
         if !self.preparing.is_empty() {
@@ -287,108 +245,114 @@ impl Shard {
     }
 
     /// R* 2.1, phase 2: the commit record is on disk before ACK leaves. BHG 3.5: only then are the locks free.
-    fn commit(&mut self, client: ProcessId, out: &mut Out) {
+    fn commit(&mut self, cx: Cx<'_>, client: ProcessId, time: Option<Timestamp>, out: &mut Out) {
         match self.branch(client) {
             Branch::Ready => {
                 out.disarm(Wait::Decision(client));
-                out.force(Record::Committed(client));
+                out.force(Entry::Plain(Record::Committed(client), time));
                 Self::note_end(client, Decision::Commit, out);
-                out.send(client, Message::Ack);
-                self.close(client, Decision::Commit);
-                self.serve(out);
+                out.send(client, Message::Ack.into());
+                self.install(cx, client, time);
+                self.serve(cx, out);
             }
             Branch::Ended(Decision::Commit) => {
-                out.repeat(ProcessSet::one(client), &Message::Ack);
+                out.repeat(ProcessSet::one(client), &Message::Ack.into());
             }
             _ => {}
         }
     }
 
-    fn refuse(&mut self, client: ProcessId, out: &mut Out) {
-        self.give_up(client, Message::No, out);
+    fn refuse(&mut self, cx: Cx<'_>, client: ProcessId, out: &mut Out) {
+        self.give_up(cx, client, Message::No.into(), out);
     }
 
     /// Undoes a branch unilaterally and notifies the client. Before the vote this is not a decision: no YES was sent,
     /// and the client may ask again if a crash loses the abort.
-    fn give_up(&mut self, client: ProcessId, word: Message, out: &mut Out) {
+    fn give_up(&mut self, cx: Cx<'_>, client: ProcessId, word: Packet, out: &mut Out) {
         match self.branch(client) {
             Branch::Ready | Branch::Ended(Decision::Commit) => return,
             Branch::Absent | Branch::Ended(Decision::Abort) => {}
-            Branch::Waiting | Branch::Active(_) => {
+            Branch::Waiting | Branch::Active { .. } => {
                 out.disarm(Wait::Word(client));
                 out.note(Note::Undid { transaction: client.0 });
             }
             Branch::Preparing => {
-                out.append(Record::Aborted(client));
+                out.append(Record::Aborted(client).into());
                 Self::note_end(client, Decision::Abort, out);
             }
         }
-        self.close(client, Decision::Abort);
+        self.undo(client);
         out.send(client, word);
-        self.serve(out);
+        self.serve(cx, out);
     }
 
     /// R* 3: the client has decided to abort, and waits for no acknowledgement.
-    fn abort(&mut self, client: ProcessId, out: &mut Out) {
+    fn abort(&mut self, cx: Cx<'_>, client: ProcessId, out: &mut Out) {
         match self.branch(client) {
             Branch::Ended(_) => return,
             Branch::Absent => {}
-            Branch::Waiting | Branch::Active(_) => {
+            Branch::Waiting | Branch::Active { .. } => {
                 out.disarm(Wait::Word(client));
                 Self::note_end(client, Decision::Abort, out);
             }
             Branch::Preparing | Branch::Ready => {
                 out.disarm(Wait::Decision(client));
-                out.append(Record::Aborted(client));
+                out.append(Record::Aborted(client).into());
                 Self::note_end(client, Decision::Abort, out);
             }
         }
-        self.close(client, Decision::Abort);
-        self.serve(out);
+        self.undo(client);
+        self.serve(cx, out);
     }
 
     fn note_end(client: ProcessId, decision: Decision, out: &mut Out) {
         out.note(Note::Ended { transaction: client.0, decision });
     }
 
-    /// Ends a branch and releases its locks.
-    fn close(&mut self, client: ProcessId, decision: Decision) {
-        let committed = self.those(Branch::Ended(Decision::Commit));
-        self.set(client, Branch::Ended(decision));
-        match decision {
-            Decision::Commit => self.store.settle(client, committed),
-            Decision::Abort => self.store.undo(client),
+    /// Commits a branch. Only snapshots need the versions that it replaces.
+    fn install(&mut self, cx: Cx<'_>, client: ProcessId, time: Option<Timestamp>) {
+        if !cx.level.has_snapshots() {
+            self.store.settle(client, self.those(Branch::Ended(Decision::Commit)));
+        } else if !self.store.written(client).is_empty() {
+            self.snapshots.commit(client, time);
         }
+        self.close(client, Decision::Commit);
+    }
+
+    fn undo(&mut self, client: ProcessId) {
+        self.store.undo(client);
+        self.close(client, Decision::Abort);
+    }
+
+    /// Ends a branch, and releases its locks and its snapshot.
+    fn close(&mut self, client: ProcessId, decision: Decision) {
+        self.set(client, Branch::Ended(decision));
         self.locks.release(client);
+        self.snapshots.release(client);
     }
 
     /// BHG 7.4, timeout actions: before READY the client's part may be undone; after it, the shard asks.
-    fn silence(&mut self, timer: Timer<Wait>, out: &mut Out) {
+    fn silence(&mut self, cx: Cx<'_>, timer: Timer<Wait>, out: &mut Out) {
         match timer.kind {
             Wait::Decision(client) if self.those(Branch::Ready).contains(client) => {
                 Self::inquire(client, timer, out);
             }
-            Wait::Word(client) => self.refuse(client, out),
+            Wait::Word(client) => self.refuse(cx, client, out),
             Wait::Decision(_) | Wait::Answer | Wait::Votes | Wait::Acks => {}
         }
     }
 
     fn inquire(client: ProcessId, timer: Timer<Wait>, out: &mut Out) {
         if timer.attempt == 0 {
-            out.send(client, Message::Inquiry);
+            out.send(client, Message::Inquiry.into());
         } else {
-            out.repeat(ProcessSet::one(client), &Message::Inquiry);
+            out.repeat(ProcessSet::one(client), &Message::Inquiry.into());
         }
         out.arm(timer.again());
     }
 }
 
-/// Returns a timer long enough that the shard does not abandon a client between retries, which back off.
-fn heard_again(client: ProcessId) -> Timer<Wait> {
-    Timer::from(Wait::Word(client)).again().again()
-}
-
-impl Context<'_, KeyValue> {
+impl Cx<'_> {
     /// Returns whether the script accesses a key.
     fn uses(self, key: u8) -> bool {
         self.setup.script.transactions.iter().flatten().any(|it| it.object == key)

@@ -3,21 +3,26 @@
 
 use alloc::{vec, vec::Vec};
 
-use super::keys::KEYS;
+use super::keys::NAMES;
 use crate::protocol::{FactValue, ProcessId, ProcessSet};
 
-/// A stack of writers for each key, newest last: a committed writer, followed by those that may still be undone.
+/// A stack of writers for each key, newest last: the committed writers that a read may still need, followed by those
+/// that may be undone.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Store(Vec<Vec<ProcessId>>);
 
 impl Store {
     pub(super) fn new() -> Self {
-        Self(vec![vec![]; KEYS.len()])
+        Self(vec![vec![]; NAMES.len()])
     }
 
-    /// Returns the writer of the current value, or `None` for the initial value.
-    pub(super) fn read(&self, key: u8) -> Option<ProcessId> {
-        self.0[usize::from(key)].last().copied()
+    /// Returns the last writer of a key that satisfies a condition. `None` stands for the initial value.
+    pub(super) fn latest(
+        &self,
+        key: u8,
+        condition: impl Fn(ProcessId) -> bool,
+    ) -> Option<ProcessId> {
+        self.0[usize::from(key)].iter().rev().copied().find(|writer| condition(*writer))
     }
 
     pub(super) fn write(&mut self, key: u8, writer: ProcessId) {

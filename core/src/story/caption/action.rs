@@ -182,7 +182,7 @@ pub(super) fn action<'a>(
 
 /// Returns whether Paxos Commit is described in plain words rather than by the names of its paper.
 fn is_plain_paxos(setup: &Setup) -> bool {
-    setup.is_shop() && setup.is_built_in() && !setup.with_role(Role::Acceptor).is_empty()
+    setup.is_shop() && setup.is_built_in() && !setup.acceptors().is_empty()
 }
 
 /// Returns the earlier events of a process, the latest first.

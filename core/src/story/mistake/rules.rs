@@ -12,6 +12,7 @@ pub(super) const RULES: &[(&str, &[Rules])] = &[
     ("saga-orchestrated", ORCHESTRATED),
     ("saga-choreographed", CHOREOGRAPHED),
     ("kv", STORE),
+    ("kv-read-committed", MULTIVERSION),
 ];
 
 const TWO_PHASE: &[Rules] = &[
@@ -274,3 +275,11 @@ const STORE: &[Rules] = &[
         question: "What if they released them early?",
     },
 ];
+
+const MULTIVERSION: &[Rules] = &[Rules {
+    id: "no read wait",
+    wrong: "Read the old version while a writer is prepared",
+    right: "Wait for the outcome of a prepared writer that started earlier",
+    safeguard: "A reader waits for the outcome of a prepared writer that started before it.",
+    question: "What if it didn’t wait?",
+}];

@@ -72,7 +72,7 @@ impl Term {
             Event::Recovered { process } if has_bus && role(process) == Role::Service => {
                 Some(Self::Outbox)
             }
-            Event::Sent { to, phase, .. } if role(to) == Role::Acceptor => {
+            Event::Sent { to, phase, .. } if setup.acceptors().contains(to) => {
                 Some(if phase == Phase::Recovery { Self::Ballot } else { Self::Acceptor })
             }
             _ => None,

@@ -115,7 +115,7 @@ fn NodeCard(props: &NodeCardProps) -> Html {
             html! { words }
         }
     });
-    let mut role = process.role.name().to_owned();
+    let mut role = setup.role_name(*id).to_owned();
     if setup.display_name(*id) != process.name {
         role = format!("{role} {}", process.name);
     }

@@ -1,0 +1,50 @@
+//! The timestamp service (PD 2.3), which numbers the starts and commits of transactions from 1.
+
+use alloc::{vec, vec::Vec};
+
+use super::super::{
+    Out, Wait,
+    wire::{Entry, Packet},
+};
+use crate::{
+    num::bounded,
+    protocol::{
+        Fact, FactValue, Input, OutcomeStatus, ProcessId, ProcessSet, Status,
+        vocabulary::store::Point,
+    },
+};
+
+/// The requests that have been answered, in order. A timestamp is the position of its request.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(crate) struct Timestamps(Vec<(ProcessId, Point)>);
+
+impl Timestamps {
+    pub(super) fn boot(log: &[Entry]) -> Self {
+        let issued = log.iter().filter_map(|entry| match *entry {
+            Entry::Issued(client, point) => Some((client, point)),
+            Entry::Plain(..) => None,
+        });
+        Self(issued.collect())
+    }
+
+    /// Logs a timestamp before sending it, so that timestamps also increase across restarts. A repeated request gets
+    /// the same one, which bounds the state.
+    pub(super) fn step(&mut self, input: &Input<Packet, Wait>, out: &mut Out) {
+        let &Input::Message { from, message: Packet::TimestampRequest(point) } = input else {
+            return;
+        };
+        if let Some(place) = self.0.iter().position(|it| *it == (from, point)) {
+            return out
+                .repeat(ProcessSet::one(from), &Packet::Timestamp(point, bounded(place + 1)));
+        }
+        self.0.push((from, point));
+        out.force(Entry::Issued(from, point));
+        out.send(from, Packet::Timestamp(point, bounded(self.0.len())));
+    }
+
+    pub(super) fn status(&self) -> Status {
+        let facts = vec![Fact::new("last timestamp", FactValue::Number(bounded(self.0.len())))];
+        let outcome_status = OutcomeStatus::NotInvolved;
+        Status { state: "IDLE".into(), outcome_status, locks: false, facts }
+    }
+}
