@@ -29,7 +29,7 @@ pub(crate) use convert::Named;
 pub use convert::{LeftOut, NoPlace};
 pub use environment::{Environment, Latency, MOST_TIMES_SLOWER, Slow};
 pub use file::FileError;
-pub use library::{Entry, FIRST, LIBRARY, entry, entry_of, find, first_run};
+pub use library::{Entry, FIRST, LIBRARY, entry, entry_of, find, first_run, origin_of};
 pub use link::{Link, LinkError, View};
 pub use notes::{
     InvalidNotes, MAX_NOTE, MAX_NOTES, MAX_NOTES_BYTES, MAX_TITLE, Note, Notes, title,

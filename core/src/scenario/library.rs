@@ -11,6 +11,8 @@ mod search;
 
 pub use search::find;
 
+use alloc::vec::Vec;
+
 use super::{Draft, Scenario, link_format::DEFAULT_PARTICIPANTS};
 use crate::protocols::{ProtocolId, two_phase::TwoPhase};
 
@@ -155,6 +157,19 @@ const fn cut(text: &'static str, separator: u8) -> (&'static str, &'static str) 
 pub fn entry_of(scenario: &Scenario) -> Option<&'static Entry> {
     let text = scenario.to_text();
     LIBRARY.iter().find(|entry| entry.text == text.trim_ascii_end())
+}
+
+/// Returns the first entry with an order of statements that differs from a scenario only in its store, in that order and
+/// in timing. The title and description of such an entry must hold at every level and in every order.
+pub fn origin_of(scenario: &Scenario) -> Option<&'static Entry> {
+    let essence = |it: &Scenario| {
+        let workload = it.setup().workload()?.with_order(&[]).ok()?;
+        let faults: Vec<_> = it.interventions.iter().map(|it| it.fault).collect();
+        Some((workload, it.votes.clone(), faults))
+    };
+    let wanted = Some(essence(scenario).filter(|_| scenario.notes.title.is_empty())?);
+    // Parsing only the entries with an order is much faster.
+    LIBRARY.iter().find(|it| it.text.contains("order:") && essence(&it.scenario()) == wanted)
 }
 
 /// Returns the entry with this name or alias, ignoring case.
