@@ -7,7 +7,8 @@ mod text;
 use std::time::Instant;
 
 use coordinator_core::{
-    explore::QueryLimit,
+    analysis::verdict::Anomaly,
+    explore::{Goal, QueryLimit},
     job::{Job, JobBuilder, JobReport, Options},
     report::SearchResult,
     simulate::simulate,
@@ -38,6 +39,9 @@ pub(crate) struct Report {
     /// The outcome and cause of the run with an early timeout, if a note has one.
     #[serde(skip)]
     early_timeout: Option<String>,
+    /// The anomalies that a pass does not rule out.
+    #[serde(skip)]
+    allowed: Vec<Anomaly>,
 }
 
 #[cfg(not(feature = "stateright"))]
@@ -120,13 +124,17 @@ impl Report {
             .zip(witness)
             .map(|(it, run)| AdvisedExplanation::new(it, &simulate(&run.scenario)));
         base.apply(explanation.iter_mut().flat_map(|it| it.advice.links_mut()));
+        let query = job.query();
+        let is_pass = report.check.search.result == SearchResult::None
+            && matches!(query.goal, Goal::Violated | Goal::Safety);
+        let allowed = if is_pass { Anomaly::allowed(&query.scenario.setup()) } else { Vec::new() };
         let mut job = report;
         base.apply(job.notes.iter_mut().flat_map(|note| &mut note.link));
         let check = &mut job.check;
         base.apply(&mut check.search.link);
         base.apply(check.properties.iter_mut().flat_map(|property| &mut property.link));
         base.apply(check.smaller_cases.iter_mut().flat_map(|case| &mut case.link));
-        Self { job, seconds, explanation, summary, early_timeout }
+        Self { job, seconds, explanation, summary, early_timeout, allowed }
     }
 
     /// Returns the exit status that applies without `--expect`.

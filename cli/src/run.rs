@@ -7,7 +7,7 @@ use coordinator_core::{
         verdict::{Ruling, has_part},
     },
     protocol::{OptionKind, Program},
-    report::{self, Measured, Played, Unplayable},
+    report::{self, IsolationReport, Measured, Played, Unplayable},
     scenario::{Link, Scenario, entry_of},
 };
 
@@ -53,6 +53,7 @@ pub(crate) fn judge(
     let assertions = assertions::evaluate(&args.assert, &played)?;
     let mut report = Report {
         run: report::Run::of(&played),
+        isolation: IsolationReport::of(&played),
         assertions: (!assertions.is_empty()).then_some(&assertions[..]),
     };
     base.apply([&mut report.run.link]);
@@ -85,6 +86,8 @@ fn judged_after(until: u32, link: Link) -> Result<Played, Problem> {
 struct Report<'a> {
     #[serde(flatten)]
     run: report::Run<'a>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    isolation: Option<IsolationReport>,
     #[serde(skip_serializing_if = "Option::is_none")]
     assertions: Option<&'a [Assertion]>,
 }
@@ -211,6 +214,13 @@ impl Words<'_> {
             lines.push(format!("  {ruling:14}  {name} ({id}): {why}"));
         }
         lines.push(self.0.verdict.blocked_why.clone());
+        if let Some(isolation) = IsolationReport::of(self.0) {
+            lines.push(format!("{} Not promised:", isolation.promise));
+            lines.extend(isolation.unpromised.iter().map(|it| {
+                let ruling = if it.holds { "holds" } else { "VIOLATED" };
+                format!("  {ruling:14}  {} ({}): {}", it.name, it.id, it.why)
+            }));
+        }
         lines
     }
 

@@ -5,12 +5,14 @@
 //! scenario, a fault budget, a timing assumption and a [`Goal`]. If the goal is reachable, the result is a
 //! [`Witness`] that replays a shortest run to it. The searches are built on [`coordinator_checker`].
 
+mod allowed_anomalies;
 mod check;
 mod directed;
 mod early_timeouts;
 mod exploration;
 pub mod fault_matrix;
 mod goal;
+mod level_matrix;
 mod monotonic;
 pub(crate) mod options;
 mod progress;
@@ -34,12 +36,14 @@ mod votes;
 mod witness;
 pub mod writes;
 
+pub(crate) use allowed_anomalies::AllowedAnomalies;
 pub use check::Check;
 pub(crate) use check::{Finding, PropertyRow};
 pub(crate) use directed::Directed;
 pub(crate) use early_timeouts::EarlyTimeouts;
 pub use exploration::{Exploration, QueryLimit, QueryResult, explore, explore_with};
 pub use goal::{Condition, Goal, Target};
+pub use level_matrix::LevelCell;
 pub(crate) use monotonic::Claim;
 pub use queries::Queries;
 pub use query::{Grain, Query, QueryError, Timing};

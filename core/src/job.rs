@@ -32,8 +32,8 @@ pub use crate::explore::options::{Options, SearchOption};
 use crate::{
     checker::Progress,
     explore::{
-        Check, EarlyTimeouts, Exploration, Method, Plan, Query, QueryError, QueryResult,
-        SearchSettings, SettingsError, Witness, WrongSetting,
+        AllowedAnomalies, Check, EarlyTimeouts, Exploration, Method, Plan, Query, QueryError,
+        QueryResult, SearchSettings, SettingsError, Witness, WrongSetting,
     },
     protocol::Reached,
     report::{CaseReport, CheckReport, NoteReport},
@@ -109,12 +109,14 @@ impl JobBuilder {
 /// stop at any time.
 ///
 /// If the safety properties hold under synchronous timing, the job then searches a few thousand states under
-/// asynchronous timing. A violation there becomes one of the [notes](JobReport::notes), and changes nothing else.
+/// asynchronous timing. A violation there becomes one of the [notes](JobReport::notes), and changes nothing else. So does
+/// each anomaly that is found at an isolation level that allows it.
 pub struct Job {
     check: Check,
     progress: Progress,
     has_notes: bool,
     early_timeouts: Option<EarlyTimeouts>,
+    anomalies: AllowedAnomalies,
 }
 
 /// The results of a [`Job`]. Its JSON form has the fields of [`CheckReport`] at the top level.
@@ -125,14 +127,15 @@ pub struct JobReport {
     /// The overall result, a row for each property, and the bounds within which they hold.
     #[serde(flatten)]
     pub check: CheckReport,
-    /// Remarks on the timing that the result depends on. A pass without a note may still fail under asynchronous timing.
+    /// Remarks on the timing that the result depends on, and on the anomalies that a level allows. A pass without a note may still fail under asynchronous timing.
     pub notes: Vec<NoteReport>,
 }
 
 /// Adopts a check, such as the result of [another engine](Check::searched).
 impl From<Check> for Job {
     fn from(check: Check) -> Self {
-        Self { progress: check.progress, check, has_notes: true, early_timeouts: None }
+        let anomalies = AllowedAnomalies::default();
+        Self { progress: check.progress, check, has_notes: true, early_timeouts: None, anomalies }
     }
 }
 
@@ -145,12 +148,15 @@ impl Job {
 
     /// Searches about `states` more states, and returns whether the job has finished.
     pub fn advance(&mut self, states: u32) -> bool {
-        if let Some(search) = &mut self.early_timeouts {
+        if !self.anomalies.is_finished() {
+            self.anomalies.advance(states);
+        } else if let Some(search) = &mut self.early_timeouts {
             search.advance(states);
         } else if !self.check.is_finished() {
             self.progress = self.check.advance(states);
             if self.check.is_finished() && self.has_notes {
                 self.early_timeouts = EarlyTimeouts::after(&self.check);
+                self.anomalies = AllowedAnomalies::after(&self.check);
             }
         }
         self.is_finished()
@@ -164,10 +170,11 @@ impl Job {
 
     /// Returns whether the results are final.
     pub const fn is_finished(&self) -> bool {
-        match &self.early_timeouts {
-            Some(search) => search.is_finished(),
-            None => self.check.is_finished(),
-        }
+        self.anomalies.is_finished()
+            && match &self.early_timeouts {
+                Some(search) => search.is_finished(),
+                None => self.check.is_finished(),
+            }
     }
 
     /// Returns the statistics of the current search. A job may run several searches, so the numbers can decrease.
@@ -186,7 +193,10 @@ impl Job {
             return NoteReport::of_counterexample(self.query(), &witness.scenario);
         }
         let found = self.early_timeouts.iter().flat_map(|search| &search.found);
-        found.map(|(query, run)| NoteReport::early_timeout(query, run)).collect()
+        let anomalies = self.anomalies.found.iter();
+        let anomalies =
+            anomalies.map(|(it, run, is_own)| NoteReport::allowed_anomaly(*it, run, *is_own));
+        found.map(|(query, run)| NoteReport::early_timeout(query, run)).chain(anomalies).collect()
     }
 
     /// Returns the run of the [note on an early timeout](crate::report::NoteKind::EarlyTimeout), if there is one.

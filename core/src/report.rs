@@ -5,6 +5,7 @@ mod bounds;
 mod check;
 mod comparison;
 mod fault_matrix;
+mod isolation;
 mod notes;
 mod search;
 mod writes;
@@ -14,6 +15,7 @@ use alloc::{format, string::String, vec::Vec};
 pub use bounds::BoundReport;
 pub use check::{CaseReport, CheckReport, PropertyReport, PropertyResult};
 pub use comparison::Comparison;
+pub use isolation::{IsolationReport, UnpromisedProperty};
 pub use notes::{NoteKind, NoteReport};
 pub use search::{
     CellReport, EVERY_VOTE, SearchReport, SearchResult, ShrinkReport, goal_in_words, grouped,

@@ -11,7 +11,7 @@ mod types;
 
 use coordinator_core::{
     job::{Job, JobReport},
-    report::{self, Played},
+    report::{self, IsolationReport, Played},
     story::{AdvisedExplanation, Explanation},
 };
 use js_sys::{Date, JSON};
@@ -28,7 +28,7 @@ const SLICE: u32 = 100_000;
 /// step. `options` overrides the number of participants and their votes.
 ///
 /// Throws an `Error` if `scenario` is invalid or one of its interventions has no effect.
-#[wasm_bindgen(unchecked_return_type = "Run")]
+#[wasm_bindgen(unchecked_return_type = "Run & { isolation?: Isolation }")]
 pub fn simulate(
     #[wasm_bindgen(unchecked_param_type = "Scenario")] scenario: &JsValue,
     #[wasm_bindgen(unchecked_optional_param_type = "RunOptions")] options: &JsValue,
@@ -41,7 +41,16 @@ pub fn simulate(
             .map_err(|why| JsError::new(&why))?;
     }
     let played = Played::new(link)?;
-    object(&report::Run::of(&played))
+    object(&Simulated { run: report::Run::of(&played), isolation: IsolationReport::of(&played) })
+}
+
+/// A run, and the properties that its isolation level does not promise.
+#[derive(Serialize)]
+struct Simulated<'a> {
+    #[serde(flatten)]
+    run: report::Run<'a>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    isolation: Option<IsolationReport>,
 }
 
 /// Searches every schedule within a fault budget. If `scenario` is a protocol name, every combination of votes is

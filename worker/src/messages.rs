@@ -27,7 +27,7 @@ use wasm_bindgen::{JsCast as _, JsValue};
 use crate::saga;
 
 /// The message format version. Increment it whenever [`Request`], [`Reply`] or the link format changes.
-pub const VERSION: u32 = 24;
+pub const VERSION: u32 = 25;
 
 /// The convention by which Compare counts costs, in single runs and in a [`Request::Batch`].
 pub const CONVENTION: Convention = Convention::RStar;
@@ -274,7 +274,7 @@ pub struct Checked {
     pub figures: Figures,
     /// A program's unreachable code, if the search was exhaustive.
     pub remarks: Vec<Remark>,
-    /// Remarks on the timing that the result depends on.
+    /// Remarks on the timing that the result depends on, and on allowed anomalies.
     pub notes: Vec<NoteReport>,
 }
 

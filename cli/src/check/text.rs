@@ -3,7 +3,7 @@
 use std::iter::once;
 
 use coordinator_core::report::{
-    BoundReport, CaseReport, PropertyReport, PropertyResult, SearchReport,
+    BoundReport, CaseReport, NoteKind, NoteReport, PropertyReport, PropertyResult, SearchReport,
 };
 
 use super::Report;
@@ -41,7 +41,8 @@ impl Report {
     }
 
     fn notes(&self) -> Vec<String> {
-        let notes = &self.job.notes;
+        let is_anomaly = |note: &&NoteReport| note.kind == NoteKind::AllowedAnomaly;
+        let (anomalies, notes): (Vec<_>, Vec<_>) = self.job.notes.iter().partition(is_anomaly);
         let mut lines: Vec<_> =
             notes.iter().map(|note| format!("Note: {}", note.sentence)).collect();
         if let Some(summary) = &self.early_timeout {
@@ -49,6 +50,18 @@ impl Report {
             lines.extend(summary.lines().filter(|line| !line.is_empty()).map(indented));
             lines.extend(notes.iter().flat_map(|it| &it.link).map(|it| format!("  Run: {it}")));
             lines.push("  To check every early timeout, add `--timing async`.".into());
+        }
+        for note in anomalies {
+            lines.push(format!("Note: {}", note.sentence));
+            lines.extend(note.why.iter().map(|why| format!("  {why}")));
+            lines.extend(note.link.iter().map(|link| format!("  Run: {link}")));
+        }
+        if !self.allowed.is_empty() {
+            let goals = self.allowed.iter().map(|it| format!("`--goal 'violated({})'`", it.id()));
+            lines.push(format!(
+                "To search for an allowed anomaly, add {}.",
+                goals.collect::<Vec<_>>().join(" or ")
+            ));
         }
         lines
     }

@@ -31,7 +31,7 @@ pub use saga::{HalfDone, Place, SagaReason, StepCounts};
 pub(crate) use summary::{Conflicts, Summary};
 pub use termination::{Termination, Unfinished};
 pub(crate) use transactions::key;
-pub use transactions::{Anomaly, Conflict, Occurrence, TransactionReason};
+pub use transactions::{Anomaly, Conflict, Occurrence, Promise, TransactionReason};
 
 use serde::Serialize;
 

@@ -10,7 +10,7 @@ use alloc::{
 use crate::{
     analysis::{
         costs::{Counts, MeasuredCosts},
-        verdict::{Verdict, has_part},
+        verdict::{Occurrence, Promise, Verdict, has_part},
     },
     protocol::{Convention, Decision, Ended, ProcessSet, ProtocolFamily},
     snapshot::{ProcessView, Snapshot},
@@ -86,7 +86,10 @@ pub(crate) fn measures_of(runs: &[Run<'_>]) -> Vec<Measure> {
         Measure { differs: !alike(&common), ..outcome },
         row("blocked", "Blocked at the end", &|run| words(run.blocked())),
         row("verdict", "Violated", &|run| words(run.violated())),
-        row("promise", "Promises", &|run| words(run.family().info().promise.into())),
+        row("promise", "Promises", &|run| {
+            let own = Promise::of(&run.trace.setup).map(Promise::summary);
+            words(own.unwrap_or_else(|| run.family().info().promise.into()))
+        }),
         row("messages", "Messages", &|run| Value::Count(run.total.messages)),
         row("delays", "Message delays until the outcome", &|run| {
             let known = run.verdict.decisions.iter().any(Option::is_some);
@@ -186,8 +189,13 @@ impl<'a> Run<'a> {
     }
 
     fn violated(&self) -> String {
-        let violated = self.verdict.violated();
-        violated.map_or_else(|| "nothing".into(), |it| format!("{}: {}", it.id, it.name))
+        if let Some(it) = self.verdict.violated() {
+            return format!("{}: {}", it.id, it.name);
+        }
+        match Occurrence::allowed(self.trace, self.trace.len()).first() {
+            Some(it) => format!("nothing that it promises, but it has {}", it.anomaly.phrase()),
+            None => "nothing".into(),
+        }
     }
 
     fn any(&self, holds: impl Fn(&ProcessView) -> bool) -> bool {

@@ -6,7 +6,7 @@ use core::fmt;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::{
-    analysis::verdict::{Monitor, PropertyKind, PropertySet},
+    analysis::verdict::{Anomaly, Monitor, ON_REQUEST, PropertyKind, PropertySet},
     goal::{Expression, StateView},
     protocol::{
         Decision, OutcomeStatus, ProcessId, ProcessSet, ProtocolFamily, ProtocolInfo, Setup, Status,
@@ -138,6 +138,33 @@ impl Goal {
         every.chain(info.states.iter().map(|it| Self::Reached(Condition::State(it.clone()))))
     }
 
+    /// Returns the goals that menus offer for a protocol: those of [`Self::of`], and for a store each anomaly and `SER`.
+    pub fn offered(info: &ProtocolInfo) -> Vec<Self> {
+        let mut goals: Vec<Self> = Self::of(info).collect();
+        if info.family == ProtocolFamily::Transactions {
+            // They follow `violated` and `safety`.
+            goals.splice(2..2, ON_REQUEST.map(Self::of_property));
+        }
+        goals
+    }
+
+    /// Returns the goal `violated(ID)`.
+    pub fn of_property(id: &str) -> Self {
+        Self::Expression(format!("violated({id})").into())
+    }
+
+    /// Returns the id in a goal of the form `violated(ID)`.
+    fn violated_id(&self) -> Option<&str> {
+        let Self::Expression(text) = self else { return None };
+        let (word, id) = text.strip_suffix(')')?.split_once('(')?;
+        word.trim().eq_ignore_ascii_case("violated").then(|| id.trim())
+    }
+
+    /// Returns the anomaly that the goal asks for, if it asks for nothing else.
+    pub fn anomaly(&self) -> Option<Anomaly> {
+        Anomaly::named(self.violated_id()?)
+    }
+
     /// Converts text to a named goal, or else to an unparsed expression.
     pub fn of_text(text: &str) -> Self {
         let text = text.trim();
@@ -196,6 +223,10 @@ impl Goal {
             Self::Reached(Condition::State(state)) => return format!("a process in state {state}"),
             Self::Expression(text) if let Some(state) = state_name(text) => {
                 return format!("a process in state {state}");
+            }
+            Self::Expression(_) if let Some(anomaly) = self.anomaly() => anomaly.phrase(),
+            Self::Expression(_) if self.violated_id() == Some("SER") => {
+                "a run that is not serialisable"
             }
             Self::Expression(text) => return format!("a state in which {text}"),
         };

@@ -283,7 +283,8 @@ impl Query {
     /// Returns whether the effects of one input form a single step, given the remaining budget. They do if nothing can
     /// interrupt them and the goal ignores intermediate states.
     pub(super) fn is_fused(&self, left: &Budget) -> bool {
-        let passes = matches!(self.goal, Goal::Reached(_) | Goal::Expression(_));
+        let passes = matches!(self.goal, Goal::Reached(_) | Goal::Expression(_))
+            && self.goal.anomaly().is_none();
         let writes_may_fail = left.failed_writes > 0 || left.uncertain_writes > 0;
         (self.grain == Grain::Step && !writes_may_fail) || (!left.halts() && !passes)
     }

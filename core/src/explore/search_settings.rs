@@ -13,6 +13,7 @@ use thiserror::Error;
 
 use super::{Budget, Goal, Grain, Query, Timing, query::not_applicable};
 use crate::{
+    analysis::verdict::Anomaly,
     checker::Limits,
     fault::BUDGET_KINDS,
     num::bounded,
@@ -110,6 +111,11 @@ impl SearchSettings {
     pub fn fitting(self, info: &ProtocolInfo) -> Self {
         let goal = if fits(&self.goal, info) { self.goal } else { Self::default().goal };
         Self { goal, ..self }
+    }
+
+    /// Returns the settings that search every order of events for an anomaly, without faults.
+    pub fn of_anomaly(anomaly: Anomaly) -> Self {
+        Self { budget: Budget::NONE, goal: Goal::of_property(anomaly.id()), ..Self::default() }
     }
 
     /// Returns an explanation if `text` contains a named goal that does not apply to the protocol.

@@ -2,7 +2,7 @@
 //! no property depends on it, as in presumed abort, which forces no abort record (Mohan, Lindsay, Obermarck,
 //! "Transaction Management in the R* Distributed Database Management System", ACM TODS 11(4), 1986).
 
-use alloc::{boxed::Box, format, vec::Vec};
+use alloc::{boxed::Box, vec::Vec};
 
 use coordinator_lab::{Saving, Write};
 use thiserror::Error;
@@ -208,9 +208,7 @@ fn endings(queries: &[Query]) -> Vec<Vec<Query>> {
     let Some(Query { scenario, .. }) = queries.first() else { return Vec::new() };
     let properties = Monitor::new(scenario.info(), &scenario.setup()).properties();
     let liveness = properties.iter().rev().filter(|(_, kind)| *kind != PropertyKind::Safety);
-    liveness
-        .map(|(it, _)| with_goal(queries, &Goal::of_text(&format!("violated({})", it.id))))
-        .collect()
+    liveness.map(|(it, _)| with_goal(queries, &Goal::of_property(it.id))).collect()
 }
 
 fn with_goal(queries: &[Query], goal: &Goal) -> Vec<Query> {

@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::check::untested;
 use crate::{
+    analysis::verdict::Promise,
     explore::{
         Check, Claim, Exploration, Finding, Grain, MAX_SPLIT_MACHINES, Query, QueryLimit,
         QueryResult, Timing,
@@ -38,6 +39,7 @@ pub(super) fn bounds(check: &Check) -> Vec<BoundReport> {
     let bounds = [
         ("Protocol", Some(protocol(scenario))),
         ("Mistake", mistake(scenario).map(|it| format!("{}: {}", it.id, it.about))),
+        ("Isolation", Promise::of(&scenario.setup()).map(Promise::sentence)),
         ("Size", Some(size(scenario))),
         ("Votes", Some(searched_votes(check))),
         ("Refusals", refusals(scenario)),

@@ -1,4 +1,4 @@
-//! Notes on the timing that the result of a check depends on.
+//! Notes on the timing that the result of a check depends on, and on the anomalies that a pass leaves possible.
 
 use alloc::{format, string::String, vec::Vec};
 
@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::bounds::size;
 use crate::{
+    analysis::verdict::Anomaly,
     explore::{
         Query, Timing, Witness,
         timeouts::{self, Overtaking, ProcessTimer, Suspicion},
@@ -42,6 +43,8 @@ pub enum NoteKind {
     TimerOrder,
     /// In the counterexample, a process times out waiting for one that is merely slow.
     FalseSuspicion,
+    /// The check passed, but a run has an anomaly that the isolation level allows.
+    AllowedAnomaly,
 }
 
 impl NoteReport {
@@ -70,6 +73,19 @@ impl NoteReport {
         );
         let (why, link) = (Some(run.why.clone()), run.link().shareable());
         Self { kind: NoteKind::EarlyTimeout, sentence, why, link }
+    }
+
+    /// Describes a run with an anomaly that its level allows. `is_own` is whether the check was given that run.
+    pub(crate) fn allowed_anomaly(anomaly: Anomaly, run: &Witness, is_own: bool) -> Self {
+        let subject = if is_own {
+            "The given run has"
+        } else {
+            "Even without faults, these transactions can cause"
+        };
+        let sentence =
+            format!("{subject} {} ({}), which this level allows.", anomaly.phrase(), anomaly.id());
+        let (why, link) = (Some(run.why.clone()), run.link().shareable());
+        Self { kind: NoteKind::AllowedAnomaly, sentence, why, link }
     }
 
     fn timer_order(trace: &Trace, Overtaking { step, longer, shorter }: &Overtaking) -> Self {

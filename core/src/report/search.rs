@@ -14,8 +14,8 @@ use super::{
 };
 use crate::{
     analysis::{
-        narrate::Counted,
-        verdict::{ON_REQUEST, Verdict},
+        narrate::{Counted, capitalized},
+        verdict::{ON_REQUEST, Promise, Verdict},
     },
     checker::{Progress, SearchOutcome},
     explore::{
@@ -182,7 +182,20 @@ fn sentence(
         }
     };
     let (a, can) = if is_found { ("A", "can") } else { ("No", "cannot") };
+    let promise = Promise::of(&query.scenario.setup()).filter(|_| !is_found);
     let claim = match query.target().expect("a search for it was begun") {
+        target @ (Target::Violated | Target::Safety) if let Some(promise) = promise => {
+            return format!(
+                "No {}property that {} promises can be violated{}, but the level allows {}.",
+                if target == Target::Safety { "safety " } else { "" },
+                promise.level().name().to_lowercase(),
+                scope(query, is_found),
+                promise.allowed_in_words()
+            );
+        }
+        Target::Properties(_) if let Some(anomaly) = query.goal.anomaly() => {
+            format!("{} ({}) {can} occur", capitalized(anomaly.phrase()), anomaly.id())
+        }
         Target::Violated => format!("{a} property can be violated"),
         Target::Safety => format!("{a} safety property can be violated"),
         Target::Properties(ids) => {

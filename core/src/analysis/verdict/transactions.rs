@@ -5,6 +5,7 @@ mod anomaly;
 mod conflicts;
 mod judged;
 mod observations;
+mod promise;
 mod reason;
 mod versions;
 
@@ -12,6 +13,7 @@ pub use anomaly::{Anomaly, Occurrence};
 pub use conflicts::Conflict;
 use judged::Judged;
 pub(super) use observations::Observations;
+pub use promise::Promise;
 pub use reason::TransactionReason;
 
 use super::{

@@ -6,7 +6,7 @@
 use alloc::{format, string::String, vec, vec::Vec};
 
 use super::{
-    TransactionReason,
+    Promise, TransactionReason,
     conflicts::{Access, Conflict, Operation},
     key, versions,
 };
@@ -92,13 +92,9 @@ impl Anomaly {
         }
     }
 
-    /// Returns the anomalies that a run's store allows by design, and that therefore violate none of its default
-    /// properties. There are none unless its level [is judged by its own promise](Level::is_multiversion).
+    /// Returns the anomalies that a run's store allows by design. There are none unless it has a [`Promise`] of its own.
     pub fn allowed(setup: &Setup) -> Vec<Self> {
-        let level = Level::of(setup).filter(|it| it.is_multiversion());
-        let allows =
-            |it: &Self| level.is_some_and(|by| !it.is_prevented_by(by, setup.participants));
-        Self::ALL.into_iter().filter(allows).collect()
+        Promise::of(setup).map(Promise::allowed).unwrap_or_default()
     }
 }
 
@@ -233,3 +229,6 @@ fn overwritten(operations: &[Operation], committed: ProcessSet) -> Vec<(ProcessI
     }
     found
 }
+
+#[cfg(test)]
+mod tests;

@@ -2,10 +2,10 @@
 
 use alloc::vec::Vec;
 
-use super::{Anomaly, Observations, RULES};
+use super::{Anomaly, Observations, Promise, RULES};
 use crate::{
     analysis::verdict::{PropertySet, rule::Rule},
-    protocol::{ANOMALIES, Level, PropertyInfo, ProtocolFamily, Setup},
+    protocol::{ANOMALIES, PropertyInfo, ProtocolFamily, Setup},
 };
 
 /// The properties that a monitor of a store evaluates. Bit `n` of each set is rule `n` of [`RULES`].
@@ -19,9 +19,9 @@ pub(in super::super) struct Judged {
 impl Judged {
     /// Returns the properties that a store promises: those of the family, unless its level is weaker by design.
     pub(super) fn by_default(setup: &Setup) -> Self {
-        let weak = Level::of(setup).filter(|it| it.is_multiversion());
+        let weak = Promise::of(setup);
         let promised = select(|id| match (Anomaly::named(id), weak) {
-            (Some(anomaly), Some(level)) => anomaly.is_prevented_by(level, setup.participants),
+            (Some(anomaly), Some(promise)) => promise.prevents(anomaly),
             (Some(_), None) => false,
             (None, _) => weak.is_none() || id != "SER",
         });

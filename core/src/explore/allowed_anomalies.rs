@@ -1,0 +1,70 @@
+//! Looks for the anomalies that a level allows, after a check has shown that the level keeps its promises.
+//!
+//! Only runs without faults are searched, each anomaly for a fixed amount of work. Finding nothing therefore proves
+//! nothing, and is not reported.
+
+use alloc::{boxed::Box, vec::Vec};
+
+use super::{
+    Budget, Check, Exploration, Goal, Plan, Query, QueryResult, Target, Timing, Witness,
+    strategy::Strategy,
+};
+use crate::analysis::verdict::Anomaly;
+
+/// The limit on the work for each anomaly, in states.
+const STATES: u64 = 50_000;
+
+/// The searches for the anomalies that a level allows.
+#[derive(Default)]
+pub(crate) struct AllowedAnomalies {
+    /// The searches that have not finished, last first.
+    searches: Vec<(Anomaly, Box<Strategy>)>,
+    /// A run for each anomaly that has been found, and whether it is the query's own.
+    pub(crate) found: Vec<(Anomaly, Witness, bool)>,
+}
+
+impl AllowedAnomalies {
+    /// Starts the searches for a finished check. There are none unless it has found no violation of any property.
+    pub(crate) fn after(Check { query, target, result, .. }: &Check) -> Self {
+        let mut all = Self::default();
+        if *result != QueryResult::None || !matches!(target, Target::Violated | Target::Safety) {
+            return all;
+        }
+        for anomaly in Anomaly::allowed(&query.scenario.setup()) {
+            let target = Target::Properties([anomaly.id()].into());
+            let own = Witness::of(&target, query.scenario.clone(), 0);
+            let calm = Query {
+                budget: Budget::NONE,
+                timing: Timing::Synchronous,
+                goal: Goal::of_property(anomaly.id()),
+                skip: 0,
+                ..query.clone()
+            };
+            if own.reaches(&target) {
+                all.found.push((anomaly, own, true));
+            } else if let Ok(search) = Strategy::new(&calm, target, Plan::default()) {
+                all.searches.insert(0, (anomaly, Box::new(search)));
+            }
+        }
+        all
+    }
+
+    pub(crate) const fn is_finished(&self) -> bool {
+        self.searches.is_empty()
+    }
+
+    /// Searches about `states` more states.
+    pub(crate) fn advance(&mut self, states: u32) {
+        let Some((anomaly, mut search)) = self.searches.pop() else { return };
+        // Slices of one size make the result independent of the caller's.
+        for _ in 0..states.div_ceil(256) {
+            search.advance(256);
+            match search.answer() {
+                QueryResult::Unfinished if search.work() < STATES => {}
+                QueryResult::Found(run) => return self.found.push((anomaly, *run, false)),
+                _ => return,
+            }
+        }
+        self.searches.push((anomaly, search));
+    }
+}
