@@ -7,6 +7,7 @@ import { serve } from '../../tests/e2e/harness/server.mjs';
 import { measureBytes } from './bytes.mjs';
 import { measureBatch, measureCompared } from './compared.mjs';
 import { measureFirstLoad } from './first_load.mjs';
+import { measureIsolation } from './isolation.mjs';
 import { measureLab } from './lab.mjs';
 import { measureMemory } from './memory.mjs';
 import { measureCrashMap, measurePaint, measurePlaying, measureScrubbing, measureTask } from './page.mjs';
@@ -42,6 +43,7 @@ try {
     rows.push(...(await measureMemory(browser, server.url)));
     rows.push(...(await measureBatch(browser, server.url)));
     rows.push(...(await measureProofs(browser, server.url)));
+    rows.push(...(await measureIsolation(browser, server.url)));
     rows.push(...(await measureLab(browser, server.url)));
   } finally {
     await browser.close();

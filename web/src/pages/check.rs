@@ -1,6 +1,7 @@
 //! The Check screen, which runs a single model check or the fault matrix.
 
 mod advanced;
+mod allowed;
 mod answer;
 mod figures;
 mod form;
@@ -81,6 +82,8 @@ pub fn Check(props: &CheckProps) -> Html {
             Some(status) => matches!(status, Status::Searching(_)),
             None => !matches!(check.state.stage, Stage::Idle),
         };
+    let is_searching = matches!(status.as_deref(), Some(Status::Searching(_)))
+        || matches!(check.state.stage, Stage::Running(_));
     // A button that starts another search disappears when that search begins, and Stop disappears with the bar.
     let result = use_node_ref();
     use_focus_rescued(&result, (check.state.searched.clone(), !has_bar && status.is_some()));
@@ -109,6 +112,7 @@ pub fn Check(props: &CheckProps) -> Html {
                         } else {
                             { outcome(check, &state.run, is_current(check, state, &settings), smaller.as_ref(), &dispatch) }
                         }
+                        if !is_searching { { allowed::allowed(state, check, &dispatch) } }
                     </section>
                     <section class="check-zone check-form" aria-label="Query">
                         <CheckForm run={state.run.clone()} settings={settings.clone()} options={state.options} code={code.clone()}

@@ -8,6 +8,7 @@ mod examples;
 pub mod frame;
 mod headline;
 mod hooks;
+mod isolation;
 mod live_line;
 mod overview;
 mod pane;
@@ -26,7 +27,7 @@ use crate::{
     },
     platform::page,
     routes::{
-        compare::{is_overview, settings::Settings},
+        compare::{is_isolation_table, is_overview, settings::Settings},
         lab::is_recording,
     },
     run::store::Dispatch,
@@ -40,6 +41,7 @@ use batch::ManyRuns;
 use controls::{choices, top_bar, transport};
 use headline::headline;
 use hooks::{first_state, use_address, use_playback};
+use isolation::IsolationTable;
 use live_line::live_line;
 use overview::Overview;
 use pane::PaneView;
@@ -52,14 +54,33 @@ const STYLE: &str = include_str!("compare/compare.css");
 /// Renders the Compare page.
 #[component]
 pub fn Compare() -> Html {
-    let overview = use_state_eq(|| is_overview(&page::fragment()));
-    let setter = overview.setter();
-    use_hash_change(move |fragment| setter.set(is_overview(&fragment)));
-    use_focus_on_screen(*overview, ());
-    if *overview {
-        html! { <Overview /> }
-    } else {
-        html! { <SideBySide /> }
+    let view = use_state_eq(|| View::of(&page::fragment()));
+    let setter = view.setter();
+    use_hash_change(move |fragment| setter.set(View::of(&fragment)));
+    use_focus_on_screen(*view, ());
+    match *view {
+        View::Overview => html! { <Overview /> },
+        View::Isolation => html! { <IsolationTable /> },
+        View::SideBySide => html! { <SideBySide /> },
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum View {
+    Overview,
+    Isolation,
+    SideBySide,
+}
+
+impl View {
+    fn of(fragment: &str) -> Self {
+        if is_isolation_table(fragment) {
+            Self::Isolation
+        } else if is_overview(fragment) {
+            Self::Overview
+        } else {
+            Self::SideBySide
+        }
     }
 }
 

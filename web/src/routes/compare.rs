@@ -5,12 +5,14 @@
 //! a presentation, and `runs=` requests a [batch](settings).
 //!
 //! `#/compare`, or no fragment at all, is the overview. `#/compare?cell=3pc.F4` selects a cell of its table.
+//! `#/compare?table=isolation` is the table of isolation levels, with `shards=2` and `cell=kv-snapshot.WRITE-SKEW`.
 
 pub mod lineup;
 pub mod settings;
 
 use coordinator_core::{
     compare::{Lock, MOST_RUNS, as_variant},
+    explore::{LevelCell, SearchSettings},
     protocols::ProtocolId,
     scenario::{
         Draft, Link, Scenario,
@@ -19,14 +21,18 @@ use coordinator_core::{
 };
 
 use super::{
-    COMPARE_PAGE, COMPARE_ROUTE, Screen, comparison, is_blank, lab, run_url, table_cell,
-    theme::Theme,
+    COMPARE_PAGE, COMPARE_ROUTE, PLAY_PAGE, Screen, check, comparison, is_blank, lab, run_url,
+    table_cell, theme::Theme,
 };
 use lineup::Lineup;
 use settings::Settings;
 
 /// The fragment of the overview.
 const OVERVIEW: &str = "#/compare";
+/// The setting that opens the table of isolation levels instead.
+const ISOLATION: &str = "table=isolation";
+/// The cell of that table that is explained until the user selects another.
+const FIRST_LEVEL_CELL: &str = "kv-read-committed.LOST-UPDATE";
 /// The default comparison.
 const FIRST: &str = "2pc-coordinator-crash,3pc,paxos-commit";
 /// The number of participants if no run specifies it.
@@ -246,6 +252,52 @@ pub(crate) fn matrix_cell(cell: &str) -> String {
 /// Returns the id of the cell that the overview's fragment selects.
 pub(crate) fn selected_cell(fragment: &str) -> Option<String> {
     table_cell(fragment).map(String::from)
+}
+
+/// Returns the URL of the table of isolation levels.
+pub(crate) fn isolation_table() -> String {
+    format!("{}?{ISOLATION}", overview())
+}
+
+/// Returns the settings in a fragment's query, such as `shards=2`.
+fn pairs(fragment: &str) -> impl Iterator<Item = &str> {
+    fragment.split_once('?').unwrap_or_default().1.split('&')
+}
+
+/// Returns whether a fragment opens the table of isolation levels.
+pub(crate) fn is_isolation_table(fragment: &str) -> bool {
+    names_overview(fragment) && pairs(fragment).any(|it| it.eq_ignore_ascii_case(ISOLATION))
+}
+
+fn level_cell_id(cell: LevelCell) -> String {
+    format!("{}.{}", cell.level.variant(), cell.anomaly.id())
+}
+
+/// Returns the fragment that selects a cell in the table of isolation levels.
+pub(crate) fn isolation_of_cell(cell: LevelCell) -> String {
+    format!("{OVERVIEW}?{ISOLATION}&shards={}&cell={}", cell.shards, level_cell_id(cell))
+}
+
+/// Returns the cell that a fragment selects in the table of isolation levels. An invalid setting gets its default.
+pub(crate) fn isolation_cell(fragment: &str) -> LevelCell {
+    let value = |key| pairs(fragment).find_map(|it| it.strip_prefix(key));
+    let shards = value("shards=").and_then(|it| it.parse().ok());
+    let shards = shards.filter(|it| LevelCell::SHARDS.contains(it)).unwrap_or(1);
+    let named = |id: &str| {
+        let mut cells = LevelCell::all().into_iter();
+        cells.find(|it| it.shards == shards && level_cell_id(*it).eq_ignore_ascii_case(id))
+    };
+    value("cell=")
+        .and_then(named)
+        .or_else(|| named(FIRST_LEVEL_CELL))
+        .expect("the first cell exists")
+}
+
+/// Returns the URL that opens a cell's search on the Check page, with one crash and one recovery.
+pub(crate) fn isolation_check(cell: LevelCell) -> String {
+    let mut settings = SearchSettings::of_anomaly(cell.anomaly);
+    (settings.budget.crashes, settings.budget.recoveries) = (1, 1);
+    check(PLAY_PAGE, &Link::new(cell.example()).code(), &settings.query())
 }
 
 /// Returns whether a fragment opens the overview when it is given to the Compare page.

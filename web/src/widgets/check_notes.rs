@@ -1,6 +1,6 @@
-//! The notes on the timing that a verdict depends on. Shared by Check and the Lab.
+//! The notes on the timing that a verdict depends on, and on allowed anomalies. Shared by Check and the Lab.
 
-use coordinator_core::report::NoteReport;
+use coordinator_core::report::{NoteKind, NoteReport};
 use yew::prelude::*;
 
 use super::verdict_table::{Counterexamples, run_link};
@@ -19,10 +19,18 @@ pub(crate) fn check_notes(notes: &[NoteReport], runs: &Counterexamples) -> Html 
                 <p class="check-note" role="note">
                     { &note.sentence }
                     if let Some(link) = &note.link {
-                        { " " }{ run_link("Play the run with an early timeout".into(), link, runs) }
+                        { " " }{ run_link(link_name(note), link, runs) }
                     }
                 </p>
             }
         </>
+    }
+}
+
+/// Returns the accessible name of a note's link.
+fn link_name(note: &NoteReport) -> String {
+    match (note.kind, &note.why) {
+        (NoteKind::AllowedAnomaly, Some(why)) => format!("Play the run: {why}"),
+        _ => "Play the run with an early timeout".into(),
     }
 }

@@ -67,8 +67,9 @@ pub(crate) fn CheckForm(props: &CheckFormProps) -> Html {
     let words = use_goal_words(worker, code, settings);
     let choices = Choices::new(run, (wrong.clone(), say.clone()), dispatch);
     let is_unbounded = settings.budget.unbounded;
-    let is_offered = |goal: &Goal| !is_unbounded || *goal == Goal::Safety;
-    let goals = Goal::of(run.scenario().info()).filter(is_offered).collect();
+    let is_offered =
+        |goal: &Goal| !is_unbounded || matches!(goal, Goal::Safety | Goal::Expression(_));
+    let goals = Goal::offered(run.scenario().info()).into_iter().filter(is_offered).collect();
     let settings = settings.clone();
     let ask = Asking { settings, goals, dispatch: dispatch.clone(), wrong, say };
     html! {
@@ -213,6 +214,9 @@ fn expression(ask: &Asking, words: Option<GoalWords>) -> Html {
     let Goal::Expression(text) = &ask.settings.goal else {
         return html! {};
     };
+    if ask.goals.contains(&ask.settings.goal) {
+        return html! {};
+    }
     let onchange = ask.edit(|settings, text: String| settings.goal = Goal::of_text(&text));
     let (said, error) = match words {
         None => (None, None),

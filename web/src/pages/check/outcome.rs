@@ -1,7 +1,7 @@
 //! Displays the progress or result of a search, with its bounds.
 
 use coordinator_core::{
-    analysis::verdict::{Blocking, Verdict},
+    analysis::verdict::{Blocking, Promise, Verdict},
     explore::Goal,
     report::SearchResult,
 };
@@ -150,7 +150,11 @@ fn done(
     let skips = search.state.searched.as_ref().is_some_and(|(_, settings)| settings.skip > 0);
     let is_partial = search.state.holds_for_less() || (skips && report.link.is_none());
     let defect = is_current.then(|| undetected_defect(run, checked)).flatten();
-    let is_settled = is_current && !is_partial && defect.is_none();
+    // A level that keeps a weak promise is not simply safe.
+    let is_weak_pass = report.result == SearchResult::None
+        && matches!(report.goal, Goal::Violated | Goal::Safety)
+        && Promise::of(&run.trace.setup).is_some();
+    let is_settled = is_current && !is_partial && !is_weak_pass && defect.is_none();
     let (class, shape) = if is_settled { headline_style(report) } else { UNSETTLED };
     let runs = runs(dispatch);
     let table = verdict_table(checked, &runs);

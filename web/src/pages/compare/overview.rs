@@ -6,7 +6,7 @@ mod maps;
 
 use yew::prelude::*;
 
-use super::examples;
+use super::{examples, isolation};
 use crate::{
     hooks::{
         use_hash_change::use_hash_change,
@@ -22,7 +22,7 @@ use cases::{FAILURES, PROTOCOLS};
 use maps::CrashMaps;
 
 /// The styles, bundled with this code to keep them out of the first load.
-const STYLE: &str = include_str!("overview.css");
+pub(super) const STYLE: &str = include_str!("overview.css");
 const TITLE: &str = "Which protocol survives which failure?";
 /// The cell that is explained until the user selects another.
 const FIRST_CELL: &str = "3pc.F4";
@@ -36,11 +36,7 @@ pub(super) fn Overview() -> Html {
     let setter = selected.setter();
     let url = use_hash_change(move |fragment| setter.set(compare::selected_cell(&fragment)));
     use_pasted_link(follow);
-    use_effect_with((), |()| {
-        if let Some(document) = web_sys::window().and_then(|window| window.document()) {
-            document.set_title(&format!("{TITLE} · Coordinator"));
-        }
-    });
+    use_page_title(TITLE);
     let find = |id: &str| answers.iter().find(|it| it.id.eq_ignore_ascii_case(id));
     let shown = selected.as_deref().and_then(find).or_else(|| find(FIRST_CELL));
     use_effect_with((*selected).clone(), |selected| {
@@ -92,14 +88,23 @@ pub(super) fn Overview() -> Html {
     }
 }
 
+#[hook]
+pub(super) fn use_page_title(title: &'static str) {
+    use_effect_with(title, |title| {
+        if let Some(document) = web_sys::window().and_then(|window| window.document()) {
+            document.set_title(&format!("{title} · Coordinator"));
+        }
+    });
+}
+
 /// Scrolls to the explanation, but not so far that its cell leaves the screen.
-fn show_selection() {
+pub(super) fn show_selection() {
     focus::show_first(".cell-answer");
     focus::show_first(".overview td [aria-pressed=true]");
 }
 
 /// Returns the style that places an element at a row of the table on a phone.
-fn order(row: usize) -> String {
+pub(super) fn order(row: usize) -> String {
     format!("--row:{row}")
 }
 
@@ -145,6 +150,11 @@ fn further() -> Html {
     ];
     html! {
         <div class="overview-links">
+            <nav aria-labelledby="isolation-levels">
+                <h3 id="isolation-levels">{ "Isolation levels" }</h3>
+                <p class="about">{ "An atomic commit does not keep concurrent transactions apart. That takes an isolation level." }</p>
+                <ul><li><a href={compare::isolation_table()}>{ isolation::TITLE }</a></li></ul>
+            </nav>
             <nav aria-labelledby="side-by-side">
                 <h3 id="side-by-side">{ "Watch them side by side" }</h3>
                 { examples::links() }

@@ -114,9 +114,11 @@ pub(super) fn start_button(request: Option<&Request>, job: &JobHandle) -> Html {
 fn goal(fields: &Form<'_>) -> Html {
     let has_name = |goal: &Goal| !matches!(goal, Goal::Reached(Condition::State(_)));
     let is_offered = |goal: &Goal| {
-        has_name(goal) && (!fields.settings.budget.unbounded || *goal == Goal::Safety)
+        has_name(goal)
+            && (!fields.settings.budget.unbounded
+                || matches!(goal, Goal::Safety | Goal::Expression(_)))
     };
-    let goals: Vec<Goal> = Goal::of(fields.info).filter(is_offered).collect();
+    let goals: Vec<Goal> = Goal::offered(fields.info).into_iter().filter(is_offered).collect();
     let chosen = goals.iter().position(|goal| *goal == fields.settings.goal).unwrap_or(0);
     let choices: Vec<AttrValue> = goals.iter().map(|goal| goal.name().into()).collect();
     let onchange = ask(fields, move |settings, place: usize| {

@@ -1,5 +1,6 @@
 //! Links terms to the glossary.
 
+use coordinator_core::protocol::Level;
 use yew::prelude::*;
 
 use crate::{platform::page, routes};
@@ -19,6 +20,16 @@ pub fn of_property(id: &str) -> String {
         "RUNS" => "property".into(),
         "RYW" => "read-your-writes".into(),
         _ => id.to_ascii_lowercase(),
+    }
+}
+
+/// Returns the glossary page for an isolation level.
+pub(crate) const fn of_level(level: Level) -> &'static str {
+    match level {
+        Level::ReadCommitted => "read-committed",
+        Level::ShardSnapshot | Level::Snapshot => "snapshot-isolation",
+        Level::Serialisable => "serializability",
+        _ => "isolation",
     }
 }
 
@@ -121,9 +132,14 @@ pub(crate) mod tests {
         path::{Path, PathBuf},
     };
 
-    use coordinator_core::{fault::BUDGET_KINDS, protocol::ProtocolFamily, protocols::ProtocolId};
+    use coordinator_core::{
+        analysis::verdict::ON_REQUEST,
+        fault::BUDGET_KINDS,
+        protocol::{Level, ProtocolFamily},
+        protocols::ProtocolId,
+    };
 
-    use super::{FIELDS, of_field, of_property, of_variant};
+    use super::{FIELDS, of_field, of_level, of_property, of_variant};
 
     /// Returns whether the glossary has an entry of that file name.
     pub(crate) fn exists(concept: &str) -> bool {
@@ -142,6 +158,11 @@ pub(crate) mod tests {
     fn every_property_has_its_concept() {
         for property in ProtocolFamily::ALL.iter().flat_map(|family| family.info().properties) {
             assert!(exists(&of_property(property.id)), "{}", property.id);
+        }
+        for concept in
+            ON_REQUEST.map(of_property).into_iter().chain(Level::ALL.map(|it| of_level(it).into()))
+        {
+            assert!(exists(&concept), "{concept}");
         }
     }
 

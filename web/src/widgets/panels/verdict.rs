@@ -3,8 +3,9 @@
 use coordinator_core::{
     analysis::{
         doubt,
-        verdict::{Property, Ruling, has_part},
+        verdict::{Anomaly, Promise, Property, Ruling, has_part},
     },
+    explore::SearchSettings,
     fault::Fault,
     protocol::{Decision, ProcessId},
     simulate::Repair,
@@ -12,6 +13,7 @@ use coordinator_core::{
 use yew::prelude::*;
 
 use crate::{
+    routes::Screen,
     run::{
         model::{at_cursor::AtCursor, labels},
         store::{Action, Dispatch},
@@ -19,7 +21,7 @@ use crate::{
     widgets::controls::{
         icon::{Icon, icon},
         step_links::with_steps,
-        term::{of_property, term},
+        term::{of_level, of_property, term},
     },
 };
 
@@ -64,6 +66,7 @@ fn rulings(at: &AtCursor, dispatch: &Dispatch) -> Html {
             <ul class="rulings">
                 // Violated properties come first.
                 { for violated.into_iter().map(|it| ruling(at, it, dispatch)) }
+                { Promise::of(&run.trace.setup).map(|it| unpromised(at, it, dispatch)) }
                 if verdict.blocked.is_empty() {
                     { for others.into_iter().map(|it| ruling(at, it, dispatch)) }
                     { entry("holds", Icon::Check, html! {
@@ -78,6 +81,56 @@ fn rulings(at: &AtCursor, dispatch: &Dispatch) -> Html {
             </ul>
             { decisions(at) }
         </div>
+    }
+}
+
+/// Renders the promise of a weak isolation level, after the anomalies that it has allowed in this run.
+fn unpromised(at: &AtCursor, promise: Promise, dispatch: &Dispatch) -> Html {
+    let mut violated = promise.unpromised(&at.run.trace, at.cursor);
+    violated.retain(|it| it.ruling == Ruling::Violated);
+    // Every anomaly also violates SER, which says less.
+    if violated.len() > 1 {
+        violated.retain(|it| it.id != "SER");
+    }
+    let occurred = |property: &Property| {
+        let name = Anomaly::named(property.id).map_or("not serialisable", Anomaly::name);
+        let heading = html! {
+            <>
+                { term(&of_property(property.id), labels::capitalized(name)) }
+                <span class="property-id">{ format!(" ({}) ", property.id) }</span>
+                <span class="ruling-word">{ "in this run" }</span>
+            </>
+        };
+        entry(
+            "violated",
+            Icon::Cross,
+            heading,
+            html! { <p>{ reason(at, &property.why, dispatch) }</p> },
+        )
+    };
+    let search = |anomaly: Anomaly| {
+        let dispatch = dispatch.clone();
+        let onclick = Callback::from(move |_| {
+            let settings = SearchSettings::of_anomaly(anomaly);
+            dispatch.dispatch(Action::Ask(settings));
+            dispatch.dispatch(Action::Go(Screen::Check));
+        });
+        html! { <li><button type="button" {onclick}>{ format!("Search for {}", anomaly.phrase()) }</button></li> }
+    };
+    let others =
+        promise.allowed().into_iter().filter(|it| violated.iter().all(|seen| seen.id != it.id()));
+    let level = promise.level();
+    let heading = html! { <>{ term(of_level(level), level.name()) }{ " allows anomalies" }</> };
+    html! {
+        <>
+            { for violated.iter().map(occurred) }
+            { entry("open", Icon::Warning, heading, html! {
+                <>
+                    <p>{ promise.sentence() }{ " The properties below are those that it promises." }</p>
+                    <ul class="repairs">{ for others.map(search) }</ul>
+                </>
+            }) }
+        </>
     }
 }
 

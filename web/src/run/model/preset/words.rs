@@ -1,11 +1,11 @@
 //! The sentences of an answer.
 
 use coordinator_core::{
-    analysis::verdict::Verdict,
+    analysis::verdict::{Promise, Verdict},
     explore::{Timing, fault_matrix::ROWS},
     fault::{BUDGET_KINDS, FaultKind, Nature},
     protocol::{ProtocolFamily, WorkOutcome},
-    report::SearchResult,
+    report::{NoteKind, SearchResult},
     scenario::{Link, Scenario},
     trace::Trace,
 };
@@ -70,6 +70,8 @@ pub(super) fn answer(question: Question, run: &Trace, attempt: Option<&Attempt<'
             remarks: vec!["Open its source in Check my saga, or in the Lab, for a verdict.".into()],
             ..plain(AnswerKind::Inconclusive, headline.into())
         };
+    } else if let (Question::Safety, Some(promise)) = (question, Promise::of(&run.setup)) {
+        weak_pass(promise, attempt, &size, &listed(&passed, "or"))
     } else {
         pass(question, run, &size, &listed(&passed, "or"))
     };
@@ -134,6 +136,21 @@ fn pass(question: Question, run: &Trace, size: &str, faults: &str) -> Answer {
     let kind = if defect.is_some() { AnswerKind::QualifiedPass } else { AnswerKind::Pass };
     let remarks = defect.into_iter().chain([remark.to_owned()]).collect();
     Answer { remarks, ..plain(kind, headline) }
+}
+
+/// Returns the answer for an isolation level that keeps its promises, but allows anomalies.
+fn weak_pass(promise: Promise, attempt: &Attempt<'_>, size: &str, faults: &str) -> Answer {
+    let (level, allowed) = (promise.level().name(), promise.allowed_in_words());
+    let kept = format!("With {size}, the level keeps its own promises under {faults}.");
+    let mut notes = attempt.searches.iter().flat_map(|(_, it)| &it.notes);
+    let Some(found) = notes.find(|it| it.kind == NoteKind::AllowedAnomaly) else {
+        let headline = format!("Only in part. {level} allows {allowed}.");
+        let remarks = vec!["A brief search found none of them in these transactions.".into(), kept];
+        return Answer { remarks, ..plain(AnswerKind::QualifiedPass, headline) };
+    };
+    let headline = format!("No. {level} allows {allowed}.");
+    let remarks = vec![found.sentence.clone(), kept];
+    Answer { remarks, link: found.link.clone(), ..plain(AnswerKind::Problem, headline) }
 }
 
 /// Describes a defect that a pass must not hide.

@@ -1,0 +1,81 @@
+//! Searches the cells of the table on a worker pool.
+
+use std::rc::Rc;
+
+use coordinator_core::{
+    explore::{LevelCell, SearchSettings},
+    report::SearchReport,
+    scenario::Link,
+};
+use coordinator_worker::messages::{Reply, Request};
+use yew::prelude::*;
+
+use crate::platform::worker::pool::{PoolHandle, PoolNews};
+
+/// The state of one cell's search.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Progress {
+    Waiting,
+    Searching,
+    /// The search has ended, though perhaps without a conclusion.
+    Ended(Rc<SearchReport>),
+    /// The search could not run. The reason is a sentence fragment.
+    Failed(String),
+}
+
+/// Every cell with its progress, in the order of [`LevelCell::all`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Results(Vec<(LevelCell, Progress)>);
+
+impl Results {
+    pub(super) fn of(&self, cell: LevelCell) -> &Progress {
+        self.0.iter().find(|it| it.0 == cell).map_or(&Progress::Waiting, |it| &it.1)
+    }
+}
+
+impl Reducible for Results {
+    type Action = PoolNews;
+
+    fn reduce(self: Rc<Self>, news: PoolNews) -> Rc<Self> {
+        let (place, progress) = match news {
+            PoolNews::Taken(place) => (place, Progress::Searching),
+            PoolNews::Heard(place, Ok(Reply::Checked(checked))) => {
+                (place, Progress::Ended(checked.report.into()))
+            }
+            PoolNews::Heard(place, Ok(Reply::Failed(why)) | Err(why)) => {
+                (place, Progress::Failed(why))
+            }
+            PoolNews::Heard(..) | PoolNews::Ended => return self,
+        };
+        let mut next = Rc::unwrap_or_clone(self);
+        next.0[place].1 = progress;
+        Rc::new(next)
+    }
+}
+
+/// Returns the results so far, and searches the cells for this number of shards that have none.
+#[hook]
+pub(super) fn use_results(shards: u8) -> UseReducerHandle<Results> {
+    let results = use_reducer(|| {
+        Results(LevelCell::all().into_iter().map(|it| (it, Progress::Waiting)).collect())
+    });
+    let (pool, known) = (use_memo((), |()| PoolHandle::default()), results.clone());
+    use_effect_with(shards, move |shards| {
+        let open = known.0.iter().enumerate().filter(|(_, (cell, progress))| {
+            cell.shards == *shards && !matches!(progress, Progress::Ended(_))
+        });
+        let requests = open.map(|(place, (cell, _))| {
+            (
+                place,
+                Request::Check {
+                    link: Link::new(cell.example()).code(),
+                    settings: SearchSettings::of_anomaly(cell.anomaly),
+                },
+            )
+        });
+        let dispatcher = known.dispatcher();
+        pool.start(requests.collect(), Callback::from(move |news| dispatcher.dispatch(news)));
+        move || pool.stop()
+    });
+    results
+}
