@@ -2,6 +2,7 @@
 
 mod abstractions;
 mod advice;
+mod anomalies;
 mod cause;
 mod contract;
 mod cost;

@@ -4,6 +4,7 @@
 
 mod advice;
 mod anchors;
+mod anomalies;
 mod batch;
 mod causal_past;
 mod causes;

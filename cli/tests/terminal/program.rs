@@ -1,6 +1,7 @@
 //! `coordinator program`: checks, runs, recordings and determinism. These tests need Python and Node.js.
 #![cfg(test)]
 
+mod anomalies;
 mod bad_input;
 mod grading;
 mod logs;

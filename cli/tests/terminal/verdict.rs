@@ -87,3 +87,26 @@ fn stateright_claims_only_what_it_searched() {
     let heard = say_with(&["check", "-", "--engine", "stateright", "--json"], &source).exits(3);
     assert_eq!(heard.property("AC1")["result"], "not checked");
 }
+
+#[test]
+fn a_weak_level_reports_what_it_allows() {
+    let run = command("run kv-lost-update").exits(0).out;
+    assert!(
+        run.contains("Read committed is not serialisable: it prevents dirty reads, but allows"),
+        "{run}"
+    );
+    assert!(run.contains("VIOLATED        no lost update (LOST-UPDATE)"), "{run}");
+    let isolation = &command("run kv-lost-update --json").json()["isolation"];
+    let violated =
+        isolation["unpromised"].as_array().unwrap().iter().filter(|it| it["holds"] == false);
+    assert_eq!(
+        violated.map(|it| it["id"].as_str().unwrap()).collect::<Vec<_>>(),
+        ["LOST-UPDATE", "SER"]
+    );
+    assert!(command("run kv-no-locks --json").json().get("isolation").is_none());
+
+    let check = command("check kv-lost-update --crashes 0").exits(0).out;
+    assert!(check.contains("Note: The given run has a lost update"), "{check}");
+    assert!(check.contains("`--goal 'violated(WRITE-SKEW)'`"), "{check}");
+    command("check kv-lost-update --crashes 0 --goal violated(SER)").exits(1);
+}
