@@ -223,3 +223,6 @@ impl Turns {
         Some(Turn { from: start(place), to: start(place + 1), scenario })
     }
 }
+
+#[cfg(test)]
+mod tests;
