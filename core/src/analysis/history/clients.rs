@@ -1,0 +1,117 @@
+//! Follows the clients: which statement each has sent, which reply it accepted, and why it aborted.
+
+use super::{Failure, Replay, State, Verb};
+use crate::{
+    event::{Event, MessageId, Planned},
+    protocol::{Decision, ProcessId, vocabulary::store::StoreMessage},
+};
+
+impl Replay<'_> {
+    pub(super) fn at_client(&mut self, client: ProcessId, event: &Event) {
+        if let Some(decision) = event.new_decision() {
+            return self.decide(client, decision);
+        }
+        if self.level.is_none() {
+            return;
+        }
+        match event {
+            Event::Sent { name, .. } if self.begins_statement(name) => {
+                if let Some(index) = self.current(client) {
+                    self.begin(client, index);
+                }
+            }
+            Event::Received { message, .. } => {
+                let cause = self.cause(client, *message);
+                let progress = &mut self.progress[client.index()];
+                (progress.input, progress.cause) = (Some(*message), Some(cause));
+            }
+            // A client ignores stale replies. It has accepted this one if it goes on to its next statement.
+            Event::Planned { plan, .. } => {
+                let goes_on = |it: &Planned| {
+                    matches!(it, Planned::Send { name, .. } if self.begins_statement(name))
+                };
+                let goes_on = plan.iter().any(goes_on);
+                if let Some(reply) = self.progress[client.index()].input.filter(|_| goes_on) {
+                    self.accept(client, reply);
+                }
+            }
+            Event::TimedOut { .. } => {
+                let is_deadlocked = self.history.cycle_through(client).is_some();
+                let cause = if is_deadlocked { Failure::Deadlock } else { Failure::Timeout };
+                let progress = &mut self.progress[client.index()];
+                (progress.input, progress.cause) = (None, Some(cause));
+            }
+            // Without a commit record, the client can only abort when it restarts.
+            Event::Crashed { .. } => {
+                self.progress[client.index()].input = None;
+                self.fail(client, Failure::Crash(client));
+            }
+            _ => {}
+        }
+    }
+
+    fn begins_statement(&self, name: &str) -> bool {
+        matches!(self.trace.setup.store_message(name), Some(StoreMessage::Request(_) | StoreMessage::VoteRequest))
+    }
+
+    /// Returns the first statement without a result, unless the transaction has ended.
+    fn current(&self, client: ProcessId) -> Option<usize> {
+        let statements = &self.history.transactions[client.index()].statements;
+        let index = statements.iter().position(|it| it.state != State::Done)?;
+        Some(index).filter(|_| statements[index].ended_in.is_none())
+    }
+
+    /// Returns why a client would abort on receiving a message.
+    fn cause(&self, client: ProcessId, message: MessageId) -> Failure {
+        let message = &self.trace.messages[message.index()];
+        match self.trace.setup.store_message(&message.name) {
+            Some(StoreMessage::Die) => Failure::WaitDie,
+            Some(StoreMessage::Conflict) => Failure::ConcurrentUpdate,
+            Some(StoreMessage::No) if !self.progress[client.index()].crashed.contains(message.from) => {
+                Failure::Refused(message.from)
+            }
+            // Any other reply aborts only if it reveals a restart.
+            _ => Failure::Crash(message.from),
+        }
+    }
+
+    fn accept(&mut self, client: ProcessId, reply: MessageId) {
+        let Some(index) = self.current(client) else { return };
+        let (step, reading) = (self.step, self.replies.get(&reply).copied());
+        let statement = &mut self.statements(client)[index];
+        // A timestamp also lets a client go on, but is not the result of a statement.
+        if statement.state == State::NotStarted || statement.verb == Verb::Commit {
+            return;
+        }
+        (statement.state, statement.ended_in) = (State::Done, Some(step));
+        if let Some(reading) = reading {
+            (statement.value, statement.read_from) = (reading.value, reading.writer);
+        }
+    }
+
+    pub(super) fn decide(&mut self, client: ProcessId, decision: Decision) {
+        let (step, transaction) = (self.step, &mut self.history.transactions[client.index()]);
+        if transaction.outcome.is_some() {
+            return;
+        }
+        transaction.outcome = Some(decision);
+        if decision == Decision::Abort {
+            let cause = self.progress[client.index()].cause;
+            return self.fail(client, cause.unwrap_or(Failure::Unknown));
+        }
+        let index = transaction.statements.len() - 1;
+        self.begin(client, index);
+        let commit = &mut self.statements(client)[index];
+        (commit.state, commit.executed_in, commit.ended_in) = (State::Done, Some(step), Some(step));
+    }
+
+    fn fail(&mut self, client: ProcessId, failure: Failure) {
+        let Some(index) = self.current(client) else { return };
+        let step = self.step;
+        let statements = &mut self.statements(client)[index..];
+        for statement in statements.iter_mut().filter(|it| it.state != State::Done) {
+            statement.state = State::Skipped;
+        }
+        (statements[0].state, statements[0].ended_in) = (State::Failed(failure), Some(step));
+    }
+}
