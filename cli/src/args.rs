@@ -362,6 +362,8 @@ pub(crate) struct Spec {
 pub(crate) enum FileFormat {
     /// The run.
     Run(Format),
+    /// A store's run as statements for `psql` sessions.
+    Sql,
     /// The protocol as a TLA+ module, and a configuration for TLC.
     Tla,
 }
@@ -370,8 +372,12 @@ fn file_format() -> impl TypedValueParser<Value = FileFormat> {
     let runs = Format::ALL.iter().map(|format| format.info());
     let runs = runs.map(|info| PossibleValue::new(info.id).help(info.name));
     let tla = PossibleValue::new("tla").help("TLA+ module of the protocol, with a configuration");
-    PossibleValuesParser::new(runs.chain([tla]))
-        .map(|id| Format::named(&id).map_or(FileFormat::Tla, FileFormat::Run))
+    let sql = PossibleValue::new("sql").help("SQL that repeats a store's run in PostgreSQL");
+    PossibleValuesParser::new(runs.chain([sql, tla])).map(|id| match Format::named(&id) {
+        Some(format) => FileFormat::Run(format),
+        None if id.eq_ignore_ascii_case("sql") => FileFormat::Sql,
+        None => FileFormat::Tla,
+    })
 }
 
 fn convention() -> impl TypedValueParser<Value = Convention> {

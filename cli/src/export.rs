@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use coordinator_core::{
-    export::{Format, tla},
+    export::{Format, sql, tla},
     report::Played,
     scenario::Scenario,
 };
@@ -28,6 +28,7 @@ pub(crate) fn export(args: &args::Export, base: &BaseUrl) -> Result<Answer, Prob
             (scenario.to_json(), effective.err().map(|why| why.to_string()))
         }
         FileFormat::Run(format) => (base.in_export(format, format.write(&effective?.trace)), None),
+        FileFormat::Sql => (sql(&effective?.trace).map_err(Problem::new)?, None),
         FileFormat::Tla => match &args.output {
             Some(path) => return module(&scenario, path),
             None => (tla(&scenario, None).map_err(Problem::new)?.to_string(), None),

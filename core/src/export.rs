@@ -1,5 +1,5 @@
-//! Exports a run for other tools. [`Format`] lists the available formats, and [`tla()`] exports a protocol as a
-//! TLA+ module.
+//! Exports a run for other tools. [`Format`] lists the available formats for every run, [`sql()`] exports a
+//! store's run for PostgreSQL, and [`tla()`] exports a protocol as a TLA+ module.
 
 mod csv;
 mod diagram;
@@ -8,12 +8,14 @@ mod plantuml;
 mod rust_test;
 mod sequence;
 mod shiviz;
+mod sql;
 mod svg;
 mod tla;
 
 use alloc::string::String;
 
 pub use diagram::{Diagram, Stroke};
+pub use sql::{NoSql, sql};
 pub use svg::{svg, svg_at, svg_narrow, svg_within};
 pub use tla::{NoModule, Tla, tla};
 

@@ -27,9 +27,7 @@ impl Replay<'_> {
             }
             // A client ignores stale replies. It has accepted this one if it goes on to its next statement.
             Event::Planned { plan, .. } => {
-                let goes_on = |it: &Planned| {
-                    matches!(it, Planned::Send { name, .. } if self.begins_statement(name))
-                };
+                let goes_on = |it: &Planned| matches!(it, Planned::Send { name, .. } if self.begins_statement(name));
                 let goes_on = plan.iter().any(goes_on);
                 if let Some(reply) = self.progress[client.index()].input.filter(|_| goes_on) {
                     self.accept(client, reply);
@@ -51,7 +49,10 @@ impl Replay<'_> {
     }
 
     fn begins_statement(&self, name: &str) -> bool {
-        matches!(self.trace.setup.store_message(name), Some(StoreMessage::Request(_) | StoreMessage::VoteRequest))
+        matches!(
+            self.trace.setup.store_message(name),
+            Some(StoreMessage::Request(_) | StoreMessage::VoteRequest)
+        )
     }
 
     /// Returns the first statement without a result, unless the transaction has ended.
@@ -67,7 +68,9 @@ impl Replay<'_> {
         match self.trace.setup.store_message(&message.name) {
             Some(StoreMessage::Die) => Failure::WaitDie,
             Some(StoreMessage::Conflict) => Failure::ConcurrentUpdate,
-            Some(StoreMessage::No) if !self.progress[client.index()].crashed.contains(message.from) => {
+            Some(StoreMessage::No)
+                if !self.progress[client.index()].crashed.contains(message.from) =>
+            {
                 Failure::Refused(message.from)
             }
             // Any other reply aborts only if it reveals a restart.

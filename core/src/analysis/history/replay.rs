@@ -5,7 +5,7 @@ use alloc::{collections::BTreeMap, vec, vec::Vec};
 use super::{Failure, History, Row, State, Statement, Transaction, Verb, Version, VersionState};
 use crate::{
     event::{Event, MessageId},
-    protocol::{self, Level, ProcessId, ProcessSet, Role, Workload},
+    protocol::{Level, ProcessId, ProcessSet, Role, Workload, workload},
     trace::Trace,
 };
 
@@ -54,7 +54,7 @@ impl<'a> Replay<'a> {
         let scripts = (0..).map(ProcessId).zip(workload.transactions());
         let transactions: Vec<_> = scripts.map(|(id, script)| transaction(id, script)).collect();
         let shards: Vec<_> = trace.setup.with_role(Role::Participant).into_iter().collect();
-        let row = |key: &protocol::Key| {
+        let row = |key: &workload::Key| {
             let state = VersionState::Committed;
             Some(Row {
                 key: key.index(),
@@ -135,7 +135,12 @@ impl<'a> Replay<'a> {
     }
 
     /// Returns what a read gets from the version of `writer` now.
-    pub(super) fn read(&self, client: ProcessId, index: usize, writer: Option<ProcessId>) -> Reading {
+    pub(super) fn read(
+        &self,
+        client: ProcessId,
+        index: usize,
+        writer: Option<ProcessId>,
+    ) -> Reading {
         let key = self.history.transactions[client.index()].statements[index].key;
         let version = key.and_then(|key| self.history.row(key)?.version(writer));
         // A user's store may buffer a write, and report it only after it has been read.
@@ -181,7 +186,7 @@ impl<'a> Replay<'a> {
     }
 }
 
-fn transaction(client: ProcessId, script: &[protocol::Statement]) -> Transaction {
+fn transaction(client: ProcessId, script: &[workload::Statement]) -> Transaction {
     let statement = |verb, key| Statement {
         verb,
         key,
@@ -197,10 +202,10 @@ fn transaction(client: ProcessId, script: &[protocol::Statement]) -> Transaction
         inputs: vec![],
         condition_held: None,
     };
-    let verb = |it: &protocol::Statement| match it {
-        protocol::Statement::Read(_) => Verb::Read,
-        protocol::Statement::ReadForUpdate(_) => Verb::ReadForUpdate,
-        protocol::Statement::Write(_) => Verb::Write,
+    let verb = |it: &workload::Statement| match it {
+        workload::Statement::Read(_) => Verb::Read,
+        workload::Statement::ReadForUpdate(_) => Verb::ReadForUpdate,
+        workload::Statement::Write(_) => Verb::Write,
     };
     let operations = script.iter().map(|it| statement(verb(it), Some(it.key())));
     let statements = operations.chain([statement(Verb::Commit, None)]).collect();

@@ -45,7 +45,11 @@ impl History {
     pub fn equivalent_serial_run(&self) -> Option<SerialRun> {
         let has_values = |run: &SerialRun| {
             self.transactions.iter().zip(&run.values).all(|(transaction, values)| {
-                transaction.statements.iter().zip(values).all(|(it, value)| it.value == Some(*value))
+                transaction
+                    .statements
+                    .iter()
+                    .zip(values)
+                    .all(|(it, value)| it.value == Some(*value))
             })
         };
         let has_rows = |run: &SerialRun| {

@@ -70,7 +70,8 @@ impl Replay<'_> {
         let mut fitting =
             statements.filter(|(_, it)| it.key == Some(key) && fits(it.verb)).map(|it| it.0);
         let executed_at = &self.progress[client.index()].executed_at;
-        let is_open = |index: &usize| executed_at[*index].is_none() && self.was_sent(client, *index);
+        let is_open =
+            |index: &usize| executed_at[*index].is_none() && self.was_sent(client, *index);
         fitting.clone().find(is_open).or_else(|| fitting.rfind(|it| self.was_sent(client, *it)))
     }
 
@@ -79,7 +80,13 @@ impl Replay<'_> {
             || self.history.transactions[client.index()].statements[index].sent_in.is_some()
     }
 
-    fn execute_read(&mut self, shard: ProcessId, client: ProcessId, key: u8, of: Option<ProcessId>) {
+    fn execute_read(
+        &mut self,
+        shard: ProcessId,
+        client: ProcessId,
+        key: u8,
+        of: Option<ProcessId>,
+    ) {
         let Some(index) = self.reported(client, key, |verb| verb != Verb::Write) else { return };
         let reading = self.read(client, index, of);
         if self.execute(shard, client, index, key) {
@@ -143,9 +150,11 @@ impl Replay<'_> {
         }
         let snapshots = &mut self.history.transactions[client.index()].snapshots;
         let shard = Some(shard);
-        if self.level == Some(Level::ShardSnapshot) && snapshots.iter().all(|it| it.shard != shard) {
+        if self.level == Some(Level::ShardSnapshot) && snapshots.iter().all(|it| it.shard != shard)
+        {
             let all = (0..).map(ProcessId).zip(&self.progress);
-            let committed = all.filter(|(_, it)| shard.is_some_and(|at| it.committed_at.contains(at)));
+            let committed =
+                all.filter(|(_, it)| shard.is_some_and(|at| it.committed_at.contains(at)));
             let includes = committed.map(|it| it.0).collect();
             snapshots.push(Snapshot { shard, taken_in: self.step, includes });
         }
@@ -198,7 +207,9 @@ impl Replay<'_> {
         for record in &self.trace.snapshot(self.step + 1).processes[shard.index()].log {
             let (client, state) = match self.trace.setup.store_record(&record.name) {
                 Some(StoreRecord::Prepared(client)) => (client, VersionState::Prepared),
-                Some(StoreRecord::Ended(client, Decision::Commit)) => (client, VersionState::Committed),
+                Some(StoreRecord::Ended(client, Decision::Commit)) => {
+                    (client, VersionState::Committed)
+                }
                 Some(StoreRecord::Ended(client, Decision::Abort)) => (client, VersionState::Undone),
                 _ => continue,
             };
