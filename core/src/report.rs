@@ -8,6 +8,7 @@ mod fault_matrix;
 mod isolation;
 mod notes;
 mod search;
+mod shrink;
 mod writes;
 
 use alloc::{format, string::String, vec::Vec};
@@ -17,10 +18,9 @@ pub use check::{CaseReport, CheckReport, PropertyReport, PropertyResult};
 pub use comparison::Comparison;
 pub use isolation::{IsolationReport, UnpromisedProperty};
 pub use notes::{NoteKind, NoteReport};
-pub use search::{
-    CellReport, EVERY_VOTE, SearchReport, SearchResult, ShrinkReport, goal_in_words, grouped,
-};
+pub use search::{CellReport, EVERY_VOTE, SearchReport, SearchResult, goal_in_words, grouped};
 use serde::{Serialize, Serializer};
+pub use shrink::ShrinkReport;
 use thiserror::Error;
 pub use writes::{WriteReport, WritesReport};
 

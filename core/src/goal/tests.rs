@@ -2,7 +2,7 @@ use alloc::{format, string::ToString, vec::Vec};
 
 use super::{Expression, MAX_ATOMS, MAX_DEPTH, MAX_LENGTH, Number, TraceCursor};
 use crate::{
-    analysis::verdict::{Ruling, Verdict},
+    analysis::verdict::{Anomaly, Promise, Ruling, Verdict},
     protocol::{Convention, Decision},
     scenario::{self, LIBRARY, Scenario},
     simulate::simulate,
@@ -69,6 +69,12 @@ fn every_property_has_its_id_and_its_ruling() {
         if run.user_program().is_some() {
             known = ["S1", "S2", "S5"].into();
             assert!(Expression::parse("violated(S3)", &run).is_err(), "a workflow has no S3");
+        }
+        if let Some(promise) = Promise::of(&trace.setup) {
+            known.retain(|id| *id != "SER");
+            known.extend(
+                Anomaly::ALL.into_iter().filter(|it| promise.prevents(*it)).map(Anomaly::id),
+            );
         }
         assert_eq!(ids, known, "{}", entry.id);
         for property in &verdict.properties {

@@ -1,4 +1,4 @@
-//! Reports of searches, fault matrix cells and minimised runs, as plain data with English summaries.
+//! Reports of searches and fault matrix cells, as plain data with English summaries.
 
 use alloc::{
     format,
@@ -13,18 +13,14 @@ use super::{
     interventions, ordering,
 };
 use crate::{
-    analysis::{
-        narrate::{Counted, capitalized},
-        verdict::{ON_REQUEST, Promise, Verdict},
-    },
+    analysis::{narrate::capitalized, verdict::Promise},
     checker::{Progress, SearchOutcome},
     explore::{
-        Condition, Goal, Query, QueryError, QueryLimit, QueryResult, Symptom, Target, Witness,
+        Condition, Goal, Query, QueryError, QueryLimit, QueryResult, Target, Witness,
         fault_matrix::{Cell, FaultClass, Row},
     },
-    protocol::{Program, ProtocolFamily, WorkOutcome},
-    scenario::{Link, Scenario},
-    simulate::simulate,
+    protocol::{ProtocolFamily, WorkOutcome},
+    scenario::Scenario,
 };
 
 /// The report of an exhaustive search.
@@ -185,13 +181,7 @@ fn sentence(
     let promise = Promise::of(&query.scenario.setup()).filter(|_| !is_found);
     let claim = match query.target().expect("a search for it was begun") {
         target @ (Target::Violated | Target::Safety) if let Some(promise) = promise => {
-            return format!(
-                "No {}property that {} promises can be violated{}, but the level allows {}.",
-                if target == Target::Safety { "safety " } else { "" },
-                promise.level().name().to_lowercase(),
-                scope(query, is_found),
-                promise.allowed_in_words()
-            );
+            return weak_pass(query, &target, promise);
         }
         Target::Properties(_) if let Some(anomaly) = query.goal.anomaly() => {
             format!("{} ({}) {can} occur", capitalized(anomaly.phrase()), anomaly.id())
@@ -222,6 +212,17 @@ fn sentence(
         }
     };
     format!("{claim}{}.", scope(query, is_found))
+}
+
+/// Returns the headline of a pass at a level that allows anomalies, which must not read as "safe".
+fn weak_pass(query: &Query, target: &Target, promise: Promise) -> String {
+    format!(
+        "No {}property that {} promises can be violated{}, but the level allows {}.",
+        if *target == Target::Safety { "safety " } else { "" },
+        promise.level().name().to_lowercase(),
+        scope(query, false),
+        promise.allowed_in_words()
+    )
 }
 
 /// Lists properties by name and code.
@@ -343,68 +344,6 @@ impl CellReport {
             why: run.map(|run| run.why.clone()),
             faults: run.map(|run| interventions(&run.scenario)).unwrap_or_default(),
             link: run.map(|run| run.link().to_string()),
-        }
-    }
-}
-
-/// A run with the fewest interventions that lead to the same outcome.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ShrinkReport {
-    /// The preserved outcome.
-    pub outcome: String,
-    /// The number of interventions before shrinking.
-    pub before: usize,
-    /// The number of interventions after shrinking.
-    pub after: usize,
-    /// A phrase for each remaining intervention.
-    pub interventions: Vec<String>,
-    /// The interventions that only reorder events.
-    pub ordering: Vec<String>,
-    /// A sentence stating how many interventions are needed.
-    pub sentence: String,
-    /// A sentence explaining the violation or blocking, if there is any.
-    pub why: Option<String>,
-    /// A link to the minimised run.
-    pub link: String,
-}
-
-impl ShrinkReport {
-    /// Reports the result of [`shrink`](crate::explore::shrink).
-    pub fn new(before: &Scenario, least: &Scenario) -> Self {
-        let trace = simulate(least);
-        let verdict = Verdict::asking(&trace, trace.len(), &ON_REQUEST);
-        let (outcome, why) = match Symptom::of(&trace) {
-            Symptom::Violated(id) => {
-                (format!("{id} is violated"), verdict.property(id).map(|it| it.why.clone()))
-            }
-            Symptom::Blocked => ("a process is blocked".into(), Some(verdict.blocked_why)),
-            Symptom::Decided(_) => ("the same decisions".into(), None),
-        };
-        let (many, few) = (before.interventions.len(), least.interventions.len());
-        let counted = |it: &Scenario| Counted::from_iter(&it.interventions);
-        let sentence = match few {
-            0 => "The run has the same outcome with no injected faults, repairs or reorderings.".into(),
-            _ if few == many && before.program.as_ref().is_some_and(Program::is_recording) => {
-                "No fault, repair or reordering could be removed, but the recording covers only some of the shorter runs.".into()
-            }
-            _ if few == many => {
-                "The run is already minimal: removing any fault, repair or reordering changes the outcome.".into()
-            }
-            _ => {
-                let be = if few == 1 { "is" } else { "are" };
-                let enough = counted(least).among(counted(before));
-                format!("{enough} {be} enough to produce the same outcome.")
-            }
-        };
-        Self {
-            outcome,
-            before: many,
-            after: few,
-            interventions: interventions(least),
-            ordering: ordering(least),
-            sentence,
-            why,
-            link: Link { check: Some(trace.digest()), ..Link::new(least.clone()) }.to_string(),
         }
     }
 }

@@ -17,7 +17,7 @@ fn a_store_without_read_locks_loses_an_update_but_reads_nothing_dirty() {
         project.run_with(&[
             "check",
             "--json",
-            "-n",
+            "--participants",
             "1",
             "--crashes",
             "0",

@@ -192,12 +192,8 @@ mod tests {
     fn permutations(draft: Draft) -> usize {
         let budget = Budget { unbounded: true, ..Budget::NONE };
         let query = Query { budget, ..Query::new(draft.build().unwrap()) };
-        let builder = Builder::new(
-            &query,
-            &crate::explore::Target::Safety,
-            Claim::Safety,
-            Tabulation::complete(&query),
-        );
+        let builder =
+            Builder::new(&query, &Target::Safety, Claim::Safety, Tabulation::complete(&query));
         Space::new(builder, Claim::Safety, &Target::Safety).unwrap().symmetry.group.len()
     }
 

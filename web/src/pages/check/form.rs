@@ -211,12 +211,10 @@ fn goals(ask: &Asking) -> Html {
 
 /// Renders the expression field with its description or error.
 fn expression(ask: &Asking, words: Option<GoalWords>) -> Html {
-    let Goal::Expression(text) = &ask.settings.goal else {
-        return html! {};
+    let text = match &ask.settings.goal {
+        goal @ Goal::Expression(text) if !ask.goals.contains(goal) => text,
+        _ => return html! {},
     };
-    if ask.goals.contains(&ask.settings.goal) {
-        return html! {};
-    }
     let onchange = ask.edit(|settings, text: String| settings.goal = Goal::of_text(&text));
     let (said, error) = match words {
         None => (None, None),
