@@ -20,8 +20,8 @@ use crate::{
     widgets::{
         conclusion::Conclusion,
         controls::{
-            branches::Branches, files_menu::FilesMenu, library::Library, notices::problem_panel,
-            share::run::ShareRun,
+            branches::Branches, files_menu::FilesMenu, levels::Levels, library::Library,
+            notices::problem_panel, run_next::RunNext, share::run::ShareRun,
         },
         counters::paxos_commit::PaxosCosts,
         crash_map::CrashMapBar,
@@ -61,6 +61,8 @@ fn widget(widget: Lazy) -> Html {
         Lazy::Panel(state, at, dispatch, worker) => inspector(&state, &at, &dispatch, &worker),
         Lazy::Diagram(state, dispatch) => diagram(&state, &dispatch),
         Lazy::Legend => html! { <><h3>{ "The sequence diagram" }</h3>{ legend() }</> },
+        Lazy::Levels(run, dispatch) => html! { <Levels {run} {dispatch} explains=true /> },
+        Lazy::RunNext(run, cursor, dispatch) => html! { <RunNext {run} {cursor} {dispatch} /> },
         Lazy::Conclusion(props) => html! { <Conclusion ..props /> },
         Lazy::CrashMap(props) => html! { <CrashMapBar ..props /> },
         Lazy::Menu(props) => html! { <ActionMenu ..props /> },

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use coordinator_core::protocol::Level;
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
@@ -60,6 +61,7 @@ pub fn Play(props: &PlayProps) -> Html {
     let at = use_memo((run.clone(), cursor), |(run, cursor)| AtCursor::new(run, *cursor));
     let (details, range) = (state.details(), (0, run.end()));
     let has_diagram = details.diagram || state.past_of.is_some();
+    let is_store = Level::of(&run.trace.setup).is_some();
     let class = classes!(
         "play",
         has_diagram.then_some("has-diagram"),
@@ -81,6 +83,9 @@ pub fn Play(props: &PlayProps) -> Html {
             { top_bar(state, *theme, on_theme, worker) }
             <main {class} tabindex="-1">
                 <Headline run={run.clone()} />
+                if is_store {
+                    { lazy(Lazy::Levels(run.clone(), dispatch.clone())) }
+                }
                 <div class="play-start">
                     <Picker run={run.clone()} view={state.view} dispatch={dispatch.clone()} />
                     <a href={routes::learn::page("tasks", "two-phase-commit")}>{ "Start the course" }</a>
@@ -93,6 +98,9 @@ pub fn Play(props: &PlayProps) -> Html {
                             <div class="crash-map">
                                 { lazy(Lazy::CrashMap(CrashMapProps { run: run.clone(), source: None, dispatch: dispatch.clone() })) }
                             </div>
+                            if is_store {
+                                { lazy(Lazy::RunNext(run.clone(), cursor, dispatch.clone())) }
+                            }
                         </div>
                     </div>
                     if has_diagram {

@@ -30,6 +30,8 @@ pub(crate) enum Lazy {
     Panel(Rc<State>, Rc<AtCursor>, Dispatch, WorkerHandle),
     Diagram(Rc<State>, Dispatch),
     Legend,
+    Levels(Rc<Run>, Dispatch),
+    RunNext(Rc<Run>, u32, Dispatch),
     Conclusion(ConclusionProps),
     CrashMap(CrashMapProps),
     Menu(ActionMenuProps),

@@ -23,6 +23,7 @@ use crate::{
         conclusion::{Conclusion, Offer},
         controls::{
             icon::{Icon, IconButton},
+            levels::Levels,
             live_line::live_line,
             transport::{beat_controls, stepper},
         },
@@ -157,6 +158,10 @@ pub(super) fn Player(props: &PlayerProps) -> Html {
     let onfocusin = move |_| setter.set(focused.clone());
     html! {
         <div ref={root} class="player" role="group" aria-label="Player" tabindex="-1" data-own-keys="" {onkeydown} {onfocusin}>
+            // Another level is a fix, which must not give away the answer of an exercise.
+            if props.conclusion == Some(Offer::Fix) {
+                <Levels run={run.clone()} dispatch={dispatch.clone()} />
+            }
             { scene(&state, &at, &dispatch, scene::Place::Text) }
             if let Some(extra @ (Extra::Counters | Extra::MessageCounter)) = props.extra {
                 <Counters at={at.clone()} convention={Convention::RStar} only_messages={extra == Extra::MessageCounter} />

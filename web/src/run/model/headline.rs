@@ -15,7 +15,7 @@ pub(crate) struct Headline {
 impl Headline {
     pub(crate) fn of(run: &Run) -> Self {
         let setting = || format!("{} · {}", run.name(), participants(run));
-        let (title, about) = match (run.entry, first_fault(run)) {
+        let (title, about) = match (run.entry.or(run.origin), first_fault(run)) {
             (Some(entry), _) if entry.id == FIRST.id => (
                 "One order, three databases. All or nothing?".into(),
                 "Watch two-phase commit keep them consistent. Then break it.".into(),
@@ -70,7 +70,11 @@ fn in_display_words(run: &Run, text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::scenario::{Scenario, entry};
+    use coordinator_core::{
+        protocol::Level,
+        scenario::{Scenario, entry},
+        simulate::at_level,
+    };
 
     use super::*;
 
@@ -80,6 +84,18 @@ mod tests {
         let Headline { title, about } = Headline::of(&run);
         assert_eq!(title, "A step that times out is assumed to have failed");
         assert!(about.contains("Charge takes effect") && !about.contains("T2"), "{about}");
+    }
+
+    #[test]
+    fn a_run_at_another_level_has_the_words_that_fit_every_level() {
+        let at = |id, level| {
+            let run = Run::of(&entry(id).expect("it is in the library").scenario());
+            let edited = at_level(&run.trace, level).expect("it is a store");
+            Headline::of(&Run::of(&edited.draft.build().expect("it is valid"))).title
+        };
+        assert_eq!(at("kv-first-updater-wins", Level::NoIsolation), "Two deposits at once");
+        assert_eq!(at("kv-uncommitted-read", Level::Snapshot), "A deposit that fails");
+        assert!(!at("kv-no-locks", Level::Serialisable).contains("lost update"));
     }
 
     #[test]

@@ -12,7 +12,7 @@ use coordinator_core::{
     fault::Nature,
     num::bounded,
     protocol::{ProcessId, WorkOutcome},
-    scenario::{Entry, FIRST, Fault, Scenario, entry_of, first_run},
+    scenario::{Entry, FIRST, Fault, Scenario, entry_of, first_run, origin_of},
     simulate::simulate,
     story::{Beat, Explanation},
     trace::Trace,
@@ -42,6 +42,8 @@ pub struct Run {
     pub notes: Vec<(u32, String)>,
     /// The run's library entry, if any.
     pub entry: Option<&'static Entry>,
+    /// The library entry whose title and description also fit this run, which differs from it in level or order.
+    pub(super) origin: Option<&'static Entry>,
     /// Arranges the picture of the run's protocol, if it has one of its own.
     pub(crate) picture: Option<Arranger>,
     /// Only the first run has none, because it violates nothing.
@@ -72,7 +74,12 @@ impl Run {
         let (beats, markers) = (Beat::all(&trace), markers(&trace));
         let judge = Judge { verdict: Verdict::at, consequences: consequences::at };
         let (picture, judge) = (picture::arranger(&trace), Some(judge));
-        Self { picture, judge, ..Self::plain(trace, entry_of(scenario), beats, markers) }
+        Self {
+            picture,
+            judge,
+            origin: origin_of(scenario),
+            ..Self::plain(trace, entry_of(scenario), beats, markers)
+        }
     }
 
     /// Returns the first run, without linking in other protocols, the library or the evaluation of properties.
@@ -93,6 +100,7 @@ impl Run {
             beats,
             picture: None,
             judge: None,
+            origin: None,
             explanation: OnceCell::new(),
             markers,
             digest: trace.digest(),
@@ -162,7 +170,7 @@ impl Run {
         if !title.is_empty() {
             return title.clone();
         }
-        if let Some(entry) = self.entry {
+        if let Some(entry) = self.entry.or(self.origin) {
             return entry.title.into();
         }
         let scenario = self.scenario();

@@ -7,6 +7,7 @@ use coordinator_core::{
     job::Options,
     protocol::{Convention, ProcessId, WorkOutcome},
     scenario::{Fault, LeftOut, Link, Scenario, Trigger},
+    simulate::Turn,
 };
 
 use super::{
@@ -52,6 +53,13 @@ pub enum Action {
     Plan(Trigger, Fault),
     /// Changes the vote of a participant that has not cast it yet.
     SetVote(ProcessId, WorkOutcome),
+    /// Switches to the run in which a chosen client runs the next statement, and pauses after that statement.
+    TakeTurn {
+        /// The run and the steps of the statement.
+        turn: Box<Turn>,
+        /// Whether the statement is played rather than skipped.
+        play: bool,
+    },
     /// Replaces the run with its minimised version, unless the run has changed in the meantime.
     Shrunk {
         /// The original run.

@@ -8,7 +8,7 @@ use coordinator_core::{
     scenario::{
         Draft, Fault, Intervention, LeftOut, Link, MAX_INTERVENTIONS, Scenario, Trigger, View,
     },
-    simulate::{anchored_at, is_recorded},
+    simulate::{Turn, anchored_at, is_recorded},
 };
 
 use super::{Action, Notice, Selection, State, notice::without_effect};
@@ -41,6 +41,7 @@ impl State {
             }
             Action::Plan(when, what) => self.intervene(when, what),
             Action::SetVote(process, vote) => self.set_vote(process, vote),
+            Action::TakeTurn { turn, play } => self.take_turn(&turn, play),
             Action::Shrunk { of, to, words } => self.shrunk(&of, &to, words),
             Action::Remove(place) => self.remove(place),
             Action::Undo => self.undo(),
@@ -158,6 +159,13 @@ impl State {
             Ok(scenario) => self.fork(Run::of(&scenario), self.cursor),
             Err(invalid) => self.refuse(&format!("Cannot apply this change: {invalid}.")),
         }
+    }
+
+    fn take_turn(&mut self, turn: &Turn, play: bool) {
+        let cursor = if play { turn.from + 1 } else { turn.to };
+        self.fork(Run::of(&turn.scenario), cursor);
+        self.go(cursor);
+        (self.playing, self.pause_at) = (cursor < turn.to, Some(turn.to));
     }
 
     fn shrunk(&mut self, of: &Scenario, to: &Scenario, words: Rc<str>) {

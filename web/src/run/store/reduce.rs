@@ -40,6 +40,7 @@ impl State {
             | Action::InjectAt { .. }
             | Action::Plan(..)
             | Action::SetVote(..)
+            | Action::TakeTurn { .. }
             | Action::Shrunk { .. }
             | Action::Remove(_)
             | Action::Undo

@@ -37,6 +37,8 @@ pub struct State {
     pub by_hand: Rc<Vec<Intervention>>,
     /// Whether playback is running.
     pub playing: bool,
+    /// The cursor at which this playback pauses, if it plays a single statement.
+    pub pause_at: Option<u32>,
     /// The playback speed.
     pub speed: Speed,
     /// The selection.
@@ -111,6 +113,7 @@ impl State {
             furthest: cursor,
             by_hand: Rc::default(),
             playing: false,
+            pause_at: None,
             speed: Speed::default(),
             selection: Selection::None,
             past_of: None,

@@ -40,12 +40,14 @@ impl State {
     /// Moves to a cursor.
     pub(super) fn go(&mut self, cursor: u32) {
         self.playing = false;
+        self.pause_at = None;
         self.menu = None;
         self.notice = None;
         self.stand(cursor);
     }
 
     pub(super) fn play(&mut self) {
+        self.pause_at = None;
         self.menu = None;
         if self.cursor >= self.run.end() {
             self.cursor = 0;
@@ -59,8 +61,9 @@ impl State {
         }
         // Pause at the next note, so that the user can read it.
         let note = self.run.next_note(self.cursor).unwrap_or(u32::MAX);
-        self.stand(self.cursor.saturating_add(steps).min(note));
-        self.playing = self.cursor != note && self.cursor < self.run.end();
+        let pause = note.min(self.pause_at.unwrap_or(u32::MAX));
+        self.stand(self.cursor.saturating_add(steps).min(pause));
+        self.playing = self.cursor != pause && self.cursor < self.run.end();
     }
 
     fn stand(&mut self, cursor: u32) {

@@ -1,0 +1,52 @@
+// The two controls of a store's run: its isolation level, and whose statement runs next.
+import assert from 'node:assert/strict';
+import { assertAccessible } from './harness/axe.mjs';
+import { eventually } from './harness/patience.mjs';
+import { button, lastStep, step } from './harness/play.mjs';
+import { suite } from './harness/suite.mjs';
+
+const levels = (page) => page.getByRole('group', { name: 'Isolation level' });
+const isAt = (page, name) => levels(page).getByRole('button', { name, exact: true, pressed: true }).waitFor();
+const runNext = (page, name) => button(page.getByRole('group', { name: 'Run next' }), name);
+
+suite('a run of the store', (test) => {
+  test('switches its level by keyboard, with undo and a link', async ({ page, open }) => {
+    await open('#/play/kv-lost-update');
+    await isAt(page, 'Read committed');
+    await button(levels(page), 'Snapshot').press('Enter');
+    await page.waitForURL(/kv-first-updater-wins/);
+    await button(levels(page), 'Serialisable').press('Space');
+    await page.waitForURL((url) => !url.hash.includes('kv-first-updater-wins'));
+    await page.keyboard.press('Control+z');
+    await isAt(page, 'Snapshot');
+    await button(levels(page), 'No isolation').click();
+    await page.waitForURL((url) => !url.hash.includes('kv-first-updater-wins'));
+    await page.reload();
+    await isAt(page, 'No isolation');
+    await page.getByRole('heading', { name: 'Two deposits at once' }).waitFor();
+    await button(levels(page), 'Read committed').click();
+    await page.waitForURL(/kv-lost-update/);
+  }, { reducedMotion: 'reduce' });
+
+  test('plays the statement of the chosen client, and then pauses', async ({ page, open }) => {
+    await open('#/play/kv-for-update@1');
+    await runNext(page, 'Client 2').click();
+    await button(page, 'Pause').waitFor();
+    await button(page, 'Play').waitFor();
+    assert.ok((await step(page)) < (await lastStep(page)));
+    await runNext(page, 'Client 1').click();
+    await eventually(async () => assert.ok(await runNext(page, 'Client 1').isDisabled(), 'it waits for the lock'));
+    assert.ok(await runNext(page, 'Client 2').isEnabled());
+  });
+
+  test('fits five levels and their descriptions on a phone', async ({ page, open }) => {
+    await open('#/play/kv-write-skew-across-shards');
+    await button(levels(page), 'Global snapshot').tap();
+    await isAt(page, 'Global snapshot');
+    const fits = (all) => all.map((it) => it.scrollWidth <= it.clientWidth && it.getBoundingClientRect().right <= innerWidth);
+    assert.deepEqual(await levels(page).getByRole('button').evaluateAll(fits), Array(5).fill(true));
+    await button(page, 'About the isolation levels').tap();
+    await page.getByRole('definition').filter({ hasText: 'latest committed value' }).waitFor();
+    await assertAccessible(page);
+  }, { reducedMotion: 'reduce', viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
+});
