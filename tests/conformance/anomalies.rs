@@ -182,6 +182,7 @@ fn a_goal_adds_its_property_to_the_verdict_table() {
     let report = check(library("kv-lost-update"), "VIOLATED( lost-update )").check;
     assert_eq!(report.search.sentence, "A lost update (LOST-UPDATE) can occur without faults.");
     assert!(report.search.is_violation());
+    assert!(report.search.why.as_ref().is_some_and(|why| why.contains(" read balance without ")));
     let last = report.properties.last().expect("there are rows");
     assert_eq!((last.id.as_str(), last.result), ("LOST-UPDATE", PropertyResult::Violated));
 }

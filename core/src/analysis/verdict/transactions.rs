@@ -106,8 +106,11 @@ fn read_your_writes(observed: &Observations) -> TransactionReason {
     }
 }
 
-/// Returns the name of a key in the protocol's script.
-pub(crate) fn key(trace: &Trace, key: u8) -> &'static str {
+/// Returns the name of a key in the run's script.
+pub(crate) fn key(trace: &Trace, key: u8) -> &str {
+    if trace.setup.workload().is_some() {
+        return trace.setup.key_name(key);
+    }
     let objects = trace.scenario.info().script.map_or(&[][..], |script| script.objects);
     objects.get(usize::from(key)).copied().unwrap_or("?")
 }
