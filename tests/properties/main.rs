@@ -8,6 +8,7 @@ mod anomalies;
 mod batch;
 mod causal_past;
 mod causes;
+mod history;
 mod kv;
 mod paxos_commit;
 mod readers;

@@ -4,6 +4,8 @@ import { once } from 'node:events';
 import { chownSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 
+import pg from 'pg';
+
 /** Waits for its standard input to close, so it also cleans up after a test that was killed. */
 const CLEAN_UP = 'read _; pg_ctl stop --mode=immediate; rm -rf "$PGHOST"';
 
@@ -17,6 +19,7 @@ function unprivilegedUser() {
 export class Server {
   #options;
   #cleaner;
+  #connections = [];
 
   /** `programs` is the folder that contains initdb, pg_ctl and psql. */
   constructor(programs) {
@@ -64,6 +67,19 @@ export class Server {
     return this.#run('sh', ['-c', 'exec psql --no-psqlrc "$0" 2>&1', database], sql);
   }
 
+  /** Starts a psql session that reads its standard input, and prints unaligned rows and errors in order. */
+  spawnPsql(database) {
+    return spawn('sh', ['-c', 'exec psql --no-psqlrc --no-align --tuples-only "$0" 2>&1', database], this.#options);
+  }
+
+  /** Opens a connection, which is closed when the server stops. */
+  async connect(database) {
+    const connection = new pg.Client({ host: this.#options.cwd, port: 5432, user: 'postgres', database, ssl: false });
+    await connection.connect();
+    this.#connections.push(connection);
+    return connection;
+  }
+
   /** Removes the previous page's prepared transactions and databases, and creates an empty database. */
   reset() {
     const admin = (sql) => this.#run('psql', ['-XAtq', '--set=ON_ERROR_STOP=1', 'postgres'], sql);
@@ -73,6 +89,7 @@ export class Server {
   }
 
   async stop() {
+    await Promise.all(this.#connections.map((it) => it.end()));
     this.#cleaner.stdin.end();
     await once(this.#cleaner, 'exit');
   }

@@ -6,6 +6,7 @@ pub mod causal_past;
 pub(crate) mod check_notes;
 pub(crate) mod conclusion;
 pub mod controls;
+pub(crate) mod copy_sql;
 pub mod counters;
 pub(crate) mod crash_map;
 pub mod dashboard;

@@ -72,6 +72,13 @@ fn acceptors_follow_from_the_faults_that_are_survived() {
 }
 
 #[test]
+fn a_store_is_exported_as_sql_if_postgresql_has_its_level() {
+    let out = say(&["export", "kv-lost-update", "--format", "SQL"]).out;
+    assert!(out.ends_with("-- It returns balance | 110.\n"), "{out}");
+    say(&["export", "kv-no-locks", "--format", "sql"]).is_refused_with(&["uncommitted data"]);
+}
+
+#[test]
 fn what_has_no_module_is_refused() {
     let saga = ["export", "saga-completed", "--format", "tla"];
     say(&saga).is_refused_with(&["there is no TLA+ module for"]);

@@ -7,6 +7,8 @@ mod clients;
 mod replay;
 mod serial;
 mod shards;
+#[cfg(test)]
+mod tests;
 mod waits;
 
 use alloc::vec::Vec;

@@ -28,7 +28,7 @@ pub(crate) enum Purpose {
     Programs,
     /// Testing the kits for sagas that are written as code.
     SagaCode,
-    /// Running the lessons' SQL examples.
+    /// Running the tests against PostgreSQL.
     Sql,
     /// Building and testing the Python wheel.
     Wheel,
@@ -51,7 +51,7 @@ pub(super) enum Requirement {
     Chromium,
     /// Optional: the `engines` step is skipped without it.
     OtherEngines,
-    /// Optional: the `sql` step is skipped without it.
+    /// Optional: the `sql` and `isolation` steps are skipped without it.
     Postgres,
 }
 
@@ -107,7 +107,7 @@ impl Purpose {
             }
             Self::SagaCode => vec![NODE, Python, PythonPackages(&python::TESTS)],
             Self::Wheel => vec![NODE, Python, PythonPackages(&python::WHEEL)],
-            Self::Sql => vec![NODE, Postgres],
+            Self::Sql => vec![NODE, Postgres, Packages("tests/sql")],
             Self::Trunk => extend(Self::Serve, &[Tool(&tools::TRUNK)]),
             // The schema validator is one of the lint packages.
             Self::Programs => {
@@ -267,7 +267,7 @@ mod tests {
 
     #[test]
     fn lock_files_do_not_name_a_registry() {
-        for requirement in of(&[Purpose::Test, Purpose::Lint]) {
+        for requirement in of(&[Purpose::Test, Purpose::Lint, Purpose::Sql]) {
             if let Requirement::Packages(folder) = requirement {
                 let lock = crate::files::root().join(folder).join("package-lock.json");
                 assert!(

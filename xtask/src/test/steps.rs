@@ -7,6 +7,7 @@ use anyhow::{Context, Result, bail};
 use super::{Lane, Needs, Parts, Run, Step, Verdict, is_ci, native, saga_code};
 use crate::browser;
 use crate::environment::Environment;
+use crate::files::built;
 use crate::js;
 use crate::kits;
 use crate::page;
@@ -16,7 +17,7 @@ use crate::setup::Purpose;
 use crate::toolchain::{BARE_METAL, BareMetal};
 
 /// All steps. Within a lane, those that need no set-up come first, because they run during it.
-pub(super) const STEPS: [Step; 16] = [
+pub(super) const STEPS: [Step; 17] = [
     step("fmt", "the sources are formatted", Needs::Cargo, Lane::Native, fmt),
     step("tidy", "the sources follow the project's conventions", Needs::Cargo, Lane::Native, tidy),
     step("clippy", "Clippy reports no warnings", Needs::Cargo, Lane::Native, clippy),
@@ -58,6 +59,14 @@ pub(super) const STEPS: [Step; 16] = [
     ),
     step("no-std", "the core crates need no operating system", Needs::SetUp, Lane::Wasm, no_std),
     step("browser", "component tests in a headless browser", Needs::SetUp, Lane::Wasm, in_browser),
+    // It comes last in its lane, because it waits for the native build.
+    step(
+        "isolation",
+        "the isolation levels and the SQL export agree with PostgreSQL",
+        Needs::Only(Purpose::Sql),
+        Lane::Wasm,
+        isolation,
+    ),
     step(
         "page",
         "the release site builds within its size budget",
@@ -121,12 +130,23 @@ fn deny(environment: &Environment, _: &Parts) -> Result<Verdict> {
 }
 
 fn sql(environment: &Environment, _: &Parts) -> Result<Verdict> {
+    with_postgres(environment.command("node")?, "tests/sql/lessons.test.mjs")
+}
+
+fn isolation(environment: &Environment, _: &Parts) -> Result<Verdict> {
+    // These are the packages and features of the `native` step, so the two share one build of the core.
+    let packages = ["build", "--workspace", "--exclude=coordinator-core", SECOND_ENGINE];
+    run(environment.own("cargo")?.args(packages).arg("--example=sql-model"))?;
+    let mut node = environment.command("node")?;
+    node.env("SQL_MODEL", built().join("debug/examples/sql-model"));
+    with_postgres(node, "tests/sql/isolation.test.mjs")
+}
+
+fn with_postgres(mut node: Command, tests: &str) -> Result<Verdict> {
     let Some(programs) = postgres::programs() else {
         return Ok(Verdict::Skipped("PostgreSQL was not found; see docs/install.md"));
     };
-    let mut command = environment.command("node")?;
-    command.args(["--test", "--test-reporter=spec", "tests/sql/lessons.test.mjs"]);
-    run(command.env(postgres::VARIABLE, programs))?;
+    run(node.args(["--test", "--test-reporter=spec", tests]).env(postgres::VARIABLE, programs))?;
     Ok(Verdict::Passed)
 }
 

@@ -145,8 +145,7 @@ impl<'a> Steps<'a> {
                 let seen = |key| {
                     number(earlier.iter().rfind(|it| it.key == Some(key)).and_then(|it| it.value))
                 };
-                let (value, words) =
-                    (formula.evaluate(&seen), now.workload.formula_text(formula, Some(&seen)));
+                let (value, words) = (formula.evaluate(&seen), now.workload.statement_text(source));
                 let update = format!("UPDATE {TABLE} SET value = {value} {row};");
                 if formula.inputs().is_empty() { update } else { format!("{update}  -- {words}") }
             }

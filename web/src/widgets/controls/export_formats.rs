@@ -3,7 +3,8 @@
 use std::rc::Rc;
 
 use coordinator_core::{
-    export::{Format, FormatInfo},
+    export::{self, Format, FormatInfo},
+    protocol::Level,
     scenario::Link,
 };
 use coordinator_worker::messages::{Reply, Request, Unread};
@@ -37,9 +38,10 @@ pub fn ExportFormats(props: &ExportFormatsProps) -> Html {
     let images =
         [("PNG image", save_picture(props)), ("PNG image of this step", save_stage(props))];
     let others = Format::ALL.iter().copied().filter(|format| !COMMON.contains(format));
+    let sql = Level::of(&props.run.trace.setup).map(|_| ("SQL for PostgreSQL", save_sql(props)));
     html! {
         <>
-            { downloads(images.into_iter().chain(COMMON.map(button))) }
+            { downloads(images.into_iter().chain(COMMON.map(button)).chain(sql)) }
             <details>
                 <summary>{ "More formats" }</summary>
                 { downloads(others.map(button)) }
@@ -53,6 +55,13 @@ fn save(props: &ExportFormatsProps, format: Format) -> Callback<MouseEvent> {
     let FormatInfo { extension, media_type, .. } = format.info();
     let file = format!("{}.{extension}", props.run.file_name());
     write(props, format, saving::text(file, media_type, &props.dispatch))
+}
+
+/// Returns a callback that downloads a store's run as SQL, or reports why PostgreSQL cannot repeat it.
+fn save_sql(props: &ExportFormatsProps) -> Callback<MouseEvent> {
+    let run = props.run.clone();
+    let written = saving::text(format!("{}.sql", run.file_name()), "text/plain", &props.dispatch);
+    written.reform(move |_| export::sql(&run.trace).map_err(|why| why.to_string()))
 }
 
 /// Returns a callback that downloads the sequence diagram as a PNG, which only a browser can render.
