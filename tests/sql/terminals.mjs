@@ -111,7 +111,8 @@ export class Terminals {
       const all = busy();
       await Promise.race(all.map((it) => it.done));
       await settle(this.#monitor, () => busy().map((it) => it.pid));
-      return assert.equal(all.filter((it) => it.output.includes('ERROR:  deadlock detected')).length, 1);
+      // A third waiter can take the victim's lock, and close another cycle.
+      return assert.ok(all.some((it) => it.output.includes('ERROR:  deadlock detected')));
     }
     await settle(this.#monitor, () => busy().map((it) => it.pid));
     const results = waited.filter(([, it]) => !it.isBusy).map(([other, it]) => `-- The statement in ${other} now ${described(it.output)}`);

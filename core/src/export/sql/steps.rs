@@ -14,7 +14,7 @@ use crate::{
 
 const CONFLICT: &str = "ERROR:  could not serialize access due to concurrent update";
 const CANCELLED: &str = "ERROR:  canceling statement due to user request";
-const DEADLOCK: &str = "-- This is a deadlock. After a second, one of the waiting statements fails with
+const DEADLOCK: &str = "-- This is a deadlock. After a second, at least one waiting statement fails with
 -- ERROR:  deadlock detected
 -- The run goes on with a victim that a timeout chose, so the script ends here. Close the sessions.";
 const HIDDEN_DEADLOCK: &str = "-- This is a deadlock, but PostgreSQL cannot tell that two sessions belong to one transaction.";
