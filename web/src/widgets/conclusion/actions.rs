@@ -16,6 +16,7 @@ use crate::{
         model::{next_actions, run::Run},
         store::Action,
     },
+    widgets::copy_sql::CopySql,
 };
 
 /// Renders the next actions. The first button is the primary one.
@@ -53,6 +54,9 @@ pub(super) fn actions(
     html! {
         <div class="actions">
             { for buttons.into_iter().enumerate().map(button) }
+            if *offer == Offer::Everything {
+                <CopySql run={run.clone()} />
+            }
             if let Some((words, href)) = link {
                 <a {href}>{ words }</a>
             }
