@@ -186,9 +186,9 @@ fn a_script_stands_in_files_as_it_is_written_and_is_left_out_of_links_if_it_is_t
     assert!(Link::new(usual).code().len() < Link::new(other.clone()).code().len());
     let json = other.to_json();
     assert!(json.contains(r#""script": "T1: w(a) r(b); T2: r(a)""#), "{json}");
-    let wrong = json.replace("r(b)", "r(c)");
-    let error = Scenario::from_json(&wrong).expect_err("there is no key c").to_string();
-    assert!(error.starts_with("`script`: T1, operation 2: unknown key `c`"), "{error}");
+    let wrong = json.replace("r(b)", "r(7)");
+    let error = Scenario::from_json(&wrong).expect_err("7 is not a name").to_string();
+    assert!(error.starts_with("`script`: T1, operation 2: `7` cannot name a key"), "{error}");
     let short = r#"{ "coordinator": 1, "protocol": "kv-timeout", "participants": 2 }"#;
     let short = Scenario::from_json(short).expect("it is valid");
     assert_eq!(short.script_text().as_deref(), Some("T1: r(x) w(x) w(y); T2: r(y) w(z)"));

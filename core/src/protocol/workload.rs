@@ -234,9 +234,4 @@ impl Setup {
     pub(crate) fn set_workload(&mut self, program: Program) {
         self.config.workload = Some(program);
     }
-
-    /// Returns the user's code that the processes run, if any.
-    pub const fn user_program(&self) -> Option<&Program> {
-        self.program.as_ref()
-    }
 }

@@ -28,7 +28,6 @@ use super::{
     Draft, Environment, Intervention, Invalid, MessageRef, Note, Notes, Scenario,
     link_format::DEFAULT_PARTICIPANTS,
     program::{LANGUAGE, Language, protocol_of},
-    scripted,
 };
 use crate::{
     protocol::{
@@ -66,7 +65,8 @@ struct File {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "typescript", tsify(type = "(\"yes\" | \"no\" | \"read\" | \"fail\")[]"))]
     votes: Option<Vec<Vote>>,
-    /// The transactions of the key-value store, in textbook notation: `T1: r(x) w(x); T2: r(y)`.
+    /// The transactions of the key-value store, in textbook notation: `T1: r(x) w(x); T2: r(y)`. The built-in stores
+    /// also take values and an order: `n = 5; T1: r(n for update) w(n = n + 1); T2: r(n); order: T1 T2`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     script: Option<String>,
     /// The source of the program if the protocol is `lab`, or its recording if the protocol is `program`.
@@ -237,7 +237,7 @@ impl Scenario {
         };
         draft.read_program(file.program.as_deref(), Some(&LANGUAGE))?;
         if let Some(text) = file.script {
-            draft.read_script(&text).map_err(|error| scripted::invalid(&error))?;
+            draft.read_script(&text).map_err(|error| FileError::of_script(&error))?;
         }
         // The processes can be named only once their number is known to be in range.
         let setup = draft.clone().build()?.setup();

@@ -1,6 +1,9 @@
 //! The script of a draft, for protocols that use one.
 
-use alloc::{format, string::String};
+#[cfg(test)]
+mod tests;
+
+use alloc::string::String;
 
 use super::{Draft, Invalid};
 use crate::protocol::{
@@ -61,6 +64,8 @@ impl Draft {
         match self.script_info()?.parse(text) {
             Ok(script) => self.set_script(script),
             Err(_) if self.takes_workload() => self.set_workload(Workload::parse(text)?)?,
+            // A user's store. A misspelt key keeps its own error, and a valid workload is refused as a whole.
+            Err(error) if is_unknown_name(&error) => return Err(error.into()),
             Err(error) => self.set_workload(Workload::parse(text).map_err(|_| error)?)?,
         }
         Ok(())
@@ -98,13 +103,17 @@ impl Draft {
     }
 }
 
+fn is_unknown_name(error: &ScriptError) -> bool {
+    matches!(error, ScriptError::Word { found, .. } if found.chars().all(char::is_alphanumeric))
+}
+
 /// Returns the default script.
 pub(super) fn initial(info: &ProtocolInfo) -> Script {
     info.script.map_or_else(Script::default, |info| info.initial())
 }
 
-/// Converts the error of a script in a file.
-pub(super) fn invalid(error: &WorkloadError) -> Invalid {
-    let other = || Invalid::Program(format!("invalid script: {error}"));
-    error.as_script_error().cloned().map_or_else(other, Invalid::Script)
+/// Returns whether a line of a text scenario that starts with `left` looks like a part of a script.
+pub(super) fn is_part(left: &str) -> bool {
+    let is_transaction = left.strip_prefix(['T', 't']).is_some_and(|it| it.parse::<u8>().is_ok());
+    is_transaction || left.eq_ignore_ascii_case("order") || left.contains('=')
 }

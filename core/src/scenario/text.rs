@@ -140,6 +140,10 @@ impl Scenario {
                 draft.notes.list.push(Note { trigger, text: text.into() });
                 continue;
             }
+            if choices.info().script.is_some() && super::scripted::is_part(left) {
+                let why = "write the whole script on the `script:` line, and separate its parts with semicolons";
+                return Err(TextError::Line { line, why: why.into() });
+            }
             let intervention = intervention::read(left, right, names);
             let intervention = intervention.map_err(|why| TextError::Line { line, why })?;
             draft.interventions.push(intervention);

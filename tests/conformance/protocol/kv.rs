@@ -54,7 +54,7 @@ fn malformed_scripts_are_refused_with_place_and_reason() {
         (";\n;", "a script needs a transaction"),
         ("T1: r(x); T2:", "T2 is empty: add an operation such as `r(x)`"),
         ("r(x) q(y)", "T1, operation 2: unknown verb `q`; expected one of r, w"),
-        ("r(x); w(k)", "T2, operation 1: unknown key `k`; expected one of x, y, z, stock"),
+        ("r(x); w(7)", "T2, operation 1: unknown key `7`; expected one of x, y, z, stock"),
         ("r(x) w y", "T1, operation 2: cannot parse `w`; write an operation such as `r(x)`"),
         ("r(x))", "unknown key `x)`"),
         ("T2: r(x)", "expected `T1:`, found `T2:`"),

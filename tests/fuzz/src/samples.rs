@@ -39,8 +39,11 @@ pub(crate) fn keywords(sources: &[&str]) -> BTreeSet<String> {
         .collect()
 }
 
-/// Returns the runs of the library, and a run of each kind of program that the library lacks.
+/// Returns the runs of the library, a run of each kind of program that the library lacks, and a script that uses all syntax.
 pub(crate) fn scenarios() -> Vec<Scenario> {
     let programs = crate::lab::scenarios().chain(crate::wire::scenarios());
-    LIBRARY.iter().map(Entry::scenario).chain(programs).collect()
+    let script = "protocol: kv\nscript: cash = -$5, n = 3; T1: r(n for update) w(cash) \
+        w(n = -n + 1 if cash - $2 <= n); T2: w(other = 7); order: T2 T1 T2";
+    let script = Scenario::from_text(script).expect("it is valid");
+    LIBRARY.iter().map(Entry::scenario).chain(programs).chain([script]).collect()
 }

@@ -5,7 +5,7 @@ use alloc::{format, string::String};
 use thiserror::Error;
 
 use super::{super::Invalid, VERSION};
-use crate::protocol::ScriptError;
+use crate::protocol::{ScriptError, WorkloadError};
 
 /// An error from reading a scenario file.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
@@ -81,6 +81,13 @@ pub enum FileError {
     /// A value is out of range.
     #[error(transparent)]
     Invalid(#[from] Invalid),
+}
+
+impl FileError {
+    pub(super) fn of_script(error: &WorkloadError) -> Self {
+        let other = || Invalid::Program(format!("`script`: {error}")).into();
+        error.as_script_error().cloned().map_or_else(other, Self::Script)
+    }
 }
 
 fn at(path: &str) -> String {

@@ -8,7 +8,12 @@ pub(crate) const TARGET: Target = Target {
     name: "scenarios",
     run,
     seeds,
-    sources: &["core/src/scenario", "core/src/fault", "core/src/protocols.rs"],
+    sources: &[
+        "core/src/scenario",
+        "core/src/fault",
+        "core/src/protocols.rs",
+        "core/src/protocol/workload",
+    ],
 };
 
 fn run(input: &[u8]) -> bool {
