@@ -7,6 +7,7 @@ mod options;
 mod participants;
 pub(crate) mod program;
 pub(crate) mod saga;
+mod script;
 pub(crate) mod search;
 
 use std::{ops::Range, path::PathBuf};
@@ -22,6 +23,7 @@ use coordinator_core::{
 };
 
 use participants::Participants;
+use script::StoreScript;
 
 const EXIT_STATUS: &str = "\
 Exit status: 0 on success, 1 if a property is violated, 2 for invalid input (explained on standard error).";
@@ -209,6 +211,8 @@ pub(crate) struct Run {
     pub(crate) scenario: String,
     #[command(flatten)]
     pub(crate) participants: Participants,
+    #[command(flatten)]
+    pub(crate) script: StoreScript,
     /// Injects a fault, written as `trigger: fault`. Can be repeated.
     #[arg(long, value_name = "EVENT")]
     pub(crate) with: Vec<String>,

@@ -43,7 +43,7 @@ pub(crate) fn summary(explanation: &Explanation, cursor: Option<u32>) -> Option<
 
 fn play(args: &args::Run) -> Result<Played, Problem> {
     let input = input::run_or_protocol(&args.scenario)?;
-    let scenario = args.participants.for_run(&input.link.scenario)?;
+    let scenario = args.participants.for_run(&args.script.apply(&input.link.scenario)?)?;
     if input.origin == Origin::Lab && !args.participants.is_given() {
         let count = scenario.votes.len();
         warn(format_args!(

@@ -104,7 +104,7 @@ impl<'a> Connection<'a> {
         let mut draft = Draft::of_program(program, participants);
         if let Some(script) = &self.launch.script {
             draft = draft
-                .scripted(script)
+                .with_script(script)
                 .map_err(|why| Problem::new(format_args!("--script: {why}")))?;
         }
         draft.build().map_err(Problem::new)

@@ -24,7 +24,7 @@ use crate::{
 /// Runs the `run` command.
 pub(crate) fn run(args: &args::Run, base: &BaseUrl) -> Result<Answer, Problem> {
     let mut link = input::run_or_protocol(&args.scenario)?.link;
-    let mut scenario = args.participants.for_run(&link.scenario)?;
+    let mut scenario = args.participants.for_run(&args.script.apply(&link.scenario)?)?;
     if !args.with.is_empty() {
         scenario = input::with_lines(&scenario, &args.with)?;
     }

@@ -2,7 +2,7 @@
 
 use clap::Args as Arguments;
 
-use super::{EXIT_STATUS, FINE_OR_BAD, SCENARIO, participants::Participants};
+use super::{EXIT_STATUS, FINE_OR_BAD, SCENARIO, participants::Participants, script::StoreScript};
 
 const EXPLAIN: &str = "\
 The complete run is explained, even if the link selects a step. Steps count from 1.
@@ -29,6 +29,8 @@ pub(crate) struct Run {
     pub(crate) scenario: String,
     #[command(flatten)]
     pub(crate) participants: Participants,
+    #[command(flatten)]
+    pub(crate) script: StoreScript,
     /// Prints JSON.
     #[arg(long)]
     pub(crate) json: bool,

@@ -14,7 +14,8 @@ use coordinator_core::{
 };
 
 use super::{
-    EXIT_STATUS, PROTOCOL, Participants, SCENARIO, SURVEY_STATUS, number, options::OptionFlags,
+    EXIT_STATUS, PROTOCOL, Participants, SCENARIO, SURVEY_STATUS, StoreScript, number,
+    options::OptionFlags,
 };
 use crate::{answer::Problem, input::Origin};
 
@@ -91,6 +92,8 @@ blocked.";
 pub(crate) struct Check {
     /// A link, a bare code, a library name, a file or a protocol.
     pub(crate) scenario: String,
+    #[command(flatten)]
+    pub(crate) script: StoreScript,
     #[command(flatten)]
     pub(crate) settings: Settings,
     /// The search engine. Builds with the `stateright` feature can use stateright as a multi-core cross-check. It

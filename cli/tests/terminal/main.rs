@@ -22,6 +22,7 @@ mod repeated_settings;
 mod run;
 mod saga;
 mod samples;
+mod script;
 mod search;
 mod spec;
 mod timing;

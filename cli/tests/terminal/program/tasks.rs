@@ -219,6 +219,7 @@ fn a_store_runs_the_given_script_and_replays_it() {
     assert_eq!(replayed["story"], run["story"]);
     project.run_with(&["run", "--assert", "not blocked"]).exits(0);
     project.run("run --script T1:r(q)").is_refused_with(&["--script", "unknown key `q`"]);
+    project.run("run --script x=1;r(x)").is_refused_with(&["only the built-in stores take"]);
 }
 
 #[test]

@@ -1,0 +1,24 @@
+//! `--script`, which `run`, `check`, `explain` and `crash-map` share.
+
+use clap::Args as Arguments;
+use coordinator_core::scenario::Scenario;
+
+use crate::answer::Problem;
+
+/// Overrides the transactions of a key-value store.
+#[derive(Debug, Arguments)]
+pub(crate) struct StoreScript {
+    /// The transactions of a key-value store, as in 'n = 5; T1: r(n) w(n = n + 1); T2: r(n for update); order: T1 T2'.
+    #[arg(long, value_name = "SCRIPT")]
+    script: Option<String>,
+}
+
+impl StoreScript {
+    /// Returns the scenario with the script replaced. Its interventions must still name existing processes.
+    pub(crate) fn apply(&self, scenario: &Scenario) -> Result<Scenario, Problem> {
+        let Some(script) = &self.script else { return Ok(scenario.clone()) };
+        // Process numbers depend on the number of transactions. The text form refers to processes by name instead.
+        let line = format!("script: {}", script.replace('\n', ";"));
+        scenario.with_lines(&[line]).map_err(|why| Problem::new(format_args!("--script: {why}")))
+    }
+}
