@@ -111,7 +111,8 @@ pub fn text_field(id: &'static str, value: AttrValue, onchange: &Callback<String
         let area = event.target().and_then(|it| it.dyn_into::<HtmlTextAreaElement>().ok());
         area.map_or_else(String::new, |area| area.value())
     });
-    html! { <textarea {id} rows="3" spellcheck="false" {value} {onchange} /> }
+    let rows = (value.lines().count() + 1).clamp(3, 12).to_string();
+    html! { <textarea {id} {rows} autocapitalize="off" spellcheck="false" {value} {onchange} /> }
 }
 
 /// Renders a segmented control with a label and description for each option.

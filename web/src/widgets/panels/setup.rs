@@ -2,6 +2,7 @@
 
 mod faults;
 mod named_values;
+mod script;
 mod times;
 
 use std::rc::Rc;
@@ -21,12 +22,13 @@ use crate::{
     run::{model::run::Run, store::Dispatch},
     widgets::controls::{
         choices::{Change, Choices, use_wrong},
-        field::{SelectField, field, number_field, text_field},
+        field::{SelectField, field, number_field},
         term::term,
     },
 };
 use faults::faults;
 use named_values::named_values;
+use script::script;
 use times::times;
 
 /// The properties of a [`SetupPanel`].
@@ -168,33 +170,6 @@ fn option(props: &Choices, place: usize, option: &'static OptionInfo) -> Html {
         }
     };
     field((option.id, option.name), option.about, error, control)
-}
-
-/// Renders the script editor, if the protocol runs a script.
-fn script(props: &Choices) -> Html {
-    let scenario = props.run.scenario();
-    let Some(info) = scenario.info().script else {
-        return html! {};
-    };
-    let run = props.run.clone();
-    let onchange = props.onchange.reform(move |text: String| Change {
-        control: "script".into(),
-        edited: match run.scenario().draft().scripted(&text) {
-            Ok(scripted) => Ok(edited(run.scenario(), |draft| *draft = scripted)),
-            Err(error) => Err(error.to_string()),
-        },
-        typed: Some(text.into()),
-    });
-    // Keep invalid input in the field, so that the user can fix it.
-    let typed = props.wrong_at("script").and_then(|wrong| wrong.typed.clone());
-    let text = typed.or_else(|| scenario.script_text().map(Into::into)).unwrap_or_default();
-    let control = text_field("script", text, &onchange);
-    html! {
-        <>
-            { field(("script", "Transactions"), "", props.error_at("script"), control) }
-            <p class="about">{ info.about }</p>
-        </>
-    }
 }
 
 /// Renders the participant count and vote fields.

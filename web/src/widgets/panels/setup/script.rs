@@ -1,0 +1,62 @@
+//! The editor for the transactions of a key-value store.
+
+use coordinator_core::{protocol::Workload, simulate::edited};
+use yew::prelude::*;
+
+use crate::widgets::controls::{
+    choices::{Change, Choices},
+    field::{field, text_field},
+    footer::manual_link,
+};
+
+/// An example of each construct that only the built-in stores take, and its meaning.
+const SYNTAX: [(&str, &str); 5] = [
+    ("cash = $100", "On a line of its own, names a key and sets its initial value."),
+    ("w(cash = cash + 10)", "Writes a value computed from the transaction’s earlier reads."),
+    (
+        "w(cash = cash - 80 if cash >= 80)",
+        "Writes back the value that it read if the condition is false.",
+    ),
+    ("r(cash for update)", "Reads the key and locks it as a write would."),
+    ("order: T1 T2 T1", "Says whose statement runs next. A commit takes a turn too."),
+];
+
+/// Renders the script editor, if the protocol runs a script.
+pub(super) fn script(props: &Choices) -> Html {
+    let scenario = props.run.scenario();
+    let (Some(info), Some(workload)) = (scenario.info().script, Workload::of(&scenario.setup()))
+    else {
+        return html! {};
+    };
+    let run = props.run.clone();
+    let onchange = props.onchange.reform(move |text: String| Change {
+        control: "script".into(),
+        edited: match run.scenario().draft().with_script(&text) {
+            Ok(scripted) => Ok(edited(run.scenario(), |draft| *draft = scripted)),
+            Err(error) => Err(error.to_string()),
+        },
+        typed: Some(text.into()),
+    });
+    // Keep invalid input in the field, so that the user can fix it.
+    let typed = props.wrong_at("script").and_then(|wrong| wrong.typed.clone());
+    let control =
+        text_field("script", typed.unwrap_or_else(|| format!("{workload:#}").into()), &onchange);
+    html! {
+        <div class="script-editor">
+            { field(("script", "Transactions"), "", props.error_at("script"), control) }
+            <p class="about">{ info.about }</p>
+            if scenario.user_program().is_none() {
+                <details>
+                    <summary>{ "Values, locking reads and order" }</summary>
+                    <dl>
+                        for (example, meaning) in SYNTAX {
+                            <dt><code>{ example }</code></dt>
+                            <dd>{ meaning }</dd>
+                        }
+                    </dl>
+                    <p>{ "The manual has the defaults and limits: " }{ manual_link("scripts", "Scripts") }{ "." }</p>
+                </details>
+            }
+        </div>
+    }
+}
