@@ -12,7 +12,6 @@ use coordinator_core::{
     protocol::{OptionInfo, OptionKind, WorkOutcome},
     protocols::ProtocolId,
     scenario::{Draft, Link},
-    simulate::edited,
 };
 use yew::prelude::*;
 
@@ -21,7 +20,7 @@ use crate::{
     routes,
     run::{model::run::Run, store::Dispatch},
     widgets::controls::{
-        choices::{Change, Choices, use_wrong},
+        choices::{Choices, use_wrong},
         field::{SelectField, field, number_field},
         term::term,
     },
