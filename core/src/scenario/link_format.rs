@@ -231,6 +231,16 @@ const fn vote_of(vote: u8) -> Result<WorkOutcome, Wrong> {
     })
 }
 
+/// Stores the text of [`Field::Program`], which for a built-in store is a script with values.
+fn read_program(draft: &mut Draft, packed: &[u8], language: Option<&Language>) -> Option<()> {
+    let text = Program::unpacked(packed)?;
+    if draft.takes_workload() {
+        return draft.read_script(&text).ok();
+    }
+    draft.set_program((language?.read)(&text).ok()?);
+    Some(())
+}
+
 pub(super) fn decode(fields: Vec<Field>, language: Option<&Language>) -> Result<Decoded, Wrong> {
     let id = only(fields.iter().filter_map(|field| match field {
         Field::Protocol(id) => Some(id.as_str()),
@@ -271,13 +281,8 @@ pub(super) fn decode(fields: Vec<Field>, language: Option<&Language>) -> Result<
             Field::LabelledIntervention(plain, first, second) => {
                 draft.interventions.push(intervention_of(&plain, (first, second))?);
             }
-            Field::Program(packed) if draft.takes_workload() => {
-                let text = Program::unpacked(&packed).ok_or(Wrong::Newer)?;
-                draft.read_script(&text).map_err(|_| Wrong::Newer)?;
-            }
             Field::Program(packed) => {
-                let program = language.and_then(|it| (it.read)(&Program::unpacked(&packed)?).ok());
-                draft.set_program(program.ok_or(Wrong::Newer)?);
+                read_program(&mut draft, &packed, language).ok_or(Wrong::Newer)?
             }
             Field::Script(transactions) => draft.script = script_of(transactions),
             Field::Title(title) => draft.notes.title = title,
