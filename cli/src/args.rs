@@ -3,6 +3,7 @@
 mod conflicts;
 pub(crate) mod explain;
 pub(crate) mod lab;
+mod numbers;
 mod options;
 mod participants;
 pub(crate) mod program;
@@ -22,6 +23,7 @@ use coordinator_core::{
     scenario::{Latency, Slow},
 };
 
+use numbers::{number, seeds};
 use participants::Participants;
 use script::StoreScript;
 
@@ -388,23 +390,4 @@ fn convention() -> impl TypedValueParser<Value = Convention> {
     let known = Convention::ALL.map(|it| PossibleValue::new(it.id()).help(it.about()));
     PossibleValuesParser::new(known)
         .try_map(|id| Convention::named(&id).ok_or("unknown counting convention"))
-}
-
-/// The maximum number of runs per scenario in a batch.
-const MOST_SEEDS: u32 = 1_000_000;
-
-fn seeds(text: &str) -> Result<Range<u32>, String> {
-    let (from, to) = text.split_once("..").ok_or("expected a range such as 0..1000")?;
-    let seeds = number(from)?..number(to)?;
-    match seeds.end.checked_sub(seeds.start) {
-        None | Some(0) => Err("the range is empty: its end must be greater than its start".into()),
-        Some(count) if count > MOST_SEEDS => Err(format!("a batch has at most {MOST_SEEDS} seeds")),
-        Some(_) => Ok(seeds),
-    }
-}
-
-fn number(text: &str) -> Result<u32, String> {
-    let digits = !text.is_empty() && text.bytes().all(|it| it.is_ascii_digit());
-    let why = if digits { "the number is too large" } else { "expected a whole number, 0 or more" };
-    text.parse().map_err(|_| why.into())
 }
