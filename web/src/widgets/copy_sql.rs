@@ -29,7 +29,7 @@ pub(crate) fn CopySql(CopySqlProps { run }: &CopySqlProps) -> Html {
     });
     let Ok(text) = &*sql else { return html! {} };
     let (opener, closer) = (is_open.setter(), is_open.setter());
-    let about = "Paste each numbered statement into its own psql session.";
+    let about = "Paste each numbered statement into the psql session that it names.";
     let content = html! {
         <>
             <style>{ STYLE }</style>
