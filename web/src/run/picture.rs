@@ -5,11 +5,12 @@
 mod part;
 mod paxos;
 mod saga;
+mod store;
 mod three_phase;
 
 use coordinator_core::{
     analysis::{pre_commits, stored_votes::StoredVotes},
-    protocol::{ProcessId, ProcessSet},
+    protocol::{ProcessId, ProcessSet, ProtocolFamily},
     trace::Trace,
 };
 
@@ -36,9 +37,20 @@ pub(crate) fn arranger(trace: &Trace) -> Option<Arranger> {
         Some(three_phase::arrange)
     } else if StoredVotes::applies(&trace.setup) {
         Some(paxos::arrange)
+    } else if trace.scenario.info().family == ProtocolFamily::Transactions {
+        Some(store::arrange)
     } else {
         saga::arranger(trace)
     }
+}
+
+/// Converts tenths of the font size to pixels. The style sheet uses the same measures.
+const fn tenths(font: i32, tenths: i32) -> i32 {
+    font * tenths / 10
+}
+
+const fn rect(x: i32, y: i32, width: i32, height: i32) -> Rect {
+    Rect { x, y, size: Size { width, height } }
 }
 
 /// The picture of one run in one room.
@@ -60,6 +72,11 @@ pub(crate) trait Picture {
     /// Returns the wall between the sides of a partition.
     fn wall(&self, sides: &[ProcessSet]) -> Vec<Way> {
         wall::wall(self.layout(), sides)
+    }
+
+    /// Returns whether the label of a message shows only the first word of its name.
+    fn shortens_labels(&self) -> bool {
+        false
     }
 }
 

@@ -12,7 +12,7 @@ use coordinator_core::{
     protocol::{ProcessId, ProcessSet, Role, Setup},
 };
 
-use super::{Card, Drawing, Part, Picture, Room, Tone};
+use super::{Card, Drawing, Part, Picture, Room, Tone, rect};
 use crate::run::{
     diagram::{
         Point,
@@ -23,7 +23,7 @@ use crate::run::{
     },
     model::{at_cursor::AtCursor, run::Run},
 };
-use layout::{Layout, rect};
+use layout::Layout;
 use table::Table;
 
 struct Paxos {

@@ -14,7 +14,7 @@ use coordinator_core::{
     trace::{End, Trace},
 };
 
-use super::{Arranger, Drawing, Part};
+use super::{Arranger, Drawing, Part, tenths};
 use crate::run::{diagram::nodes::Density, model::at_cursor::AtCursor};
 
 const STYLE: &[&str] = &[include_str!("saga.css")];
@@ -72,11 +72,6 @@ impl Detail {
         }
         .rev()
     }
-}
-
-/// Converts tenths of the font size to pixels. The style sheet uses the same measures.
-const fn tenths(font: i32, tenths: i32) -> i32 {
-    font * tenths / 10
 }
 
 /// Returns whether the cursor is at the end of a run that was not cut off, so that nothing more will happen.

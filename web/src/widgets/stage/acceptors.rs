@@ -2,14 +2,14 @@
 //!
 //! A program names its own variables and chooses its own quorum, so neither is known for its acceptors.
 
-use coordinator_core::protocol::{FactValue, ProcessId, ProcessSet, Role};
+use coordinator_core::protocol::{FactValue, ProcessId, ProcessSet};
 use yew::prelude::*;
 
 use crate::run::model::at_cursor::AtCursor;
 
 fn acceptors(at: &AtCursor) -> ProcessSet {
     let is_built_in = at.run.scenario().user_program().is_none();
-    if is_built_in { at.run.trace.setup.with_role(Role::Acceptor) } else { ProcessSet::EMPTY }
+    if is_built_in { at.run.trace.setup.acceptors() } else { ProcessSet::EMPTY }
 }
 
 /// Returns the votes that an acceptor has accepted, such as `2 YES, 1 NO`, or `None` for any other process.

@@ -10,6 +10,7 @@ use coordinator_core::{
 use super::Input;
 use crate::run::{
     diagram::{Point, Size, free_space::FreeSpace, links::reach, route::Route, text_width},
+    picture::Picture,
     store::Selection,
 };
 
@@ -112,12 +113,16 @@ impl FlightModel {
             _ if message.again => (" again".into(), ", sent again".into()),
             _ => (String::new(), String::new()),
         };
-        let name = trace.setup.message_label(&message.name).into_owned();
+        let mut name = trace.setup.message_label(&message.name).into_owned();
+        let label = format!("Message {name} from {from} to {to}, {state}{remark}");
+        if input.picture.is_some_and(Picture::shortens_labels) {
+            name.truncate(name.find(' ').unwrap_or(name.len()));
+        }
         let was_shown = message.sent_in < input.at.run.timeline.previous_frame(cursor);
         Self {
             key: format!("{}-{}-{}-{}", message.from.0, message.to.0, message.nth, message.copy),
             id,
-            label: format!("Message {name} from {from} to {to}, {state}{remark}"),
+            label,
             name,
             mark,
             resumes_at: was_shown.then(|| whole.until(reach(Fate::InFlight)).to),

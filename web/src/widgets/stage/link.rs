@@ -105,7 +105,8 @@ struct Labels<'a> {
 }
 
 impl Labels<'_> {
-    /// Labels the wall near the outer end of its longest horizontal part, away from the messages.
+    /// Labels the wall near the outer end of its longest horizontal part, away from the messages. A vertical wall is
+    /// labelled at its foot.
     fn name(&mut self, wall: &[Way]) {
         let middle = self.layout.size.width / 2;
         let horizontal = wall.iter().filter(|it| it.from.y == it.to.y);
@@ -115,6 +116,8 @@ impl Labels<'_> {
                 "Partition",
                 Point { x: end.x + (middle - end.x).signum() * 44, y: end.y - 13 },
             );
+        } else if let Some(end) = wall.iter().map(|it| it.to).max_by_key(|it| it.y) {
+            self.add("Partition", Point { y: end.y - 13, ..end });
         }
     }
 

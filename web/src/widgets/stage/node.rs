@@ -34,7 +34,7 @@ pub(super) fn NodeCard(NodeCardProps { model }: &NodeCardProps) -> Html {
     html! {
         <div {class} style={position(*card)}
             role="button" aria-haspopup="menu" aria-label={model.label()} aria-pressed={model.selected.to_string()}
-            title={format!("{}, {}, in state {}", model.name, model.role.name(), model.state_name)}
+            title={format!("{}, {}, in state {}", model.name, model.role_name, model.state_name)}
             data-target={target::code(Selection::Process(model.id))}
             tabindex={if model.tab_stop { "0" } else { "-1" }}>
             <div class="node-head">

@@ -30,6 +30,7 @@ pub(super) struct NodeModel {
     /// The display name, if the process has one and the card has room for it.
     pub(super) title: Option<String>,
     pub(super) role: Role,
+    pub(super) role_name: &'static str,
     pub(super) card: Rect,
     pub(super) density: Density,
     pub(super) tone: Tone,
@@ -78,6 +79,7 @@ impl NodeModel {
             name: setup.name(id).into(),
             title: has_title.then(|| setup.display_name(id).into()),
             role,
+            role_name: setup.role_name(id),
             card: input.layout.card(id),
             density,
             tone,
@@ -202,6 +204,8 @@ fn note(at: &AtCursor, id: ProcessId) -> Option<String> {
         _ if has_timed_out => "timeout".into(),
         (_, Some(Planned::Write { forced: true, .. })) => "writing…".into(),
         _ if !view.work.is_empty() => "working…".into(),
+        // A store's client has a send pending whenever it waits for its turn, and its card shows that statement.
+        _ if at.run.trace.setup.processes[id.index()].role == Role::Client => return None,
         (_, Some(_)) => format!("{} pending", view.plan.len()),
         _ => return None,
     })

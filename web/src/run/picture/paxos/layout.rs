@@ -10,7 +10,7 @@ use crate::run::{
         Rect, Size,
         nodes::{Density, StageLayout},
     },
-    picture::Room,
+    picture::{Room, rect},
 };
 
 /// A room below this height does not grow with its content.
@@ -258,8 +258,4 @@ fn columns(
             participants.into_iter().map(|id| column(ProcessSet::one(id), stage.card(id))).collect()
         }
     }
-}
-
-pub(super) const fn rect(x: i32, y: i32, width: i32, height: i32) -> Rect {
-    Rect { x, y, size: Size { width, height } }
 }

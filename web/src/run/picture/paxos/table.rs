@@ -5,7 +5,10 @@ use coordinator_core::{
     protocol::{ProcessId, ProcessSet},
 };
 
-use super::layout::{Column, Layout, rect};
+use super::{
+    layout::{Column, Layout},
+    rect,
+};
 use crate::run::{
     diagram::{Rect, nodes::Density},
     model::at_cursor::AtCursor,

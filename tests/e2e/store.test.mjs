@@ -1,0 +1,29 @@
+// The picture of a store: statements, rows, waits and harm.
+import assert from 'node:assert/strict';
+import { assertAccessible } from './harness/axe.mjs';
+import { DEVICES, cardFlaws, overlapping } from './harness/layout.mjs';
+import { settled } from './harness/patience.mjs';
+import { card, choose, lastStep, process, stage, step } from './harness/play.mjs';
+import { suite } from './harness/suite.mjs';
+
+const boxes = (page) => page.locator('.node').evaluateAll((all) => all.map((it) => it.getAttribute('style')));
+
+suite('the picture of a store', (test) => {
+  for (const [device, options] of Object.entries(DEVICES)) {
+    test(`on a ${device} plays a lost update in cards that keep their size, and can crash one`, async ({ page, open }) => {
+      await open('#/play/kv-lost-update@0');
+      await process(page, 'T2').getByText('Write balance + $10').waitFor();
+      const [first, end] = [await boxes(page), await lastStep(page)];
+      while ((await step(page)) < end) {
+        await page.keyboard.press('ArrowRight');
+        await settled(page);
+        assert.deepEqual([...(await cardFlaws(page)), ...(await overlapping(page.locator('.node, .flight:not(.is-dot) .pill')))], []);
+        assert.deepEqual(await boxes(page), first);
+      }
+      await card(stage(page), 's1', 'Lost an update, balance \\$110 Should be \\$120 .*').waitFor();
+      await assertAccessible(page);
+      await choose(page, process(page, 's1').getByText('at the start'), 'Crash here');
+      await process(page, 's1').getByText('Crashed').waitFor();
+    }, { ...options, reducedMotion: 'reduce' });
+  }
+});

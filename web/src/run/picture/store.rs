@@ -1,0 +1,155 @@
+//! The picture of a store: each client's statements with their results, and each shard's rows with their versions and locks.
+
+mod client;
+mod facts;
+mod layout;
+mod shard;
+mod sheet;
+#[cfg(test)]
+mod tests;
+mod waits;
+
+use coordinator_core::{
+    event::Event,
+    num::bounded,
+    protocol::{ProcessId, ProcessSet, Role},
+    trace::Trace,
+};
+
+use super::{Card, Drawing, Picture, Room, Tone, rect};
+use crate::run::{
+    diagram::{links::Way, nodes::StageLayout, route::Route},
+    model::{at_cursor::AtCursor, run::Run},
+};
+use facts::Facts;
+use layout::{Cards, Layout, Scale};
+use sheet::{Detail, Extent, Sheet};
+
+/// The greatest number of cursors at which the cards are measured, apart from the first and the last.
+const MAX_SAMPLES: usize = 150;
+
+struct Store {
+    layout: Layout,
+}
+
+/// Arranges the picture, unless the room is too small for any values.
+pub(super) fn arrange(run: &Run, room: Room) -> Option<Box<dyn Picture>> {
+    Some(Box::new(Store { layout: layout(&run.trace, room)? }))
+}
+
+/// Returns the layout with the most detail that fits.
+fn layout(trace: &Trace, room: Room) -> Option<Layout> {
+    let (setup, samples) = (&trace.setup, samples(trace)?);
+    let clients = setup.with_role(Role::Client);
+    let others = setup.ids().filter(|id| !clients.union(setup.workers()).contains(*id));
+    let servers: Vec<_> = setup.workers().into_iter().chain(others).collect();
+    let lanes = samples.iter().map(|it| waits::waiters(&it.history.waits()).len()).max()?;
+    let (mut measured, mut extents) = (None, Vec::new());
+    let mut lowest: Option<Layout> = None;
+    for scale in Scale::all() {
+        if measured.replace(scale.detail) != Some(scale.detail) {
+            extents = setup.ids().map(|id| extent(&samples, id, scale.detail)).collect();
+        }
+        let cards = Cards { extents: &extents, clients, servers: &servers, lanes: bounded(lanes) };
+        let Some(layout) = Layout::new(&cards, room.size, scale) else { continue };
+        let height = layout.stage.size.height;
+        if height <= room.size.height {
+            return Some(layout);
+        }
+        lowest = lowest.filter(|it| it.stage.size.height <= height).or(Some(layout));
+    }
+    lowest.filter(|_| !room.whole)
+}
+
+/// Returns the facts at each cursor at which a card may have grown.
+fn samples(trace: &Trace) -> Option<Vec<Facts<'_>>> {
+    let grows = |event: &Event| matches!(event, Event::Noted { .. } | Event::Changed { .. });
+    let steps = (0..trace.len()).filter(|step| trace.events_of(*step).iter().any(grows));
+    let cursors = steps.take(MAX_SAMPLES).map(|step| step + 1).chain([0, trace.len()]);
+    cursors.map(|cursor| Facts::at(trace, cursor)).collect()
+}
+
+fn extent(samples: &[Facts<'_>], id: ProcessId, detail: Detail) -> Extent {
+    let mut extent = Extent::default();
+    for facts in samples {
+        extent.include(sheet(facts, id, detail));
+    }
+    extent
+}
+
+/// Returns the content of a process's card.
+fn sheet(facts: &Facts<'_>, id: ProcessId, detail: Detail) -> Sheet {
+    let mut sheet = match facts.history.transaction(id) {
+        Some(transaction) => client::sheet(facts, transaction, detail),
+        None if facts.trace.setup.workers().contains(id) => shard::sheet(facts, id, detail),
+        None => shard::timestamps(detail),
+    };
+    if !facts.snapshot.processes[id.index()].up {
+        sheet.state = match sheet.state {
+            (Tone::Wrong, harm) => (Tone::Wrong, format!("Crashed. {harm}")),
+            _ => (Tone::Down, "Crashed".into()),
+        };
+    }
+    sheet
+}
+
+impl Picture for Store {
+    fn style(&self) -> (&'static str, &'static [&'static str]) {
+        let class = match self.layout.scale.detail {
+            Detail::Full => "store",
+            Detail::Brief => "store is-brief",
+            Detail::Tiny(_) => "store is-tiny",
+        };
+        (class, &[include_str!("store.css")])
+    }
+
+    fn layout(&self) -> &StageLayout {
+        &self.layout.stage
+    }
+
+    fn draw(&self, at: &AtCursor) -> Drawing {
+        let mut drawing = Drawing::default();
+        let Some(facts) = Facts::at(&at.run.trace, at.cursor) else { return drawing };
+        let breach = at.failed_verdict().filter(|_| facts.anomalies.is_empty());
+        let (wronged, harm) = breach.and_then(facts::breach).unwrap_or_default();
+        for id in at.run.trace.setup.ids() {
+            let mut sheet = sheet(&facts, id, self.layout.scale.detail);
+            if wronged.contains(id) && sheet.state.0 != Tone::Down {
+                sheet.state = (Tone::Wrong, harm.into());
+            }
+            drawing.cards.push((id, self.card(id, sheet)));
+        }
+        waits::draw(&mut drawing, &facts, &self.layout);
+        drawing
+    }
+
+    fn route(&self, from: ProcessId, to: ProcessId) -> Route {
+        self.layout.route(from, to)
+    }
+
+    fn wall(&self, sides: &[ProcessSet]) -> Vec<Way> {
+        self.layout.wall(sides)
+    }
+
+    /// The cards show the keys and the values, and the gaps between them have room for one word.
+    fn shortens_labels(&self) -> bool {
+        true
+    }
+}
+
+impl Store {
+    /// Puts each block in the place that the layout has reserved for it.
+    fn card(&self, id: ProcessId, Sheet { state, blocks }: Sheet) -> Card {
+        let (Scale { detail, font, .. }, size) =
+            (self.layout.scale, self.layout.stage.card(id).size);
+        let (mut y, mut body) = (detail.head(font), Vec::new());
+        for (block, height) in blocks.iter().zip(&self.layout.blocks[id.index()]) {
+            let part = block.part().at(rect(0, y, size.width - 4, *height));
+            y += height;
+            if !block.lines.is_empty() {
+                body.push(if y + 4 == size.height { part.with("is-last") } else { part });
+            }
+        }
+        Card { class: "", state: Some(state), body }
+    }
+}

@@ -1,0 +1,267 @@
+//! The card of a client: its statements with their results, its snapshot, and the total that it saw.
+
+use coordinator_core::{
+    analysis::{
+        history::{Failure, Row, State, Statement, Transaction, Verb, Version, VersionState},
+        verdict::{Anomaly, Occurrence},
+    },
+    protocol::{Decision, Level, ProcessId},
+};
+
+use super::{
+    facts::Facts,
+    sheet::{Block, Detail, Line, Sheet},
+};
+use crate::run::picture::Tone;
+
+/// The length of the longest formula that takes the place of the key, in a script with one key.
+const INLINE: usize = 14;
+
+struct Client<'a> {
+    facts: &'a Facts<'a>,
+    transaction: &'a Transaction,
+    detail: Detail,
+}
+
+/// Returns the card of a transaction's client.
+pub(super) fn sheet(facts: &Facts<'_>, transaction: &Transaction, detail: Detail) -> Sheet {
+    let (client, all) = (Client { facts, transaction, detail }, &transaction.statements);
+    let count = if let Detail::Tiny(most) = detail { most.min(all.len()) } else { all.len() };
+    let begun = all.iter().filter(|it| it.number.is_some()).count();
+    let first = begun.saturating_sub(count);
+    let mut blocks: Vec<_> = (first..first + count).map(|nth| client.statement(nth)).collect();
+    blocks.extend([client.snapshot(), client.summary()]);
+    Sheet { state: client.state(), blocks }
+}
+
+impl Client<'_> {
+    fn state(&self) -> (Tone, String) {
+        let Transaction { client, statements, outcome, .. } = self.transaction;
+        let current = statements.iter().rfind(|it| it.number.is_some());
+        let is_dirty = statements.iter().any(|it| self.dirty_read(it).is_some());
+        let (tone, words) = match (outcome, current) {
+            (Some(Decision::Abort), _) => (Tone::Aborted, "Aborted"),
+            _ if is_dirty => (Tone::Wrong, "Read dirty data"),
+            _ if self.total().is_some() => (Tone::Wrong, "Saw half a transfer"),
+            _ if self.suffered(Anomaly::ReadSkew).is_some() => (Tone::Wrong, "Saw half a change"),
+            (Some(Decision::Commit), _) => (Tone::Committed, "Committed"),
+            _ if self.facts.is_deadlocked(*client) => (Tone::Blocked, "In a deadlock"),
+            (_, None) => (Tone::Idle, "Not started"),
+            (_, Some(Statement { state: State::Waiting(_), .. })) => (Tone::InDoubt, "Waiting"),
+            (_, Some(Statement { verb: Verb::Commit, .. })) => (Tone::Active, "Committing"),
+            _ => (Tone::Active, "Running"),
+        };
+        (tone, words.into())
+    }
+
+    /// Returns the first anomaly of a kind in which this client is the reader.
+    fn suffered(&self, anomaly: Anomaly) -> Option<&Occurrence> {
+        self.facts.all(anomaly).find(|it| it.reader == self.transaction.client)
+    }
+
+    fn statement(&self, nth: usize) -> Block {
+        let statement = &self.transaction.statements[nth];
+        let value = || statement.key.map(|key| self.facts.value(key, statement.value));
+        let (class, result, note) = match statement.state {
+            State::NotStarted => ("is-pending", String::new(), None),
+            State::Skipped => ("is-skipped", "skipped".into(), None),
+            State::Waiting(on) => {
+                let on = if on.is_empty() { "a lock".into() } else { self.facts.names(on) };
+                ("is-waiting", "waits".into(), Some(format!("for {on}")))
+            }
+            State::Failed(failure) => {
+                ("is-failed", "failed".into(), self.reason(statement, failure))
+            }
+            State::Done => match (value(), self.remark(nth)) {
+                (None, _) => ("is-done", "✓".into(), None),
+                (Some(value), Some((class, remark))) => (class, value, Some(remark)),
+                (Some(value), None) => ("", value, None),
+            },
+            _ => ("is-sent", "…".into(), None),
+        };
+        let (label, formula) = self.label(nth);
+        let number = statement.number.map(|it| it.to_string()).unwrap_or_default();
+        let mut lines = vec![Line::entry(class, label, result).after(number)];
+        let is_stopped = matches!(statement.state, State::Waiting(_) | State::Failed(_));
+        let formula = formula.filter(|_| self.detail == Detail::Full && !is_stopped);
+        lines.extend(formula.map(|it| Line::note("is-formula", it)));
+        lines.extend(note.filter(|_| !self.detail.is_tiny()).map(|it| Line::note(class, it)));
+        let class = match (statement.state, class) {
+            (State::Sent | State::Executed, _) => "is-statement is-current",
+            (State::Waiting(_), _) => "is-statement is-held",
+            (_, "is-wrong") => "is-statement is-harm",
+            _ => "is-statement",
+        };
+        Block { class, lines }
+    }
+
+    /// Returns the words of a statement, and those for a second line.
+    fn label(&self, nth: usize) -> (String, Option<String>) {
+        let statement = &self.transaction.statements[nth];
+        let Some(key) = statement.key.map(|it| self.facts.key(it)) else {
+            return ("Commit".into(), None);
+        };
+        match statement.verb {
+            Verb::Write if self.detail.is_tiny() => (format!("w({key})"), None),
+            _ if self.detail.is_tiny() => (format!("r({key})"), None),
+            Verb::Write => match self.formula(nth) {
+                Some(sum)
+                    if self.facts.history.rows.len() == 1 && sum.chars().count() <= INLINE =>
+                {
+                    (format!("Write {sum}"), None)
+                }
+                formula => (format!("Write {key}"), formula),
+            },
+            Verb::ReadForUpdate => (format!("Read {key}"), Some("FOR UPDATE".into())),
+            _ => (format!("Read {key}"), None),
+        }
+    }
+
+    /// Returns the formula of a write, with the values that it used once it is sent. A constant has none.
+    fn formula(&self, nth: usize) -> Option<String> {
+        let (workload, inputs) =
+            (&self.facts.history.workload, &self.transaction.statements[nth].inputs);
+        let formula =
+            workload.transactions()[self.transaction.client.index()].get(nth)?.formula()?;
+        let (keys, input) = (formula.inputs(), |key| inputs.iter().find(|it| it.0 == key));
+        let value = |key| input(key).map_or(0, |it| it.1);
+        let is_known = keys.iter().all(|key| input(*key).is_some());
+        let values = is_known.then_some::<&dyn Fn(u8) -> i64>(&value);
+        (!keys.is_empty()).then(|| workload.formula_text(formula, values))
+    }
+
+    /// Explains why the transaction aborted at a statement.
+    fn reason(&self, statement: &Statement, failure: Failure) -> Option<String> {
+        let facts = self.facts;
+        Some(match failure {
+            Failure::WaitDie => "an older client came first".into(),
+            Failure::ConcurrentUpdate => {
+                let writer = self.concurrent_writer(statement).map(|it| facts.name(it));
+                format!("changed by {}", writer.unwrap_or("another client"))
+            }
+            Failure::Deadlock => "timed out in a deadlock".into(),
+            Failure::Timeout => "timed out".into(),
+            Failure::Refused(shard) => format!("{} said NO", facts.name(shard)),
+            Failure::Crash(id) => format!("{} crashed", facts.name(id)),
+            _ => return None,
+        })
+    }
+
+    /// Returns the first transaction that committed a write of a statement's key after this one's snapshot.
+    fn concurrent_writer(&self, statement: &Statement) -> Option<ProcessId> {
+        let row = self.facts.history.row(statement.key?)?;
+        successor(row, self.seen(row)?.writer)?.writer
+    }
+
+    /// Returns the CSS class and the words for a finished statement that took part in an anomaly or has become stale.
+    fn remark(&self, nth: usize) -> Option<(&'static str, String)> {
+        let (facts, me) = (self.facts, self.transaction.client);
+        let statement = &self.transaction.statements[nth];
+        let row = facts.history.row(statement.key?)?;
+        if statement.verb == Verb::Write {
+            if statement.condition_held == Some(false) {
+                return Some(("", "unchanged".into()));
+            }
+            let mut lost = facts.all(Anomaly::LostUpdate).filter(|it| it.reader == me);
+            if let Some(lost) = lost.find(|it| it.key == row.key) {
+                return Some(("is-wrong", format!("overwrites {}", facts.name(lost.writer))));
+            }
+            let mut skews = facts.all(Anomaly::WriteSkew);
+            let is_skewed = skews.any(|it| {
+                [(it.writer, Some(it.key)), (it.reader, it.other_key)]
+                    .contains(&(me, statement.key))
+            });
+            return is_skewed.then(|| ("is-wrong", "after a stale read".into()));
+        }
+        if let Some(dirty) = self.dirty_read(statement) {
+            let is_undone = row.version(Some(dirty.writer))?.state == VersionState::Undone;
+            let words = if is_undone { "rolled back by" } else { "uncommitted, from" };
+            return Some(("is-wrong", format!("{words} {}", facts.name(dirty.writer))));
+        }
+        let newer = successor(row, statement.read_from).filter(|it| it.writer != Some(me))?;
+        let missed = |it: &Occurrence| {
+            let is_mutual = it.anomaly == Anomaly::WriteSkew && it.other_key == statement.key;
+            (it.reader, it.key) == (me, row.key) || (is_mutual && it.writer == me)
+        };
+        // Once the transaction has ended, a newer version matters only if it caused harm or the failure.
+        let matters = match self.transaction.outcome {
+            None => true,
+            Some(Decision::Commit) => facts.anomalies.iter().any(missed),
+            Some(Decision::Abort) => self.has_lost_race(row.key),
+        };
+        matters
+            .then(|| ("is-waiting", format!("stale: became {}", facts.value(row.key, newer.value))))
+    }
+
+    /// Returns whether the transaction failed because another had updated this key.
+    fn has_lost_race(&self, key: u8) -> bool {
+        let failure = self.transaction.failure();
+        failure.is_some_and(|(it, why)| it.key == Some(key) && why == Failure::ConcurrentUpdate)
+    }
+
+    /// Returns the anomaly of a finished read that returned an uncommitted value.
+    fn dirty_read(&self, statement: &Statement) -> Option<&Occurrence> {
+        let read = (self.transaction.client, statement.key?, statement.read_from?);
+        let mut all = self.facts.all(Anomaly::DirtyRead);
+        all.find(|it| (it.reader, it.key, it.writer) == read && statement.state == State::Done)
+    }
+
+    /// Returns the version of a row in the transaction's snapshot, if it has one of that shard.
+    fn seen<'a>(&self, row: &'a Row) -> Option<&'a Version> {
+        let mut snapshots = self.transaction.snapshots.iter();
+        let snapshot = snapshots.find(|it| it.shard.is_none_or(|shard| shard == row.shard))?;
+        row.versions.iter().rfind(|it| it.writer.is_none_or(|by| snapshot.includes.contains(by)))
+    }
+
+    /// Returns the values in the snapshot, for the keys that the transaction uses.
+    fn snapshot(&self) -> Block {
+        let facts = self.facts;
+        let has_snapshots = Level::of(&facts.trace.setup).is_some_and(Level::has_snapshots);
+        if !has_snapshots || self.detail != Detail::Full {
+            return Block::default();
+        }
+        let is_used =
+            |row: &&Row| self.transaction.statements.iter().any(|it| it.key == Some(row.key));
+        let value = |row: &Row| {
+            Some(format!(
+                "{}\u{a0}{}",
+                facts.key(row.key),
+                facts.value(row.key, self.seen(row)?.value)
+            ))
+        };
+        let values: Vec<_> = facts.history.rows.iter().filter(is_used).filter_map(value).collect();
+        let text = if values.is_empty() { "not taken".into() } else { values.join(", ") };
+        Block { class: "", lines: vec![Line::note("", format!("Snapshot: {text}"))] }
+    }
+
+    /// Returns a key of a read skew, the sum of both reads, and the sum that every serial order gives instead.
+    fn total(&self) -> Option<(u8, i64, i64)> {
+        let skew = self.suffered(Anomaly::ReadSkew)?;
+        let (all, other) =
+            (&self.transaction.statements, skew.other_key.filter(|it| *it != skew.key)?);
+        let read = |key| all.iter().position(|it| it.key == Some(key) && it.verb != Verb::Write);
+        let (first, second) = (read(skew.key)?, read(other)?);
+        let seen = all[first].value?.checked_add(all[second].value?)?;
+        let expected = self.facts.expected(seen, |run| {
+            let values = run.values.get(self.transaction.client.index())?;
+            values.get(first)?.checked_add(*values.get(second)?)
+        })?;
+        Some((skew.key, seen, expected))
+    }
+
+    fn summary(&self) -> Block {
+        let Some((key, seen, expected)) = self.total() else { return Block::default() };
+        let value = |it| self.facts.value(key, Some(it));
+        let lines = vec![
+            Line::entry("is-wrong", "Total seen", value(seen)),
+            Line::entry("", "Should be", value(expected)),
+        ];
+        Block { class: "is-harm", lines }
+    }
+}
+
+/// Returns the committed version that replaced the one of `writer`.
+fn successor(row: &Row, writer: Option<ProcessId>) -> Option<&Version> {
+    let mut later = row.versions.iter().skip_while(|it| it.writer != writer).skip(1);
+    later.find(|it| it.state == VersionState::Committed)
+}

@@ -1,0 +1,100 @@
+//! The facts of a store's run at one cursor, and the words for its names and values.
+
+use coordinator_core::{
+    analysis::{
+        history::{History, Row, SerialRun, VersionState},
+        verdict::{Anomaly, Occurrence, Reason, Ruling, TransactionReason, Verdict},
+    },
+    protocol::{ProcessId, ProcessSet},
+    snapshot::Snapshot,
+    trace::Trace,
+};
+
+/// The state of a store at one cursor.
+pub(super) struct Facts<'a> {
+    pub(super) trace: &'a Trace,
+    pub(super) history: History,
+    pub(super) snapshot: Snapshot,
+    pub(super) blocked: ProcessSet,
+    pub(super) anomalies: Vec<Occurrence>,
+    /// The results of running the committed transactions one at a time, in every order.
+    pub(super) serial_runs: Vec<SerialRun>,
+}
+
+impl<'a> Facts<'a> {
+    /// Returns the facts after `cursor` steps, or `None` if the run is not a store's.
+    pub(super) fn at(trace: &'a Trace, cursor: u32) -> Option<Self> {
+        let history = History::at(trace, cursor)?;
+        Some(Self {
+            trace,
+            snapshot: trace.snapshot(cursor),
+            blocked: trace.blocked_at(cursor),
+            anomalies: Occurrence::all(trace, cursor),
+            serial_runs: history.serial_runs(),
+            history,
+        })
+    }
+
+    pub(super) fn name(&self, id: ProcessId) -> &str {
+        self.trace.setup.display_name(id)
+    }
+
+    pub(super) fn names(&self, set: ProcessSet) -> String {
+        self.trace.setup.display_names(set)
+    }
+
+    pub(super) fn key(&self, key: u8) -> &str {
+        self.trace.setup.key_name(key)
+    }
+
+    /// Formats a value of a key. A user's store may leave it unknown.
+    pub(super) fn value(&self, key: u8, value: Option<i64>) -> String {
+        let known = self.history.workload.key(key).zip(value);
+        known.map_or_else(|| "?".into(), |(key, value)| key.format(value))
+    }
+
+    /// Returns the anomalies of one kind so far.
+    pub(super) fn all(&self, anomaly: Anomaly) -> impl Iterator<Item = &Occurrence> {
+        self.anomalies.iter().filter(move |it| it.anomaly == anomaly)
+    }
+
+    pub(super) fn is_deadlocked(&self, client: ProcessId) -> bool {
+        self.history.deadlock().iter().any(|it| it.waiter == client)
+    }
+
+    /// Returns whether a row's shard has learned of every commit that changes it. Until then its value is not wrong.
+    pub(super) fn is_settled(&self, row: &Row) -> bool {
+        let mut open = row.versions.iter().filter(|it| is_open(it.state));
+        !open.any(|it| it.writer.is_some_and(|by| self.history.committed().contains(by)))
+    }
+
+    /// Returns the value of a quantity in the serial orders, if they agree on it and it differs from `actual`.
+    pub(super) fn expected(
+        &self,
+        actual: i64,
+        quantity: impl Fn(&SerialRun) -> Option<i64>,
+    ) -> Option<i64> {
+        let mut all = self.serial_runs.iter().map(quantity);
+        let first = all.next()??;
+        (first != actual && all.all(|it| it == Some(first))).then_some(first)
+    }
+}
+
+/// Returns whether a version is neither committed nor undone.
+pub(super) const fn is_open(state: VersionState) -> bool {
+    matches!(state, VersionState::Uncommitted | VersionState::Prepared)
+}
+
+/// Returns the processes that a violation concerns, and their state in words. The violation need not be a named anomaly.
+pub(super) fn breach(verdict: &Verdict) -> Option<(ProcessSet, &'static str)> {
+    let mut violated = verdict.properties.iter().filter(|it| it.ruling == Ruling::Violated);
+    violated.find_map(|it| match &it.reason {
+        Reason::Transactions(TransactionReason::Cycle(cycle)) => {
+            Some((cycle.iter().map(|it| it.before).collect(), "No serial order fits"))
+        }
+        Reason::Transactions(TransactionReason::Diverged { commit, abort, .. }) => {
+            Some(([commit.0, abort.0].into_iter().collect(), "Disagrees"))
+        }
+        _ => None,
+    })
+}
