@@ -11,7 +11,7 @@ use coordinator_core::{
 };
 use coordinator_learn::judge;
 
-use crate::{page::Page, programs, runs::Runs};
+use crate::{page::Page, programs, runs::Runs, statements};
 
 /// An expression, the run that it is about, and how costs are counted.
 struct Claim<'a> {
@@ -56,14 +56,17 @@ fn trace_of(runs: &Runs, run: &str) -> Result<std::rc::Rc<Trace>, String> {
 }
 
 /// Evaluates a numeric claim at the end of its run. Returns the value and the run.
-pub(crate) fn number(text: &str, page: &Page, runs: &Runs) -> Result<(i64, String), String> {
+pub(crate) fn number(text: &str, page: &Page, runs: &Runs) -> Result<(String, String), String> {
     let claim = parse(text, page)?;
     let trace = trace_of(runs, claim.run)?;
+    if let Some(key) = claim.expression.strip_prefix("value(").and_then(|it| it.strip_suffix(')')) {
+        return Ok((statements::final_value(&trace, key)?, claim.run.to_owned()));
+    }
     let number: Number =
         judge::number(claim.expression, &trace.scenario).map_err(|error| error.to_string())?;
     let moment = TraceCursor::new(&trace, trace.len(), claim.convention);
     let value = number.value(&moment).ok_or("the number is too large")?;
-    Ok((value, claim.run.to_owned()))
+    Ok((value.to_string(), claim.run.to_owned()))
 }
 
 /// Verifies that a condition holds at the end of its run, and returns the run.

@@ -18,6 +18,7 @@ mod quotations;
 mod references;
 mod runs;
 mod stages;
+mod statements;
 mod static_block;
 #[cfg(test)]
 mod tests;

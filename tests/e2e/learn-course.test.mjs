@@ -34,6 +34,16 @@ suite('the course', (test) => {
     await page.getByRole('link', { name: 'Next: Where this runs in production' }).waitFor();
   }, { javaScriptEnabled: false });
 
+  test('leads from task 5 through the isolation levels, whose figures show values without JavaScript', async ({ page, url }) => {
+    const next = page.getByRole('region', { name: 'Next step' }).getByRole('link', { name: /^Next/ });
+    await page.goto(`${url}learn/tasks/transactional-store.html`);
+    await next.click();
+    await page.getByRole('heading', { level: 1, name: 'Isolation levels' }).waitFor();
+    await block(page, 'run-2').getByText('Committed values: balance = $110').waitFor();
+    await next.click();
+    await onTask(page, 6);
+  }, { javaScriptEnabled: false });
+
   test('marks a wrong answer for a retry, and merges the answers of two tabs', async ({ page, open, context }) => {
     await open(TASK);
     const other = await context.newPage();

@@ -19,6 +19,7 @@ suite('the path through the course', (test) => {
     await eventually(async () => assert.deepEqual(await stops(page, '[aria-current]'), ['1']));
     const resources = await page.locator('.resources a').allTextContents();
     assert.deepEqual(resources, ['Interview prep', 'Common mistakes', 'Which protocol to choose', 'Concepts']);
+    await link(page, 'Isolation levels').waitFor();
     await link(page, 'Where this runs in production').waitFor();
     const urls = await page.locator('main a:not(.button)').evaluateAll((all) => all.map((it) => it.href));
     assert.equal(new Set(urls).size, urls.length);

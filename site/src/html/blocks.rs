@@ -15,6 +15,7 @@ use crate::{
     page::Page,
     programs,
     references::{References, TO_ROOT},
+    statements,
 };
 
 pub(super) struct Writer<'a, 'b> {
@@ -108,14 +109,23 @@ impl Writer<'_, '_> {
     fn picture(&mut self, run: &str, at: Option<u32>, caption: Option<&str>) -> String {
         let Ok(trace) = self.references.runs.get(run) else { return String::new() };
         let trace = (*trace).clone().with_shop_names();
-        let picture = self.figures.add(&trace, at);
+        let diagram = format!(
+            r#"<div class="picture" tabindex="0" role="group" aria-label="Sequence diagram">{}</div>"#,
+            self.figures.add(&trace, at)
+        );
+        // A store's statements tell the story of its run, but only the diagram shows faults.
+        let (picture, folded) = match statements::table(&trace, at) {
+            Some(table) if trace.scenario.interventions.is_empty() => {
+                (table, Self::details("Sequence diagram", &diagram))
+            }
+            table => (table.unwrap_or_default() + &diagram, String::new()),
+        };
         let caption = caption.map_or_else(String::new, |caption| self.text(caption));
         let steps = items(figures::words(&trace).iter().map(|step| escaped(step)));
         let words = Self::details("Step-by-step description", &format!("<ol>{steps}</ol>"));
         let address = escaped(&play(self.references, run));
         format!(
-            "<figure><div class=\"picture\" tabindex=\"0\" role=\"group\" aria-label=\"Sequence diagram\">{picture}</div>\
-             <figcaption>{caption} <a class=\"to-run\" href=\"{address}\">Open in Play</a></figcaption>{words}</figure>"
+            "<figure>{picture}<figcaption>{caption} <a class=\"to-run\" href=\"{address}\">Open in Play</a></figcaption>{folded}{words}</figure>"
         )
     }
 

@@ -12,6 +12,8 @@ use crate::{
 const INTRODUCTION: &str = "start-here";
 /// The lesson that follows the course.
 const PRODUCTION: &str = "production";
+/// A lesson that is not a task, and the number of the task that it follows.
+const ISOLATION: (&str, u8) = ("isolation-levels", 5);
 const COMMON_MISTAKES: &str = "common-mistakes";
 const SUMMARY: &str = "An order updates three databases, and any of them can crash. How do you make sure that all three \
                        change, or none? In each task you read about a protocol, break it and implement it.";
@@ -54,11 +56,15 @@ pub(crate) fn home(pages: &[(Page, Body)], head_tags: &str) -> String {
     let first = tasks.first().map(|(page, _)| page.address()).unwrap_or_default();
     let path: String =
         tasks.chunk_by(|a, b| a.0.front.track == b.0.front.track).map(chapter).collect();
-    let production = pages.iter().find(|(page, _)| is_reference(page, PRODUCTION));
-    let production = production.map_or_else(String::new, |(page, _)| {
-        let (url, title) = (page.address(), escaped(&page.front.title));
-        format!(r#"<p class="path-end">After the course: <a href="{url}">{title}</a></p>"#)
-    });
+    let lesson = |slug: &str, after: &str| {
+        let page = pages.iter().find(|(page, _)| is_reference(page, slug));
+        page.map_or_else(String::new, |(page, _)| {
+            let (url, title) = (page.address(), escaped(&page.front.title));
+            format!(r#"<p class="path-end">After {after}: <a href="{url}">{title}</a></p>"#)
+        })
+    };
+    let lessons =
+        lesson(ISOLATION.0, &format!("task {}", ISOLATION.1)) + &lesson(PRODUCTION, "the course");
     let resources = items(
         RESOURCES
             .iter()
@@ -70,7 +76,7 @@ pub(crate) fn home(pages: &[(Page, Body)], head_tags: &str) -> String {
         r#"<h1>Learn distributed transactions</h1><p class="summary">{SUMMARY}</p>
 <div class="course-start" data-live="continue"><a class="button" href="{first}">Start the course</a></div>
 <div class="course">{path}</div>
-<div class="path-foot"><p class="path-key"><span class="is-fast">Fast track: start with these</span> <span>In more depth</span></p>{production}</div>
+<div class="path-foot"><p class="path-key"><span class="is-fast">Fast track: start with these</span> <span>In more depth</span></p>{lessons}</div>
 <h2>Practise and look up</h2><ul class="resources">{resources}</ul>
 {search}<p class="may">More: {more}</p>
 <div data-live="progress"></div>"#
@@ -115,9 +121,9 @@ pub(super) fn rail(body: &Body) -> String {
     )
 }
 
-/// Returns whether a page is a task or the introduction.
+/// Returns whether a page is a task, or a lesson that leads to one.
 pub(super) fn includes(page: &Page) -> bool {
-    page.kind == Kind::Task || is_reference(page, INTRODUCTION)
+    page.kind == Kind::Task || is_reference(page, INTRODUCTION) || is_reference(page, ISOLATION.0)
 }
 
 /// Returns the box that leads on from a page of the course, or from the common mistakes.
@@ -148,7 +154,9 @@ fn next_tasks(page: &Page, pages: &[Page]) -> String {
         let slug = lesson?.page;
         pages.iter().find(|it| it.kind == Kind::Task && it.slug == slug)
     };
-    let here = Lesson::of_page(&page.slug);
+    let is_isolation = is_reference(page, ISOLATION.0);
+    let here =
+        if is_isolation { Lesson::numbered(ISOLATION.1) } else { Lesson::of_page(&page.slug) };
     let in_order = page_of(Lesson::numbered(here.map_or(1, |it| it.number + 1)));
     let next = here.map_or(in_order, |it| page_of(it.next()));
     let drill = format!(
@@ -159,6 +167,11 @@ fn next_tasks(page: &Page, pages: &[Page]) -> String {
         let next = production.map(|it| link("button", "Next", it)).unwrap_or_default();
         return format!("{next}<span>This is the last task of the course. {drill}</span>");
     };
+    let precedes_isolation = !is_isolation && here.is_some_and(|it| it.number == ISOLATION.1);
+    let isolation = pages.iter().find(|it| precedes_isolation && is_reference(it, ISOLATION.0));
+    if let Some(isolation) = isolation {
+        return link("button", "Next", isolation) + &link("to-page", "Or go to the next task", next);
+    }
     let other = if next.path != in_order.path {
         link("to-page", "That skips ahead on the fast track. To take every task, go to", in_order)
     } else if page.front.fast && !next.front.fast {
