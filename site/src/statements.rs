@@ -43,12 +43,13 @@ pub(crate) fn final_value(trace: &Trace, name: &str) -> Result<String, String> {
 }
 
 fn value(history: &History, key: u8, value: Option<i64>) -> String {
-    value.map_or_else(|| "unknown".into(), |value| history.workload.format(key, value))
+    let known = history.workload.key(key).zip(value);
+    known.map_or_else(|| "unknown".into(), |(key, value)| key.format(value))
 }
 
 fn cell(statement: &Statement, history: &History, trace: &Trace) -> String {
     let setup = &trace.setup;
-    let key = statement.key.map(|key| setup.key_name(key).to_string()).unwrap_or_default();
+    let key = statement.key.map_or("", |key| setup.key_name(key));
     let action = match statement.verb {
         Verb::Commit => "Commit".into(),
         Verb::Write => format!("Write {key}"),
