@@ -170,7 +170,8 @@ fn next_tasks(page: &Page, pages: &[Page]) -> String {
     let precedes_isolation = !is_isolation && here.is_some_and(|it| it.number == ISOLATION.1);
     let isolation = pages.iter().find(|it| precedes_isolation && is_reference(it, ISOLATION.0));
     if let Some(isolation) = isolation {
-        return link("button", "Next", isolation) + &link("to-page", "Or go to the next task", next);
+        return link("button", "Next", isolation)
+            + &link("to-page", "Or go to the next task", next);
     }
     let other = if next.path != in_order.path {
         link("to-page", "That skips ahead on the fast track. To take every task, go to", in_order)
