@@ -13,11 +13,11 @@
 //! ```
 
 mod advice;
+mod alternative;
 mod beats;
 mod blocked;
 mod caption;
 mod cause;
-mod conflict;
 mod consensus;
 mod counterfactual;
 mod crash;
@@ -33,6 +33,7 @@ mod safeguard;
 mod saga;
 mod source_mark;
 mod statement;
+mod store;
 mod suspects;
 mod three_phase;
 mod variation;
@@ -46,6 +47,7 @@ use serde::Serialize;
 
 use crate::{analysis::verdict::Verdict, trace::Trace};
 pub use advice::Advice;
+pub use alternative::{Alternative, Alternatives};
 pub use beats::{Beat, BeatKind};
 pub use cause::Cause;
 pub use crash_map::{CrashMap, CrashMapError, Moment, MovedCrash};
@@ -55,6 +57,7 @@ pub use outcome::Ending;
 pub use outcome::order::has_usual_steps;
 pub use safeguard::Safeguard;
 pub use source_mark::{SourceMark, SourceMarkKind};
+use store::Store;
 
 /// The explanation of a whole run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -65,6 +68,14 @@ pub struct Explanation {
     pub result: Ending,
     /// The outcome, in one sentence.
     pub outcome: String,
+    /// The name of the anomaly in a built-in store's run, such as `Lost update`, or `Not serialisable` if it has no name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "typescript", tsify(optional))]
+    pub anomaly: Option<String>,
+    /// A sentence that says that the isolation level allows the anomaly, if it does.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "typescript", tsify(optional))]
+    pub allowed: Option<String>,
     /// At most six statements that lead to the outcome.
     pub cause: Vec<Cause>,
     /// The beats, which cover every step in order.
@@ -84,15 +95,20 @@ impl Explanation {
     /// Explains how a run violates one of the properties with these ids, such as those that a search asked about, even
     /// if it violates others too. If it violates none of them, this equals [`Explanation::of`].
     pub fn about(trace: &Trace, properties: &[&str]) -> Self {
-        Self::judged(trace, &outcome::narrowed(Verdict::at(trace, trace.len()), properties))
+        let asked = Verdict::asking(trace, trace.len(), properties);
+        Self::judged(trace, &outcome::narrowed(asked, properties))
     }
 
     fn judged(trace: &Trace, verdict: &Verdict) -> Self {
-        let beats = Beat::judged(trace, verdict);
-        let cause::Account { statements, marks, focus } = cause::of(trace, verdict, &beats);
+        let store = Store::of(trace, verdict);
+        let harm = store.as_ref().and_then(|it| Some((it, it.harm.as_ref()?)));
+        let beats = Beat::judged(trace, verdict, store.as_ref());
+        let cause::Account { statements, marks, focus } = cause::of(trace, verdict, &beats, store.as_ref());
         Self {
             result: Ending::of(trace, verdict),
             outcome: outcome::sentence(trace, verdict),
+            anomaly: harm.map(|(_, it)| it.flaw.label()),
+            allowed: harm.and_then(|(store, it)| it.allowance(store)),
             cause: statements,
             beats,
             marks,
@@ -112,7 +128,10 @@ impl Explanation {
             let line = line.map(|line| format!(" (line {line})")).unwrap_or_default();
             format!("  {step:>7}  {sentence}{line}\n")
         };
-        format!("{}\n\nWhy:\n{}", self.outcome, self.cause.iter().map(row).collect::<String>())
+        let name = self.anomaly.as_ref().map(|it| format!("{it}: ")).unwrap_or_default();
+        let allowed = self.allowed.as_ref().map(|it| format!(" {it}")).unwrap_or_default();
+        let rows: String = self.cause.iter().map(row).collect();
+        format!("{name}{}{allowed}\n\nWhy:\n{rows}", self.outcome)
     }
 }
 

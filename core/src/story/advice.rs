@@ -5,7 +5,7 @@ use core::fmt;
 
 use serde::Serialize;
 
-use super::{Fix, Safeguard};
+use super::{Alternatives, Fix, Safeguard};
 use crate::trace::Trace;
 
 /// The fix of a run that goes wrong, or the safeguards of one that survives its faults.
@@ -18,25 +18,32 @@ pub struct Advice {
     pub fix: Option<Fix>,
     /// The rules that save the run from its faults, the most direct first.
     pub safeguards: Vec<Safeguard>,
+    /// The replays of a built-in store's run at the other isolation levels.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "typescript", tsify(optional))]
+    pub alternatives: Option<Alternatives>,
 }
 
 impl Advice {
     /// Finds the fix and the safeguards of a run, with a bounded number of replays.
     pub fn of(trace: &Trace) -> Self {
-        Self { fix: Fix::of(trace), safeguards: Safeguard::all(trace) }
+        Self { fix: Fix::of(trace), safeguards: Safeguard::all(trace), alternatives: Alternatives::of(trace) }
     }
 
     /// Returns the links, which are fragments such as `#/play/…`, so that the address of a site can be added to them.
     pub fn links_mut(&mut self) -> impl Iterator<Item = &mut String> {
         let fix = self.fix.iter_mut().map(|it| &mut it.link);
-        fix.chain(self.safeguards.iter_mut().map(|it| &mut it.link))
+        let rows = self.alternatives.iter_mut().flat_map(|it| &mut it.rows).map(|it| &mut it.link);
+        fix.chain(self.safeguards.iter_mut().map(|it| &mut it.link)).chain(rows)
     }
 }
 
 /// Formats the advice as a paragraph that begins with an empty line, or as nothing. Only the first safeguard has its link.
 impl fmt::Display for Advice {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if let Some(Fix { wrong, right, link, sentence, .. }) = &self.fix {
+        // The only mistake that has alternatives is to take no locks, and its fix is one of their rows.
+        let fix = self.fix.as_ref().filter(|_| self.alternatives.is_none());
+        if let Some(Fix { wrong, right, link, sentence, .. }) = fix {
             writeln!(f, "\nThe fix:\n  - {wrong}\n  + {right}\n  {sentence}\n  Watch it: {link}")?;
         }
         if let Some((first, others)) = self.safeguards.split_first() {
@@ -46,6 +53,6 @@ impl fmt::Display for Advice {
                 writeln!(f, "  Also: {} ({})", other.sentence, other.mistake)?;
             }
         }
-        Ok(())
+        self.alternatives.iter().try_for_each(|it| write!(f, "\n{it}"))
     }
 }

@@ -4,6 +4,8 @@
 //! beat begins when a receiver reacts, or when a timer fires. Each fault and the violation have their own beat,
 //! and rounds that only repeat earlier messages or keep the books are folded into the one before.
 
+mod store;
+
 use alloc::{collections::BTreeSet, format, string::String, vec::Vec};
 use core::ops::Range;
 
@@ -12,6 +14,7 @@ use serde::Serialize;
 use super::{
     caption::{self, Caption, MAX_WORDS, Title},
     outcome::{self, breach::Breach, remains},
+    store::Store,
 };
 use crate::{
     analysis::verdict::{Monitor, Verdict},
@@ -40,6 +43,8 @@ pub struct Beat {
     is_milestone: bool,
     #[serde(skip)]
     heading: Option<String>,
+    #[serde(skip)]
+    remark: Option<String>,
     /// The description of the last beat's own steps, and what the run leaves behind.
     #[serde(skip)]
     closing: Option<[String; 2]>,
@@ -53,19 +58,26 @@ pub enum BeatKind {
     Round,
     /// One injected fault or repair.
     Fault(FaultKind),
-    /// The step that violates a property.
+    /// The step that violates a property, or the statement that causes an anomaly.
     Violation,
 }
 
 impl Beat {
     /// Returns the beats of a run. Unlike an [`Explanation`](super::Explanation), this needs no replay.
     pub fn all(trace: &Trace) -> Vec<Self> {
-        Self::judged(trace, &Verdict::at(trace, trace.len()))
+        let verdict = Verdict::at(trace, trace.len());
+        Self::judged(trace, &verdict, Store::of(trace, &verdict).as_ref())
     }
 
     /// Returns the beats of a run that has this verdict at its end.
-    pub(super) fn judged(trace: &Trace, verdict: &Verdict) -> Vec<Self> {
-        Self::told(trace, Breach::of(trace, verdict).as_ref(), &remains::sentence(trace, verdict))
+    pub(super) fn judged(trace: &Trace, verdict: &Verdict, store: Option<&Store<'_>>) -> Vec<Self> {
+        // An anomaly marks a statement, rather than the step that completes the violation.
+        let breach = store.is_none_or(|it| it.harm.is_none()).then(|| Breach::of(trace, verdict)).flatten();
+        let remains = remains::sentence(trace, verdict, store);
+        match store {
+            Some(store) => store::all(store, breach.as_ref(), &remains),
+            None => Self::told(trace, breach.as_ref(), &remains),
+        }
     }
 
     /// Returns the beats of a commit protocol's run that ends without a violation. For such a run this equals
@@ -118,6 +130,7 @@ impl Beat {
             kind,
             is_milestone: is_last || breach.is_some() || title.is_milestone(),
             heading: caption.heading(),
+            remark: None,
             closing: is_last.then(|| [own, remains.into()]),
         }
     }
@@ -125,6 +138,11 @@ impl Beat {
     /// Returns the first thing that happens as a headline without a full stop, such as `C crashes`.
     pub fn heading(&self) -> &str {
         self.heading.as_deref().unwrap_or(&self.title)
+    }
+
+    /// Returns a sentence to show below the caption, if the beat has its own. An empty one means that it needs none.
+    pub fn remark(&self) -> Option<&str> {
+        self.remark.as_deref()
     }
 
     /// Returns what the customer or the data is left with, if this is the last beat. Its caption ends with this.
@@ -218,7 +236,8 @@ fn is_one_reaction(trace: &Trace, steps: Range<u32>) -> bool {
 
 /// Returns the index of the step that violates the explanation's property, and its id. A liveness violation has no step.
 pub(super) fn violating_step(trace: &Trace, verdict: &Verdict) -> Option<(u32, &'static str)> {
-    let (id, mut monitor) = (outcome::violation(verdict)?.id, Monitor::at(trace, 0));
+    let id = outcome::violation(verdict)?.id;
+    let mut monitor = Monitor::asked_at(trace, 0, &[id]);
     let bit = monitor.properties().iter().position(|(info, _)| info.id == id)?;
     let is_violated = |step: &u32| {
         monitor.see_step(trace, *step);

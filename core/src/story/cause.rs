@@ -1,6 +1,6 @@
 //! Selects the faults and reactions that explain the outcome of a run.
 //!
-//! The necessary faults come first. The built-in sagas, Paxos Commit and three-phase commit then give a [`Chain`] in their
+//! The necessary faults come first. The built-in sagas and stores, Paxos Commit and three-phase commit then give a [`Chain`] in their
 //! own terms, and other protocols the reactions in the order of their rank. The statements are shown in the order of the run.
 
 mod faults;
@@ -12,7 +12,7 @@ use selection::Selection;
 use serde::Serialize;
 
 use super::{
-    Beat, SourceMark,
+    Beat, Ending, SourceMark,
     beats::fault,
     blocked::Blocked,
     consensus,
@@ -21,6 +21,7 @@ use super::{
     reaction::Reaction,
     saga,
     statement::Statement,
+    store::Store,
     suspects::Run,
     three_phase,
     variation::Variation,
@@ -47,6 +48,8 @@ pub struct Cause {
     pub line: Option<u32>,
     #[serde(skip)]
     is_counterfactual: bool,
+    #[serde(skip)]
+    is_harmful: bool,
 }
 
 impl Cause {
@@ -54,6 +57,11 @@ impl Cause {
     /// statement is always the last one.
     pub const fn is_counterfactual(&self) -> bool {
         self.is_counterfactual
+    }
+
+    /// Returns whether the statement describes what turns the earlier ones into an anomaly.
+    pub const fn is_harmful(&self) -> bool {
+        self.is_harmful
     }
 }
 
@@ -96,10 +104,14 @@ impl<'a> Placed<'a> {
         Self { statement, step, line }
     }
 
+    const fn is_harmful(&self) -> bool {
+        matches!(self.statement, Statement::Store(fact) if fact.is_harmful)
+    }
+
     fn cause(&self, trace: &Trace) -> Cause {
         let is_counterfactual = matches!(self.statement, Statement::Compared(_));
         let sentence = self.statement.sentence(trace);
-        Cause { sentence, step: self.step + 1, line: self.line, is_counterfactual }
+        Cause { sentence, step: self.step + 1, line: self.line, is_counterfactual, is_harmful: self.is_harmful() }
     }
 }
 
@@ -111,7 +123,7 @@ enum Subject {
     Other,
 }
 
-pub(super) fn of(trace: &Trace, verdict: &Verdict, beats: &[Beat]) -> Account {
+pub(super) fn of(trace: &Trace, verdict: &Verdict, beats: &[Beat], store: Option<&Store<'_>>) -> Account {
     if trace.is_empty() {
         return Account::default();
     }
@@ -128,7 +140,11 @@ pub(super) fn of(trace: &Trace, verdict: &Verdict, beats: &[Beat]) -> Account {
     let mut suspects = run.suspects(calm.as_ref());
     let deviation =
         fixed.as_ref().and_then(|it| Deviation::of(run, &it.trace, &suspects, &harmful));
+    // A run that is stuck, or whose commit goes wrong, is better explained by its messages.
+    let has_ended = Ending::of(trace, verdict).is_settled();
+    let store = store.filter(|it| it.harm.is_some() || has_ended);
     let chain = saga::chain(run, deviation)
+        .or_else(|| store.map(|it| it.chain(deviation)))
         .or_else(|| consensus::chain(run))
         .or_else(|| three_phase::chain(run, deviation, &suspects));
 
@@ -153,13 +169,7 @@ pub(super) fn of(trace: &Trace, verdict: &Verdict, beats: &[Beat]) -> Account {
         selection.add_chain(chain, (&faults, &lines), &inputs, comparison);
     } else {
         suspects.restarts.extend(inputs);
-        let room = if is_tolerated { selection.add_conflicts() } else { MAX_FAULTS };
-        if room > 0 {
-            selection.add_faults(&faults, &lines, room);
-        } else {
-            // The recovery from a fault means nothing to a reader who has not heard of the fault.
-            faults.clear();
-        }
+        selection.add_faults(&faults, &lines, MAX_FAULTS);
         selection.add_reactions(&suspects, &faults, comparison);
     }
     selection.finish(&suspects)

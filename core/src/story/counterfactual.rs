@@ -117,7 +117,7 @@ impl Outcome {
 
     /// Returns whether a replay has this outcome. A violation recurs whatever else the replay violates.
     fn recurs_in(&self, replay: &Trace) -> bool {
-        let verdict = Verdict::at(replay, replay.len());
+        let verdict = Verdict::asking(replay, replay.len(), self.violated.as_slice());
         self.violated.map_or_else(
             || Self::of(replay, &verdict) == *self,
             |id| verdict.property(id).is_some_and(|it| it.ruling == Ruling::Violated),

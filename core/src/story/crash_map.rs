@@ -8,7 +8,7 @@ use core::fmt;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
-use super::{Ending, outcome};
+use super::{Ending, outcome, store::Flaw};
 use crate::{
     analysis::verdict::Verdict,
     event::Event,
@@ -57,7 +57,7 @@ pub struct Moment {
     pub result: Ending,
     /// The outcome, in one sentence.
     pub outcome: String,
-    /// The harm of a violation in two or three words, if it has such a name. Only the map of a moved crash has it.
+    /// The harm of a violation or an anomaly in two or three words, if it has such a name. Only the map of a moved crash has it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "typescript", tsify(optional))]
     pub harm: Option<String>,
@@ -150,7 +150,8 @@ fn moment(
     Ok(has_crashed.then(|| {
         let verdict = Verdict::at(&replay, replay.len());
         let outcome = outcome::sentence(&replay, &verdict);
-        let harm = outcome::violation(&verdict).and_then(|it| harm(it.id)).map(String::from);
+        let violated = outcome::violation(&verdict).and_then(|it| harm(it.id)).map(String::from);
+ let harm = Flaw::of(&replay, &verdict).map(|it| it.label()).or(violated);
         Moment { step, result: Ending::of(&replay, &verdict), outcome, harm }
     }))
 }

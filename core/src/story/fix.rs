@@ -63,12 +63,12 @@ enum Change {
 }
 
 impl Fix {
-    /// Returns the fix of a run that violates a property or ends blocked: the removal of its mistakes, or else the nearest
+    /// Returns the fix of a run that violates a property, has an anomaly or ends blocked: the removal of its mistakes, or else the nearest
     /// variant that survives its faults. Returns `None` for other runs, for users' protocols, and if no replay confirms a fix.
     pub fn of(trace: &Trace) -> Option<Self> {
         let verdict = Verdict::at(trace, trace.len());
         let ending = Ending::of(trace, &verdict);
-        if !matches!(ending, Ending::Violated | Ending::Blocked) {
+        if !matches!(ending, Ending::Violated | Ending::Anomaly | Ending::Blocked) {
             return None;
         }
         let run = Broken { trace, verdict, ending, faults: Faults::of(trace)? };
@@ -145,8 +145,8 @@ impl Broken<'_> {
     fn mended_by(&self, choices: &Draft) -> Option<Variation> {
         let replay = self.faults.under(choices)?;
         let is_better = match replay.ending {
-            Ending::Violated | Ending::Unknown => false,
-            Ending::Blocked | Ending::Undecided => self.ending == Ending::Violated,
+            Ending::Violated | Ending::Anomaly | Ending::Unknown => false,
+            Ending::Blocked | Ending::Undecided => self.ending != Ending::Blocked,
             _ => true,
         };
         // Another variant may put a participant on another machine, where a crash no longer reaches it.

@@ -9,6 +9,7 @@ use alloc::{format, string::String, vec::Vec};
 use serde::{Deserialize, Serialize};
 
 use super::{
+    store::{Flaw, Store},
     violation,
     words::{agree, group},
 };
@@ -22,7 +23,8 @@ use crate::{
     trace::{End, MessageView, Trace},
 };
 
-/// The kind of outcome of a run. If several apply, it is the first of them in this list.
+/// The kind of outcome of a run. If several apply, it is the first of them in this list, except that an anomaly ranks
+/// just below a violation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
 #[serde(rename_all = "lowercase")]
@@ -47,6 +49,8 @@ pub enum Ending {
     Aborted,
     /// Some transactions or sagas committed, and the others aborted.
     Mixed,
+    /// A built-in store's run has an anomaly or is not serialisable, but violates no property that its level promises.
+    Anomaly,
 }
 
 impl Ending {
@@ -62,12 +66,18 @@ impl Ending {
             Self::Committed => "committed",
             Self::Aborted => "aborted",
             Self::Mixed => "mixed",
+            Self::Anomaly => "anomaly",
         }
     }
 
     /// Returns the kind of outcome of a whole run.
     pub fn of_run(trace: &Trace) -> Self {
         Self::of(trace, &Verdict::at(trace, trace.len()))
+    }
+
+    /// Returns whether every transaction or saga has an outcome, and nothing is wrong.
+    pub(super) const fn is_settled(self) -> bool {
+        matches!(self, Self::Committed | Self::Aborted | Self::Mixed)
     }
 
     pub(super) fn of(trace: &Trace, verdict: &Verdict) -> Self {
@@ -77,6 +87,7 @@ impl Ending {
         let has = |decision| decisions.contains(&decision);
         match (has(Some(Decision::Commit)), has(Some(Decision::Abort))) {
             _ if verdict.violated().is_some() => Self::Violated,
+            _ if Flaw::of(trace, verdict).is_some() => Self::Anomaly,
             _ if !verdict.blocked.is_empty() => Self::Blocked,
             _ if trace.end == End::StepLimit || verdict.blocking == Blocking::Unknown => {
                 Self::Unknown
@@ -208,6 +219,11 @@ fn is_shop_saga(trace: &Trace) -> bool {
 /// Returns the outcome as a sentence.
 pub(super) fn sentence(trace: &Trace, verdict: &Verdict) -> String {
     let (setup, clause) = (&trace.setup, clause(trace, verdict));
+    let store = Store::of(trace, verdict);
+    if let Some((store, harm)) = store.as_ref().and_then(|it| Some((it, it.harm.as_ref()?))) {
+        return harm.outcome(store);
+    }
+    let has_ended = Ending::of(trace, verdict).is_settled();
     match Outcome::of(trace, verdict) {
         Outcome::Violated(property) => violation::sentence(trace, verdict, property),
         Outcome::Blocked { who, has_locks } => {
@@ -232,7 +248,7 @@ pub(super) fn sentence(trace: &Trace, verdict: &Verdict) -> String {
             format!("{} {did}, and {databases} {ended}.", setup.display_names(leaders))
         }
         Outcome::Held => format!("The {clause}, but locks or reservations are still held."),
-        Outcome::Plain => format!("The {clause}."),
+        Outcome::Plain => store.filter(|_| has_ended).map_or_else(|| format!("The {clause}."), |it| it.outcome()),
     }
 }
 
@@ -263,6 +279,7 @@ fn clause_in_mood(trace: &Trace, verdict: &Verdict, is_conditional: bool) -> Str
     };
     match (violation(verdict), Ending::of(trace, verdict), &decisions[..]) {
         (Some(_), ..) => format!("run {} another guarantee", verb("breaks", "broken")),
+        (_, Ending::Anomaly, _) => format!("run {} an anomaly", verb("has", "had")),
         (_, Ending::Blocked, _) => {
             let who = group(&trace.setup, verdict.blocked);
             format!("run {} {who} blocked", verb("leaves", "left"))

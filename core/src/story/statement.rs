@@ -9,14 +9,13 @@ use predicate::{Action, Input, Predicate};
 
 use super::{
     blocked::Blocked,
-    conflict::Conflict,
     consensus,
     counterfactual::Comparison,
     crash::Crashed,
     deviation::Omitted,
     intervention::Disturbance,
     recovery::Recovery,
-    saga, three_phase,
+    saga, store, three_phase,
     words::{agree, fault_noun, list, subject},
 };
 use crate::{
@@ -53,7 +52,7 @@ pub(super) enum Statement<'a> {
     Disturbed(Disturbance<'a>),
     /// Some faults that have no statement, each with the index of its step, and whether there are even more.
     MoreFaults(Vec<(u32, Fault)>, bool),
-    Conflict(Conflict),
+    Store(store::Fact<'a>),
     Saga(saga::Fact<'a>),
     Consensus(consensus::Fact),
     ThreePhase(three_phase::Fact),
@@ -121,7 +120,7 @@ impl Statement<'_> {
                 let all: Vec<_> = named.iter().map(place).chain(others).collect();
                 format!("This list leaves out {}", list(&all))
             }
-            Self::Conflict(conflict) => conflict.words(trace),
+            Self::Store(fact) => fact.words(),
             Self::Saga(fact) => fact.words(trace),
             Self::Consensus(fact) => fact.words(trace),
             Self::ThreePhase(fact) => fact.words(trace),

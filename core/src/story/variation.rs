@@ -156,7 +156,7 @@ fn step_of(trace: &Trace, place: usize) -> Option<u32> {
 }
 
 /// Removes the interventions that have no effect, because the command line rejects a link that has one.
-fn without_idle_interventions(replay: Trace) -> Option<Trace> {
+pub(super) fn without_idle_interventions(replay: Trace) -> Option<Trace> {
     if replay.refused.is_empty() {
         return Some(replay);
     }

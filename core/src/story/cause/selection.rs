@@ -7,13 +7,12 @@ use super::{
 };
 use crate::{
     fault::Fault,
-    protocol::ProcessSet,
+    protocol::{Level, ProcessSet},
     simulate::SourceLines,
     story::{
         Beat, SourceMark, SourceMarkKind,
         beats::fault,
         blocked::{Blocked, unblocked},
-        conflict::Conflict,
         crash::Crash,
         deviation::Deviation,
         intervention::Disturbance,
@@ -84,18 +83,6 @@ impl<'a> Selection<'a> {
         self.crashes = crashes;
     }
 
-    /// Adds the lock conflicts, which explain more than faults that were tolerated. Returns the room for those faults.
-    pub(super) fn add_conflicts(&mut self) -> usize {
-        let Run { trace, reactions, .. } = self.run;
-        let all = (0..reactions.len()).filter(|it| Conflict::of(trace, &reactions[*it]).is_some());
-        for index in all.take(MAX_SUSPECTS) {
-            if self.chosen.len() < 2 {
-                self.add(index, true);
-            }
-        }
-        (MAX_FAULTS - 1).saturating_sub(self.chosen.len())
-    }
-
     /// Adds a family's own account. `inputs` are the restarts and early timeouts that the outcome needs.
     pub(super) fn add_chain(
         &mut self,
@@ -110,9 +97,9 @@ impl<'a> Selection<'a> {
         let needed = essential.len().min(ENOUGH + usize::from(self.is_wrong()));
         let was_blocked = !self.is_wrong() && unblocked(trace).is_some();
         let reserved = needed + usize::from(early.is_some()) + usize::from(was_blocked);
-        // A saga's chain names the work that failed.
+        // The chain of a saga or a store names the work that failed.
         let is_told = |step: &u32| {
-            saga::is_built_in(trace) && matches!(fault(trace, *step), Some(Fault::Fail { .. }))
+            (saga::is_built_in(trace) || Level::of(&trace.setup).is_some()) && matches!(fault(trace, *step), Some(Fault::Fail { .. }))
         };
         let faults: Vec<u32> = faults.iter().copied().filter(|it| !is_told(it)).collect();
         self.add_faults(&faults, lines, self.room().saturating_sub(reserved).min(MAX_FAULTS));
@@ -281,9 +268,6 @@ impl<'a> Selection<'a> {
     fn describe(&self, index: usize) -> Placed<'a> {
         let Run { trace, reactions, .. } = self.run;
         let (reaction, predicate) = (&reactions[index], self.predicate(index));
-        if let Some(conflict) = Conflict::of(trace, reaction) {
-            return Placed::new(Statement::Conflict(conflict), reaction.main_step(), None);
-        }
         if let Some((fact, step)) = saga::together(self.run, reaction) {
             return Placed::new(Statement::Saga(fact), step, reaction.line(trace));
         }
@@ -378,6 +362,7 @@ impl<'a> Selection<'a> {
             .map(|(step, _)| Subject::Fault(*step))
             .chain(decisive.map(|it| Subject::Reaction(*it)));
         let focus = wanted.find_map(|wanted| self.chosen.iter().position(|(it, _)| *it == wanted));
+        let focus = self.chosen.iter().position(|(_, it)| it.is_harmful()).or(focus);
         let all = self.chosen.into_iter().map(|(_, it)| it).chain(self.closing);
         let mut statements: Vec<_> = all.map(|it| it.cause(trace)).collect();
         if statements.is_empty() {

@@ -36,7 +36,7 @@ impl Breach {
             Reason::Saga(Saga::Interference { lost_update: Some((.., at)), .. }) => at,
             _ => first,
         };
-        let then = Verdict::at(trace, step + 1);
+        let then = Verdict::asking(trace, step + 1, &[id]);
         let property = then.property(id)?;
         let sentence = of_saga(trace, step, property)
             .or_else(|| of_commit(trace, property))

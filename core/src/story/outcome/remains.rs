@@ -4,13 +4,13 @@ use alloc::{format, string::String, vec::Vec};
 
 use super::order::{Count, GOODS, Order, Stock, is_order, times};
 use crate::{
-    analysis::verdict::{AtomicCommitReason, Reason, Verdict, key},
+    analysis::verdict::{AtomicCommitReason, Reason, Verdict},
     event::Event,
     protocol::{
-        Decision, FactValue, Note, OutcomeStatus, ProcessId, ProcessSet, ProtocolFamily,
+        Decision, OutcomeStatus, ProcessId, ProcessSet, ProtocolFamily,
         WorkOutcome,
     },
-    story::words::{agree, group, list, push_new},
+    story::{store::Store, words::{agree, group, list}},
     trace::{End, Trace},
 };
 
@@ -18,14 +18,14 @@ use crate::{
 pub(in crate::story) const MAX_STEPS: usize = 3;
 
 /// Returns the last sentence of a run.
-pub(in crate::story) fn sentence(trace: &Trace, verdict: &Verdict) -> String {
+pub(in crate::story) fn sentence(trace: &Trace, verdict: &Verdict, store: Option<&Store<'_>>) -> String {
     match trace.scenario.info().family {
         _ if trace.end == End::StepLimit => {
             "The run is cut off here, so its result is unknown.".into()
         }
         ProtocolFamily::AtomicCommit => of_commit(trace, lost_work(verdict)),
         ProtocolFamily::Saga => of_sagas(trace),
-        ProtocolFamily::Transactions => of_store(trace, verdict),
+        ProtocolFamily::Transactions => store.map_or_else(|| of_users_store(trace, verdict), Store::consequence),
     }
 }
 
@@ -155,45 +155,9 @@ fn steps_left(trace: &Trace, saga: u8) -> String {
     format!("leaves {kept} in effect{}", repeated.unwrap_or_default())
 }
 
-fn of_store(trace: &Trace, verdict: &Verdict) -> String {
-    let (setup, last) = (&trace.setup, trace.snapshot(trace.len()));
-    if !setup.is_built_in() {
-        let has_committed =
-            |id: &ProcessId| verdict.decisions[id.index()] == Some(Decision::Commit);
-        let committed: ProcessSet = setup.leaders().into_iter().filter(has_committed).collect();
-        let who =
-            if committed.is_empty() { "no transaction".into() } else { group(setup, committed) };
-        return format!("The store is left with the committed work of {who}.");
-    }
-    let mut written = Vec::new();
-    for event in &trace.events {
-        if let Event::Noted { process, note: Note::Wrote { key: at, .. } } = *event {
-            push_new(&mut written, (&last.processes[process.index()], key(trace, at)));
-        }
-    }
-    let of_writer = |id: ProcessId| {
-        let value = FactValue::Processes(ProcessSet::one(id));
-        let is_own = written.iter().filter(|(shard, key)| {
-            shard.up && shard.status.facts.iter().any(|it| it.name == *key && it.value == value)
-        });
-        let keys: Vec<_> = is_own.map(|it| it.1).collect();
-        let open = if verdict.decisions[id.index()].is_none() { "uncommitted " } else { "" };
-        let s = if keys.len() == 1 { "" } else { "s" };
-        (!keys.is_empty())
-            .then(|| format!("{}'s {open}write{s} to {}", setup.display_name(id), list(&keys)))
-    };
-    let values: Vec<_> = setup.leaders().into_iter().filter_map(of_writer).collect();
-    let values = if values.is_empty() { "no new value".into() } else { values.join(", and ") };
-    let shards = || setup.workers().into_iter();
-    let down: ProcessSet = shards().filter(|id| !last.processes[id.index()].up).collect();
-    let locked: ProcessSet =
-        shards().filter(|id| last.processes[id.index()].status.locks).collect();
-    let rest = if !down.is_empty() {
-        format!(", apart from {}, which {} down", group(setup, down), agree(down, "is", "are"))
-    } else if !locked.is_empty() {
-        format!(", under locks at {}", group(setup, locked))
-    } else {
-        String::new()
-    };
-    format!("The store is left with {values}{rest}.")
+fn of_users_store(trace: &Trace, verdict: &Verdict) -> String {
+    let has_committed = |id: &ProcessId| verdict.decisions[id.index()] == Some(Decision::Commit);
+    let committed: ProcessSet = trace.setup.leaders().into_iter().filter(has_committed).collect();
+    let who = if committed.is_empty() { "no transaction".into() } else { group(&trace.setup, committed) };
+    format!("The store is left with the committed work of {who}.")
 }

@@ -1,0 +1,200 @@
+//! Replays a store's run at the other isolation levels, with the same order of statements.
+
+use alloc::{format, string::String, vec::Vec};
+use core::fmt;
+
+use serde::Serialize;
+
+use super::{
+    Ending,
+    beats::fault,
+    fix::link,
+    mistake,
+    store::{Measure, Store},
+    variation::without_idle_interventions,
+    words::agree,
+};
+use crate::{
+    analysis::{history::Failure, verdict::Verdict},
+    fault::Nature,
+    protocol::{Level, ProcessSet, Workload},
+    scenario::{Draft, Notes, Scenario},
+    simulate::{at_level, in_order, simulate_to_end},
+    trace::Trace,
+};
+
+/// The results of one order of statements under other rules of isolation.
+///
+/// ```
+/// use coordinator_core::{scenario::entry, simulate::simulate, story::Alternatives};
+///
+/// let trace = simulate(&entry("kv-lost-update").expect("it is in the library").scenario());
+/// let first = Alternatives::of(&trace).expect("it is a store's run").rows.remove(0);
+/// assert_eq!((&*first.name, &*first.summary), ("Read FOR UPDATE", "T2 waits; $120"));
+/// ```
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct Alternatives {
+    /// A heading, which names the fix if the run has an anomaly and a row prevents it.
+    pub heading: String,
+    /// The replays. If the run has an anomaly, those that prevent it come first.
+    pub rows: Vec<Alternative>,
+}
+
+/// A replay at another level, or with every read `FOR UPDATE`. It covers one order of statements, not all of them.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct Alternative {
+    /// The name of the level, or `Read FOR UPDATE`.
+    pub name: String,
+    /// The kind of outcome.
+    pub result: Ending,
+    /// The outcome in a few words, such as `T2 must retry`.
+    pub summary: String,
+    /// A link to the replay.
+    pub link: String,
+    #[serde(skip)]
+    level: Option<Level>,
+    #[serde(skip)]
+    scenario: Scenario,
+    #[serde(skip)]
+    needs_retry: bool,
+    #[serde(skip)]
+    has_all_faults: bool,
+}
+
+impl Alternatives {
+    /// Replays a run of a built-in store. Returns `None` for other runs, and for a store with a mistake other than
+    /// taking no locks, whose fix is to remove the mistake.
+    pub fn of(trace: &Trace) -> Option<Self> {
+        let run = Store::of(trace, &Verdict::at(trace, trace.len()))?;
+        if run.level != Level::NoIsolation && mistake::enabled(&trace.scenario).next().is_some() {
+            return None;
+        }
+        let plain = |level| match level {
+            Level::ShardSnapshot if trace.setup.participants == 1 => Level::Snapshot,
+            _ => level,
+        };
+        let levels = Level::ALL.into_iter().filter(|it| plain(*it) == *it && *it != plain(run.level));
+        let levels = levels.filter_map(|it| Some((Some(it), at_level(trace, it)?.draft)));
+        let drafts = with_locking_reads(&run).map(|it| (None, it)).into_iter().chain(levels);
+        let mut rows: Vec<_> = drafts.filter_map(|(level, it)| Alternative::of(&run, level, it)).collect();
+        if run.harm.is_none() {
+            return Some(Self { heading: "The same order under other rules".into(), rows });
+        }
+        rows.sort_by_key(|it| !it.is_fix());
+        let levels = || rows.iter().filter(|it| it.is_fix() && it.level.is_some());
+        let retry = if levels().all(|it| it.needs_retry) { " and retry" } else { "" };
+        let locks = rows.iter().any(|it| it.is_fix() && it.level.is_none());
+        let heading = match (locks, levels().any(|it| it.level > Some(run.level))) {
+            (true, true) => format!("The fix: lock the reads, or raise the level{retry}"),
+            (true, false) => "The fix: lock the reads".into(),
+            (false, true) => format!("The fix: raise the level{retry}"),
+            (false, false) => "The same order under other rules".into(),
+        };
+        Some(Self { heading, rows })
+    }
+}
+
+/// Returns the run with every read `FOR UPDATE`, if that locks anything new.
+fn with_locking_reads(run: &Store<'_>) -> Option<Draft> {
+    let ordered = in_order(run.trace).filter(|_| run.level != Level::NoIsolation)?;
+    let plain = Workload::of(&ordered.setup())?;
+    let locking = Some(plain.with_reads_for_update(|_, _, _| true)).filter(|it| *it != plain)?;
+    Draft { notes: Notes::default(), ..ordered.draft() }.with_workload(locking).ok()
+}
+
+impl Alternative {
+    fn of(run: &Store<'_>, level: Option<Level>, draft: Draft) -> Option<Self> {
+        let trace = without_idle_interventions(simulate_to_end(&draft.build().ok()?).0)?.named_like(run.trace);
+        let verdict = Verdict::at(&trace, trace.len());
+        let (replay, result) = (Store::of(&trace, &verdict)?, Ending::of(&trace, &verdict));
+        let victims = victims(run, &replay);
+        let summary = match (&replay.harm, result) {
+            (Some(harm), _) => {
+                let anomaly = harm.flaw.anomaly().filter(|it| run.harm.as_ref().is_some_and(|own| own.flaw.anomaly() == Some(*it)));
+                anomaly.map_or_else(|| harm.flaw.label(), |it| format!("Same {}", it.name()))
+            }
+            (_, Ending::Violated | Ending::Anomaly) => "Goes wrong".into(),
+            (_, Ending::Blocked) => "Blocks".into(),
+            _ if result.is_settled() && victims.is_empty() => success(run, &replay),
+            _ if result.is_settled() => format!("{} must retry", replay.clients(victims)),
+            _ => "Does not finish".into(),
+        };
+        let has_all_faults = faults(&trace) >= faults(run.trace);
+        Some(Self {
+            name: level.map_or("Read FOR UPDATE", Level::name).into(),
+            result,
+            summary: if has_all_faults { summary } else { summary + " (fewer faults)" },
+            link: link(&trace.scenario, &trace),
+            level,
+            scenario: trace.scenario.clone(),
+            needs_retry: !victims.is_empty(),
+            has_all_faults,
+        })
+    }
+
+    /// Returns the level, or `None` if the level is the run's own and the reads are `FOR UPDATE`.
+    pub const fn level(&self) -> Option<Level> {
+        self.level
+    }
+
+    /// Returns the replayed run.
+    pub const fn scenario(&self) -> &Scenario {
+        &self.scenario
+    }
+
+    /// Returns whether a transaction aborts because of another one, or although it commits in the original run.
+    pub const fn needs_retry(&self) -> bool {
+        self.needs_retry
+    }
+
+    const fn is_fix(&self) -> bool {
+        self.has_all_faults && self.result.is_settled()
+    }
+}
+
+fn faults(trace: &Trace) -> usize {
+    (0..trace.len()).filter_map(|step| fault(trace, step)).filter(|it| it.nature() == Nature::Fault).count()
+}
+
+/// Returns the clients that abort in a replay, except those that a fault aborts in both runs.
+fn victims(run: &Store<'_>, replay: &Store<'_>) -> ProcessSet {
+    let is_fault = |it: Failure| matches!(it, Failure::Refused(_) | Failure::Crash(_));
+    let all = replay.history.transactions.iter();
+    let doomed = all.filter(|it| it.failure().is_some_and(|(_, why)| is_fault(why)));
+    let doomed: ProcessSet = doomed.map(|it| it.client).collect();
+    replay.aborted().without(doomed.intersection(run.aborted()))
+}
+
+/// Says who waits in a replay without harm, and gives the number that the original run is about.
+fn success(run: &Store<'_>, replay: &Store<'_>) -> String {
+    let all = replay.history.transactions.iter();
+    let waiters = all.filter(|it| it.statements.iter().any(|it| !it.waited_for.is_empty()));
+    let waiters: ProcessSet = waiters.map(|it| it.client).collect();
+    let only_key = Some(replay.changed()).filter(|it| it.len() == 1).map(Measure::Final);
+    let measure = run.harm.as_ref().map_or(only_key, |it| it.measure.clone());
+    let value = measure.as_ref().and_then(|it| it.text(replay));
+    let lead = match (&measure, &value) {
+        _ if !waiters.is_empty() => format!("{} wait{}", replay.clients(waiters), agree(waiters, "s", "")),
+        (Some(Measure::Seen(reads)), Some(value)) => {
+            return format!("{} sees {value}", replay.trace.setup.display_name(reads[0].0));
+        }
+        _ => replay.commits(),
+    };
+    value.map_or_else(|| lead.clone(), |value| format!("{lead}; {value}"))
+}
+
+/// Formats the heading, and each row with its link.
+impl fmt::Display for Alternatives {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        writeln!(f, "{}:", self.heading)?;
+        let width = self.rows.iter().map(|it| it.name.len()).max().unwrap_or_default();
+        for Alternative { name, summary, link, .. } in &self.rows {
+            writeln!(f, "  {name:<width$}  {summary}\n  {:width$}  {link}", "")?;
+        }
+        Ok(())
+    }
+}

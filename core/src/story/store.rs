@@ -1,0 +1,211 @@
+//! Explains a run of a built-in store by its statements and values, rather than by its messages.
+
+mod act;
+mod flaw;
+mod harm;
+mod reasons;
+
+use alloc::{format, string::String, vec::Vec};
+
+pub(super) use act::Act;
+pub(super) use flaw::Flaw;
+pub(super) use harm::{Harm, Measure};
+pub(super) use reasons::Fact;
+
+use super::words::{agree, group, list};
+use crate::{
+    analysis::{
+        history::{History, Statement, Transaction, Verb, VersionState},
+        verdict::Verdict,
+    },
+    protocol::{Decision, Formula, Level, ProcessId, ProcessSet},
+    trace::Trace,
+};
+
+/// The maximum number of keys that one sentence names.
+const MAX_KEYS: usize = 3;
+
+/// A whole run of a built-in store.
+#[derive(PartialEq, Eq)]
+pub(super) struct Store<'a> {
+    pub(super) trace: &'a Trace,
+    pub(super) level: Level,
+    pub(super) history: History,
+    pub(super) harm: Option<Harm>,
+}
+
+/// A statement of the script, or a commit: its client and its index in the transaction.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) struct Place(pub(super) ProcessId, usize);
+
+impl<'a> Store<'a> {
+    /// Returns `None` for other protocols, including users' stores, whose story follows their source.
+    pub(super) fn of(trace: &'a Trace, verdict: &Verdict) -> Option<Self> {
+        let level = Level::of(&trace.setup)?;
+        let mut store = Self { trace, level, history: History::at(trace, trace.len())?, harm: None };
+        store.harm = Flaw::of(trace, verdict).and_then(|flaw| Harm::of(&store, flaw));
+        Some(store)
+    }
+
+    fn transaction(&self, client: ProcessId) -> &Transaction {
+        &self.history.transactions[client.index()]
+    }
+
+    fn statement(&self, Place(client, index): Place) -> &Statement {
+        &self.transaction(client).statements[index]
+    }
+
+    /// Returns the statements of a client, followed by its commit.
+    fn places(&self, client: ProcessId) -> impl DoubleEndedIterator<Item = Place> + use<> {
+        (0..self.transaction(client).statements.len()).map(move |index| Place(client, index))
+    }
+
+    /// Returns the reads or the writes of a key that a shard has executed for a client.
+    fn accesses(&self, client: ProcessId, key: u8, writes: bool) -> Vec<Place> {
+        let is_match = |it: &Statement| {
+            it.key == Some(key) && it.executed_in.is_some() && (it.verb == Verb::Write) == writes
+        };
+        self.places(client).filter(|it| is_match(self.statement(*it))).collect()
+    }
+
+    fn formula(&self, Place(client, index): Place) -> Option<&Formula> {
+        self.history.workload.transactions().get(client.index())?.get(index)?.formula()
+    }
+
+    /// Returns the index of the step that executed a statement, or else ended it.
+    fn step(&self, place: Place) -> u32 {
+        let statement = self.statement(place);
+        statement.executed_in.or(statement.ended_in).unwrap_or_default()
+    }
+
+    /// Returns the index of the step in which a client decided to commit.
+    fn commit_step(&self, client: ProcessId) -> Option<u32> {
+        let commit = self.transaction(client).statements.last()?;
+        commit.executed_in.filter(|_| self.history.committed().contains(client))
+    }
+
+    pub(super) fn aborted(&self) -> ProcessSet {
+        let all = self.history.transactions.iter();
+        all.filter(|it| it.outcome == Some(Decision::Abort)).map(|it| it.client).collect()
+    }
+
+    /// Returns the final value of a key, unless a write of it is still open at its shard.
+    fn settled(&self, key: u8) -> Option<i64> {
+        let row = self.history.row(key)?;
+        let is_open = |state| matches!(state, VersionState::Uncommitted | VersionState::Prepared);
+        row.current().value.filter(|_| !row.versions.iter().any(|it| is_open(it.state)))
+    }
+
+    /// Returns the keys that have a committed write.
+    pub(super) fn changed(&self) -> Vec<u8> {
+        let rows = self.history.rows.iter();
+        rows.filter(|it| it.current().writer.is_some()).map(|it| it.key).collect()
+    }
+
+    fn name(&self, id: ProcessId) -> &str {
+        self.trace.setup.display_name(id)
+    }
+
+    fn key(&self, key: u8) -> &str {
+        self.trace.setup.key_name(key)
+    }
+
+    /// Returns the name of a statement's key, or an empty string for a commit.
+    fn key_of(&self, place: Place) -> &str {
+        self.statement(place).key.map_or("", |key| self.key(key))
+    }
+
+    fn amount(&self, key: u8, value: Option<i64>) -> String {
+        let known = self.history.workload.key(key).zip(value);
+        known.map_or_else(|| "?".into(), |(key, value)| key.format(value))
+    }
+
+    /// Formats the value that a statement read or wrote.
+    fn value_of(&self, place: Place) -> String {
+        let statement = self.statement(place);
+        self.amount(statement.key.unwrap_or_default(), statement.value)
+    }
+
+    /// Formats a statement's key and value, as in `balance = $110`.
+    fn equation(&self, place: Place) -> String {
+        format!("{} = {}", self.key_of(place), self.value_of(place))
+    }
+
+    /// Formats the committed values of some keys, as in `x = 1 and y = 2`.
+    fn values(&self, keys: &[u8]) -> String {
+        let equation = |key: &u8| {
+            let value = self.history.row(*key).and_then(|it| it.current().value);
+            format!("{} = {}", self.key(*key), self.amount(*key, value))
+        };
+        few(keys.iter().map(equation).collect())
+    }
+
+    /// Names some clients at the start of a sentence, as in `Both clients`.
+    pub(super) fn clients(&self, who: ProcessSet) -> String {
+        match who.len() {
+            2 if self.history.transactions.len() == 2 => "Both".into(),
+            3.. if who.len() as usize == self.history.transactions.len() => "All clients".into(),
+            _ => self.trace.setup.display_names(who),
+        }
+    }
+
+    /// Returns a clause that says who commits.
+    pub(super) fn commits(&self) -> String {
+        let who = self.history.committed();
+        if who.is_empty() {
+            return "Nothing commits".into();
+        }
+        format!("{} commit{}", self.clients(who), agree(who, "s", ""))
+    }
+
+    /// States the outcome of a run without harm, in which every transaction has ended.
+    pub(super) fn outcome(&self) -> String {
+        let (committed, aborted) = (self.history.committed(), self.aborted());
+        if !aborted.is_empty() {
+            let retry = format!("{} abort{} and must retry.", self.clients(aborted), agree(aborted, "s", ""));
+            return if committed.is_empty() { retry } else { format!("{}. {retry}", self.commits()) };
+        }
+        match self.history.equivalent_serial_run().filter(|_| committed.len() > 1) {
+            Some(serial) => {
+                let names: Vec<_> = serial.order.iter().map(|id| self.name(*id)).collect();
+                format!("{}, as if {} ran first, then {}.", self.commits(), names[0], names[1..].join(", then "))
+            }
+            None => format!("{}.", self.commits()),
+        }
+    }
+
+    /// Returns the last sentence of the run: the harm, or else what the store is left with.
+    pub(super) fn consequence(&self) -> String {
+        if let Some(harm) = &self.harm {
+            return harm.consequence(self);
+        }
+        let (setup, last) = (&self.trace.setup, self.trace.snapshot(self.trace.len()));
+        let down: ProcessSet =
+            setup.workers().into_iter().filter(|id| !last.processes[id.index()].up).collect();
+        let locked = self.history.rows.iter().filter(|it| !it.holders.is_empty());
+        let locked: Vec<String> = locked.map(|it| self.key(it.key).into()).collect();
+        let rest = match locked.len() {
+            _ if down.len() > 2 => format!(", and {} shards are down", down.len()),
+            _ if !down.is_empty() => {
+                format!(", and {} {} down", group(setup, down), agree(down, "is", "are"))
+            }
+            0 => String::new(),
+            1 => format!(", and {} stays locked", locked[0]),
+            2 => format!(", and {} stay locked", list(&locked)),
+            count => format!(", and {count} rows stay locked"),
+        };
+        match &self.changed()[..] {
+            [] => format!("No value changes{rest}."),
+            keys => format!("The store ends with {}{rest}.", self.values(keys)),
+        }
+    }
+}
+
+/// Joins at most [`MAX_KEYS`] items, the last of which may count the others.
+fn few(mut items: Vec<String>) -> String {
+    if items.len() > MAX_KEYS {
+        let others = items.split_off(MAX_KEYS - 1);
+        items.push(format!("{} more", others.len()));
+    }
+    list(&items)
+}

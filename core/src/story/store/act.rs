@@ -1,0 +1,238 @@
+//! Lists what the clients' statements do, and gives each event a caption.
+
+use alloc::{format, string::String, vec::Vec};
+
+use super::{Place, Store, harm::Shape};
+use crate::{
+    analysis::history::{Failure, History, State, Verb},
+    event::Event,
+    protocol::{Level, Note, ProcessId, ProcessSet},
+    story::words::agree,
+};
+
+/// One thing that happens to a statement.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(in crate::story) struct Act {
+    /// The index of its step.
+    pub(in crate::story) step: u32,
+    pub(in crate::story) place: Place,
+    pub(super) kind: Kind,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Kind {
+    /// A shard executes a read or a write, or the client decides to commit.
+    Runs,
+    Waits { blockers: ProcessSet, is_deadlock: bool },
+    Fails(Failure),
+}
+
+/// The tense of a sentence: captions are in the present, and causes in the past.
+#[derive(Clone, Copy)]
+pub(super) enum Tense {
+    Present,
+    Past,
+}
+
+impl Tense {
+    const fn of(self, present: &'static str, past: &'static str) -> &'static str {
+        if matches!(self, Self::Present) { present } else { past }
+    }
+}
+
+impl Act {
+    /// Returns the acts of a run in the order of their steps.
+    pub(in crate::story) fn all(store: &Store<'_>) -> Vec<Self> {
+        let mut all = Self::waits(store);
+        for place in store.history.transactions.iter().flat_map(|it| store.places(it.client)) {
+            let statement = store.statement(place);
+            let has_run = statement.verb != Verb::Commit || store.commit_step(place.0).is_some();
+            let step = statement.executed_in.filter(|_| has_run);
+            all.extend(step.map(|step| Self { step, place, kind: Kind::Runs }));
+            if let (State::Failed(failure), Some(step)) = (statement.state, statement.ended_in) {
+                all.push(Self { step, place, kind: Kind::Fails(failure) });
+            }
+        }
+        all.sort_by_key(|it| it.step);
+        all
+    }
+
+    /// Returns the first wait of each statement.
+    fn waits(store: &Store<'_>) -> Vec<Self> {
+        let (trace, mut all) = (store.trace, Vec::<Self>::new());
+        for step in 0..trace.len() {
+            for event in trace.events_of(step) {
+                let Event::Noted { note: Note::Waits { transaction, .. }, .. } = *event else { continue };
+                let client = ProcessId(transaction);
+                let is_sent = |it: &Place| store.statement(*it).sent_in.is_some_and(|it| it <= step);
+                if let Some(place) = store.places(client).rfind(is_sent)
+                    && all.iter().all(|it| it.place != place)
+                    && let Some(then) = History::at(trace, step + 1)
+                    && let State::Waiting(blockers) = then.transactions[client.index()].statements[place.1].state
+                {
+                    let is_deadlock = then.deadlock().iter().any(|it| it.waiter == client);
+                    all.push(Self { step, place, kind: Kind::Waits { blockers, is_deadlock } });
+                }
+            }
+        }
+        all
+    }
+
+    pub(in crate::story) fn is_harmful(self, store: &Store<'_>) -> bool {
+        self.kind == Kind::Runs && store.harm.as_ref().is_some_and(|it| it.culprit(store) == self.place)
+    }
+
+    pub(in crate::story) fn title(self, store: &Store<'_>) -> String {
+        let overwrites = self.is_harmful(store) && store.harm.as_ref().is_some_and(|it| matches!(it.shape, Shape::LostUpdate { .. }));
+        let verb = match (self.kind, store.statement(self.place).verb) {
+            (Kind::Waits { is_deadlock: true, .. }, _) => return "Deadlock".into(),
+            (Kind::Runs, Verb::Commit) => return "Commit".into(),
+            (Kind::Fails(_), _) => return "Abort".into(),
+            (Kind::Waits { .. }, _) => "waits",
+            (_, Verb::Write) if overwrites => "overwrites",
+            (_, Verb::Write) => "writes",
+            _ => "reads",
+        };
+        format!("{} {verb}", store.name(self.place.0))
+    }
+
+    /// Returns the caption without its full stop.
+    pub(in crate::story) fn heading(self, store: &Store<'_>) -> String {
+        let (who, key) = (store.name(self.place.0), store.key_of(self.place));
+        let (statement, value) = (store.statement(self.place), store.value_of(self.place));
+        let mut snapshots = store.transaction(self.place.0).snapshots.iter();
+        let taken = snapshots.find(|it| {
+            let is_after = |place: Place| place.1 < self.place.1 && store.step(place) >= it.taken_in;
+            it.taken_in <= self.step && !store.places(self.place.0).any(is_after)
+        });
+        let first = match taken {
+            _ if !statement.waited_for.is_empty() => "stops waiting and ".into(),
+            Some(snapshot) => match snapshot.shard.filter(|_| store.trace.setup.participants > 1) {
+                Some(shard) => format!("takes a snapshot of {} and ", store.name(shard)),
+                None => "takes a snapshot and ".into(),
+            },
+            None => String::new(),
+        };
+        match (self.kind, statement.verb) {
+            (Kind::Waits { blockers, is_deadlock }, _) => {
+                let deadlock = if is_deadlock { ": a deadlock" } else { "" };
+                format!("{}{deadlock}", wait(store, self.place, blockers, Tense::Present))
+            }
+            (Kind::Fails(failure), _) => abort(store, self.place, failure, Tense::Present),
+            (_, Verb::Commit) => format!("{who} commits"),
+            (_, Verb::Read) => format!("{who} {first}reads {key}: {value}"),
+            (_, Verb::ReadForUpdate) => format!("{who} {first}reads {key} FOR UPDATE: {value}"),
+            (_, Verb::Write) if statement.condition_held == Some(false) => {
+                format!("{who} {first}leaves {key} at {value}")
+            }
+            (_, Verb::Write) => format!("{who} {first}writes {key}: {value}"),
+        }
+    }
+
+    /// Returns a sentence that explains the act, or an empty string.
+    pub(in crate::story) fn remark(self, store: &Store<'_>) -> String {
+        match (self.kind, store.statement(self.place).verb) {
+            (Kind::Waits { is_deadlock: true, .. }, _) => "They wait for each other, so none can continue until one times out.".into(),
+            (Kind::Waits { .. }, _) if waits_for_commit(store, self.place) => {
+                "That commit may belong in the snapshot, so the reader must learn its outcome.".into()
+            }
+            (Kind::Waits { .. }, _) => "A lock is held until its transaction commits or aborts.".into(),
+            (Kind::Fails(Failure::WaitDie), _) => "Only an older transaction may wait for a younger one, so no deadlock can form.".into(),
+            (Kind::Fails(_), _) => "Its writes are undone, and it must retry from the start.".into(),
+            (_, Verb::Commit) => String::new(),
+            (_, Verb::Write) => self.computation(store).unwrap_or_default(),
+            (_, verb) => self.source(store, verb).unwrap_or_default(),
+        }
+    }
+
+    /// Says how a write got its value.
+    fn computation(self, store: &Store<'_>) -> Option<String> {
+        if let Some(Shape::LostUpdate { read, lost, .. }) = store.harm.as_ref().filter(|_| self.is_harmful(store)).map(|it| it.shape) {
+            let (old, other) = (store.value_of(read), store.name(lost.0));
+            return Some(format!("It read {old}, so it overwrites {other}'s {} without having seen it.", store.value_of(lost)));
+        }
+        let (formula, statement) = (store.formula(self.place)?, store.statement(self.place));
+        let value = |key| statement.inputs.iter().find(|it| it.0 == key).map_or(0, |it| it.1);
+        let workload = &store.history.workload;
+        if let Some(condition) = formula.condition() {
+            let verb = if statement.condition_held? { "holds" } else { "fails" };
+            let (named, seen) = (workload.condition_text(condition, None), workload.condition_text(condition, Some(&value)));
+            return Some(format!("Its check {named} {verb} for the values that it read: {seen}."));
+        }
+        (formula.sum().terms().len() > 1).then(|| format!("That is {}.", workload.sum_text(formula, Some(&value))))
+    }
+
+    /// Says where a read got its value, if that is not obvious.
+    fn source(self, store: &Store<'_>, verb: Verb) -> Option<String> {
+        let writer = store.statement(self.place).read_from.filter(|it| *it != self.place.0);
+        if let Some(writer) = writer.filter(|it| store.commit_step(*it).is_none_or(|it| it > self.step)) {
+            return Some(format!("{} wrote that value, and has not committed.", store.name(writer)));
+        }
+        if let Some(newer) = hidden_write(store, self.place) {
+            return Some(format!("Its snapshot is older than {}'s commit of {}.", store.name(newer.0), store.value_of(newer)));
+        }
+        match store.harm.as_ref().filter(|_| self.is_harmful(store)).map(|it| it.shape) {
+            Some(Shape::ReadSkew { old, new, writer }) => Some(format!(
+                "It now has {} from before {}'s commit, and {} from after it.",
+                store.equation(old),
+                store.name(writer),
+                store.equation(new)
+            )),
+            _ => (verb == Verb::ReadForUpdate && store.level != Level::NoIsolation)
+                .then(|| "FOR UPDATE locks the row, as a write would.".into()),
+        }
+    }
+}
+
+/// Returns the latest committed write that a read does not see because of its snapshot.
+pub(super) fn hidden_write(store: &Store<'_>, read: Place) -> Option<Place> {
+    let statement = store.statement(read);
+    let is_plain = statement.verb == Verb::Read && statement.read_from != Some(read.0);
+    let row = store.history.row(statement.key.filter(|_| is_plain && store.level.has_snapshots())?)?;
+    let newer = row.versions.iter().rev().take_while(|it| it.writer != statement.read_from);
+    let is_earlier = |it: &ProcessId| store.commit_step(*it).is_some_and(|it| Some(it) < statement.executed_in);
+    store.accesses(newer.filter_map(|it| it.writer).find(is_earlier)?, row.key, true).pop()
+}
+
+/// Returns whether a statement that waits is a read that needs no lock, and so waits for a prepared writer.
+fn waits_for_commit(store: &Store<'_>, place: Place) -> bool {
+    store.statement(place).verb == Verb::Read && store.level.is_multiversion()
+}
+
+/// Says whom a statement waits for.
+pub(super) fn wait(store: &Store<'_>, place: Place, blockers: ProcessSet, tense: Tense) -> String {
+    let (who, key, waits) = (store.name(place.0), store.key_of(place), tense.of("waits", "waited"));
+    let others = store.trace.setup.display_names(blockers);
+    match blockers.len() {
+        0 => format!("{who} {waits} for the lock on {key}"),
+        _ if waits_for_commit(store, place) => {
+            format!("{who} {waits} to read {key}, which {others} {} committing", tense.of(agree(blockers, "is", "are"), agree(blockers, "was", "were")))
+        }
+        1 => format!("{who} {waits} for {others}'s lock on {key}"),
+        _ => format!("{who} {waits} behind {others} for the lock on {key}"),
+    }
+}
+
+/// Says why a transaction aborts at a statement.
+pub(super) fn abort(store: &Store<'_>, place: Place, failure: Failure, tense: Tense) -> String {
+    let (who, key, aborts) = (store.name(place.0), store.key_of(place), tense.of("aborts", "aborted"));
+    let is_commit = store.statement(place).verb == Verb::Commit;
+    let timed_out = tense.of("times out", "timed out");
+    match failure {
+        Failure::WaitDie => format!("{who} {aborts} rather than wait for an older transaction's lock on {key} (wait-die)"),
+        Failure::ConcurrentUpdate => {
+            let versions = store.statement(place).key.and_then(|it| store.history.row(it)).into_iter().flat_map(|it| &it.versions);
+            let is_earlier = |it: &ProcessId| store.commit_step(*it).is_some_and(|it| it <= store.step(place));
+            let winner = versions.filter_map(|it| it.writer).rfind(is_earlier).map_or("another client", |it| store.name(it));
+            format!("{who} {aborts}, because {winner} {} changed {key} since its snapshot: the first updater wins", tense.of("has", "had"))
+        }
+        Failure::Deadlock => format!("{who} {timed_out} and {aborts}, which {} the deadlock", tense.of("ends", "ended")),
+        Failure::Timeout if is_commit => format!("{who} {timed_out} waiting for the votes, and {aborts}"),
+        Failure::Timeout => format!("{who} {timed_out} waiting for {key}, and {aborts}"),
+        Failure::Refused(shard) if is_commit => format!("{} {} NO, so {who} {aborts}", store.name(shard), tense.of("votes", "voted")),
+        Failure::Refused(shard) => format!("{} {} given up {who}'s work, so {who} {aborts}", store.name(shard), tense.of("has", "had")),
+        Failure::Crash(id) if id == place.0 => format!("{who} {} its transaction in the crash", tense.of("loses", "lost")),
+        Failure::Crash(id) => format!("{} {} {who}'s work in a crash, so {who} {aborts}", store.name(id), tense.of("has lost", "had lost")),
+        Failure::Unknown => format!("{who} {aborts}"),
+    }
+}

@@ -1,0 +1,226 @@
+//! Gives the reasons for an anomaly, or for its absence.
+
+use alloc::{format, string::String, vec, vec::Vec};
+
+use super::{
+    Act, Flaw, Harm, Place, Store,
+    act::{self, Kind, Tense},
+    few,
+    harm::Shape,
+};
+use crate::{
+    analysis::{
+        history::{Statement, Verb},
+        verdict::Conflict,
+    },
+    protocol::{Level, ProcessId, ProcessSet},
+    story::{
+        cause::{Chain, Link},
+        deviation::Deviation,
+        statement,
+    },
+};
+
+/// A statement about a store's run.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(in crate::story) struct Fact<'a> {
+    store: &'a Store<'a>,
+    reason: Reason,
+    /// Whether it describes what does the harm.
+    pub(in crate::story) is_harmful: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Reason {
+    /// A read, and the clients that read the same version.
+    Read(Place, ProcessSet),
+    /// A write, and whether its transaction committed before the harm.
+    Wrote(Place, bool),
+    Overwrote { read: Place, overwrite: Place },
+    ReadUncommitted { write: Place, read: Place },
+    /// A read that is before or after a transaction's write.
+    ReadAround { read: Place, writer: ProcessId, is_after: bool },
+    /// A read, and the write of another key that relies on it.
+    Relied(Place, Place),
+    /// Two transactions wrote different keys, unseen by each other.
+    Crossed,
+    Edge(Conflict),
+    /// A snapshot hid a committed write from a read.
+    Hidden { read: Place, write: Place },
+    /// A wait or an abort.
+    Act(Act),
+    /// A transaction's writes, or else its reads, and its commit.
+    Committed(ProcessId),
+}
+
+impl<'a> Store<'a> {
+    /// Returns the account of the harm, or else of what prevented any. `deviation` is the reaction that a mistake changed.
+    pub(in crate::story) fn chain(&'a self, deviation: Option<Deviation<'a>>) -> Chain<'a> {
+        let link = |(step, reason, is_harmful)| {
+            Link::State(step, statement::Statement::Store(Fact { store: self, reason, is_harmful }))
+        };
+        if let Some(harm) = &self.harm {
+            // Taking no locks is a level of its own, and changes every reaction.
+            let mistake = deviation.filter(|_| self.level != Level::NoIsolation);
+            let mistake = mistake.map(|it| Link::Reaction(it.reaction));
+            let essential = self.reasons(harm).into_iter().map(link).chain(mistake).collect();
+            return Chain { essential, optional: vec![] };
+        }
+        let harmless = |(step, reason)| link((step, reason, false));
+        let commits = self.history.committed().into_iter();
+        let commits = commits.filter_map(|it| Some((self.commit_step(it)?, Reason::Committed(it))));
+        Chain {
+            essential: self.protections().into_iter().map(harmless).collect(),
+            optional: commits.map(harmless).collect(),
+        }
+    }
+
+    /// Returns the reasons for a harm, each with its step and whether it is the harmful one.
+    fn reasons(&self, harm: &Harm) -> Vec<(u32, Reason, bool)> {
+        let culprit = harm.culprit(self);
+        let at = |place, reason| (self.step(place), reason, place == culprit);
+        let is_settled = |it: Place| self.commit_step(it.0).is_some_and(|it| it < self.step(culprit));
+        match (harm.shape, &harm.flaw) {
+            (Shape::DirtyRead { write, read }, _) => {
+                let is_end = |it: &Act| it.place.0 == write.0 && matches!(it.kind, Kind::Fails(_));
+                let end = Act::all(self).into_iter().find(is_end).map(|it| (it.step, Reason::Act(it), false));
+                let start = [at(write, Reason::Wrote(write, false)), at(read, Reason::ReadUncommitted { write, read })];
+                start.into_iter().chain(end).collect()
+            }
+            (Shape::LostUpdate { read, lost, overwrite }, _) => {
+                let version = |it: Place| (self.statement(it).read_from, self.statement(it).value);
+                let others = self.statement(read).key.map(|key| self.accesses(lost.0, key, false));
+                let same = others.into_iter().flatten().filter(|it| version(*it) == version(read));
+                let same = same.take(1).filter(|_| self.step(read) < self.step(lost));
+                let reads: Vec<Place> = same.chain([read]).collect();
+                let step = reads.iter().map(|it| self.step(*it)).max().unwrap_or_default();
+                vec![
+                    (step, Reason::Read(read, reads.iter().map(|it| it.0).collect()), false),
+                    at(lost, Reason::Wrote(lost, is_settled(lost))),
+                    at(overwrite, Reason::Overwrote { read, overwrite }),
+                ]
+            }
+            (Shape::ReadSkew { old, new, writer }, _) => vec![
+                at(old, Reason::ReadAround { read: old, writer, is_after: false }),
+                (self.commit_step(writer).unwrap_or_default(), Reason::Committed(writer), false),
+                at(new, Reason::ReadAround { read: new, writer, is_after: true }),
+            ],
+            (Shape::WriteSkew(sides), _) => {
+                let last = sides.iter().filter_map(|(read, _)| self.commit_step(read.0)).max();
+                let relied = sides.map(|(read, write)| (self.step(write), Reason::Relied(read, write), false));
+                relied.into_iter().chain(last.map(|step| (step, Reason::Crossed, true))).collect()
+            }
+            (Shape::Cycle(_), Flaw::Cycle(cycle)) => {
+                let step = |who, key, writes| self.accesses(who, key, writes).first().map(|it| self.step(*it));
+                let edge = |it: &Conflict| {
+                    let later = step(it.before, it.key, it.wrote_before).max(step(it.after, it.key, it.wrote_after));
+                    (later.unwrap_or_default(), Reason::Edge(*it), false)
+                };
+                let mut edges: Vec<_> = cycle.iter().map(edge).collect();
+                if let Some(last) = edges.iter_mut().max_by_key(|it| it.0) {
+                    last.2 = true;
+                }
+                edges
+            }
+            (Shape::Cycle(_), Flaw::Named(_)) => vec![],
+        }
+    }
+
+    /// Returns the aborts, the waits and the reads from a snapshot, in that order.
+    fn protections(&self) -> Vec<(u32, Reason)> {
+        let reason = |it: Act| match it.kind {
+            Kind::Fails(_) => Some((0, it.step, Reason::Act(it))),
+            Kind::Waits { .. } => Some((1, it.step, Reason::Act(it))),
+            Kind::Runs => {
+                let write = act::hidden_write(self, it.place)?;
+                Some((2, it.step, Reason::Hidden { read: it.place, write }))
+            }
+        };
+        let mut all: Vec<_> = Act::all(self).into_iter().filter_map(reason).collect();
+        all.sort_by_key(|it| it.0);
+        all.into_iter().take(4).map(|(_, step, reason)| (step, reason)).collect()
+    }
+}
+
+impl Fact<'_> {
+    pub(in crate::story) fn words(self) -> String {
+        let store = self.store;
+        let name = |id| store.name(id);
+        match self.reason {
+            Reason::Read(read, who) => format!("{} read {}", store.clients(who), store.equation(read)),
+            Reason::Wrote(write, is_settled) => {
+                let then = if is_settled { " and committed" } else { "" };
+                format!("{} wrote {}{then}", name(write.0), store.equation(write))
+            }
+            Reason::Overwrote { read, overwrite } => {
+                let Statement { key, inputs, .. } = store.statement(overwrite);
+                let basis = inputs.iter().any(|it| (Some(it.0), Some(it.1)) == (*key, store.statement(read).value));
+                let basis = if basis { format!("computed from its old {}", store.value_of(read)) } else { "without reading it".into() };
+                format!("{} overwrote that with {}, {basis}", name(overwrite.0), store.value_of(overwrite))
+            }
+            Reason::ReadUncommitted { write, read } => {
+                format!("{} read that {}, although {} had not committed", name(read.0), store.value_of(write), name(write.0))
+            }
+            Reason::ReadAround { read, writer, is_after } => {
+                let (when, source) = (if is_after { "after" } else { "before" }, snapshot(store, read).unwrap_or_default());
+                format!("{} read {}{source} from {when} {}'s write", name(read.0), store.equation(read), name(writer))
+            }
+            Reason::Relied(read, write) => relied(store, read, write),
+            Reason::Crossed => "Neither saw the other's write, and they wrote different rows, so both committed".into(),
+            Reason::Edge(Conflict { before, after, key, wrote_before, wrote_after }) => {
+                let (before, after, key) = (name(before), name(after), store.key(key));
+                match (wrote_before, wrote_after) {
+                    (false, _) => format!("{before} must come before {after}, whose write of {key} it did not see"),
+                    (_, false) => format!("{before} must come before {after}, which saw its write of {key}"),
+                    _ => format!("{before} must come before {after}, which overwrote its write of {key}"),
+                }
+            }
+            Reason::Hidden { read, write } => format!(
+                "{} read {} from its snapshot, which hid {}'s newer {}",
+                name(read.0),
+                store.equation(read),
+                name(write.0),
+                store.value_of(write)
+            ),
+            Reason::Act(Act { place, kind: Kind::Fails(failure), .. }) => act::abort(store, place, failure, Tense::Past),
+            Reason::Act(Act { place, kind, .. }) => {
+                let blockers = if let Kind::Waits { blockers, .. } = kind { blockers } else { ProcessSet::EMPTY };
+                let (wait, statement) = (act::wait(store, place, blockers, Tense::Past), store.statement(place));
+                match statement.value.filter(|_| statement.verb != Verb::Write) {
+                    Some(_) => format!("{wait}, and then read {}", store.value_of(place)),
+                    None => wait,
+                }
+            }
+            Reason::Committed(client) => committed(store, client),
+        }
+    }
+}
+
+/// Names the snapshot that a read used, if each shard has its own.
+fn snapshot(store: &Store<'_>, read: Place) -> Option<String> {
+    let row = store.history.row(store.statement(read).key?)?;
+    (store.level == Level::ShardSnapshot).then(|| format!(" in {}'s snapshot,", store.name(row.shard)))
+}
+
+fn relied(store: &Store<'_>, read: Place, write: Place) -> String {
+    let (who, statement) = (store.name(write.0), store.statement(write));
+    let condition = store.formula(write).and_then(|it| it.condition());
+    let condition = condition.filter(|it| statement.condition_held == Some(true) && it.keys().any(|key| Some(key) == store.statement(read).key));
+    match condition {
+        Some(condition) => {
+            let check = store.history.workload.condition_text(condition, None);
+            format!("{who} checked that {check}, and wrote {}", store.equation(write))
+        }
+        None => format!("{who} read {}, and wrote {}", store.equation(read), store.equation(write)),
+    }
+}
+
+fn committed(store: &Store<'_>, client: ProcessId) -> String {
+    let last = |writes| {
+        let places = store.history.rows.iter().filter_map(|row| store.accesses(client, row.key, writes).pop());
+        places.map(|it| store.equation(it)).collect::<Vec<_>>()
+    };
+    let writes = last(true);
+    let (verb, values) = if writes.is_empty() { ("read", last(false)) } else { ("wrote", writes) };
+    format!("{} {verb} {}, and committed", store.name(client), few(values))
+}
