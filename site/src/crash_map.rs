@@ -128,6 +128,7 @@ const fn look(result: Ending, is_saga: bool) -> (&'static str, &'static str) {
         Ending::Aborted => ("is-abort", if is_saga { "Rolls back" } else { "Aborts" }),
         Ending::Blocked => ("is-blocked", "Blocks"),
         Ending::Violated => ("is-violation", "Goes wrong"),
+        Ending::Anomaly => ("is-violation", "Anomaly"),
         Ending::Parked => ("is-doubt", "Needs an operator"),
         Ending::Undecided => ("is-doubt", "Unfinished"),
         Ending::ReadOnly => ("is-abort", "Read-only"),

@@ -13,6 +13,7 @@ mod kv;
 mod paxos_commit;
 mod readers;
 mod sagas;
+mod store_story;
 mod strategies;
 mod three_phase;
 mod two_phase;

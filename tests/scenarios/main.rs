@@ -9,9 +9,10 @@ use std::{
 
 use coordinator_core::{
     export::Format,
-    scenario::{LIBRARY, Scenario, entry},
+    protocol::Level,
+    scenario::{Entry, LIBRARY, Scenario, entry},
     simulate::simulate,
-    story::Explanation,
+    story::{Alternatives, BeatKind, Explanation},
 };
 use coordinator_tests::{
     golden::{LINE, golden, head_of},
@@ -55,6 +56,7 @@ fn main() -> ExitCode {
     let trials = runs.chain(exports).chain([
         Trial::test("explanations", explanations),
         Trial::test("shop-explanations", shop_explanations),
+        Trial::test("store-explanations", store_explanations),
     ]);
     libtest_mimic::run(&Arguments::from_args(), trials.collect()).exit_code()
 }
@@ -105,6 +107,30 @@ fn shop_explanations() -> Result<(), Failed> {
     };
     let all = IN_THE_SHOP.map(explain).join("\n");
     compared(&path, &fs::read_to_string(&path).unwrap_or_default(), &all)
+}
+
+/// Compares what the page says about each run of a store, including its remarks and its replays at other levels.
+fn store_explanations() -> Result<(), Failed> {
+    let path = folder().join("exports/store-explanations.txt");
+    let explain = |entry: &Entry| {
+        let scenario = entry.scenario();
+        Level::of(&scenario.setup())?;
+        let trace = simulate(&scenario).with_shop_names();
+        let explanation = Explanation::of(&trace);
+        let mut lines = vec![format!("## {}\n{}", entry.id, explanation.summary())];
+        if let Some(Alternatives { heading, rows, .. }) = Alternatives::of(&trace) {
+            lines.push(format!("{heading}:"));
+            lines.extend(rows.iter().map(|it| format!("  {}: {}", it.name, it.summary)));
+        }
+        for beat in &explanation.beats {
+            let mark = if beat.kind() == BeatKind::Violation { "!" } else { "-" };
+            let remark = beat.remark().filter(|it| !it.is_empty()).map(|it| format!(" ({it})"));
+            lines.push(format!("{mark} {}: {}{}", beat.title, beat.caption, remark.unwrap_or_default()));
+        }
+        Some(lines.join("\n") + "\n")
+    };
+    let all: Vec<String> = LIBRARY.iter().filter_map(explain).collect();
+    compared(&path, &fs::read_to_string(&path).unwrap_or_default(), &all.join("\n"))
 }
 
 /// Compares a file with its expected text, or updates it.

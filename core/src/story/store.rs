@@ -15,7 +15,7 @@ pub(super) use reasons::Fact;
 use super::words::{agree, group, list};
 use crate::{
     analysis::{
-        history::{History, Statement, Transaction, Verb, VersionState},
+        history::{History, Row, Statement, Transaction, Verb},
         verdict::Verdict,
     },
     protocol::{Decision, Formula, Level, ProcessId, ProcessSet},
@@ -89,17 +89,11 @@ impl<'a> Store<'a> {
         all.filter(|it| it.outcome == Some(Decision::Abort)).map(|it| it.client).collect()
     }
 
-    /// Returns the final value of a key, unless a write of it is still open at its shard.
-    fn settled(&self, key: u8) -> Option<i64> {
-        let row = self.history.row(key)?;
-        let is_open = |state| matches!(state, VersionState::Uncommitted | VersionState::Prepared);
-        row.current().value.filter(|_| !row.versions.iter().any(|it| is_open(it.state)))
-    }
-
     /// Returns the keys that have a committed write.
     pub(super) fn changed(&self) -> Vec<u8> {
-        let rows = self.history.rows.iter();
-        rows.filter(|it| it.current().writer.is_some()).map(|it| it.key).collect()
+        let committed = self.history.committed();
+        let is_changed = |row: &&Row| row.versions.iter().filter_map(|it| it.writer).any(|it| committed.contains(it));
+        self.history.rows.iter().filter(is_changed).map(|it| it.key).collect()
     }
 
     fn name(&self, id: ProcessId) -> &str {
@@ -133,10 +127,7 @@ impl<'a> Store<'a> {
 
     /// Formats the committed values of some keys, as in `x = 1 and y = 2`.
     fn values(&self, keys: &[u8]) -> String {
-        let equation = |key: &u8| {
-            let value = self.history.row(*key).and_then(|it| it.current().value);
-            format!("{} = {}", self.key(*key), self.amount(*key, value))
-        };
+        let equation = |key: &u8| format!("{} = {}", self.key(*key), self.amount(*key, self.history.final_value(*key)));
         few(keys.iter().map(equation).collect())
     }
 

@@ -1,13 +1,14 @@
 //! The end of a run: its outcome, the cause, its fix or safeguard, and what to try next.
 
 mod actions;
+mod alternatives;
 mod terms;
 
 use std::rc::Rc;
 
 use coordinator_core::{
     protocol::Decision,
-    story::{Cause, Ending, Fix},
+    story::{Alternatives, Cause, Ending, Fix},
 };
 use yew::prelude::*;
 
@@ -53,6 +54,7 @@ impl Look {
             ),
             Ending::Blocked => ("blocked", "blocked", "Would block", "!"),
             Ending::Violated => ("violation", "went wrong", "Would go wrong", "✕"),
+            Ending::Anomaly => ("violation", "anomaly", "Anomaly", "✕"),
             Ending::Parked => ("doubt", "parked", "Would park", "?"),
             Ending::Undecided => ("doubt", "unfinished", "Would not finish", "?"),
             Ending::ReadOnly => ("abort", "read-only", "Read-only", "–"),
@@ -95,15 +97,20 @@ pub(crate) struct ConclusionProps {
 pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
     let ConclusionProps { run, offer, folded, .. } = props;
     let fix = use_fix(run, matches!(offer, Offer::Fix | Offer::Everything));
+    let alternatives = use_memo((run.clone(), *offer != Offer::Nothing), |(run, is_wanted)| {
+        is_wanted.then(|| Alternatives::of(&run.trace)).flatten()
+    });
     let search = use_safeguard(run, *offer == Offer::Everything);
     let (fix, safeguard) = match &search {
         // A fixed run can still be blocked. It then shows what the fix saved, rather than another fix.
         Search::Ended(Some(safeguard)) => (None, Some(safeguard)),
-        _ => ((*fix).as_ref(), None),
+        // The fix for a store without locks is one of the alternatives.
+        _ => ((*fix).as_ref().filter(|_| alternatives.is_none()), None),
     };
     let explanation = run.explanation();
     let Look { class, word, .. } = Look::of(run, explanation.result);
-    let tag = html! { <span class={classes!("tag", class)}>{ labels::capitalized(word) }</span> };
+    let word = explanation.anomaly.clone().unwrap_or_else(|| labels::capitalized(word));
+    let tag = html! { <span class={classes!("tag", class)}>{ word }</span> };
     let terms = Terms::new(run, *offer == Offer::Fix);
     let (asides, events): (Vec<_>, Vec<_>) =
         explanation.cause.iter().partition(|it| it.is_counterfactual());
@@ -121,6 +128,9 @@ pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
                     <b>{ "What saved it" }</b>
                     <p class="conclusion-safeguard">{ terms.explained(&safeguard.sentence) }</p>
                 </div>
+            }
+            if let Some(all) = &*alternatives {
+                { alternatives::section(props, all) }
             }
         </>
     };
@@ -225,5 +235,16 @@ fn cause(cause: &Cause, props: &ConclusionProps, terms: &Terms) -> Html {
             on_line.emit(*line);
         }
     };
-    html! { <li>{ terms.explained(&cause.sentence) }{ " " }<button type="button" class="plain" aria-label={label} {onclick}>{ place }</button></li> }
+    let sentence = terms.explained(&cause.sentence);
+    html! {
+        <li>
+            if cause.is_harmful() {
+                <b>{ sentence }</b>
+                if let Some(allowed) = &props.run.explanation().allowed { { " " }{ terms.explained(allowed) } }
+            } else {
+                { sentence }
+            }
+            { " " }<button type="button" class="plain" aria-label={label} {onclick}>{ place }</button>
+        </li>
+    }
 }

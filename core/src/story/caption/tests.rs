@@ -262,7 +262,7 @@ fn a_skipped_compensation_is_not_called_late() {
 fn a_dirty_read_and_a_lock_wait_have_captions() {
     let has = |id, words| Beat::all(&library(id)).iter().any(|it| it.caption.contains(words));
     assert!(has("checkout-no-lock", "Saga 2 reads a value that saga 1 can still undo."));
-    assert!(has("kv-two-transactions", "T1 wait for the lock on y"));
+    assert!(has("kv-two-transactions", "T1 waits for T2's lock on y"));
 }
 
 #[test]

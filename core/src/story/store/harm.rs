@@ -48,16 +48,15 @@ pub(in crate::story) enum Measure {
 impl Measure {
     fn of(&self, store: &Store<'_>) -> Option<i64> {
         match self {
-            Self::Final(keys) => total(keys.iter().map(|key| store.settled(*key))),
+            Self::Final(keys) => total(keys.iter().map(|key| store.history.final_value(*key))),
             Self::Seen(reads) => total(reads.iter().map(|it| store.statement(*it).value)),
         }
     }
 
     fn in_serial(&self, run: &SerialRun) -> Option<i64> {
-        let last = |key: &u8| Some(run.rows.iter().find(|it| it.0 == *key)?.1);
         let seen = |Place(client, index): &Place| run.values.get(client.index())?.get(*index).copied();
         match self {
-            Self::Final(keys) => total(keys.iter().map(last)),
+            Self::Final(keys) => total(keys.iter().map(|key| run.value(*key))),
             Self::Seen(reads) => total(reads.iter().map(seen)),
         }
     }
@@ -290,7 +289,7 @@ impl Harm {
 /// States the final values, if no serial order ends with them.
 fn impossible_result(store: &Store<'_>) -> Option<String> {
     let keys = store.changed();
-    let actual: Vec<(u8, i64)> = keys.iter().map(|key| Some((*key, store.settled(*key)?))).collect::<Option<_>>()?;
+    let actual: Vec<(u8, i64)> = keys.iter().map(|key| Some((*key, store.history.final_value(*key)?))).collect::<Option<_>>()?;
     let is_possible = |run: &SerialRun| actual.iter().all(|it| run.rows.contains(it));
     (!store.history.serial_runs().iter().any(is_possible)).then(|| {
         format!("{} and leave {}, which running them one at a time cannot give.", store.commits(), store.values(&keys))

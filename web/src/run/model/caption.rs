@@ -29,7 +29,7 @@ impl Caption {
             None => (at.sentence().into(), String::new()),
             Some(beat) if beat.last_step == at.cursor => match beat.consequence() {
                 Some(consequence) => (consequence.into(), last_remark(at, beat)),
-                None => (beat.caption.clone(), remark(at, beat)),
+                None => (beat.caption.clone(), beat.remark().map_or_else(|| remark(at, beat), Into::into)),
             },
             Some(beat) if playing && !beat.description().is_empty() => {
                 (beat.description().into(), String::new())
@@ -117,6 +117,9 @@ impl Term {
 
 /// Returns the remark below the consequence: how the run ends, or else the term that it turned on.
 fn last_remark(at: &AtCursor, beat: &Beat) -> String {
+    if let Some(own) = beat.remark() {
+        return own.into();
+    }
     let term = Term::first_in(&at.run.trace, 0..at.cursor).pop();
     match (beat.kind(), at.run.trace.end, term) {
         (BeatKind::Round, End::Quiet, Some(term)) => term.definition().into(),

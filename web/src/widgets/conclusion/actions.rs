@@ -39,11 +39,7 @@ pub(super) fn actions(
         let opened = |fix: &&Fix| matches!(&action, Action::Open { link, .. } if link.scenario == *fix.scenario());
         let fix = fix.filter(opened).cloned();
         let onclick = move |event: MouseEvent| {
-            // The conclusion is about to be removed, so move the focus to the player that it belongs to.
-            let player = event.target_unchecked_into::<web_sys::Element>().closest(".player, body");
-            let button =
-                player.ok().flatten().and_then(|it| it.query_selector(".play-button").ok()?);
-            button.inspect(|it| _ = focus::give(it));
+            leave(&event);
             if let Some(fix) = &fix {
                 use_safeguard::remember(fix);
             }
@@ -64,13 +60,20 @@ pub(super) fn actions(
     }
 }
 
+/// Moves the focus to the player that a conclusion belongs to, because this click is about to remove the conclusion.
+pub(super) fn leave(event: &MouseEvent) {
+    let player = event.target_unchecked_into::<web_sys::Element>().closest(".player, body");
+    let button = player.ok().flatten().and_then(|it| it.query_selector(".play-button").ok()?);
+    button.inspect(|it| _ = focus::give(it));
+}
+
 /// Renders a link that opens a fix in Play, for a player that cannot change its run.
 pub(super) fn link_to(run: &Run, fix: &Fix) -> Html {
     let href = page::root() + &fix.link;
     html! { <a {href} target="_blank" rel="noopener">{ next_actions::label_of_fix(run, fix) }</a> }
 }
 
-fn open(scenario: Scenario) -> Action {
+pub(super) fn open(scenario: Scenario) -> Action {
     Action::Open { link: Link::new(scenario).into(), play: !reduced_motion() }
 }
 

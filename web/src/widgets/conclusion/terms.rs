@@ -2,7 +2,7 @@
 
 use std::cell::RefCell;
 
-use coordinator_core::protocol::ProtocolFamily::{self, AtomicCommit, Saga};
+use coordinator_core::protocol::{Level, ProtocolFamily::{self, AtomicCommit, Saga, Transactions}};
 use yew::prelude::*;
 
 use crate::{platform::page, routes, run::model::run::Run};
@@ -68,6 +68,20 @@ const TERMS: &[Term] = &[
         "quorum",
         "quorum",
         "A group that is large enough to decide, such as a majority.",
+    ),
+    new(Transactions, "read committed", "read-committed", Level::ReadCommitted.about()),
+    new(
+        Transactions,
+        "snapshot",
+        "snapshot-isolation",
+        "The committed data as it was at one moment. Later commits stay invisible to its transaction.",
+    ),
+    new(Transactions, "deadlock", "deadlock", "Transactions that wait for each other, so that none can continue."),
+    new(
+        Transactions,
+        "wait-die",
+        "deadlock",
+        "Only an older transaction may wait for a younger one. A younger one aborts instead.",
     ),
 ];
 

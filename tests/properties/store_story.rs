@@ -1,0 +1,139 @@
+//! The story of a store's run is true for generated scripts, orders, levels and faults.
+
+use coordinator_core::{
+    analysis::{
+        history::History,
+        verdict::{ON_REQUEST, Occurrence, Verdict},
+    },
+    protocol::{Decision, Level},
+    scenario::{Draft, Link, Scenario},
+    simulate::simulate,
+    story::{Alternative, Alternatives, BeatKind, CrashMap, Ending, Explanation},
+    trace::Trace,
+};
+use proptest::{collection::vec, prelude::*, sample::select, test_runner::RngSeed};
+
+use crate::strategies::{FaultClass, faulted};
+
+const KEYS: [&str; 3] = ["checking", "savings", "count"];
+const FINE: [Ending; 3] = [Ending::Committed, Ending::Aborted, Ending::Mixed];
+
+/// Writes the statements of a transaction. A formula uses only the keys that earlier statements have touched.
+fn transaction(choices: &[(u8, usize)]) -> String {
+    let statement = |(place, (kind, key)): (usize, &(u8, usize))| {
+        let (name, earlier) = (KEYS[*key], &choices[..place]);
+        let other = earlier.iter().find(|it| it.1 != *key).map(|it| KEYS[it.1]);
+        match (kind, earlier.iter().any(|it| it.1 == *key), other) {
+            (0, ..) => format!("r({name} for update)"),
+            (1..=3, ..) | (4, false, _) => format!("r({name})"),
+            (4..=5, true, Some(other)) => format!("w({name} = {name} - 150 if {name} + {other} >= 150)"),
+            (_, true, _) => format!("w({name} = {name} + {})", i32::from(*kind) * 10 - 50).replace("+ -", "- "),
+            _ => format!("w({name} = {kind})"),
+        }
+    };
+    choices.iter().enumerate().map(statement).collect::<Vec<_>>().join(" ")
+}
+
+fn drafts() -> impl Strategy<Value = Draft> {
+    let key = prop_oneof![6 => 0..2usize, 1 => Just(2)];
+    let transactions = vec(vec((0..8u8, key), 1..=4), 2..=3).prop_flat_map(|all| {
+        let turns = (1..).zip(&all).flat_map(|(n, it)| vec![format!("T{n}"); it.len() + 1]);
+        (Just(turns.collect::<Vec<_>>()).prop_shuffle(), Just(all))
+    });
+    (transactions, select(&Level::ALL[..]), 1..=2, 0..5).prop_map(|((order, all), level, shards, dice)| {
+        let all: Vec<_> = (1..).zip(&all).map(|(n, it)| format!("T{n}: {}", transaction(it))).collect();
+        let order = if dice > 0 { format!("; order: {}", order.join(" ")) } else { String::new() };
+        let script = format!("checking = $100; savings = $100; count = 0; {}{order}", all.join("; "));
+        let text = format!("protocol: {}\nparticipants: {shards}\nscript: {script}", level.variant());
+        Scenario::from_text(&text).unwrap_or_else(|why| panic!("{text}: {why}")).draft()
+    })
+}
+
+fn runs() -> impl Strategy<Value = Scenario> {
+    prop_oneof![2 => faulted(drafts(), FaultClass::None), 1 => faulted(drafts(), FaultClass::Anything)]
+}
+
+/// Returns whether a run has an anomaly, is not serialisable, or violates a property.
+fn is_wrong(trace: &Trace) -> bool {
+    Verdict::asking(trace, trace.len(), &ON_REQUEST).violated().is_some()
+}
+
+fn assert_well_told(trace: &Trace) {
+    let explanation = Explanation::of(trace);
+    let Explanation { result, anomaly, allowed, cause, beats, .. } = &explanation;
+    let context = format!("{}\n{explanation}", trace.scenario.to_text());
+    let covered: Vec<u32> = beats.iter().flat_map(|it| it.first_step..=it.last_step).collect();
+    assert_eq!(covered, (1..=trace.len()).collect::<Vec<_>>(), "{context}");
+    for beat in beats {
+        assert!(beat.caption.ends_with('.') && !beat.caption.contains('?'), "{context}");
+    }
+    assert!((1..=6).contains(&cause.len()), "{context}");
+    assert_eq!(is_wrong(trace), matches!(result, Ending::Violated | Ending::Anomaly), "{context}");
+    // Correct commits violate nothing else, so whatever is wrong is a failure of isolation.
+    assert_eq!(anomaly.is_some(), is_wrong(trace), "{context}");
+    assert_eq!(allowed.is_some(), anomaly.is_some(), "{context}");
+    assert_eq!(cause.iter().filter(|it| it.is_harmful()).count(), usize::from(anomaly.is_some()), "{context}");
+    let marked = beats.iter().filter(|it| it.kind() == BeatKind::Violation).count();
+    assert_eq!(marked, usize::from(anomaly.is_some()), "{context}");
+    if let Some(name) = anomaly.as_ref().map(|it| it.to_lowercase()) {
+        let occurs = Occurrence::all(trace, trace.len()).iter().any(|it| it.anomaly.name() == name);
+        assert!(occurs || name == "not serialisable", "{context}");
+    }
+    let history = History::at(trace, trace.len()).expect("it is a store");
+    let claims = ["instead of", "is missing", "half a transfer", "cannot give"];
+    if claims.iter().any(|it| explanation.to_string().contains(it)) && anomaly.is_some() {
+        assert!(history.equivalent_serial_run().is_none(), "{context}");
+    }
+}
+
+fn assert_agrees_with_its_link(row: &Alternative, original: &Trace) {
+    let replay = simulate(&Link::parse(&row.link).expect("it is a link").scenario);
+    let context = format!("{}: {}\n{}", row.name, row.summary, original.scenario.to_text());
+    assert_eq!((Ending::of_run(&replay), &replay.refused[..]), (row.result, &[][..]), "{context}");
+    assert_eq!(Level::of(&replay.setup), row.level().or(Level::of(&original.setup)), "{context}");
+    assert!(!(FINE.contains(&row.result) && is_wrong(&replay)), "{context}");
+    let summary = row.summary.to_lowercase();
+    if let Some(anomaly) = Explanation::of(&replay).anomaly {
+        assert!(summary.contains(&anomaly.to_lowercase()), "{context}");
+    }
+    let history = History::at(&replay, replay.len()).expect("it is a store");
+    for it in &history.transactions {
+        let is_named = row.summary.contains(replay.setup.name(it.client)) || summary.starts_with("both");
+        if is_named && summary.contains("must retry") {
+            assert_eq!(it.outcome, Some(Decision::Abort), "{context}");
+        } else if is_named && summary.contains(" wait") {
+            assert!(it.statements.iter().any(|it| !it.waited_for.is_empty()), "{context}");
+        } else if is_named && summary.contains(" commit") {
+            assert_eq!(it.outcome, Some(Decision::Commit), "{context}");
+        }
+    }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig {
+        cases: crate::cases() / 4, rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default()
+    })]
+
+    #[test]
+    fn no_anomaly_is_told_as_a_success_and_each_row_agrees_with_its_replay(scenario in runs()) {
+        let trace = simulate(&scenario);
+        assert_well_told(&trace.clone().with_shop_names());
+        let rows = Alternatives::of(&trace).expect("it is a store").rows;
+        let levels = rows.iter().filter_map(Alternative::level).count();
+        prop_assert_eq!(levels, Level::ALL.len() - 1 - usize::from(scenario.votes.len() == 1));
+        for row in &rows {
+            assert_agrees_with_its_link(row, &trace);
+        }
+    }
+}
+
+#[test]
+fn a_crash_map_calls_no_run_with_an_anomaly_fine() {
+    let trace = simulate(&coordinator_tests::library("kv-lost-update"));
+    let map = CrashMap::of(&trace, "T1", true).expect("it is a process");
+    for moment in &map.moments {
+        let replay = simulate(&map.scenario(&trace, moment.step).expect("it has the crash"));
+        assert_eq!(moment.result == Ending::Anomaly, is_wrong(&replay), "{moment:?}");
+    }
+    assert_eq!(map.moments.last().map(|it| it.result), Some(Ending::Anomaly));
+}

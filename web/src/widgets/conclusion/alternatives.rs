@@ -1,0 +1,61 @@
+//! The results of a store's run at the other isolation levels.
+
+use coordinator_core::{
+    protocol::Level,
+    story::{Alternative, Alternatives, Ending},
+};
+use yew::prelude::*;
+
+use super::{ConclusionProps, Look, Offer, actions};
+use crate::{platform::page, run::model::run::Run};
+
+/// Renders a link to each replay, and the meaning of the levels.
+pub(super) fn section(props: &ConclusionProps, all: &Alternatives) -> Html {
+    let own = Level::of(&props.run.trace.setup);
+    let mut levels: Vec<Level> = all.rows.iter().filter_map(Alternative::level).chain(own).collect();
+    levels.sort_unstable();
+    let has_locking_reads = all.rows.iter().any(|it| it.level().is_none());
+    html! {
+        <div class="conclusion-fix">
+            <b>{ &all.heading }</b>
+            <ul class="conclusion-levels">
+                for it in &all.rows { <li>{ row(props, it) }</li> }
+            </ul>
+            <details class="conclusion-meanings">
+                <summary>{ "What do these mean?" }</summary>
+                for level in levels { <p><b>{ level.name() }{ ". " }</b>{ level.about() }</p> }
+                if has_locking_reads {
+                    <p><b>{ "FOR UPDATE. " }</b>{ LOCKING_READ }</p>
+                }
+                <p>{ "Each row replays this order of statements. Another order may end differently." }</p>
+            </details>
+        </div>
+    }
+}
+
+const LOCKING_READ: &str = "A read locks its row, as a write would. The level stays the same.";
+
+fn row(ConclusionProps { run, dispatch, offer, .. }: &ConclusionProps, it: &Alternative) -> Html {
+    let is_here = *offer == Offer::Everything;
+    let (dispatch, scenario) = (dispatch.clone(), it.scenario().clone());
+    let onclick = move |event: MouseEvent| {
+        if is_here && !(event.ctrl_key() || event.meta_key() || event.shift_key()) {
+            event.prevent_default();
+            actions::leave(&event);
+            dispatch.dispatch(actions::open(scenario.clone()));
+        }
+    };
+    let (href, title) = (page::root() + &it.link, it.level().map_or(LOCKING_READ, Level::about));
+    html! {
+        <a {href} {title} {onclick} target={(!is_here).then_some("_blank")}>
+            <span>{ &it.name }</span>{ " " }
+            <span class={classes!("tag", colour(run, it))}>{ &it.summary }</span>
+        </a>
+    }
+}
+
+/// Returns the class of a result. An abort that the original run's fault causes does not spoil a fix.
+fn colour(run: &Run, it: &Alternative) -> &'static str {
+    let is_fine = it.result == Ending::Mixed && !it.needs_retry();
+    Look::of(run, if is_fine { Ending::Committed } else { it.result }).class
+}
