@@ -18,7 +18,7 @@ use crate::{
         history::{History, Row, Statement, Transaction, Verb},
         verdict::Verdict,
     },
-    protocol::{Decision, Formula, Level, ProcessId, ProcessSet},
+    protocol::{Decision, Level, ProcessId, ProcessSet, workload::Formula},
     trace::Trace,
 };
 

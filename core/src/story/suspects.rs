@@ -2,7 +2,7 @@
 
 use alloc::{collections::BTreeSet, vec, vec::Vec};
 
-use super::{beats::violating_step, conflict::Conflict, outcome, reaction::Reaction, saga};
+use super::{beats::violating_step, outcome, reaction::Reaction, saga};
 use crate::{
     analysis::verdict::{
         AtomicCommitReason as Commit, Place, Reason, SagaReason, Termination::Never,
@@ -66,17 +66,14 @@ impl Run<'_> {
         };
         // A blocked run needs no account of how its processes were asked to vote.
         let is_blocked = !waiting.is_empty() && self.verdict.violated().is_none();
-        let is_conflict = |it: &usize| Conflict::of(self.trace, &self.reactions[*it]).is_some();
-        let conflicts: Vec<usize> = self.indices().filter(is_conflict).collect();
-        // The votes of transactions say less than their conflicts do.
-        let direct = if is_blocked || (!conflicts.is_empty() && self.verdict.violated().is_none()) {
+        let direct = if is_blocked {
             Vec::new()
         } else if saga::half_undone(self).is_some() {
             triggers(&decisive[..decisive.len().min(1)])
         } else {
             triggers(&decisive)
         };
-        let mut near = [of_past(&|it| it.has(is_refusal)), direct.clone(), conflicts].concat();
+        let mut near = [of_past(&|it| it.has(is_refusal)), direct.clone()].concat();
         near.extend(of_past(&|it| it.is_timeout() && !it.is_idle()).first());
         let silence = decisive.iter().flat_map(|it| self.before_timeout(*it)).collect();
         let mut far = [ends, silence, triggers(&direct), of_past(&|it| it.has(is_new))].concat();

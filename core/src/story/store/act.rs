@@ -5,8 +5,7 @@ use alloc::{format, string::String, vec::Vec};
 use super::{Place, Store, harm::Shape};
 use crate::{
     analysis::history::{Failure, History, State, Verb},
-    event::Event,
-    protocol::{Level, Note, ProcessId, ProcessSet},
+    protocol::{Level, ProcessId, ProcessSet},
     story::words::agree,
 };
 
@@ -43,9 +42,10 @@ impl Tense {
 impl Act {
     /// Returns the acts of a run in the order of their steps.
     pub(in crate::story) fn all(store: &Store<'_>) -> Vec<Self> {
-        let mut all = Self::waits(store);
+        let mut all = Vec::new();
         for place in store.history.transactions.iter().flat_map(|it| store.places(it.client)) {
             let statement = store.statement(place);
+            all.extend(Self::wait(store, place));
             let has_run = statement.verb != Verb::Commit || store.commit_step(place.0).is_some();
             let step = statement.executed_in.filter(|_| has_run);
             all.extend(step.map(|step| Self { step, place, kind: Kind::Runs }));
@@ -57,25 +57,12 @@ impl Act {
         all
     }
 
-    /// Returns the first wait of each statement.
-    fn waits(store: &Store<'_>) -> Vec<Self> {
-        let (trace, mut all) = (store.trace, Vec::<Self>::new());
-        for step in 0..trace.len() {
-            for event in trace.events_of(step) {
-                let Event::Noted { note: Note::Waits { transaction, .. }, .. } = *event else { continue };
-                let client = ProcessId(transaction);
-                let is_sent = |it: &Place| store.statement(*it).sent_in.is_some_and(|it| it <= step);
-                if let Some(place) = store.places(client).rfind(is_sent)
-                    && all.iter().all(|it| it.place != place)
-                    && let Some(then) = History::at(trace, step + 1)
-                    && let State::Waiting(blockers) = then.transactions[client.index()].statements[place.1].state
-                {
-                    let is_deadlock = then.deadlock().iter().any(|it| it.waiter == client);
-                    all.push(Self { step, place, kind: Kind::Waits { blockers, is_deadlock } });
-                }
-            }
-        }
-        all
+    fn wait(store: &Store<'_>, place: Place) -> Option<Self> {
+        let step = store.statement(place).waited_in?;
+        let then = History::at(store.trace, step + 1)?;
+        let State::Waiting(blockers) = then.transaction(place.0)?.statements[place.1].state else { return None };
+        let is_deadlock = then.deadlock().iter().any(|it| it.waiter == place.0);
+        Some(Self { step, place, kind: Kind::Waits { blockers, is_deadlock } })
     }
 
     pub(in crate::story) fn is_harmful(self, store: &Store<'_>) -> bool {

@@ -8,7 +8,7 @@ use crate::{
         history::SerialRun,
         verdict::{Anomaly, Occurrence},
     },
-    protocol::{Level, Operand, ProcessId, Sum},
+    protocol::{Level, ProcessId, workload::{Operand, Sum}},
 };
 
 /// A flaw, the statements that make it up, and its effect on the values.
